@@ -59,7 +59,7 @@ export default defineConfig({
           testTimeout: 300_000,
           hookTimeout: 600_000,
           retry: 1,
-          // Each file starts servers of its own, and waits for them and for deadlines most of the time.
+          // Each file starts its own servers, and spends most of its time waiting for them or for timeouts.
           maxWorkers: 4,
           sequence: { groupOrder: 1 },
         },
@@ -109,7 +109,7 @@ export default defineConfig({
           fileParallelism: false,
           // All files share the loaded modules and the processes of reused-client.ts.
           isolate: false,
-          // The checks of conformance.test.ts wait for pods most of the time.
+          // The tests in conformance.test.ts spend most of their time waiting for pods.
           maxConcurrency: 12,
         },
       },

@@ -5,7 +5,7 @@ import { createFreezeDetector, runWithFreezeDetector } from './freeze-detector.t
 
 const heartbeatMilliseconds = 2_000;
 
-/** An unexpected error's message is cut to this many characters before it is stored. The rest never leaves this process. */
+/** An unexpected error's message is cut to this many characters before Temporal stores it. The rest never leaves this process. */
 const maxUnexpectedMessageLength = 200;
 
 type AnyActivity = (input: never) => Promise<unknown>;

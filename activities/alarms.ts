@@ -17,6 +17,7 @@ export interface Alarm {
 }
 
 interface AlarmHistory {
+  /** How many alarms were raised since the delay was last reset. */
   raised: number;
   lastAt: number;
 }

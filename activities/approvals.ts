@@ -80,7 +80,7 @@ export function approvalActivities({ store }: { store: AnswerStore }): ApprovalA
     missingForRotation: async ({ cluster, of, to, by }) => {
       const latest = await store.declarations.get(cluster, 'latest');
       if (openRotations(latest?.trust).some((one) => one.of === of)) return undefined;
-      // The declared policy applies until the first operation has recorded one.
+      // Until the first operation has stored an approval policy, the declaration's policy applies.
       const policy =
         (await store.approvals.policy(cluster)) ?? declarationOf(cluster, latest ?? { text: '' }).approvals;
       if (!policy.by_another_person || !policy.required_for.includes('certificate-authority-rotation'))

@@ -100,7 +100,7 @@ function formerMemberships(declaration: Declaration, { memberships }: ExistingEt
 
 /**
  * Returns the directories that held the cluster's data before the restore. If an earlier restore is unfinished, returns the directories
- * from before that restore, because its new directories hold no data.
+ * from before that restore, because the unfinished restore's own directories hold no data.
  */
 function preRestoreDirectories({ state, memberships, restore }: ExistingEtcdRecord): Record<string, string> {
   if (state === 'started' && restore !== undefined) return restore.before;

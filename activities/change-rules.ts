@@ -20,6 +20,7 @@ import type { Store } from './store/store.ts';
 export interface DeclarationChange {
   /** Absent for the first declaration of a cluster. */
   accepted: Declaration | undefined;
+  /** The proposed declaration. */
   wished: Declaration;
   /** Names of the control planes whose machines are permanently lost. Their loss has cost etcd its quorum. */
   lost?: readonly string[] | undefined;

@@ -28,7 +28,7 @@ const execute = promisify(execFile);
 
 /**
  * Runs a command from the declaration on the worker's machine, without a shell. Returns the command's standard output.
- * @throws CkeError NotHealthy. Its remedy is `never` (no retry) if the worker can't run the program at all.
+ * @throws CkeError NotHealthy. The error's remedy is `never` (no retry) if the worker can't run the program at all.
  */
 export async function runCommand(argv: readonly string[], options: CommandOptions): Promise<string> {
   const { timeoutSeconds, retries, intervalSeconds, mostBytes: maxBuffer = 1024 * 1024 } = options;

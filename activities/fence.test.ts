@@ -12,6 +12,7 @@ interface Attempt {
   /** The age of the attempt in seconds after the epoch has been read. */
   secondsThen?: number;
   cancelled?: 'yes';
+  /** The fencing epoch in the store. */
   newest?: number;
 }
 

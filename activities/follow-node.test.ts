@@ -48,7 +48,7 @@ test('a worker that takes over the watch reports the interruption', async () => 
   expect(await reasonsOf(['stands, then breaks'], 'again')).toEqual(['the watch of the nodes was interrupted', stops]);
 });
 
-test('damaged files raise one alarm even if they stay damaged, e.g. because the kubelet is not replaced', async () => {
+test('files that stay damaged (e.g. because the kubelet is not replaced) raise only one alarm', async () => {
   const reasons: string[] = [];
   const controller = new AbortController();
   const events = async ({ onEvent }: FollowEvents) => {

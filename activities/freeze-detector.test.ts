@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createFreezeDetector, wasAttemptFrozen, runWithFreezeDetector } from './freeze-detector.ts';
 
-/** Whether an activity attempt still has its turn (the right to act) after heartbeats or checks at these seconds. */
+/** Whether an activity attempt has kept or lost its right to act after heartbeats or checks at these seconds. */
 async function askedAt(...seconds: number[]): Promise<string> {
   const clock = { now: 0 };
   const turn = createFreezeDetector(() => clock.now);
@@ -14,7 +14,7 @@ async function askedAt(...seconds: number[]): Promise<string> {
   });
 }
 
-describe('an activity attempt keeps its turn, which is its right to act (E-04)', () => {
+describe('an activity attempt keeps its right to act (E-04)', () => {
   test.each<[string, number[], string]>([
     ['while heartbeats are regular', [2, 4, 6, 8], 'kept'],
     ['when a heartbeat is slightly late', [2, 8], 'kept'],
@@ -22,5 +22,5 @@ describe('an activity attempt keeps its turn, which is its right to act (E-04)',
     ['not after a freeze, even if a heartbeat runs before the check', [2, 30, 30.1], 'lost'],
   ])('%s', async (_, seconds, wanted) => expect(await askedAt(...seconds)).toBe(wanted));
 
-  test('code outside an activity has no turn to lose', () => expect(wasAttemptFrozen()).toBe(false));
+  test('code outside an activity never counts as frozen', () => expect(wasAttemptFrozen()).toBe(false));
 });

@@ -32,6 +32,7 @@ afterEach(async () => {
 });
 
 interface Answer {
+  /** How the node's sshd treats the login. */
   manner?: LoginBehaviour;
   /** The HTTP status. If it is omitted, nothing listens on the port. */
   status?: number;
@@ -39,7 +40,7 @@ interface Answer {
   certificate?: 'own' | 'other';
 }
 
-/** The health that the manager reports for a component whose health port, on the loopback interface, gives this answer. */
+/** Probes a fake component whose health port listens on the node's loopback interface, and returns the reported health. */
 async function healthOf(component: 'kubelet' | 'kube-scheduler', { manner = 'accepts', status, certificate }: Answer) {
   const sshd = await startSshd(manner);
   const nodes = createNodes({

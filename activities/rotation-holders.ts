@@ -20,6 +20,7 @@ interface HolderPorts {
 
 interface RotationInput {
   declaration: Declaration;
+  /** The CA or signing key that is being rotated. */
   of: Rotatable;
   rotation: Rotation;
 }

@@ -117,6 +117,7 @@ function rotationOf({ declaration: { trust } }: AcceptedRevision, of: Rotatable)
 
 interface TrustChange {
   stored: AcceptedRevision;
+  /** The CA or signing key whose trust entry changes. */
   of: Rotatable;
   next: ClusterTrust[Rotatable] & object;
   by: string;

@@ -22,6 +22,7 @@ export interface UnreachableControlPlane {
 export interface RunningMembers {
   /** Nodes on which etcd runs, or may run. */
   running: string[];
+  /** Declared control planes that could not be queried. */
   silent: UnreachableControlPlane[];
 }
 

@@ -129,7 +129,7 @@ function schema(directory: string) {
       /** URL of the Temporal Web UI. It is shown to users, and the codec server accepts browser requests only from this site. */
       ui: z.url().optional(),
       /**
-       * Listen address (`host:port`, on the loopback interface) of the worker's codec server, which decrypts payloads for the Web UI. If
+       * Listen address (`host:port`) of the worker's codec server, which decrypts payloads for the Web UI. If
        * absent, no codec server runs.
        */
       codec_server: hostAndPort.optional(),

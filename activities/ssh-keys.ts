@@ -66,6 +66,7 @@ export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): S
 interface SshServer {
   target: NodeTarget;
   keys: SshKeys;
+  /** Edits the server's authorized keys file, and tests whether sshd accepts a key. */
   door: AuthorizedKeys;
 }
 

@@ -16,6 +16,7 @@ export interface WatchPorts {
   store: Pick<Store, 'watch' | 'records'>;
   declarations: AcceptedDeclarations;
   nodes: Nodes;
+  /** Cached observations of nodes; a Docker event on a node invalidates that node's entry. */
   quiet: QuietNodeCache;
   /** Raises an alarm (a request to wake the cluster's workflow) when an approved CertificateSigningRequest awaits its certificate. */
   followRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;

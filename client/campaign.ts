@@ -13,8 +13,8 @@ interface CampaignOrder<Input> {
   details?: Markdown;
   /**
    * What to do if a campaign with this id is already running: `found` (the default) reuses it, and `replaced` terminates it. Use
-   * `replaced` for a campaign that records one request and then waits for that request to complete. An earlier campaign of this kind may
-   * still be running after its own request has completed. Reusing it would leave the new request unrecorded.
+   * `replaced` for a campaign that records one request and then waits for its completion. Such a campaign may outlive its request, and
+   * would not record the new request if it were reused.
    */
   earlier?: 'found' | 'replaced';
 }

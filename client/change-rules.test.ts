@@ -15,7 +15,7 @@ const session = {
   temporal: async () => undefined,
 } as unknown as Session;
 
-test('a version that nothing runs yet can be reverted; during an operation this is refused, with a hint to pause', async () => {
+test('an upgrade that no node runs yet can be reverted; during an operation the revert is refused, with a hint to pause', async () => {
   const accepted = { ...wished, kubernetes_version: '1.37.99' };
   state = 'idle';
   expect(await changeProblems(session, { accepted, wished })).toEqual([]);

@@ -112,7 +112,7 @@ describe('several managers', () => {
     for (const name of ['prod', 'staging']) saveContext(login(name));
   });
 
-  test('the latest login is used, until another one is chosen', () => {
+  test('the latest login is used until the user chooses another context', () => {
     expect(listContexts().map(({ name, current }) => [name, current])).toEqual([
       ['prod', false],
       ['staging', true],

@@ -9,7 +9,7 @@ import { unwrapValidateOutput } from './printed-declaration.ts';
 
 /**
  * Validates a declaration without a server. The Kubernetes version of an existing cluster is unknown here. So a declaration without a
- * version is valid if it is valid for a new cluster, or for at least one supported minor version.
+ * version is accepted if it is valid for a new cluster, or for at least one supported minor version.
  */
 export function parseDeclarationOffline(source: string | Uint8Array): DeclarationParseResult {
   const forNew = parseDeclaration(source);

@@ -8,6 +8,7 @@ type Schema = z.core.JSONSchema.JSONSchema;
 interface Section {
   /** Path of the fields: `nodes[].ssh`. */
   path: string;
+  /** The description printed below the heading. */
   about: string;
   schema: Schema;
 }

@@ -92,7 +92,7 @@ function sessionWith(because?: string, leases: Record<string, NodeLease> = {}): 
   return { store: () => store, vault: () => ({}) } as unknown as Session;
 }
 
-test('a drain is recorded before the node is cordoned, so that after a crash reconcile knows who cordoned it', async () => {
+test('a drain is recorded before the node is cordoned, so that reconcile knows who cordoned the node even after a crash', async () => {
   const ports = createDrainPorts(sessionWith(), declare());
   did.length = 0;
   await ports.hold('worker-1');

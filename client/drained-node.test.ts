@@ -8,6 +8,7 @@ const fresh: ServingNode = { ready: 'true', runtime: 'containerd://2.1.5', pods:
 interface Story {
   /** The results of successive observations of the node. The last result repeats. */
   looks: (ServingNode | CkeError)[];
+  /** Successive reasons why the node may not be drained yet. */
   needed?: (string | undefined)[];
   fails?: string;
   uncordon?: () => Promise<void>;

@@ -20,7 +20,7 @@ export interface ServingNode {
 export interface DrainPorts {
   /** Pauses reconciliation of the node. @throws CkeError StoreConflict if somebody else has already paused the node */
   hold: (node: string) => Promise<void>;
-  /** Ends the pause that `hold` began. */
+  /** Resumes reconciliation of the node. */
   giveBack: (node: string) => Promise<void>;
   /** Why this node must stay in service for now; undefined when it may be drained. */
   whyNeeded: (node: string) => Promise<string | undefined>;
@@ -28,6 +28,7 @@ export interface DrainPorts {
   evict: (node: string) => Promise<Refusal[]>;
   observe: (node: string) => Promise<ServingNode>;
   uncordon: (node: string) => Promise<void>;
+  /** Prints a line of progress. */
   tell: (text: string) => void;
   /** Seconds that a drain may take. */
   drainSeconds: number;

@@ -10,7 +10,7 @@ const EVERY_MS = 500;
 /** A snapshot of the running operation; undefined when no operation is running. */
 export type OperationSnapshot = { since: string; round: number; running: string[] } | undefined;
 
-/** Whether all steps that were planned before the pause are known to be finished. */
+/** `over`: all steps that were planned before the pause have finished. `unseen`: this was not checked, or the check failed. */
 export type EarlierStepsState = 'over' | 'unseen';
 
 /**
@@ -43,9 +43,9 @@ export async function waitForStepsBeforePause(
 }
 
 /**
- * Whether steps planned before the pause may still run. `first` is the first snapshot taken after the pause was recorded. A round is
- * counted only after planning, so both `first.round` and the next round may have been planned before the pause. All later rounds and
- * operations were planned after the pause. Pure.
+ * Whether steps planned before the pause may still run. `first` is the first snapshot taken after the pause was recorded. The round
+ * counter increases only after a round is planned, so both `first.round` and the next round may have been planned before the pause. All
+ * later rounds and operations were planned after the pause. Pure.
  */
 export function mayEarlierStepsRun(first: OperationSnapshot, now: OperationSnapshot): boolean {
   if (first === undefined || now === undefined || now.since !== first.since) return false;

@@ -163,6 +163,7 @@ function fileWriteComplaint(error: unknown): Complaint | undefined {
 /** Whether the same request may succeed a moment later, because a server or the worker is restarting. */
 export function isTransientTemporalError(error: unknown): boolean {
   const inner = error instanceof ServiceError ? error.cause : error;
+  // 1 is CANCELLED, 4 is DEADLINE_EXCEEDED, 8 is RESOURCE_EXHAUSTED, and 9 is FAILED_PRECONDITION.
   return isGrpcServiceError(inner) && [1, 4, 8, 9, UNAVAILABLE].includes(inner.code);
 }
 

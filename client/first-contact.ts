@@ -7,7 +7,9 @@ import type { Session } from './session.ts';
 import { askPerson, canAsk, stderr } from './terminal.ts';
 
 interface HostKeyConfirmation {
+  /** The YAML text of the proposed declaration. */
   text: string;
+  /** The proposed declaration. */
   wished: Declaration;
   /** Undefined for a new cluster. */
   accepted: Declaration | undefined;
@@ -18,8 +20,8 @@ interface HostKeyConfirmation {
 /**
  * Control planes receive the cluster's keys. So a person has to confirm the SSH host keys of new control planes that declare no key.
  * Without a terminal, or with `--yes`, the first key that each server shows is accepted.
- * With `ssh.require_host_keys`, the command fails instead. That setting also makes it fail if a server does not answer, because nobody
- * can confirm a key that was not displayed.
+ * With `ssh.require_host_keys`, the command fails instead. With that setting, the command also fails if a server does not answer, because
+ * nobody can confirm a key that was not displayed.
  * @throws CkeError InvalidRequest when the answer is not yes, or when a required host key is missing
  */
 export async function confirmHostKeys(

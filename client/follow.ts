@@ -68,7 +68,7 @@ function durationOf({ lastStartedAt, lastFinishedAt }: ClusterStatus): Pick<Foll
   return { durationMs: Date.parse(lastFinishedAt) - Date.parse(lastStartedAt) };
 }
 
-/** The steps of each finished operation, keyed by its end time. `old` marks an operation that ended before this command began to watch. */
+/** Steps by the end time of their operation. `old` marks an operation that ended before this command began to watch. */
 type StepsByOperation = Record<string, 'old' | string[]>;
 
 /**

@@ -52,7 +52,7 @@ export interface QueuedMachine {
   name: string;
   stage: string;
   because: string;
-  /** Set once the entry is finished. */
+  /** Set once the reboot or repair has ended but its entry is still in the queue. */
   state?: 'over';
 }
 

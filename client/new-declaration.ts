@@ -5,7 +5,7 @@ import { type DeclarationParseResult, parseDeclaration } from '../cluster/declar
 
 export interface NewCluster {
   name: string;
-  /** `controlPlanes` and `workers` hold the addresses of the nodes. */
+  /** Addresses of the control planes. `workers` holds those of the worker nodes. */
   controlPlanes: string[];
   workers: string[];
   /** The SSH user for the nodes. */
@@ -17,7 +17,7 @@ export interface NewCluster {
 /** Writes YAML 1.1, which quotes words such as `yes` and `no`, so that every parser reads them as strings. */
 const yaml = (value: object): string => stringify(value, { version: '1.1' });
 
-/** Default subnets. A pair is skipped if it contains a node's address. */
+/** Default subnets, in order of preference. A pair is skipped if one of its subnets contains a node's address. */
 const subnets = [
   { service: '10.96.0.0/16', pod: '10.244.0.0/16' },
   { service: '172.30.0.0/16', pod: '172.31.0.0/16' },

@@ -1,6 +1,6 @@
 import { duration } from './output.ts';
 
-/** How long a command keeps waiting for a server that is down: long enough for a restart, short enough for scripts. */
+/** How long a command keeps waiting for a server that is down: long enough for a server restart, short enough for scripts. */
 const longestMilliseconds = 120_000;
 
 /** Measures how long requests have gone unanswered. Pure except for its clock. */

@@ -68,8 +68,8 @@ export interface WaitOptions {
 }
 
 /**
- * Adds `--wait` and `--no-wait`. The help shows only the flag that changes the command's default. If the default is not to wait, `-w` is
- * short for `--wait`.
+ * Adds `--wait` and `--no-wait`. `habit` is the command's default, and the help shows only the flag that changes it. If the default is
+ * not to wait, `-w` is short for `--wait`.
  */
 export function withWait(command: Command, { habit, help }: { habit: 'waits' | 'returns'; help: string }): Command {
   const wait = new Option('--wait', help);

@@ -12,8 +12,9 @@ interface User {
 }
 
 /**
- * Wraps the store (the management etcd) so that each change records its requester, who may be barred from approving it. For a user
- * with a login, the worker writes the change under the name in the user's certificate. On the manager itself, the client writes directly.
+ * Wraps the store (the management etcd) so that each change records its requester: the approval policy may require a second person.
+ * For a user with a login, the worker writes the change under the name in the user's certificate. On the manager itself, the client
+ * writes directly.
  */
 export function personalStore(store: Store, { person, temporal }: User): Store {
   const by = operatorName({ person });

@@ -11,19 +11,23 @@ export type Sample =
   | { seen: 'silence'; because: string };
 
 export interface PhaseTrack {
-  /** When the current phase began, in milliseconds since the start. */
+  /** When the current phase began, in milliseconds since the client started following the operation. */
   since: number;
   phase: Phase | 'queued';
   /** Whether steps of the phase were seen. A phase without steps is not printed. */
   atWork: 'not yet' | 'seen';
+  /** Number of steps that the operation had finished when the current phase began. */
   stepsDoneBefore: number;
   stepsDone: number;
   /** When each running step was first seen, for the estimate of the remaining time. */
   stepSince: Record<string, number>;
   running: OperationProgress['running'];
   waits: OperationProgress['waits'];
+  /** When Temporal or the worker stopped answering; absent while both answer. */
   silentSince?: number;
+  /** Identities of the blockers that were already printed. */
   blockersSaid: string[];
+  /** Retry reasons that were already printed. */
   retriesSaid: string[];
 }
 

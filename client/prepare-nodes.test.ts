@@ -12,6 +12,7 @@ const small: Lack = { what: 'it has 1024 MiB of memory', cure: advice('give it 1
 interface Story {
   /** For each node, the missing prerequisites that successive inspections find. The last result repeats. */
   looks: Record<string, Lack[][]>;
+  /** The user’s answers to successive prompts. */
   answers?: ('yes' | 'no')[];
   fails?: string;
 }

@@ -10,10 +10,12 @@ export type PrerequisiteCheck =
 export type PreparedNode = { node: string; ran: string[] } & PrerequisiteCheck;
 
 export interface PreparePorts {
+  /** Checks a node's prerequisites. */
   look: (node: string) => Promise<PrerequisiteCheck>;
   /** Runs a command as root on a node. Returns the error text if the command failed, otherwise undefined. */
   run: (node: string, command: string) => Promise<string | undefined>;
   agree: (question: string) => Promise<boolean>;
+  /** Prints a message for the user. */
   tell: (text: string) => void;
 }
 
@@ -44,8 +46,10 @@ export async function prepareNodes(
 
 interface NodeToFix {
   name: string;
+  /** The fixes that were already tried, each as its commands joined by newlines. */
   tried: Set<string>;
   ran: string[];
+  /** The fixes to run, each a list of commands. */
   cures: (readonly string[])[];
 }
 

@@ -67,7 +67,7 @@ function inheritSettings(command: Command): void {
   }
 }
 
-/** The commands in the order of `--help`, grouped by its headings. */
+/** The commands in the order of `--help`, grouped by help heading. */
 const commands = (): Record<string, Command[]> => ({
   'Build and change a cluster:': [
     newCommand(),

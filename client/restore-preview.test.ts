@@ -42,7 +42,7 @@ afterEach(() => {
 
 const run = (...words: string[]) => program().parseAsync(words, { from: 'user' });
 
-test('the preview shows the snapshot, what is lost, where the old data stay, and which machines are given up', () => {
+test('the preview shows the snapshot, what is lost, where the old data stay, and which machines are declared lost', () => {
   const source = { snapshot, at: '2026-01-01T00:30:00Z', revision: '4711' };
   const text = previewText({ cluster: 'demo', source, nodes: ['cp-1', 'cp-4'], members, lost: ['cp-2'] });
   expect(text).toMatch(/cp-1 +intact +900 +4811 +\/var\/lib\/etcd-cke\/m-1/u);

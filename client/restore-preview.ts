@@ -22,7 +22,7 @@ export interface RestorePreview {
   nodes: string[];
   /** The old etcd members, with the state of their data. */
   members: Survivor[];
-  /** Machines that a person has declared lost. */
+  /** Machines that a person has declared permanently out of service (`--lost`). */
   lost: string[];
 }
 

@@ -63,7 +63,7 @@ function openSession(settings: Settings, person: Person | undefined): { session:
   return { session, close };
 }
 
-/** Timeout for connecting to etcd. It is long because a busy machine needs seconds; a stopped server still refuses at once. */
+/** Timeout for connecting to etcd. It is long because a busy machine needs seconds. If etcd is down, the connection fails at once. */
 const storeMilliseconds = 15_000;
 
 export function openStore({ etcd, ssh }: Settings, person?: Person): Store {

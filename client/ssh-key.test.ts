@@ -11,7 +11,7 @@ class Site implements SshKeyPorts {
   calls = 0;
   dies = Infinity;
 
-  /** Applies `change`. Simulates the process being killed just before or just after it, at the point numbered `dies`. */
+  /** Applies `change`. There is a numbered kill point before and after each change; the process is killed at point `dies`. */
   private async step(change: () => void): Promise<void> {
     if (this.calls++ === this.dies) throw new Error('killed');
     change();

@@ -11,7 +11,7 @@ export interface SshKeyPorts {
 }
 
 export interface SshKeyRotation {
-  /** `done`, or the stage that is not complete. */
+  /** `done`, or the stage that failed on some servers: adding the new key (`authorising`) or removing the old key (`withdrawing`). */
   state: 'done' | 'authorising' | 'withdrawing';
   servers: ServerOutcome[];
 }

@@ -275,7 +275,7 @@ test.each<[what: string, change: Partial<ClusterView>, code: number, next: strin
     'cke-client reboot w-1 --cluster prod (once',
   ],
   [
-    'a drain that a disruption budget holds up',
+    'a drain that is blocked by a disruption budget',
     { reboots: [{ ...ofNode, stage: 'postponed' }] },
     0,
     'cke-client history',

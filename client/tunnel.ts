@@ -10,7 +10,10 @@ export interface Tunnel {
   close(): void;
 }
 
-/** Maps each forwarded local port to its remote address. Entries are never removed, because errors are printed after the tunnel closes. */
+/**
+ * Maps each forwarded local port to its remote address and its SSH destination (`machine`). Entries are never removed, because errors are
+ * printed after the tunnel closes.
+ */
 const forwardedPorts = new Map<string, { address: string; machine: string }>();
 
 /** Replaces forwarded local ports in `text` with the manager's addresses, e.g. `127.0.0.1:7233 (through alice@manager)`. */

@@ -21,7 +21,7 @@ test('a file without a Kubernetes version keeps the cluster’s current version'
   expect(latest).toBe(stored);
 });
 
-test('a rule added later does not refuse the already accepted declaration, but does refuse an edited copy', async () => {
+test('an accepted declaration stays valid although it breaks a newer rule, but an edited copy is refused', async () => {
   const text = document({ certificates: 'certificates: {lifetime_hours: 1000000}' });
   const { declaration } = await judge(text, { ...stored, text });
   expect(declaration.certificates.lifetime_hours).toBe(1_000_000);

@@ -8,7 +8,7 @@ import { parseDeclarationOffline, readDeclaration } from './declaration-file.ts'
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
-/** A declaration to apply, or to compare. */
+/** A declaration file that the user passed to a command such as `apply` or `plan`. */
 export interface GivenDeclaration {
   file: string;
   text: string;

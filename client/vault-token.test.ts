@@ -42,15 +42,15 @@ test.each([
     'depip.svh',
   ],
   [
-    'standard input, and empty input is an error',
+    'standard input, which must not be empty',
     '{ vaultTokenStdin: true }',
     '',
     'hvs.set',
     'standard input is empty',
   ],
   ['VAULT_TOKEN', '{}', 'hvs.piped\n', 'hvs.set', 'tes.svh'],
-  ['no source: without a terminal to prompt on, this is an error', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
-])('the token comes from %s', async (_, options, input, token, said) => {
+  ['none, which is an error without a terminal to prompt on', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
+])('token source: %s', async (_, options, input, token, said) => {
   const { stdout } = await tryRun(execPath, program(options), { input, env: { ...env, VAULT_TOKEN: token } });
   expect(stdout).toBe(`${said}\n`);
 });

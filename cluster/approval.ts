@@ -14,7 +14,7 @@ export interface ApprovalSubject {
   revision: number;
 }
 
-/** A step that waits for approval. It does not block the other steps. */
+/** A step that waits for approval. The other steps run in the meantime. */
 export interface PendingApproval extends ApprovalSubject {
   /** Hash of the `ApprovalSubject` fields, including `revision`. No other change affects the hash. */
   fingerprint: string;
@@ -63,7 +63,7 @@ export const noApprovalAnswers: ApprovalFacts = {
 /** The `kind` of the approval request for a CA rotation. */
 export const rotationKind = 'rotate-ca';
 
-/** The `kind` of the approval request for changing the Secrets encryption key without a control plane that can't be observed. */
+/** The `kind` of the approval request for excluding an unobservable control plane from a change of the Secrets encryption key. */
 export const exclusionKind = 'change-encryption-key-without';
 
 /** The text that is hashed to get a fingerprint. */

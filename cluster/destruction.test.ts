@@ -34,10 +34,10 @@ test.each<
 });
 
 test.each([
-  ['not without a recorded order to destroy the cluster', { cluster: 'wanted', container: 'absent' }, 'refused'],
+  ['not without a recorded request to destroy the cluster', { cluster: 'wanted', container: 'absent' }, 'refused'],
   ['not while etcd is running on the data', { cluster: 'given up', container: 'running' }, 'refused'],
   ['unknown if the state of the etcd container is unknown', { cluster: 'given up', container: 'unknown' }, 'unknown'],
-  ['yes, if a person ordered it and etcd is stopped', { cluster: 'given up', container: 'stopped' }, 'allowed'],
+  ['yes, if a person requested the destruction and etcd is stopped', { cluster: 'given up', container: 'stopped' }, 'allowed'],
 ] as const)('W-01: may the data of a current etcd member be discarded? %s', (_, facts, kind) => {
   expect(mayWipeForDestruction(facts).kind).toBe(kind);
 });

@@ -4,10 +4,10 @@ import type { ClusterRecords } from './observation.ts';
 /** What happens to etcd's data. `trash` moves the data to a trash directory on its node; `purge` deletes it immediately. */
 export type EtcdDataPolicy = 'trash' | 'purge';
 
-/** An operator's order to destroy a whole cluster. The order is stored in the management etcd. No operation starts while it exists. */
+/** An operator's request to destroy a whole cluster, stored in the management etcd. No operation starts while the request exists. */
 export interface Destruction {
   by: string;
-  /** When the order was given (RFC 3339). */
+  /** When the destruction was requested (RFC 3339). */
   at: string;
   data: EtcdDataPolicy;
   /** Revision of the declaration that is used to connect to the nodes. */
@@ -18,7 +18,7 @@ export interface Destruction {
   epoch: number;
   /** When the destruction ended (RFC 3339); absent while it is running. */
   finishedAt?: string;
-  /** Nodes that could not be cleaned. This field is set when the destruction ends. A repeated order cleans only these nodes. */
+  /** Nodes that could not be cleaned. This field is set when the destruction ends. A repeated request cleans only these nodes. */
   left?: UncleanedNode[];
 }
 
@@ -27,7 +27,7 @@ export interface UncleanedNode {
   because: string;
 }
 
-/** Returns `given up` while a destruction with this epoch is running, and `wanted` otherwise. Pure. */
+/** Returns the cluster's state: `given up` while a destruction with this epoch is running, and `wanted` otherwise. Pure. */
 export const destructionStateOf = (order: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
   order?.epoch === epoch && order.finishedAt === undefined ? 'given up' : 'wanted';
 

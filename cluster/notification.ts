@@ -3,12 +3,12 @@ import type { Declaration } from './declaration/declaration.ts';
 import type { NotificationEvent, Webhook } from './declaration/maintenance.ts';
 import type { OperationReport } from './plan.ts';
 
-/** A webhook notification, sent only once. Fields and variables call it a story. */
+/** A webhook notification, sent only once. Some fields call it a `story`. */
 export interface Notification {
   event: NotificationEvent;
   /**
-   * The keys identify what the story is about. They contain no numbers that change over time. A story whose keys were all sent before is
-   * not sent again.
+   * The keys identify what the notification is about. They contain no numbers that change over time. A notification whose keys were all
+   * sent before is not sent again.
    */
   keys: string[];
   /** The first line. */
@@ -25,12 +25,12 @@ export function subscriptionsOf({ notifications }: Pick<Declaration, 'notificati
   return notifications.webhooks.map(({ name, events }) => ({ name, events }));
 }
 
-/** Keys of the stories that were already sent, by event. The cluster's long-running entity workflow stores these keys. */
+/** Keys of the notifications that were already sent, by event. The cluster's long-running entity workflow stores these keys. */
 export type SentNotificationKeys = Partial<Record<NotificationEvent, string[]>>;
 
 const maxBodyLines = 20;
 
-/** All stories of a report, including those that were already sent. Pure. */
+/** All notifications of a report, including those that were already sent. Pure. */
 export function notificationsOf(cluster: string, report: OperationReport): Notification[] {
   const { outcome, blockers, failed, pending = [], expiring = [], revision } = report;
   const loops = blockers.filter(({ code }) => code === 'CrashLoop');
@@ -73,8 +73,8 @@ export function notificationsOf(cluster: string, report: OperationReport): Notif
 }
 
 /**
- * Returns the stories that have to be sent, and the keys to remember. A `converged` story is sent only after a problem, that is, if
- * `told` has keys for another event. Pure.
+ * Returns the notifications that have to be sent, and the keys to remember. A `converged` notification is sent only after a problem,
+ * that is, if the keys sent so far include another event. Pure.
  */
 export function unsentNotifications(
   stories: Notification[],

@@ -271,6 +271,7 @@ export interface RepairRecord extends RepairRequest {
   /** When the health check last reported that the machine is not healthy. */
   unhealthyAt?: string;
   postponed?: Postponement;
+  /** Set once the repair has ended. */
   over?: { result: 'succeeded' | 'failed' | 'cancelled'; at: string; because: string };
 }
 
@@ -327,10 +328,15 @@ export interface Membership {
   /** Directory below /var/lib/<volume_name>, e.g. `m-3f9c2a`. */
   directory: string;
   memberId?: string;
-  /** `removed` means that the node is not a member any more. The container and the data directory may still be on the node. */
+  /**
+   * - `first-start`: the member uses the container spec for its first start, which allows an empty data directory.
+   * - `settled`: the member uses the spec for all later starts, which makes etcd exit if the data are missing.
+   * - `removed`: the node is not a member any more. The container and the data directory may still be on the node.
+   */
   state: 'first-start' | 'settled' | 'removed';
 }
 
+/** The attributes that we have set on a Node object: keys of labels and annotations, and `key:effect` of taints. */
 export interface OwnedAttributes {
   labels: string[];
   annotations: string[];

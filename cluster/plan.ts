@@ -21,6 +21,7 @@ export interface Blocker {
 
 /** A condition that is expected to clear without a step. The cluster is observed again soon. */
 export interface Wait {
+  /** What is being waited for. */
   on: string;
   because: string;
   /**

@@ -6,7 +6,7 @@ import { CkeError } from './errors.ts';
 import type { ClusterRecords, Postponement, RepairRecord } from './observation.ts';
 
 /**
- * The stage of a machine's repair. `repairing` means that a repair command has run: the manager is now waiting for the machine to become
+ * The stage of a machine's repair. `repairing` means that a repair command has run: this program is now waiting for the machine to become
  * healthy, or is about to run the next repair step.
  */
 export type RepairStage =

@@ -21,7 +21,7 @@ export const countShares = ({ nodes }: WithNodes): number => Math.max(2, Math.ce
 
 /**
  * Returns the worker nodes of a share; shares are numbered from 0. Nodes are assigned round-robin, because neighbours in the declaration
- * are often in the same rack. If that rack loses power, its unreachable nodes delay all shares equally.
+ * are often in the same rack. When a rack loses power, its unreachable nodes are then spread over all shares instead of delaying one.
  */
 export function nodesOfShare(
   { nodes }: WithNodes,

@@ -69,6 +69,7 @@ export interface ComponentView {
   component: Component;
   state: ContainerObservation['state'] | 'absent' | 'unknown';
   upSeconds: number;
+  /** `healthy`, `absent`, `unknown`, or the health state followed by its reason. */
   health: string;
   /** Tag of the image that the container was created from. */
   version?: string;

@@ -38,7 +38,7 @@ describe('which address does a new node get?', () => {
     expect(nextNodeAddress('10.88.7.0/24', ['10.88.7.11', '10.88.7.13'])).toBe('10.88.7.12');
   });
 
-  test('none: an error is thrown when all addresses are taken', () => {
+  test('an error is thrown when all addresses are taken', () => {
     const used = Array.from({ length: 240 }, (_, i) => `10.88.7.${i + 11}`);
     expect(() => nextNodeAddress('10.88.7.0/24', used)).toThrow(/no free address/);
   });

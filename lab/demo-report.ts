@@ -12,6 +12,7 @@ export interface ReportInput {
   readonly bootstrap: Operation;
   readonly fromNodes: NodeAnswers;
   readonly fromPod: PodAnswers;
+  /** The second reconcile, which should find nothing to do. */
   readonly later: Operation;
 }
 

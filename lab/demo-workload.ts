@@ -4,6 +4,7 @@ import { demoCommandError, runForOutput } from './demo-commands.ts';
 import type { Lab } from './lab.ts';
 
 const attempts = 40;
+/** In milliseconds. */
 const betweenAttempts = 500;
 
 export async function runWorkload(lab: Lab): Promise<void> {

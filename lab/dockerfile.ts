@@ -41,7 +41,7 @@ function rootLines({ facts: { root, iptables }, debian, busybox, arrange = [] }:
 
 /**
  * Fills /stage with a shell, seven tools, the programs of four packages, and the libraries that all of these load. Also copies
- * /etc/protocols and /etc/services, which every distroless image has. Without these names of protocols and ports, a restarted kube-proxy
+ * /etc/protocols and /etc/services, which every distroless image has. Without these two files, a restarted kube-proxy
  * doesn't recognise its own nftables rules and deletes them.
  */
 const stageIptables = [

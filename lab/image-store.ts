@@ -91,6 +91,7 @@ interface BuildOptions {
   readonly toolchain: Toolchain<ToolName>;
   readonly recipes: readonly ImageRecipe[];
   readonly from?: string;
+  /** Reports what is being built, for the progress line. */
   readonly detail: (text: string) => void;
 }
 
@@ -146,6 +147,7 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
 
 type BuildStepOptions<Needed extends keyof BuildOptions> = Pick<BuildOptions, Needed> & {
   readonly pid: number;
+  /** The build's temporary directory. */
   readonly work: string;
 };
 

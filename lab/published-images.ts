@@ -10,11 +10,12 @@ export interface ImageFacts {
   readonly program: string;
   /** File capabilities of the main program. The kernel refuses to execute the program in a container that is denied these capabilities. */
   readonly capabilities?: 'cap_net_bind_service=+ep';
-  /** `wrapper`: `iptables`, `iptables-save` etc. are links to a script. Its first call repoints them to the nft or legacy variant. */
+  /** `wrapper`: `iptables`, `iptables-save` etc. are links to a script that, on its first call, repoints them to nft or legacy. */
   readonly iptables?: 'wrapper';
   /** The image's PATH. If omitted, the container runtime sets its default PATH. */
   readonly path?: string;
   readonly user: string;
+  /** The image's WORKDIR. */
   readonly directory: string;
   readonly entrypoint: readonly string[];
   readonly command?: readonly string[];

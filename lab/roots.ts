@@ -28,7 +28,7 @@ const basePackages = (
   'haproxy unbound procps busybox-static openssl ca-certificates'
 ).split(' ');
 
-/** Additional packages for a node, which an operator would install on a server before Kubernetes. */
+/** Additional packages for a node: what an operator would install on a server before installing Kubernetes. */
 const nodePackages = ['docker.io', 'containerd', 'runc', 'openssh-server', 'containernetworking-plugins', 'tini'];
 
 /** All packages of a node on Debian releases after bookworm. They include docker-cli, because docker.io no longer depends on it. */
@@ -44,7 +44,9 @@ const installedPackages =
 export interface Roots {
   /** Cache key of both roots; it changes with the recipe and the package lists. */
   readonly key: string;
+  /** Path of the root file system on which images are based. */
   readonly base: string;
+  /** Path of the root file system of a `prepared` bookworm node. */
   readonly node: string;
 }
 

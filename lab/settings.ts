@@ -28,6 +28,7 @@ export interface EnvironmentOptions {
   readonly paths: LabPaths;
   /** Vault's root token, for the operator's `cke-client init`. */
   readonly vaultToken: string;
+  /** The current value of PATH. */
   readonly path: string;
 }
 

@@ -123,6 +123,7 @@ export function pathsOf(stateDirectory: string) {
     kubeconfig: at('kubeconfig'),
     bin: at('bin'),
     sshKey: at('ssh', 'id_ed25519'),
+    /** The PID file of a process. */
     record: (name: string) => at('run', `${name}.pid`),
     log: (name: string) => at('log', `${name}.log`),
     server: (name: string) => at(name),

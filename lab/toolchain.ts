@@ -115,7 +115,7 @@ function batchesOf(names: readonly ToolName[]): Batch[] {
 const noDebugInformation = '-gcflags=all=-dwarf=false';
 
 /**
- * Collect garbage less often, since that takes much of the compiler's time. With GOMEMLIMIT at 2 GiB, two compilers still fit in the
+ * Garbage collection takes much of the compiler's time, so run it less often. With GOMEMLIMIT at 2 GiB, two compilers still fit in the
  * demo's 6 GiB.
  */
 const goGcEnvironment = { GOGC: '400', GOMEMLIMIT: '2GiB' };

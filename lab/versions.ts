@@ -15,7 +15,9 @@ type OlderEtcd = typeof previousVersions.etcd;
 
 interface Module {
   readonly version: string;
+  /** Go build tags. */
   readonly tags: string;
+  /** Linker flags that write the version into the programs. */
   readonly stamp: readonly string[];
 }
 

@@ -17,7 +17,7 @@ export interface WorkerOptions {
   readonly checkout?: string;
 }
 
-/** Starts workers `from` (default 1) to `count` unless they are running. Returns their PIDs once they poll. Throws LabError. */
+/** Starts workers `from` (default 1) to `count` unless they are running. Returns their PIDs once /healthz answers. Throws LabError. */
 export async function startWorkers(lab: LabRecord, paths: LabPaths, options: WorkerOptions = {}): Promise<number[]> {
   const { from = 1, count = from, environment = {}, checkout = repository } = options;
   const pids: number[] = [];
@@ -53,7 +53,7 @@ export async function startWorkers(lab: LabRecord, paths: LabPaths, options: Wor
   return pids;
 }
 
-/** PATH with etcd and etcdutl, which restore drills need. The worker's published image includes both. */
+/** PATH with etcd and etcdutl, which the worker needs to test-restore a backup. The worker's published image includes both. */
 function pathWithEtcd(): string {
   return `${process.env.PATH}:${join(cacheDirectory(), 'bin')}`;
 }

@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import program from '../package.json' with { type: 'json' };
 import { importsOf, loadedFrom } from './imports.ts';
 
-// Compiles the program to `build/`, from which two packages are made. cke-temporal uses the checkout's package.json. cke-client is
-// `build/` itself without the worker.
+// Compiles the program to `build/`, from which two packages are made. The package cke-temporal uses the checkout's package.json.
+// The package cke-client is `build/` itself, without the worker.
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const build = join(root, 'build');

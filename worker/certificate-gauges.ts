@@ -11,6 +11,7 @@ type HeldCertificate = ReturnType<typeof allHeldCertificates>[number];
 /** The data that the gauges need about a cluster. The rest of an observation is large, so it is not kept. */
 interface ClusterCertificates {
   renewBeforeHours: number;
+  /** The certificates that are installed on the cluster's nodes. */
   held: HeldCertificate[];
 }
 

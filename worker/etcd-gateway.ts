@@ -16,6 +16,7 @@ import { callerOf, type Certificate, type ClientPort, openClientPort } from './c
 export interface EtcdGatewayOptions {
   /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
   address: string;
+  /** The gateway's server certificate and key, and the CA of the clients' certificates. */
   shown: Certificate;
   /** Connection to the management etcd, with all rights. */
   etcd: Pick<StoreConnection, 'read' | 'write'>;
@@ -62,6 +63,7 @@ export function serveEtcdGateway({ address, shown, etcd, rightsOf }: EtcdGateway
 
 /** A key range that one part of a request reads or writes. */
 interface KeyAccess extends Range {
+  /** The permission that the access needs. */
   may: 'Read' | 'Write';
 }
 

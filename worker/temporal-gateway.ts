@@ -15,6 +15,7 @@ import { encodeWithSender, roleAllowsRequest, methods } from './temporal-rights.
 export interface GatewayOptions {
   /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
   address: string;
+  /** The gateway's server certificate and key, and the CA of the clients' certificates. */
   shown: Certificate;
   /** Temporal's address, and the manager's own client certificate for Temporal. */
   temporal: { address: string } & Certificate;

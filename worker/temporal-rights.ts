@@ -17,7 +17,7 @@ type TemporalAction =
   | { kind: 'end'; id: string }
   | { kind: 'other' };
 
-/** A decoded request: `acts` are checked against the role, and `encode` returns the bytes to forward. */
+/** A decoded request: its actions (`acts`) are checked against the role, and `encode` returns the bytes to forward. */
 interface DecodedRequest {
   acts: readonly TemporalAction[];
   encode: () => Buffer;
@@ -65,7 +65,7 @@ const operatorWorkflows = [
   'writeForPerson',
 ];
 
-/** Whether the role allows the act. A request that only reads has no acts, so it needs no permission. */
+/** Whether the role allows the action. A request that only reads has no actions, so it needs no permission. */
 function roleAllowsAction(role: PersonRole, act: TemporalAction): boolean {
   switch (role) {
     case 'viewer':

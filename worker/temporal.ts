@@ -55,7 +55,7 @@ export interface WorkerParts {
   /** The workflow code as one file. */
   bundle: string;
   activities: Partial<Activities>;
-  /** Absent in tests that read histories unencrypted. */
+  /** Encrypts payloads. Absent in tests that need unencrypted histories. */
   dataConverter?: DataConverter;
 }
 

@@ -5,6 +5,7 @@ import { runUnits, type RoundResult } from './round.ts';
 export interface BatchInput {
   step: Step;
   mandate: Mandate;
+  /** Maximum number of nodes on which the step runs at the same time. */
   lanes: number;
 }
 

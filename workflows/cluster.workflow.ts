@@ -44,6 +44,7 @@ interface ClusterState extends ClusterStatus {
   requestedBy: string;
   /** Number of successive operations that did not converge. */
   setbacks: number;
+  /** The latest wake event that no observation has covered yet. */
   woken?: WakeEvent;
   /** The saved plan that the next operation is to carry out. */
   planned?: PlannedChange;

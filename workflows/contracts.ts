@@ -64,7 +64,7 @@ export interface ReconcileRequest {
   /** Who asked, e.g. `alice@bastion`. */
   requestedBy: string;
   because: string;
-  /** A saved plan. The next operation compares the saved plan with its own plan, and then accepts or refuses the saved plan. */
+  /** A saved plan. The next operation accepts or refuses it after comparing it with a freshly computed plan. */
   planned?: PlannedChange;
 }
 
@@ -122,7 +122,7 @@ export interface ClusterStatus {
 export interface OperationProgress {
   round: number;
   phase: Phase;
-  /** The running steps, each with the number of finished nodes. */
+  /** The running steps, each with its number of finished nodes (`done`) and of all nodes (`of`). */
   running: { step: string; done: number; of: number }[];
   /** Titles of the last 1,000 finished units. A unit is a step's work on one node, or a whole step. */
   done: string[];
@@ -208,7 +208,9 @@ export const replacementProgress = defineQuery<ReplacementProgress>('replacement
 /** A person's request to rotate a CA, or instructions for a running rotation. */
 export interface RotateAuthority {
   cluster: string;
+  /** The CA or signing key to rotate. */
   of: Rotatable;
+  /** Who asks, and their instructions, such as nodes to exclude. */
   wish: RotationInstructions;
 }
 
@@ -241,6 +243,7 @@ export interface DestructionProgress {
   /** Nodes that still have to be cleaned. */
   waiting: string[];
   cleaned: string[];
+  /** Nodes that could not be cleaned. */
   left: UncleanedNode[];
 }
 

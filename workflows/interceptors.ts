@@ -12,8 +12,8 @@ import { argsOfSender } from './sender.ts';
 export function interceptors(): WorkflowInterceptors {
   let refusable = 0;
   /**
-   * A replay must accept the unencrypted inputs that its run accepted before this check existed. Each unencrypted input has its own patch
-   * id, because with one shared id that run would also accept all later unencrypted inputs.
+   * A run that is older than this check may have accepted unencrypted inputs, and must accept them again on replay. `patched` caches its
+   * result per id, so each unencrypted input gets its own id. With a shared id, such a run would also accept all later unencrypted inputs.
    */
   const isRefused = (args: unknown[]): boolean => {
     if (args.length > 0 && args.every(isFromManager)) return false;

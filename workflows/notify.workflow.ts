@@ -13,6 +13,7 @@ const { tellWebhook } = wf.proxyActivities<NotifyActivities>({
 
 export interface NotifyInput {
   cluster: string;
+  /** The notifications to send. */
   stories: Notification[];
   webhooks: Subscription[];
   /** Time of the notification, in RFC 3339 format. */

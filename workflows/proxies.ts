@@ -27,8 +27,8 @@ import { summaryOf, type ActivitySummaryInput } from './summaries.ts';
 const heartbeatTimeout = '10 seconds';
 
 /**
- * The retry policy of activities. `maximumAttempts` is high because a worker crash also uses up an attempt. If an activity throws an
- * error, `asActivities` stops the retries much sooner. Errors with the remedy `never` are not retried at all.
+ * The retry policy of activities. `maximumAttempts` is high because a worker crash also uses up an attempt. If the activity itself
+ * throws, `asActivities` stops the retries much sooner. Errors with the remedy `never` are not retried at all.
  */
 const retry = {
   initialInterval: '500 ms',

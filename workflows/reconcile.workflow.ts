@@ -19,7 +19,7 @@ export interface ReconcileInput extends ReconcileRequest {
   cluster: string;
   /** Number of subsets into which a large cluster's nodes are split for observation. Comes from the previous `Decision`. */
   shares?: number;
-  /** State that the previous run passed on when it continued as new. */
+  /** State that the previous run passed on when it continued as new. `spent` lists the approvals that its last round used. */
   carried?: { epoch: number; round: number; done: string[]; failed: UnitFailure[]; spent?: string[] };
 }
 
@@ -155,7 +155,7 @@ async function concludeOperation({ input, decision, state }: Conclusion): Promis
     revision: decision.revision,
     epoch: decision.epoch,
   };
-  // Always record an operation triggered by an event, so that the history shows a container crash even if Docker has since restarted it.
+  // Always record an operation triggered by an event, so that the history shows a crash even if Docker has restarted the container.
   const nothingHappened = report.outcome === 'converged' && report.done.length === 0 && input.requestedBy !== 'event';
   if (!nothingHappened) {
     wf.upsertSearchAttributes([{ key: searchAttributes.outcome, value: report.outcome }]);

@@ -32,7 +32,7 @@ export async function replaceNode({ carried, ...input }: ReplaceNodeInput): Prom
   };
   reportProgress(state);
   if (state.stage === 'checking') {
-    // From here on the replacement is declared, and cancelling does not undo it.
+    // Once this call succeeds, the replacement is declared, and cancelling the workflow does not undo it.
     const { revision } = await generalActivities.acceptDeclaration(input);
     reportProgress({ stage: 'reconciling', because: 'the declaration is accepted', revision });
     await wakeEntity(cluster, `${by} replaces ${old} with ${replacement}`);

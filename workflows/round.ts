@@ -39,6 +39,7 @@ export interface RoundResult {
 interface RoundInput {
   cluster: string;
   decision: Decision;
+  /** The operation's progress, which the round updates in place. */
   seen: OperationProgress;
   show: () => void;
 }

@@ -99,6 +99,7 @@ export interface CampaignCheckResult {
 
 export interface RotationRef {
   cluster: string;
+  /** What is rotated. */
   of: Rotatable;
 }
 
@@ -129,6 +130,7 @@ export interface RotationCheckResult {
 export interface RotationActivities {
   /** Creates the new issuer and begins the rotation, or resumes a running rotation. Throws RotationRefused. */
   beginRotation(input: RotationRef & RotationInstructions & { to: string }): Promise<Rotation>;
+  /** Applies a person's new instructions to a running rotation. */
   directRotation(input: RotationRef & RotationInstructions): Promise<Rotation>;
   lookAtRotation(input: RotationRef): Promise<RotationCheckResult>;
   /** Enters the next stage if `stage` is complete, and deletes the old issuer after the last stage. Idempotent. */
@@ -142,6 +144,7 @@ export interface RotationActivities {
 
 /** Progress of a rotation of the key that encrypts Secrets. */
 export interface KeyChangeCheckResult {
+  /** `moved` means that the key change has just entered its next stage. */
   state: 'moved' | 'waiting' | 'done';
   /** The current stage. Absent if no key change is in progress. */
   stage?: KeyChangeStage;

@@ -20,13 +20,13 @@ export interface Round {
    */
   epoch?: number;
   setAside: SetAside[];
-  /** A saved plan, passed only in the first round. Its declaration is accepted only if this round plans the same steps. */
+  /** A saved plan, passed only in the first round. The plan's declaration is accepted only if this round plans the same steps. */
   planned?: PlannedChange;
   /** Who requested the operation. The name is shown to people who are asked for an approval. */
   requestedBy?: string;
   /** Fingerprints of approvals whose steps were done since the last round. */
   spent?: string[];
-  /** Digests from `lookAtShare`, passed only in the first round. A node whose cached observation matches is not queried again. */
+  /** Digests from `lookAtShare`, passed only in the first round. A node is not queried again if its cached digest is listed. */
   nodeDigests?: string[];
 }
 
@@ -110,7 +110,7 @@ export interface ViewActivities {
 
 /** Daily maintenance of Vault. */
 export interface VaultUpkeepActivities {
-  /** Deletes one CA's expired certificates from Vault. Does nothing for the vault-kms CA if the cluster does not have that CA. */
+  /** Deletes one CA's expired certificates from Vault. The vault-kms CA is optional, and is skipped if it is absent. */
   tidyAuthority(input: { cluster: string; authority: Authority }): Promise<void>;
   /** Replaces this machine's Vault AppRole secret-id if less than a third of its lifetime is left. */
   renewSecretId(input: { cluster: string }): Promise<{ secretId: 'kept' | 'renewed' }>;

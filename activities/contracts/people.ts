@@ -2,7 +2,7 @@ import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 
 /**
  * Activities that write records to the management etcd on behalf of logged-in people. Approvals rely on the author names in these
- * records. A person's own etcd user may therefore not write them, since the person could forge a name.
+ * records. A person could forge such a name, so people's own etcd users may not write the records.
  */
 export interface PeopleActivities {
   setInventoryTemplate(input: { cluster: string; text: string; replaces: number; by: string }): Promise<void>;

@@ -57,7 +57,7 @@ export interface EtcdActivities {
   addLearner(input: NodeMandate): Promise<void>;
   /** Starts a learner for the first time, on its empty directory (W-04). */
   startLearner(input: NodeMandate): Promise<void>;
-  /** Records that the learner has data. From now on it is started with the `settled` spec, which fails on an empty data directory. */
+  /** Records that the learner has data. From now on the member starts with the `settled` spec, which fails on an empty data directory. */
   recordSettled(input: NodeMandate): Promise<void>;
   promoteLearner(input: NodeMandate & { memberId: string }): Promise<void>;
   /** Takes a member out of the member list, by its id. */
@@ -114,7 +114,7 @@ export interface RepairActivities {
    * Runs the health check. If the machine is healthy, runs `success_command` and ends the repair. Otherwise records the next repair step.
    */
   checkRepair(input: NodeMandate): Promise<void>;
-  /** Records the start of the next repair command, then runs the command. If it fails, the repair fails and NotHealthy is thrown. */
+  /** Records the start of the next repair command, then runs the command. If the command fails, fails the repair and throws NotHealthy. */
   repairMachine(input: NodeMandate): Promise<void>;
   /** Records that a drain was abandoned, and the earliest time for the next drain. The delay grows with each attempt. */
   postponeRepair(input: NodeMandate & { because: string }): Promise<void>;

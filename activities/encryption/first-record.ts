@@ -39,7 +39,7 @@ async function initialLocalCiphers(
 }
 
 /**
- * Pairs the first key with the declared provider. Any provider fits, because nothing has used the key since `cke-client init` created it.
+ * Pairs the first key with the declared provider. Any provider is safe: `cke-client init` created the key, and nothing has used it yet.
  */
 function withDeclaredProvider(cipher: Cipher, provider: LocalProvider | 'none' = 'none'): Cipher {
   const parts = splitCipher(cipher);

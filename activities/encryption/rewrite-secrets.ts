@@ -11,6 +11,7 @@ const secretsKeyPrefix = '/registry/secrets/';
 
 /** Keys per etcd request. The page is small because a Secret can be 1 MiB, and a response is limited to 64 MiB. */
 const pageSize = 50;
+/** How many Secrets are rewritten in parallel. */
 const lanes = 8;
 
 /** Milliseconds after which the activity returns with its progress so far. */
@@ -55,6 +56,7 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
   }
 }
 
+/** `torn`: the old transit key version wrapped the value's data key, but the value has the new key id. See `rotateTransitKeyAgain`. */
 const encryptionClassifierFor = (to: Cipher) => (value: Uint8Array) =>
   hasStaleWrappedKey(to, value) ? 'torn' : isWrittenWith(to, value) ? 'new' : 'old';
 

@@ -52,7 +52,7 @@ export interface EtcdClustersOptions {
 /** After a leadership transfer, the leader is checked up to `leaderChecks` times, `pauseMs` milliseconds apart. */
 const [leaderChecks, pauseMs] = [10, 100];
 
-/** How long the authentication status `enabled` is cached. It is cached because every query of it adds an entry to etcd's log. */
+/** How long the authentication status `enabled` is cached. Every AuthStatus call adds an entry to etcd's Raft log. */
 const authStatusCacheMs = 300_000;
 
 export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = {}): EtcdClusters {

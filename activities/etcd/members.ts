@@ -31,6 +31,7 @@ export interface MembershipClient {
 }
 
 interface MembershipPorts {
+  /** Observes the members afresh. @throws CkeError EtcdUnavailable */
   facts(reach: ObserveEtcd): Promise<ObservedEtcd>;
   gatewayOf(reach: EtcdTarget, member: EtcdMember): EtcdGateway;
   /** A connection to a voter in sync, preferably the leader. */

@@ -16,8 +16,8 @@ export type Probe =
   | { state: 'silent'; because: string };
 
 /**
- * Timeout of a TCP connection test, in milliseconds. The test comes before the etcd call if a machine did not answer its last probe. If
- * the machine is still down, the test fails much sooner than the call would.
+ * Timeout of a TCP connection test, in milliseconds. A machine that did not answer its last probe is tested before etcd is called.
+ * If the machine is still down, the test fails much sooner than the call would.
  */
 const connectMs = 500;
 

@@ -20,7 +20,7 @@ export interface SnapshotOrder {
   keep: number;
   /** Time limit of the transfer. */
   withinMs: number;
-  /** What happens if there is no snapshot. Error messages include this text after "and without a snapshot". */
+  /** The consequence of a failed snapshot. Error messages include this text after "and without a snapshot". */
   otherwise: string;
   /** The previous snapshot. The new snapshot must not have an older revision. */
   previous?: Pick<Snapshot, 'clusterId' | 'revision'>;

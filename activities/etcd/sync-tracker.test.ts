@@ -18,7 +18,7 @@ const etcd = (...members: EtcdMember[]): EtcdObservation => ({
   authentication: 'enabled',
 });
 
-/** Notes each observation at its given second. Returns each member's `sinceSeconds` after the last observation. */
+/** Passes each observation to the tracker at the given second. Returns each member's `sinceSeconds` after the last observation. */
 function look(...looks: [second: number, seen: EtcdObservation][]) {
   let now = 0;
   const steadiness = createSyncTracker(() => now * 1000);

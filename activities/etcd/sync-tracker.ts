@@ -1,7 +1,7 @@
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import type { EtcdObservation } from '../../cluster/observation.ts';
 
-/** After a longer gap between two observations, each member's time in sync restarts at 0, since the member may have lagged unseen. */
+/** If two observations are further apart than this, each member's time in sync restarts at 0: the member may have lagged unseen. */
 const longestGapMilliseconds = 90_000;
 
 interface SyncHistory {

@@ -117,7 +117,7 @@ test('a retry succeeds if the approved removals were carried out but recording t
   expect(revisions).toHaveLength(2);
 });
 
-test('a lost control plane is replaced, unless the rules for etcd refuse it', async () => {
+test('a lost control plane is replaced if etcd’s safety rules allow the change', async () => {
   const { activities, state } = world();
   await activities.applyInventory(person);
   state.machines = machines(10).slice(1);

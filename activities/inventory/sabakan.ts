@@ -11,7 +11,7 @@ const query = `query ckeSearch($having: MachineParams, $notHaving: MachineParams
   }
 }`;
 
-/** As in CKE: boot servers are not used for Kubernetes, and retired machines count as gone. */
+/** As in the original CKE: boot servers are not used for Kubernetes, and retired machines count as gone. */
 const defaultQueryVariables = { having: null, notHaving: { roles: ['boot'], states: ['RETIRED'] } };
 
 const answerSchema = z.object({

@@ -5,8 +5,8 @@ import { deletePod, podKey } from './drain.ts';
 import type { ApiServer } from './servers.ts';
 
 /**
- * Deletes a node's pods of DaemonSets with the update strategy OnDelete, so that they are recreated from the current template. This
- * is done for a reboot, which interrupts the pods anyway.
+ * Deletes the node's DaemonSet pods whose update strategy is OnDelete, so that they are recreated from the current template.
+ * Called before a reboot, which interrupts the pods anyway.
  */
 export async function deleteOnDeletePodsAt(server: ApiServer, node: string): Promise<void> {
   const path = pathOf({ apiVersion: 'apps/v1', plural: 'daemonsets' });

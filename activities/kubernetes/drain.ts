@@ -15,7 +15,7 @@ export interface RefusedEviction {
 /** Time limit for one pass over a node's pods. Pods that the pass does not reach are evicted in the next pass, which follows soon. */
 const evictionPassMilliseconds = 20_000;
 
-/** Time limit for the dry run. The dry run and the following pass must end before the activity times out after two minutes (E-04). */
+/** Time limit for the dry run. The dry run and the following pass must both fit into the activity's two-minute timeout (E-04). */
 const dryRunMilliseconds = 60_000;
 
 export const podKey = ({ metadata }: Pod): string => `${metadata?.namespace}/${metadata?.name}`;

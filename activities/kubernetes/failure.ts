@@ -33,7 +33,7 @@ export function isMissing(error: unknown): boolean {
   return classifyKubernetesError(error).kind === 'missing';
 }
 
-/** Whether the API server does not serve the requested path at all. This happens if the CRD of a declared kind is missing. */
+/** Whether the error means that the API server does not serve the path at all. This happens if the CRD of a declared kind is missing. */
 export const isPathNotServed = (error: unknown): boolean =>
   error instanceof ApiRefusal && error.code === 404 && typeof statusOf(error.body) === 'string';
 

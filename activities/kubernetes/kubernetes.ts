@@ -59,7 +59,7 @@ export interface Kubernetes {
   probe(input: { cluster: string; address: string; credentials: ClientCredentials }): Promise<Health>;
   /** Returns the hash of the KMS key id that the API server of one control plane reports. Never throws. */
   kmsKeyId(input: { address: string; credentials: ClientCredentials }): Promise<KmsKeyId>;
-  /** Observes nodes, endpoints and built-in objects. Never throws for a cluster that does not answer. */
+  /** Observes nodes, endpoints, built-in objects, and the pods to evict from the nodes `podsOn`. Never throws if no API server answers. */
   observe(
     input: Omit<ApiServers, 'cluster'> & { declaration: Declaration; podsOn?: readonly string[] },
   ): Promise<KubernetesObservation>;
@@ -93,7 +93,7 @@ export interface Kubernetes {
   uncordon(input: ApiServers & { node: string }): Promise<void>;
   /** Cordons a node and tries once to evict each pod. Returns the pods whose eviction was refused, with the API server's reasons. */
   evictPods(input: ApiServers & { node: string; protection?: Protection }): Promise<RefusedEviction[]>;
-  /** Deletes a node's pods of DaemonSets with the update strategy OnDelete. */
+  /** Deletes the pods on a node that belong to DaemonSets with the update strategy OnDelete. */
   deleteOnDeletePods(input: ApiServers & { node: string }): Promise<void>;
   /** Returns the namespaces in which the CA bundle published for pods does not match `bundle` (PEM) yet. */
   namespacesWithout(input: ApiServers & { bundle: string }): Promise<string[]>;

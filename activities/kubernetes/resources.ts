@@ -60,7 +60,7 @@ const definitionSchema = z.object({
   status: z.object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })).optional() }).optional(),
 });
 
-/** Waits until the API server serves a CRD. A timeout is not an error here: it shows later, when the custom resources are refused. */
+/** Waits until the API server serves a CRD. A timeout is not an error here; applying the custom resources fails later instead. */
 async function untilEstablished(
   { send, discover }: ApiServer,
   { apiVersion, metadata }: KubernetesObject,
@@ -86,7 +86,7 @@ export async function deleteResourceAt(
   const { kind, name } = nameOf(key);
   const deleted: ResourceOutcome = { outcome: 'applied', fields: '' };
   try {
-    // If no apply was ever confirmed, the object has no recorded namespace, so the namespace of its definition is used.
+    // If no apply was ever confirmed, the object has no recorded namespace, so use the namespace in its key.
     const within = namespace ?? nameOf(key).namespace;
     const object = { apiVersion, kind, metadata: { name, ...(within !== undefined && { namespace: within }) } };
     const at = (await resolveObjectPath(server.locate, object))?.path;

@@ -53,8 +53,8 @@ const tableSchema = z.object({
 
 /**
  * Lists the approved requests that have no certificate yet.
- * No field selector matches these requests, and there may be thousands of unapproved ones, because kubelets keep creating requests while
- * nobody approves them. So this function reads the Table format that kubectl prints, which has one short row per request.
+ * No field selector matches these requests, and there may be thousands of unapproved ones, because kubelets keep creating requests as
+ * long as none is approved. So this function reads the Table format that kubectl prints, which has one short row per request.
  */
 export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedRequest[]> {
   const found: ApprovedRequest[] = [];
@@ -81,6 +81,7 @@ export interface OpenRequest {
   /** The API server rejects our status update if the request has changed since this version. */
   resourceVersion: string;
   conditions: z.infer<typeof condition>[];
+  /** The parsed contents of the request, or why they could not be parsed. */
   asked: ParsedRequest;
 }
 

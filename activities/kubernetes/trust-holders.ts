@@ -8,7 +8,7 @@ import type { ApiServer } from './servers.ts';
 /** The ConfigMap from which pods read the API servers' CA. The controller-manager maintains it in each namespace. */
 const rootCaConfigMapName = 'kube-root-ca.crt';
 
-/** Seconds until a changed ConfigMap reaches every running pod that mounts it. */
+/** Seconds that a ConfigMap change takes to reach every running pod that mounts the ConfigMap. */
 const configMapSyncSeconds = 120;
 
 const pageSize = '500';

@@ -100,7 +100,7 @@ describe('finding DNS cache pods that should be ready but are not', () => {
     expect(namesOf([serving], ['cp-1', 'worker-1'])).toEqual([]));
 });
 
-test('a pod whose creation is refused counts as missing since the first refusal, with the reason of the last refusal', () => {
+test('a pod that can’t be created is reported as missing, with the time of the first refusal and the reason of the last', () => {
   const event = (name: string, minute: number, message: string): Event => ({
     metadata: { creationTimestamp: `2026-01-01T00:0${minute}:00Z` },
     involvedObject: { name },

@@ -40,6 +40,7 @@ export interface LargeFile {
   bytes: number;
   /** Destination path on the node, below a mount of the file container. */
   to: string;
+  /** Time limit for the transfer. */
   milliseconds: number;
 }
 
@@ -62,6 +63,7 @@ export interface Download {
   from: string;
   /** Destination path on this machine. Only the file's owner may read the copy. */
   to: string;
+  /** Time limit for the transfer. */
   milliseconds: number;
 }
 

@@ -11,7 +11,7 @@ export type ChannelRequest = (
 
 /**
  * The result of opening a channel. `refused` means that the server rejected the request. `lost` means that the server did not answer, so
- * the connection is dead.
+ * the connection is dead. `by` says whether sshd forbade the channel, or the target port refused sshd's connection.
  */
 export type OpenChannelResult =
   | { outcome: 'open'; client: Client; channel: ClientChannel }

@@ -63,7 +63,7 @@ const look = (at = target()): Promise<string> =>
       (error: unknown) => (error instanceof CkeError ? error.complaint.code : String(error)),
     );
 
-test('a node that keeps refusing the key gets one login per minute across all callers, and the error stays the same', async () => {
+test('if a node keeps refusing the key, all callers together try one login per minute, and get the same error', async () => {
   await begin('refuses');
   const bastion = { address: '127.0.0.1', port: sshd.port, user: 'cke' };
   const said = new Set<string>();
@@ -116,7 +116,7 @@ test('adding the user to the docker group is noticed, although an SSH session ke
   expect(await look()).toBe('answers');
 });
 
-test('while a node is unreachable, its secrets are read only once; the login resumes when the node answers', async () => {
+test('while a node is unreachable, the SSH key is read only once; the login resumes when the node answers', async () => {
   await begin('accepts');
   const at = target();
   await sshd.close();
@@ -142,7 +142,7 @@ test('when sshd blocks our address after refused logins, the error is still the 
   sshd = await startSshd('accepts');
 });
 
-test('secrets are not reread while a machine is frozen; after it thaws, login works even if we must send first', async () => {
+test('secrets are not reread while a machine is frozen; afterwards login works, even if the server waits for our banner', async () => {
   await begin('accepts', { ...defaultDeadlines, handshake: 1_000 });
   const machine = { state: 'frozen', connections: 0 };
   const front = createServer((socket) => {

@@ -38,7 +38,7 @@ test('the image’s own entrypoint and user are not used', () => {
   });
 });
 
-test('a data directory is mounted so that Docker fails if it is missing (W-06); other directories are created', () => {
+test('Docker fails if a data directory is missing (W-06), but creates other missing directories', () => {
   const { HostConfig } = containerRequest(spec, {});
   expect(HostConfig?.Binds).toEqual(['/etc/etcd:/etc/etcd:ro', '/run:/run:rw,rshared', '/srv:/srv:ro,rslave,Z']);
   expect(HostConfig?.Mounts).toEqual([
@@ -46,7 +46,7 @@ test('a data directory is mounted so that Docker fails if it is missing (W-06); 
   ]);
 });
 
-test('containers share the settings for network, root filesystem, restarts and logs', () => {
+test('all containers get the same settings for network, root filesystem, restarts and logs', () => {
   expect(containerRequest(spec, {}).HostConfig).toMatchObject({
     NetworkMode: 'host',
     UTSMode: 'host',
@@ -59,7 +59,7 @@ test('containers share the settings for network, root filesystem, restarts and l
   expect(containerRequest(spec, {}).HostConfig).not.toHaveProperty('PidMode');
 });
 
-test('a program that changes files of its own image has a writable root', () => {
+test('a program that changes files of its own image has a writable root filesystem', () => {
   expect(containerRequest({ ...spec, root_filesystem: 'writable' }, {}).HostConfig?.ReadonlyRootfs).toBe(false);
 });
 

@@ -64,6 +64,7 @@ export async function dial(options: DialOptions): Promise<DialResult> {
   throw hostKeyChanged(target, { got: seen.join(', ') || 'no host key of the known type', want });
 }
 
+/** A successful login, or a host key mismatch. `other` is the fingerprint of the unexpected key, if the server presented one. */
 type Handshake = DialResult | { other: string | undefined };
 
 /** If a server sends nothing for this long, its login gives up its slot in the login queue, so that other logins are not delayed. */

@@ -20,7 +20,7 @@ export interface Call<T> {
   signal?: AbortSignal;
   /** Whether to retry once if the channel breaks. Enable this for reads. */
   repeat?: 'never' | 'when the channel broke';
-  /** Use `stream` for answers that Docker streams, such as events and pulls. */
+  /** Which pool of SSH channels to use. Use `stream` for answers that Docker streams, such as events and pulls. */
   channel?: 'call' | 'stream';
 }
 

@@ -149,6 +149,7 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, t
 interface Installation {
   engine: Engine;
   options: FileContainerOptions;
+  /** Serialises the calls that access the node's files. */
   turns: CallQueue;
 }
 

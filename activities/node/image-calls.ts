@@ -58,7 +58,7 @@ export async function listImages(engine: Engine): Promise<NodeImage[]> {
   }));
 }
 
-/** Removes an image by name, unless a container (running or not) was created from it. */
+/** Removes an image by name, unless a running or stopped container uses the image. */
 export async function removeImage(engine: Engine, image: string): Promise<'removed' | 'in-use' | 'gone'> {
   const doing = `remove image ${image}`;
   const answer = await engine.attempt({ doing, use: (docker) => docker.getImage(image).remove() });

@@ -18,8 +18,8 @@ const waiting: QueuedLogin[] = [];
 let running = 0;
 
 /**
- * Runs a login when a slot is free. Logins that a call is waiting for go first. A login can call `giveWay` to free its slot early, which
- * is useful when the server is silent, because waiting costs this process no CPU time.
+ * Runs a login when a slot is free. Logins for Docker calls go first. The slots limit CPU use, and waiting for a silent server uses no
+ * CPU, so a login can call `giveWay` to free its slot early.
  */
 export async function runQueuedLogin<T>(ticket: LoginTicket, login: (giveWay: () => void) => Promise<T>): Promise<T> {
   ticket.state = 'queued';

@@ -34,7 +34,7 @@ export interface SshLoginOptions extends ConnectionPorts {
   deadlines: Deadlines;
   /** Refused logins, shared by all connections of this worker. */
   refused: RefusedLogins;
-  /** The login's priority in the login queue. By default it goes ahead of logins for event streams. */
+  /** The login's priority in the login queue. By default the login goes ahead of logins for event streams. */
   ticket?: LoginTicket;
 }
 

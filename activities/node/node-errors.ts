@@ -6,6 +6,7 @@ import type { NodeTarget } from './target.ts';
 
 interface NodeErrorDetails {
   code: ErrorCode;
+  /** The error message, without the node's name and address. */
   sentence: string;
   got?: string | undefined;
   want?: string;
@@ -39,8 +40,8 @@ export function unreachable(target: NodeTarget, got: string): CkeError {
 }
 
 /**
- * sshd closes connections immediately. It does so after failed logins from the same address (PerSourcePenalties), or while too many logins
- * are in progress.
+ * The error for a connection that sshd closed at once. sshd does this after failed logins from the same address (PerSourcePenalties), or
+ * while too many logins are in progress.
  */
 export function closedBeforeBannerError(target: NodeTarget, got: string): CkeError {
   return nodeError(target, {

@@ -21,7 +21,7 @@ export interface Nodes {
   /** Connects to a port that is reachable only from the node itself; see `NodeConnection`. */
   openLocalPort(target: NodeTarget, port: number): Promise<LocalPort>;
   machine(declaration: Declaration, node: NodeDeclaration): NodeHost;
-  /** Manages who can log in to a node, or to the bastion. */
+  /** Manages the authorized_keys file of our SSH user on a node or on the bastion. */
   authorizedKeys(declaration: Declaration, target: NodeTarget): AuthorizedKeys;
   /** Returns one sentence for each requirement that the node does not meet. Changes none of the user's files or settings. */
   preflight(declaration: Declaration, node: NodeDeclaration, pull: (image: string) => Promise<void>): Promise<string[]>;
@@ -42,11 +42,13 @@ const unusedMilliseconds = 60 * 60_000;
 const sweepMilliseconds = 60_000;
 
 interface CachedConnection {
+  /** The connection settings; see `keyOfTarget`. */
   key: string;
   usedAt: number;
   connection: NodeConnection;
   engine: Engine;
   docker: NodeDocker;
+  /** Serialises the calls that access the node's files. */
   turns: CallQueue;
 }
 

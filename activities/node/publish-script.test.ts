@@ -57,28 +57,28 @@ describe('finding the file that lists the node’s upstream resolvers', () => {
   });
 });
 
-describe('the kubelet’s configuration, compared with the node’s resolvers,', () => {
+describe('resolvConf in the kubelet’s configuration', () => {
   const plain = 'nameserver 10.0.0.2\n';
   const named = `kind: KubeletConfiguration\nresolvConf: ${resolved} ${detectedResolvConfComment}\n`;
   const unfit = [{ set: 'kubelet', path: 'kubelet/config.yml', what: 'resolvers' }];
   test.each([
     [
-      'does not fit if it predates resolver detection and the node uses systemd-resolved',
+      'is reported as damage if it is unset and the node uses systemd-resolved',
       stub,
       'kind: KubeletConfiguration\n',
       unfit,
     ],
     [
-      'fits if it predates resolver detection and /etc/resolv.conf lists the resolvers',
+      'is accepted if it is unset, as before resolver detection, and /etc/resolv.conf lists the resolvers',
       plain,
       'kind: KubeletConfiguration\n',
       [],
     ],
-    ['fits if it was written for systemd-resolved, which is running', stub, named, []],
-    ['does not fit if systemd-resolved has been switched off since', plain, named, unfit],
-    ['fits if the user names a file', stub, 'resolvConf: /etc/pods-resolv.conf\n', []],
-    ['fits if the user names the stub file with a flag', stub, 'resolvConf: "/etc/resolv.conf"\n', []],
-    ['fits if the user sets an empty resolvConf', stub, 'resolvConf: ""\n', []],
+    ['is accepted if it was written for systemd-resolved, which is running', stub, named, []],
+    ['is reported as damage if it was written for systemd-resolved, which is now off', plain, named, unfit],
+    ['is accepted if the user names a file', stub, 'resolvConf: /etc/pods-resolv.conf\n', []],
+    ['is accepted if the user names the stub file with a flag', stub, 'resolvConf: "/etc/resolv.conf"\n', []],
+    ['is accepted if the user sets an empty value', stub, 'resolvConf: ""\n', []],
   ])('%s', async (_, resolvConf, configuration, expected) => {
     expect((await lookAt({ resolvConf, configuration })).damage).toEqual(expected);
   });

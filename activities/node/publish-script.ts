@@ -45,7 +45,7 @@ export const operationsFile = '/cke/operations';
  *
  * Once a generation is on disk, one rename of the symlink `..data` publishes it. The current and the previous generation are kept; older
  * generations are deleted. The script then touches the files of the previous generation. Programs that watch their certificates follow the
- * symlinks, so they are still watching those old files, and would otherwise see no change.
+ * symlinks, so they still watch those old files, and without the touch would see no change.
  *
  * `.epoch` holds the cluster name and the epoch (sequence number) of the operation that published a generation. An older operation of the
  * same cluster can neither replace nor remove that generation.

@@ -48,8 +48,10 @@ interface Server {
 
 interface Refusal {
   cluster: string;
+  /** Hash of the private key and the expected host key. */
   digest: string;
   error: CkeError;
+  /** `possible` if an operator may have fixed the cause since the refusal. */
   cure: 'none known' | 'possible';
 }
 

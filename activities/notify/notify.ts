@@ -13,7 +13,7 @@ interface NotifyPorts {
   vault: Pick<Vault, 'notificationSecrets'>;
 }
 
-/** Sends notifications. Sending runs in its own workflow, never in an operation. Each webhook is retried separately. */
+/** The activities that send notifications. They run in their own workflow, never in an operation. Each webhook is retried separately. */
 export function notifyActivities({ declarations, vault }: NotifyPorts): NotifyActivities {
   return {
     async tellWebhook(notification) {

@@ -4,7 +4,7 @@ import ipaddr from 'ipaddr.js';
 import { CkeError } from '../../cluster/errors.ts';
 
 /**
- * Addresses of cloud metadata services, which hand out credentials. Link-local addresses are not listed, because all of them are denied.
+ * Addresses of cloud metadata services, which hand out credentials. Link-local ones are omitted: that whole range is denied anyway.
  */
 const metadataAddresses = ['fd00:ec2::254', '100.100.100.200'];
 

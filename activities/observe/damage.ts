@@ -11,7 +11,7 @@ interface DamageContext {
   specs: Partial<Record<Component, ComponentSpec>>;
   /** Reads a non-secret file from the node. If the path is a symlink, the link is not followed. */
   read: (path: string) => Promise<Buffer | undefined>;
-  /** PEM of all CA certificates of an authority. */
+  /** Returns all CA certificates of an authority, as PEM. */
   authorityBundle: (authority: Authority) => Promise<string>;
   now: Date;
 }

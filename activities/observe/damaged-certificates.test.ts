@@ -44,7 +44,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Returns the damage message for the certificate `name`, found in place of the installed certificate. */
+/** Returns the damage message if the certificate `name` has replaced the installed one, and is checked `days` from now. */
 async function verdict(name: string, days = 1): Promise<string | undefined> {
   const found = await explainDamage({
     damage: parseDamage('kube-scheduler\tscheduler/scheduler.crt\tcontent\n'),

@@ -84,8 +84,8 @@ export async function observeCluster(
 
 /**
  * Observes the given worker nodes, and checks their files if a check is due. Does not read the cluster's records, and queries neither etcd
- * nor the API servers. If a node's observation depends on any of these sources, `observeCluster` queries the node again before the plan is
- * computed. Never throws.
+ * nor the API servers. If a node's observation needs the records, etcd or an API server, `observeCluster` queries that node again before
+ * the plan is computed. Never throws.
  */
 export function observeWorkerNodes(
   ports: ObservePorts,

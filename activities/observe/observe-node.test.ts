@@ -54,7 +54,7 @@ test.each([
   },
 );
 
-/** Returns how many of 200 nodes have their files checked, `endedSeconds` after the previous check. */
+/** Returns how many of 200 nodes have their files checked, `endedSeconds` seconds after the previous check. */
 async function checkedAfter(endedSeconds: number): Promise<number> {
   const { declaration, node } = declared();
   const listed = { id: 'f1', name: 'cke-files', image: 'x', labels: {}, state: 'exited' as const, upSeconds: 0 };

@@ -83,7 +83,7 @@ test.each([
   ['the same container with a longer uptime', false, upFor(3600)],
   ['a restarted container', true, upFor(20)],
   ['an unreachable node', true, unreachable],
-])('after another worker process has seen %s, the quiet node is queried: %s', async (_what, wanted, elsewhere) => {
+])('if another worker process has observed %s, the quiet node is queried again: %s', async (_what, wanted, elsewhere) => {
   const { quiet, about } = await followedNode({});
   const ask = vi.fn(async () => elsewhere);
   await quiet.askUnconfirmed([digestOfNode(about.node, elsewhere)])(about, ask);

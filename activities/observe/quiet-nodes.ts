@@ -9,7 +9,7 @@ import { assumeHealthySeconds } from './observe-node.ts';
 /** State of the stream on which the watch receives a node's Docker events. */
 export type EventStream = 'open' | 'broken';
 
-/** Returns the observation of a node, either from memory or by calling `ask`. */
+/** Returns the observation of a node, either from the cache or by calling `ask`, which queries the node. */
 export type NodeQueryPolicy = (
   about: { declaration: Declaration; node: NodeDeclaration; records: ClusterRecords },
   ask: () => Promise<NodeObservation>,
@@ -31,6 +31,7 @@ export interface QuietNodeCache {
    * may not arrive before the next observation.
    */
   forget: (cluster: string, nodes: readonly string[]) => void;
+  /** Always queries the node, and caches the result. */
   askAll: NodeQueryPolicy;
   /**
    * Queries a quiet node only if its cached observation is older than `validSeconds`, or was taken for another revision of the

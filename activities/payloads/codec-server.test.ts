@@ -207,14 +207,14 @@ describe('when login is required', () => {
   });
 });
 
-test('a request for a host other than ours is refused, and the error names the setting', async () => {
+test('a request with an unknown Host header is refused, and the error names the setting', async () => {
   const at = await listening({ address: 'localhost:0' });
   expect((await ask('/decode', { at, headers: { host: 'manager.example.com' } })).body).toContain(
     'temporal.codec_server',
   );
 });
 
-test('a request for the host in the settings is accepted', async () => {
+test('a request whose Host header matches temporal.codec_server is accepted', async () => {
   const host = 'manager.example.com:9465';
   const asked = { headers: { host }, method: 'POST', url: '/decode', socket: { remoteAddress: '127.0.0.1' } };
   expect(await codecRefusal(asked as unknown as IncomingMessage, { address: host }, keyring)).toBeUndefined();

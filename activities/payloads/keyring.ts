@@ -7,8 +7,7 @@ export interface PayloadKeyring {
   /** Returns the key for encrypting new payloads. */
   current(): Promise<PayloadKey>;
   /**
-   * Returns the key for encrypting new payloads, after refreshing the keys from Vault if Vault is reachable. This machine's copy may be
-   * older than the last key rotation.
+   * Like `current`, but first refreshes the keys if Vault is reachable, because this machine's copy may predate the last key rotation.
    */
   latest(): Promise<PayloadKey>;
   /** Returns the key with this id, even if it is no longer the current key. */

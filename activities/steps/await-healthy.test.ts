@@ -7,7 +7,7 @@ import { awaitHealthyActivity } from './await-healthy.ts';
 
 const mandate = { cluster: 'demo', revision: 1, epoch: 1, node: 'cp-1', component: 'kube-apiserver' } as const;
 
-/** Waits for an API server with this container state and health. The time limit for waiting has already passed. */
+/** Runs `awaitHealthy`, with its timeout already expired, for an API server with this container state and health. */
 function wait(container: Partial<InspectedContainer> | undefined, health: Health): Promise<unknown> {
   const docker = {
     inspect: async () => container && { id: 'id', exitCode: 0, restarts: 0, ...container },

@@ -19,6 +19,7 @@ interface DestructionPorts {
   fence: Fence;
   declarations: AcceptedDeclarations;
   store: Pick<Store, 'records' | 'destructions' | 'history'>;
+  /** Deletes the cluster's Temporal Schedules. */
   endUpkeep: (cluster: string) => Promise<void>;
 }
 

@@ -11,7 +11,7 @@ import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
 import type { Places } from './places.ts';
 
-/** Maximum number of observations, one per second. 20 s is twice the 10 s that members must be stable before a change (I-04). */
+/** Maximum number of observations, one per second. Members must be stable for 10 s before a change (I-04); this allows twice that. */
 const maxObservations = 20;
 const timeoutMilliseconds = 30_000;
 

@@ -38,6 +38,7 @@ function leaderTransfereeOf(declaration: Declaration, seen: ObservedEtcd, leadin
 }
 
 interface LeaderTransfer {
+  /** The nodes and credentials for connecting to etcd. */
   reach: Awaited<ReturnType<typeof etcdAccessOf>>;
   /** Member id of the new leader. */
   to: string;

@@ -92,7 +92,7 @@ describe('restoring a data directory from a snapshot', () => {
     expect(happened).toEqual([`clear ${volume}/m-2.db`]);
   });
 
-  test('a snapshot file that differs from the file that the other members used is refused', async () => {
+  test('a snapshot file is refused if the other members were restored from a different file', async () => {
     const { ports, happened } = sceneWith({ digest: 'another' });
     await expect(restoreDirectory(ports, mandate)).rejects.toThrow('has changed since the restore began');
     expect(happened).toEqual([]);

@@ -17,7 +17,7 @@ export function previousImage(standing: ReplacedContainer | undefined, image: st
 
 /**
  * Returns the image that can be removed after a container was replaced. The current and the previous image are kept, so the candidate is
- * the third newest. That image is named in the old container's label, so this program is known to have used it, and may remove it.
+ * the third newest. The old container's label names that image, which proves that this program used the image and may remove it.
  * Returns undefined if any of our containers on the node still uses the image, or names it as its previous image.
  */
 export function obsoleteImage(

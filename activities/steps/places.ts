@@ -45,6 +45,7 @@ export interface NodePlace {
 export type BarePlace = Pick<NodePlace, 'declaration' | 'node' | 'docker' | 'files'>;
 
 export interface Places {
+  /** Returns a declared node. @throws CkeError StalePlan if the mandate's revision does not declare the node */
   at(mandate: NodeMandate): Promise<NodePlace>;
   /**
    * Returns a node that was removed from the declaration, or any node of a cluster that the calling operation is destroying.

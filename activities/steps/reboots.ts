@@ -61,6 +61,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       if (await isAlreadyRebooting(place, record)) return;
       const bootId = await place.machine.bootId();
       await fence.mayAct(mandate);
+      // `told` holds the time and boot id of the reboot request that was sent before the postponement.
       const { told } = record.postponed ?? {};
       const hasRebooted = told !== undefined && told.bootId !== bootId;
       const begun = hasRebooted ? told : { bootId, at: new Date().toISOString() };

@@ -66,7 +66,7 @@ function define(
 const apply = () => activities.applyResources({ ...mandate, keys: [...definitions.keys()] });
 const fails = (code: ErrorCode, message = 'no') => new CkeError({ code, message, remedy: 'retry' });
 
-test('Vault’s refusal of one object is reported for this object, and the others are applied', async () => {
+test('if Vault refuses one object, the refusal is recorded for that object, and the other objects are applied', async () => {
   const [bad, good] = [
     define('Secret', 'bad', { annotations: { 'cke.cybozu.com/issue-cert': 'x' } }),
     define('ConfigMap', 'good'),
@@ -77,7 +77,7 @@ test('Vault’s refusal of one object is reported for this object, and the other
   expect(records.get(good)).toMatchObject({ revision: '7', fields: 'f' });
 });
 
-test('with a sealed Vault the attempt fails, and no object is blamed', async () => {
+test('a sealed Vault fails the whole activity, instead of being recorded as one object’s refusal', async () => {
   define('Secret', 'one');
   calls.resourceSecret.mockRejectedValue(fails('VaultSealed'));
   await expect(apply()).rejects.toMatchObject({ complaint: { code: 'VaultSealed' } });
@@ -121,7 +121,7 @@ test('reapplying an unchanged definition counts as reverting somebody’s change
   expect(records.get(key)?.contested?.attempts).toBe(2);
 });
 
-test('a Job with a time to live is recorded as one that the cluster removes', async () => {
+test('a Job with ttlSecondsAfterFinished is recorded as self-deleting (`passing`)', async () => {
   const key = define('Job', 'once', { apiVersion: 'batch/v1', spec: { ttlSecondsAfterFinished: 0 } });
   await apply();
   expect(records.get(key)).toMatchObject({ passing: true });

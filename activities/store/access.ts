@@ -15,10 +15,11 @@ export interface Access {
    */
   setUp(manager: string): Promise<void>;
   /**
-   * Returns the state of etcd's authentication. While it is `off`, every certificate signed by the manager's CA has all permissions. `no
-   * roles` means that `setUp` was never called for this etcd, so the etcd's owner is responsible for authentication.
+   * Returns the state of etcd's authentication. While it is `off`, every certificate signed by the manager's CA has all permissions.
+   * `no roles` means that `setUp` was never called for this etcd, so the etcd's owner is responsible for authentication.
    */
   state(): Promise<Authentication>;
+  /** Enables etcd's authentication. */
   switchOn(): Promise<void>;
   /**
    * Grants a role to a person, and revokes the person's other roles. `clusters` lists the clusters that operators and administrators may
@@ -35,7 +36,7 @@ export interface Access {
   rightsOf(user: string): Promise<IPermission[]>;
   /**
    * Permanently revokes the access of all of a person's certificates. Returns `unknown` if there is no such person. Returns `open` if
-   * authentication is off, because the certificates still work in that case.
+   * etcd's authentication is off: the certificates then still work.
    */
   end(person: string): Promise<'ended' | 'unknown' | 'open'>;
 }

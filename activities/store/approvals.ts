@@ -63,7 +63,7 @@ export interface ApprovalRequestOptions {
 }
 
 const hour = 3_600_000;
-/** Milliseconds for which expired questions are kept for the history. */
+/** How long an expired question is still listed, for the history. */
 const keptMilliseconds = 90 * 24 * hour;
 
 const text = z.string();

@@ -30,7 +30,9 @@ export interface VersionedEtcdRecord {
 
 /** The records of one node. A field is undefined if that record does not exist. */
 export interface NodeRecords {
+  /** How to reach the node. */
   enrolled: EnrolledNode | undefined;
+  /** The labels, annotations and taints that this program manages. */
   owned: OwnedAttributes | undefined;
   drain: DrainRecord | undefined;
 }

@@ -6,7 +6,7 @@ import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { readValue } from './value.ts';
 
-/** Stores people's orders to renew certificates. A completed order stays recorded, but has no further effect. */
+/** Stores people's requests ("orders") to renew certificates. A completed order stays recorded, but has no further effect. */
 export interface Rotations {
   /** All recorded orders. */
   list(cluster: string): Promise<ReissueOrder[]>;

@@ -74,7 +74,7 @@ function appRoleCidrSettings({ boundCidrs }: LoginNetworks) {
 const methods = z.object({ data: z.object({ 'approle/': z.object({ accessor: z.string() }) }) });
 
 /**
- * Unlocks the AppRole, which Vault locks after repeated failed logins. If the token is not allowed to unlock it, the operator has to wait
+ * Unlocks the AppRole, which Vault locks after repeated failed logins. If the token lacks this right, the operator has to wait
  * 15 minutes for the lock to expire.
  */
 export async function unlockAppRole({ client, token }: OperatorCall, roleId: string): Promise<void> {

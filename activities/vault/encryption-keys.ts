@@ -81,7 +81,7 @@ export async function readEncryptionConfiguration(call: SecretCall, ciphers?: re
 
 /**
  * The `kms` entry of an EncryptionConfiguration. With KMS v2, an API server does not call the plugin for each Secret, but only at startup,
- * when it meets an unknown data key, and once a minute.
+ * once a minute, and when the API server meets an unknown data key.
  */
 function kmsProvider(name: string) {
   return { apiVersion: 'v2', name, endpoint: kmsEndpoint, timeout: kmsTimeout };

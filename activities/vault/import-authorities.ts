@@ -23,7 +23,7 @@ const issuerName = 'root-1';
 const ckeMount = (authority: Authority): string => `cke/ca-${authority}`;
 
 /**
- * Returns the CAs that are still at the mounts of CKE (Cybozu Kubernetes Engine), from which the cluster is imported.
+ * Returns the CAs that an import from CKE (Cybozu Kubernetes Engine) still has to move out of CKE's mounts.
  * @throws CkeError InvalidRequest when a CA is missing, or when the cluster already has CAs of its own
  */
 export async function authoritiesToMove({ client, token, cluster }: OperatorCall): Promise<Authority[]> {

@@ -19,7 +19,7 @@ const ckeIdentity = 'cke';
 const texts = z.object({ data: z.record(z.string(), z.string()) });
 
 export interface CkeImport {
-  /** PEM of the key that signs CKE's service-account tokens. It is in CKE's etcd, not in Vault. */
+  /** PEM of the key that signs CKE's service-account tokens. CKE stores this key in its etcd, not in Vault. */
   serviceAccountKey: string;
 }
 

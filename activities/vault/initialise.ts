@@ -158,7 +158,7 @@ function requireUsableKey(address: string, key: string): void {
 const newKeyAdvice =
   "ssh-keygen -t ed25519 -N '' -f cke-key, then add cke-key.pub to authorized_keys of the SSH user on each node";
 
-/** The fix also suggests a new key, because older releases of ssh-keygen can't read Ed25519 keys in PKCS#8 format. */
+/** `fix` also suggests creating a new key, because older releases of ssh-keygen can't read Ed25519 keys in PKCS#8 format. */
 const pkcs8Advice = {
   got: 'a key in the format PKCS#8, which is not supported',
   fix: `ssh-keygen -p -N '' -f FILE converts the file; if it reports "invalid format", create a new key: ${newKeyAdvice}`,

@@ -110,7 +110,7 @@ test('refused AppRole credentials are tried only four times an hour, because fiv
   expect(calls).toHaveLength(4);
 });
 
-test('new credentials that init writes after a refused login are tried at once', async () => {
+test('after a refused login, new credentials from init are tried at once', async () => {
   const { pair, refusals, use } = fakeVault();
   refusals.push(badPair);
   await use().catch(() => undefined);

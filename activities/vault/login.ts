@@ -29,7 +29,7 @@ interface Session {
   expiresAt: number;
 }
 
-/** A stand-in for a cluster's name in a login by client certificate. Vault then picks the first cluster that accepts the certificate. */
+/** Pass this as the cluster name to log in by client certificate to the first cluster whose Vault login accepts the certificate. */
 export const anyCluster = '';
 
 /** The person for whom a login file was created. */
@@ -105,7 +105,7 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
 
   const entryOf = (cluster: string) => sessions.get(cluster) ?? cacheSession(cluster, login(cluster));
 
-  /** Replaces an outdated entry, unless another caller has just done that. */
+  /** Replaces the cached session `entry` with a new session, unless another caller has just replaced `entry`. */
   const replaceSession = (cluster: string, entry: Promise<Session>, open: () => Promise<Session>): Promise<Session> => {
     const latest = sessions.get(cluster);
     return latest === undefined || latest === entry ? cacheSession(cluster, open()) : latest;

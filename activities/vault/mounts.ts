@@ -17,8 +17,8 @@ export interface OperatorCall {
 const rootHours = 87_600;
 
 /**
- * A mount's limit on certificate lifetime, in hours. It is raised if the declaration needs a longer lifetime. Vault enforces the limit, so
- * even somebody with a copy of the worker's login can't get a longer-lived certificate.
+ * A mount's default limit on certificate lifetime, in hours; raised if the declaration needs a longer lifetime. Vault enforces the limit,
+ * so even somebody with a copy of the worker's login can't get a longer-lived certificate.
  */
 const defaultLimitHours = 8_784;
 
@@ -91,7 +91,7 @@ const mountTuneAnswer = z.object({ data: z.object({ max_lease_ttl: z.number() })
 
 /**
  * Sets the mount's limit on certificate lifetime to `longest` hours. A higher limit that an operator has set is kept. The exception is a
- * limit equal to the root's lifetime: older releases set that limit, and it restricts nothing.
+ * limit equal to the root's lifetime: older releases set that limit, which restricts nothing, so it is replaced.
  */
 async function limitLifetime(
   { client, token }: OperatorCall,

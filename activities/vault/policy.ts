@@ -55,7 +55,7 @@ export function clusterPolicy(cluster: string, namespace: string): string {
 export function administratorRules(cluster: string, namespace: string): Rule[] {
   return [
     ...authorities.flatMap((authority) => authorityRules(authorityMount(cluster, authority))),
-    // Allows signing CertificateSigningRequests, only with the roles meant for them.
+    // Allows signing CertificateSigningRequests, but only with the `csr-*` PKI roles.
     {
       path: `${authorityMount(cluster, 'kubernetes')}/sign/${signingRolePrefix}*`,
       capabilities: ['create', 'update'],
@@ -178,7 +178,7 @@ export const tokenRules: readonly Rule[] = [
 ];
 
 /**
- * Allows issuing certificates for vault-kms with its one PKI role, and setting which CAs its login trusts. The login's networks, names and
+ * Allows issuing certificates with the single PKI role of vault-kms, and setting the CAs its login trusts. The login's networks, names and
  * policies can't be changed. Also allows reading and rotating the transit key, and disabling its old versions.
  */
 function kmsRules(cluster: string): Rule[] {

@@ -4,7 +4,7 @@ import { requestFor } from '../../test/integration/vault-requests.ts';
 import { preparedRoles, roleName } from './roles.ts';
 
 test.each(certificateKinds)(
-  '%s: its role allows what the catalogue asks for, and no other subject or usage',
+  '%s: the PKI role allows the subject and usages in the certificate catalogue, and no others',
   (kind) => {
     const request = requestFor(kind);
     const role = preparedRoles.find(({ name }) => name === roleName(request));

@@ -123,7 +123,7 @@ function nameForGroups(groups: readonly string[]): string {
   return `${kubeconfigRolePrefix}${digest.slice(0, 12)}`;
 }
 
-/** Explicitly sets every parameter that could make a role more permissive, so that comparing with the stored role detects any change. */
+/** Explicitly sets every parameter that could make a role more permissive, so that a comparison detects changes to the stored role. */
 function parametersOf({ commonName, organizations = [], usages, longestHours }: RoleLimits) {
   return {
     allowed_domains: commonName === undefined ? [] : [commonName],

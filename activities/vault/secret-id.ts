@@ -6,7 +6,7 @@ import { identityName } from './paths.ts';
 
 const day = 86_400;
 
-/** A secret-id is valid for 30 days. Vault allows at most its maximum lease TTL, which is 32 days by default. */
+/** A secret-id is valid for 30 days. Vault caps this at its maximum lease TTL, which is 32 days by default. */
 export const secretIdSeconds = 30 * day;
 
 export interface RenewSecretId {
@@ -18,7 +18,7 @@ export interface RenewSecretId {
   /** Stores the new credentials for the next login. */
   save: (credentials: AppRoleCredentials) => Promise<void>;
   /**
-   * `due` renews only if the present secret-id expires soon. The old secret-id stays valid until it expires, since another machine may use
+   * `due` renews only if the present secret-id expires soon. The old secret-id is left to expire, since another machine may still use
    * it. `now` renews at once, and destroys the old secret-id.
    */
   when: 'due' | 'now';

@@ -7,7 +7,7 @@ import { requireSecret, sshSecret, type SecretCall } from './secrets.ts';
 /**
  * Entries of the secret `ssh` during a key rotation. `next` is the new key, which is being authorised on the nodes but is not used yet.
  * `previous` is the old key, which is no longer used and is being removed from the nodes. The secret also holds per-node keys, named by
- * address; these two names can't collide with an address.
+ * address; `next` and `previous` can't collide with an address.
  */
 const [next, previous] = ['next', 'previous'] as const;
 

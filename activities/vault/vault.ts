@@ -85,7 +85,7 @@ export interface Vault {
   kmsLoginDrift(asked: { cluster: string; issuers?: readonly string[] }): Promise<string | undefined>;
   /** Makes the login of vault-kms trust exactly these issuers. */
   ensureKmsLoginTrust(asked: { cluster: string; issuers: readonly string[] }): Promise<void>;
-  /** Creates a version of the transit key, unless a version newer than the given version exists. Returns the newest version. */
+  /** Creates a version of the transit key, unless a version newer than `than` exists. Returns the newest version. */
   ensureTransitVersionAfter(asked: { cluster: string; than: number }): Promise<number>;
   /** Disables all versions of the transit key that are older than `version`. */
   dropTransitVersionsBefore(asked: { cluster: string; version: number }): Promise<void>;

@@ -70,7 +70,7 @@ describe('an unsafe Vault address is refused', () => {
     expect(JSON.stringify(complaint)).not.toContain('hunter22');
   });
 
-  test('a valid value is accepted', () => {
+  test('a safe address is accepted', () => {
     expect(loadSettings(settingsWith(address)).vault.addresses).toEqual([address]);
   });
 });
@@ -94,7 +94,7 @@ describe('an invalid CA certificate for Vault is refused', () => {
     expect(complaint).toMatchObject({ code: 'SettingsInvalid', got: expect.stringMatching(/expired/) });
   });
 
-  test('a valid value is accepted', () => {
+  test('a valid CA certificate is accepted', () => {
     expect(createVaultClient({ addresses: [address], caFile: at('ca.crt') })).toBeDefined();
   });
 });

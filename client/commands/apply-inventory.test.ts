@@ -33,7 +33,7 @@ async function saidBy(text: string, template: object | undefined): Promise<strin
   return said;
 }
 
-test('before it changes anything, apply warns that the declaration stops updates from the inventory', async () => {
+test('before changing anything, apply warns that a hand-written declaration stops the updates from the inventory', async () => {
   const warning = 'warning: demo follows an inventory, and this declaration stops its updates';
   expect(await saidBy(after, {})).toContain(warning);
   expect(await saidBy(after, undefined)).not.toContain('inventory');

@@ -85,8 +85,8 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
       lost: options.lost,
       answer: options.yes ? 'yes' : 'ask',
     });
-  // With a saved plan, the operation stores the declaration, and only if the plan is still valid. `acceptPlannedDeclaration` waits for the
-  // new revision. An unchanged declaration gets no new revision: only the operation's result shows whether the plan was valid.
+  // With a saved plan, the operation checks that the plan is still valid, then stores the declaration. `acceptPlannedDeclaration` waits
+  // for the new revision. An unchanged declaration gets no new revision, so only the operation's result shows whether the plan was valid.
   const carryOut = before?.text === text ? requestSavedPlan : acceptPlannedDeclaration;
   const ticket = saved && (await carryOut(session, { saved, by, because }));
   if (saved === undefined) await storeDeclaration(session, { declaration, text, by, before });

@@ -29,8 +29,9 @@ export async function showHistory(session: Session, options: HistoryOptions): Pr
   print({ data: withEvents, format: options.output, asText });
 }
 
-/** An operation, with the approvals and rejections that people gave since the previous operation ended. */
+/** An operation, with what people did since the previous operation ended. */
 export interface HistoryEntryWithEvents extends HistoryEntry {
+  /** Approvals and rejections that people gave since the previous operation ended. */
   answers?: ApprovalRecord[];
   /** Certificates that were issued to people since the previous operation ended. */
   access?: IssuedRecord[];
@@ -72,6 +73,7 @@ function attachEvents(
   records: { at: string; one: unknown }[],
 ): HistoryEntryWithEvents[] {
   return entries.map((entry, index) => {
+    // '9' sorts after every RFC 3339 timestamp.
     const [after, until] = [entries[index - 1]?.at ?? '', entries[index + 1] === undefined ? '9' : entry.at];
     const events = records.filter(({ at }) => at > after && at <= until).map(({ one }) => one);
     return events.length === 0 ? entry : { ...entry, [field]: events };

@@ -40,7 +40,7 @@ type InitOptions = ConnectionOptions &
 interface InitResult {
   cluster: string;
   changes: string[];
-  /** Whether Vault has a key for the nodes' SSH login. */
+  /** Always `stored`: after `init`, Vault has a key for the nodes' SSH login. */
   sshKey: 'stored';
   /** The public key, as a line of `authorized_keys`. Absent if each node has its own key. */
   publicKey?: string;
@@ -146,7 +146,7 @@ async function ensureSshKey(
   };
 }
 
-/** Returns the declared lifetime of certificates in hours, or 0 if the cluster has no declaration yet. */
+/** Returns the certificate lifetime that the declaration sets, in hours, or 0 if the cluster has no declaration yet. */
 async function declaredLifetime(session: Session, cluster: string): Promise<number> {
   const stored = await session.store().declarations.get(cluster, 'latest');
   return stored === undefined ? 0 : declarationOf(cluster, stored).certificates.lifetime_hours;

@@ -24,6 +24,7 @@ type LoginFileOptions = ConnectionOptions &
     name?: string;
     ttl: number;
     role?: PersonRole;
+    /** Path of a settings file that lists the ports through which people connect. */
     people?: string;
   };
 

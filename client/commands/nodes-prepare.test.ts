@@ -61,7 +61,7 @@ test('host keys that the file lacks are printed in the file’s syntax', () => {
 
 const fingerprint = `SHA256:${'A'.repeat(43)}`;
 
-/** What `nodes prepare` prints about cp-1, whose host key is stored but not declared. */
+/** Runs `nodes prepare` for cp-1, whose host key is stored but not declared. Returns the printed text. */
 async function preparing(look: PrerequisiteCheck, flags: string[] = []): Promise<string> {
   const session = { store: () => ({ hostKeys: { get: async () => fingerprint } }) } as unknown as Session;
   vi.mocked(inSession).mockImplementation(async (_options, command) => command(session));
@@ -75,8 +75,8 @@ async function preparing(look: PrerequisiteCheck, flags: string[] = []): Promise
 }
 
 test.each<[string, string[], 'written' | 'not written', boolean]>([
-  ['are written into the file after a yes', [], 'written', false],
-  ['are printed after a no', [], 'not written', true],
+  ['are written into the file if the user answers yes', [], 'written', false],
+  ['are printed if the user answers no', [], 'not written', true],
   ['are only printed with --yes, because --yes does not confirm host keys', ['--yes'], 'written', true],
 ])('host keys that the file lacks %s', async (_, flags, answer, arePrinted) => {
   vi.mocked(offerHostKeys).mockResolvedValue(answer);

@@ -45,8 +45,8 @@ async function pauseNode(session: Session, options: PauseOptions & { node: strin
 }
 
 /**
- * Wakes the cluster's workflow so that it notices a stored change sooner. A failure only causes a warning, because the workflow reads the
- * stored state anyway in every round of reconciling.
+ * Wakes the cluster's workflow so that it notices a stored change sooner. A failure only causes a warning, because every round of an
+ * operation reads the stored state anyway.
  */
 export async function notifyEntity(session: Session, cluster: string, because: string): Promise<void> {
   try {

@@ -90,8 +90,10 @@ async function savePlan(session: Session, { cluster, text, plan, file }: PlanToS
 }
 
 interface ProposedDeclaration {
+  /** The input for `askPlan`. */
   question: { cluster: string; text: string };
   declaration: Declaration;
+  /** Whether `apply` would refuse the change. */
   isRefused: boolean;
 }
 

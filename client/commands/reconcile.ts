@@ -13,7 +13,7 @@ import { stdout, stderr } from '../terminal.ts';
 
 type ReconcileOptions = ClusterOptions & OutputOptions & WaitOptions;
 
-/** `cke-client reconcile`: reconciles now, without waiting for the interval. Exits with 0 if the cluster has converged, else with 3. */
+/** `cke-client reconcile`: reconciles now, before the interval ends. With `--wait`, exits with 0 if the cluster converged, else with 3. */
 export async function reconcile(session: Session, options: ReconcileOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const requestedBy = operatorName(session);

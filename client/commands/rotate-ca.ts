@@ -81,7 +81,7 @@ interface FollowedRotation {
   options: RotateOptions;
 }
 
-/** Prints one line for each change until the rotation is done. Ctrl-C only detaches. Keeps waiting while servers are down. */
+/** Prints one line for each change until the rotation is done. Ctrl-C only detaches. Keeps waiting while Temporal is down. */
 async function follow(handle: Handle, { cluster, of, options }: FollowedRotation): Promise<ExitCode> {
   const detached = abortOnCtrlC();
   let last = '';
@@ -121,7 +121,7 @@ async function pollRotation(handle: Handle): Promise<{ state: 'running' | 'ended
 /** Whether the rotation has begun, or has reported why it can't begin yet. In the second case it begins automatically later. */
 const isUnderWay = ({ stage, missing }: RotationProgress) => stage !== 'beginning' || missing.length > 0;
 
-/** Suggests `status`, not `rotate-ca`, to follow the rotation: after the rotation ends, `rotate-ca` would start another. */
+/** Suggests `status` for following the rotation. If the rotation has ended by then, `rotate-ca` would start a new rotation. */
 const begunText = (cluster: string, of: Rotatable) =>
   `${of} is being rotated.\nNext: cke-client status --watch --cluster ${cluster}`;
 

@@ -35,7 +35,7 @@ export async function rotateLoginKey(session: Session, options: RotateOptions): 
     const record = { at: new Date().toISOString(), by: operatorName(session), change, fingerprint };
     await session.store().loginKeys.append(cluster, record);
   };
-  // Each step is recorded before it runs. So a step may be recorded twice, but no step runs without a record.
+  // `use` and `forget` are recorded before they run. After an interruption they may be recorded twice, but they never run unrecorded.
   const rotation = await rotateSshKey({
     stage: () => sshKeyStage(call),
     make: () => makeNextSshKey(call),

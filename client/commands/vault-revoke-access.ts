@@ -22,6 +22,7 @@ type RevokeOptions = ClusterOptions & VaultTokenOptions & YesOptions & { login?:
 export async function revokeAccess(session: Session, options: RevokeOptions): Promise<void> {
   const { vault, credentials_directory: directory } = session.settings;
   if (options.login !== undefined) return revokePersonLogins(session, options.login, options);
+  // With 'now', this call throws: a manager that logs in by certificate has no secret-id.
   if (vault.cert_file !== undefined) skipSecretIdRenewal('now');
   if (usesLogin(options)) throw notOnTheManager();
   const token = await vaultToken(options);

@@ -52,7 +52,7 @@ test('problems of w-1 are not attributed to w-10, whose name has the same prefix
   expect(explanationText(story)).toContain('Everything on it is as declared.');
 });
 
-test('a blocker that covers many nodes is also shown for a node it does not name, if the same component is unhealthy there', () => {
+test('a blocker for many nodes is also shown for an unnamed node on which the blocker’s component is unhealthy', () => {
   const because =
     'kube-proxy on w-3 is held back: kube-proxy on w-2 keeps crashing; the same on 40 others, such as w-4';
   const blocker = { gate: 'rollout', code: 'NotHealthy' as const, node: 'w-3', because, others: 40 };

@@ -70,7 +70,7 @@ async function bytesOf(addon: Addon): Promise<Buffer> {
 }
 
 /**
- * Keys of the stored add-on objects that no declared add-on contains any more. `wishes` holds the objects of the add-ons just fetched.
+ * Keys of the stored add-on objects that no declared add-on contains any more. `wishes` holds the objects of the fetched add-ons.
  * `kept` names the add-ons that are already stored as declared; their objects are never returned.
  * @throws CkeError InvalidRequest if an object in `wishes` is already defined by a user or by a `kept` add-on
  */

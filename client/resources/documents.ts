@@ -33,7 +33,7 @@ export function readDocuments(text: string, file: string): ParsedDocuments {
   return reading;
 }
 
-/** Keeps timestamps and binary values as strings. */
+/** Drops the YAML tags for timestamps, times and binary values, so that such values stay strings, as in kubectl. */
 function kubectlTags(tags: Tags): Tags {
   return tags.filter(
     (tag) =>

@@ -7,7 +7,7 @@ import type { StoredResource } from '../../activities/store/resources.ts';
 import { differences } from '../../cluster/declaration/differences.ts';
 import type { Session } from '../session.ts';
 
-/** How given definitions differ from the stored ones. */
+/** How the definitions read from files differ from the stored definitions. */
 export interface ResourceChanges {
   created: ResourceKey[];
   /** Changed objects, with a line for each changed field. For a Secret's data, the lines show the keys but never the values. */
@@ -34,7 +34,7 @@ function textsOf(value: unknown): Record<string, string> {
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, String(one ?? '')]));
 }
 
-/** Compares given definitions with the stored ones, and each Secret's data with the data in Vault. */
+/** Compares the desired objects (`wishes`) with the stored definitions, and each Secret's data with the data in Vault. */
 export async function diffDefinitions(
   session: Session,
   {
@@ -90,7 +90,7 @@ export function secretNamespaceAndName(key: ResourceKey): { namespace: string; n
   return { namespace, name };
 }
 
-/** Stores the data of a Secret in Vault, and returns the definition for the management etcd. */
+/** Returns the definition of the desired object `wish` for the management etcd. If it is a Secret, first stores its data in Vault. */
 export async function prepareDefinition(
   session: Session,
   { cluster, wish, by }: { cluster: string; wish: KubernetesObject; by: string },

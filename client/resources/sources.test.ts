@@ -8,7 +8,7 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-sources-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 test.each(['utf8', 'utf16le'] as const)(
-  'manifests in %s with a byte order mark, as PowerShell writes them, are read',
+  'manifests can be read in %s with a byte order mark, as PowerShell writes them',
   async (encoding) => {
     const file = join(directory, 'web.yaml');
     const text = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: default}\n';

@@ -6,6 +6,7 @@ import { prepareDefinition, type Definitions, type ResourceChanges } from './giv
 
 interface StoreDefinitionsInput {
   cluster: string;
+  /** The desired objects. Only those that `changes` lists are stored. */
   wishes: ReadonlyMap<ResourceKey, KubernetesObject>;
   stored: Definitions;
   changes: Pick<ResourceChanges, 'created' | 'changed'>;

@@ -1,4 +1,4 @@
-/** The six CAs of a cluster. Each CA has its own PKI mount in Vault. */
+/** The six CAs of a cluster. Each CA has its own PKI mount in Vault. The CA `server` issues etcd's serving certificates. */
 export const authorities = [
   'server',
   'etcd-peer',

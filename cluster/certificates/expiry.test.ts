@@ -66,7 +66,7 @@ test.each([
   expect(wantedGeneration(rotations, { kind: 'kubelet', node: 'cp-1' })).toBe(generation);
 });
 
-test('after a rotation is requested, only certificates of an older generation are due for renewal', () => {
+test('after a reissue is requested, only certificates of an older generation are due for renewal', () => {
   const common = { node: 'cp-1', at, renewBeforeHours: 1, lifetimeHours: 8784, rotations: [asked(2)] };
   expect(whyRenew({ ...common, certificates: [certificate({})] })).toBe(
     'alice asked for generation 2 of its kubelet certificate',

@@ -36,6 +36,7 @@ export interface RenewalInput {
   at: string;
   renewBeforeHours: number;
   lifetimeHours: number;
+  /** Operators' orders to reissue certificates. These are not CA rotations. */
   rotations?: readonly ReissueOrder[];
 }
 

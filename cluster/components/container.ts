@@ -6,7 +6,7 @@ export interface ContainerParts {
   /** Name of the binary, which is looked up on the image's PATH. */
   binary: string;
   args: string[];
-  /** Where the user's `extra_args` are applied. By default they are appended to the command line. */
+  /** Set if the component turns the user's `extra_args` into its configuration file. By default they are appended to the command line. */
   extraArgs?: 'into its configuration';
   /** Our environment variables; a user's variable with the same name replaces ours. */
   env?: Record<string, string>;

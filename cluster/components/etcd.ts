@@ -7,7 +7,7 @@ import { authorityFile, certificatePair } from './files.ts';
 
 /**
  * How an etcd member is started (W-04 to W-06). At the `first` start, the member has an empty data directory, and joins or bootstraps a
- * cluster. Every later start is `settled`, and fails if the data directory is empty.
+ * cluster. Every later start is `settled`: the member uses its existing data, and fails if the data directory is empty.
  */
 export type EtcdMembershipSpec =
   | { start: 'settled'; directory: string }

@@ -102,7 +102,7 @@ function settingsOf({ check, params: { extra_args } }: ProxyConfiguration) {
     interval: flagValue(extra_args, 'check-interval') ?? check.interval,
     connect: flagValue(extra_args, 'dial-timeout') ?? '1s',
     keepAlive,
-    // Leaves time for three keepalive probes, so that one lost probe does not close the connection.
+    // The TCP user timeout (`tcp-ut`). It allows three keepalive probes, so that one lost probe does not close the connection.
     silence: `${milliseconds(keepAlive) + 3000}ms`,
     shutdown: flagValue(extra_args, 'shutdown-timeout') ?? '1s',
   };

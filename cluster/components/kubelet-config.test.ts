@@ -20,7 +20,7 @@ test('the resolv.conf of systemd-resolved is added, with a comment that it was f
 });
 
 test.each(['/etc/resolv.conf', resolved])(
-  '--resolv-conf is copied into the configuration file so that file checks see it, when the node uses %s',
+  'when the node uses %s, --resolv-conf is copied into the configuration file, where the resolver check reads it',
   (found) => {
     expect(installed(found, { flags: ['--resolv-conf=/etc/pods.conf'] })).toBe(
       'kind: x\nresolvConf: "/etc/pods.conf"\n',

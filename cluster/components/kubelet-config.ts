@@ -12,6 +12,7 @@ export const kubeletPaths = {
   configuration: '/etc/kubernetes/kubelet/config.yml',
   kubeconfig: '/etc/kubernetes/kubelet/kubeconfig',
   authority: '/etc/kubernetes/kubelet/ca.crt',
+  /** The certificate and its key, without the extensions `.crt` and `.key`. */
   pair: '/etc/kubernetes/pki/kubelet',
   /** The kubelet's home directory. Like Docker, the kubelet looks for registry credentials there. */
   home: '/etc/kubernetes/kubelet/registries',

@@ -7,8 +7,8 @@ import { memoByIdentity } from '../memo.ts';
 import type { Component } from './component.ts';
 
 /**
- * A bind mount. If a `required` source is missing, Docker refuses to start the container (rule W-06). If a `created` source is missing,
- * Docker creates it.
+ * A bind mount. `source_kind` says what Docker does if the source path is missing: with `required` it refuses to start the container
+ * (rule W-06), and with `created` it creates the directory.
  */
 export interface BindMount {
   source: string;
@@ -59,7 +59,7 @@ export type FileContent =
   | { content: 'kubeconfig'; cluster: string; server: string; certificate: CertificateRequest; issuers?: string[] }
   /**
    * Keys for service-account tokens, the same on all control planes: one private key signs, the public keys verify. `keys` names the key
-   * pairs.
+   * pairs. After a rotation was rolled back, `insteadOf` names the key pair that was dropped.
    */
   | { content: 'service-account'; part: 'public' | 'private'; keys?: string[]; insteadOf?: string }
   /** Docker's config.json with the registry logins that the kubelet passes to containerd. */

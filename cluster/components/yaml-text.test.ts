@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import type { Json } from '../declaration/service-options.ts';
 import { blockYaml } from './yaml-text.ts';
 
-/** The value without what JSON can't carry, such as -0. */
+/** Normalizes values that JSON can't represent, such as -0. */
 function plain(value: unknown): Json {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- JSON.parse returns JSON
   return JSON.parse(JSON.stringify(value)) as Json;

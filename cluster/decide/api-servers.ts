@@ -168,9 +168,9 @@ const upgradedAfterApiServers: Component[] = ['kube-controller-manager', 'kube-s
 const hasSingleControlPlane = ({ declaration }: Facts): boolean => controlPlanes(declaration).length === 1;
 
 /**
- * Whether the API server may be stopped now. If the declaration has only one API server, that server is never withdrawn from the
- * endpoints, and replacing it causes an outage of a few seconds (A-06). But the API servers of control planes that are being removed must
- * be withdrawn first.
+ * Whether the API server may be stopped now. Normally it must have been withdrawn from the endpoints. A cluster's only declared API server
+ * is never withdrawn, and replacing it causes an outage of a few seconds (A-06). It may be stopped once the API servers of departing
+ * control planes have been withdrawn.
  */
 function mayBeStopped(facts: Facts, next: Placement): boolean {
   return hasSingleControlPlane(facts) ? !mayOthersBeReady(facts, next) : !isReadyEndpoint(facts, next);

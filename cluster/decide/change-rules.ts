@@ -6,7 +6,9 @@ import { quorum } from '../etcd/quorum.ts';
 import type { ClusterView, EtcdView } from '../view.ts';
 
 interface ObservedChange {
+  /** The declaration in force. */
   accepted: Declaration;
+  /** The new declaration that is being applied. */
   wished: Declaration;
   etcd: EtcdView;
 }
@@ -68,7 +70,7 @@ export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines
 
 /**
  * Checks that a majority of the current etcd members stays (D-04). Earlier changes may be accepted but not carried out yet, and together
- * with this change they could replace all members. Violations that are visible from the two declarations alone are reported elsewhere.
+ * with this change they could replace all members. `majorityProblems` reports violations that the two declarations alone reveal.
  */
 function currentMajorityProblems({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
   if (wished.update_strategy.rolling_replace || majorityProblems(accepted, wished).length > 0) return [];

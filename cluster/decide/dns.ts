@@ -11,6 +11,7 @@ const dnsGraceSeconds = 180;
 
 interface DnsWorkload {
   name: string;
+  /** The first words of the blocker's message. */
   trouble: string;
   image: 'coredns' | 'unbound';
   workload: string;

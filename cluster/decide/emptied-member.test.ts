@@ -37,7 +37,7 @@ describe('a voter whose data directory was emptied (W-05)', () => {
     expect(changes(emptied(withPolicy([])))).toEqual(['remove-etcd-member cp-2']);
   });
 
-  test.each([{ leaves: ['cp-1'], to: 3 }, { to: 5 }])('does not hold up a learner for ever: %o', (wished) => {
+  test.each([{ leaves: ['cp-1'], to: 3 }, { to: 5 }])('is removed even while a learner is joining: %o', (wished) => {
     const facts = all(
       learner('cp-4', {}, { state: 'settled' }),
       settledContainer('cp-4'),

@@ -12,7 +12,7 @@ interface DrainOptions {
   whyNot: string | undefined;
 }
 
-/** The next step for a node that is drained before its machine is rebooted or repaired. */
+/** The next step of the drain before a reboot or repair. `machine` means that the drain is done and the reboot or repair may begin. */
 export type DrainDecision = { next: 'machine' } | { next: 'evict' | 'wait' | 'give up'; because: string };
 
 /**
@@ -30,7 +30,7 @@ export function decideDrain(facts: Facts, name: string, { limits, whyNot }: Drai
   if (because === undefined) return { next: 'machine' };
   const { since = facts.observation.at, asked = 1 } = facts.observation.records.drains?.[name] ?? {};
   const isLate = secondsBetween(since, facts.observation.at) > drainSeconds(limits);
-  // Giving up deletes the drain's record, which holds its start time. That time is kept in the reason instead.
+  // Giving up deletes the drain's record, so the reason includes the drain's start time.
   if (isLate && asked > (limits?.evict_retries ?? 0))
     return { next: 'give up', because: `drained since ${since} without success: ${because}` };
   return left && 'target' in left ? { next: 'evict', because: left.target.because } : { next: 'wait', because };

@@ -6,6 +6,7 @@ import { converged } from './testing/fleet.ts';
 const [one, two, three, four] = ['10.0.0.11', '10.0.0.12', '10.0.0.13', '10.0.0.21'];
 
 interface Case {
+  /** The title of the test. */
   words: string;
   /** Overrides by node name. By default the three members are voters and in sync. */
   members?: Record<string, Partial<EtcdMember>>;

@@ -68,8 +68,8 @@ function mayStartAgain(one: Placement): boolean {
 }
 
 /**
- * A container with the wanted spec is started but not recreated, so the step has no container id to replace. The activity checks the data
- * directory again.
+ * Returns the step that starts a member with the wanted spec. A container that already has this spec and is not dead is only started, so
+ * the step names no container id to replace. The activity checks the data directory again.
  */
 function startAgain(one: Placement): Step {
   const target = runTarget(one);

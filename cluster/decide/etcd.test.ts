@@ -213,7 +213,7 @@ describe('members with an outdated spec', () => {
   });
 });
 
-test('the only voter leaves and can’t be observed: that is reported, and the cluster does not count as converged', () => {
+test('the only voter is no longer declared and can’t be observed: this is a blocker, and the cluster does not count as converged', () => {
   const facts = converged(declare({ controlPlanes: 1 }));
   const { etcd, records } = facts.observation;
   if (etcd.state !== 'observed' || records.etcd.state === 'never') throw new Error('the fixture has no running etcd');

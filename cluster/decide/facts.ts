@@ -30,6 +30,7 @@ export interface SetAside {
 export interface Facts {
   declaration: Declaration;
   observation: Observation;
+  /** The steps that have failed in this operation. */
   setAside: SetAside[];
   /** The recorded answers to approval requests. If this field is absent, every step that needs approval waits. */
   approvals?: ApprovalFacts;
@@ -55,7 +56,9 @@ export interface Contribution {
   held: Held[];
 }
 
+/** Work on one component of a node that waits for other work. */
 export interface Held {
+  /** The id of the rule or check that delays the work, such as `A-01`. */
   gate: string;
   node: string;
   component: Component;
@@ -114,7 +117,7 @@ export interface Placement {
   component: Component;
   container: ContainerObservation | undefined;
   condition: Condition;
-  /** The field that differs, as "from → to". Undefined if the container has the wanted spec or does not exist. */
+  /** Why the container must be recreated, e.g. a changed field as "from → to". Undefined if it is up to date or does not exist. */
   drift: string | undefined;
   /**
    * Why the component's files have to be reinstalled without a restart. Either files are damaged, or certificates are due for renewal and

@@ -19,7 +19,7 @@ export interface ForecastRound {
   steps: { title: string; disruption: Disruption; risk?: ApprovalReason }[];
 }
 
-/** Limits that keep the computation of a forecast within a few seconds: one for the rounds, and one for rounds multiplied by nodes. */
+/** Limits on the number of rounds, and on rounds × nodes. They keep a forecast within a few seconds. */
 const maxForecastRounds = 20;
 const maxForecastNodeRounds = 4_000;
 

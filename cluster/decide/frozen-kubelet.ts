@@ -37,13 +37,16 @@ const frozen: FrozenField[] = [
 interface FrozenChange {
   node: string;
   field: string;
+  /** Path of the changed field in the declaration. */
   steps: PathStep[];
   from: string;
   to: string;
 }
 
 interface Change {
+  /** The current declaration. */
   accepted: Declaration;
+  /** The new declaration, which is being validated. */
   wished: Declaration;
 }
 

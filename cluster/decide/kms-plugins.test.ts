@@ -26,7 +26,7 @@ const before: EncryptionRecord = { generation: 1, settled: ['secretbox key-1'] }
 const adding: EncryptionRecord = { ...before, change: change('kms v1', 'adding') };
 const leaving: EncryptionRecord = { ...settled, change: change('secretbox key-2', 'dropping') };
 
-/** A cluster with this encryption record. Its API servers are configured for `given`; `encryption` is the declared setting. */
+/** A cluster with this encryption record. Its API servers run with the ciphers of the record `given`; `encryption` is declared. */
 function cluster(record: EncryptionRecord, { given = record, encryption = vaultKmsEncryption } = {}): Facts {
   const facts = converged(declare({ encryption: vaultKmsEncryption }));
   facts.observation.records.encryption = record;
@@ -81,7 +81,7 @@ describe('an API server that needs the KMS plugin', () => {
     expect(steps(withdrawn(cluster(adding, { given: before })))).toEqual(['run kube-apiserver on cp-1 (restart)']);
   });
 
-  test('is not withdrawn before the plugin is logged in, and the plan says what it waits for', () => {
+  test('stays in the endpoints until the plugin is logged in, and the plan names the plugin', () => {
     const facts = crashLooping('vault-kms', ...masters)(cluster(adding, { given: before }));
     expect(steps(facts)).toEqual([]);
     expect(planReasons(facts)).toContain(
@@ -89,7 +89,7 @@ describe('an API server that needs the KMS plugin', () => {
     );
   });
 
-  test('is not created, if missing, before the plugin is logged in', () => {
+  test('is not created until the plugin is logged in', () => {
     const facts = all(missingContainer('kube-apiserver', 'cp-2'), crashLooping('vault-kms', 'cp-2'))(cluster(settled));
     expect(steps(facts).filter((line) => line.includes('run kube-apiserver'))).toEqual([]);
     expect(planReasons(facts)).toContain('waiting for vault-kms on cp-2');

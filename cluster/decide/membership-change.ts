@@ -14,6 +14,7 @@ export interface MembershipContext {
   facts: Facts;
   etcd: ObservedEtcd;
   record: Exclude<EtcdRecord, { state: 'never' }>;
+  /** The etcd containers on the control planes. */
   members: Placement[];
 }
 
@@ -65,8 +66,8 @@ export const held = (node: string, because: string): Contribution => ({
 });
 
 /**
- * Converts a refusal to a wait if it is temporary, to held work if it is due to I-15 (an alarm or an unfinished upgrade), and to a blocker
- * otherwise.
+ * Reports a temporary refusal as a wait. A refusal by I-15 (an alarm or an unfinished upgrade) holds the change back until other steps are
+ * done. Any other refusal is a blocker.
  */
 export function reportRefusal(node: string, verdict: Exclude<Verdict, { kind: 'allowed' }>): Contribution {
   if (verdict.kind === 'refused' && temporaryRules.includes(verdict.rule)) return wait(node, verdict.because);

@@ -47,8 +47,11 @@ const removed =
   };
 
 interface Case {
+  /** Number of running control planes. */
   from: number;
+  /** Number of declared control planes. */
   to: number;
+  /** Control planes that are removed from the declaration. */
   leaves?: string[];
   but?: Change;
   steps: string[];
@@ -180,7 +183,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'the leaving member dies while the new one is a learner: it is removed first, or the learner could never be promoted',
+      'the leaving member dies while a learner joins: the dead member is removed first, or the learner could never be promoted',
       {
         from: 3,
         to: 3,
@@ -316,7 +319,7 @@ describe('a settled learner (one that runs without bootstrap flags)', () => {
 });
 
 describe('a member that was removed from etcd', () => {
-  test('is retired on its node', () => {
+  test('is retired: its container and data are cleaned up', () => {
     const facts = removed('cp-4')(resized({ from: 4, to: 3 }));
     expect(changes(facts)).toEqual(['retire-etcd-member cp-4']);
   });

@@ -11,8 +11,8 @@ interface Decision extends Required<Pick<Plan, 'steps' | 'blockers' | 'waits' | 
 }
 
 /**
- * Turns a decision into a plan. Held work is work that waits for other work. It is reported as a wait if the plan has steps, waits or
- * pending approvals, and as a blocker otherwise.
+ * Turns a decision into a plan. Work that is held back until other work is done becomes a wait if the plan has steps, waits or
+ * pending approvals, and a blocker otherwise.
  */
 export function planOf(facts: Facts, decided: Decision): Plan {
   const { steps, found, pending, notes } = decided;

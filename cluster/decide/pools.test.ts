@@ -112,7 +112,7 @@ describe('all kubelets are outdated, and the pools have kubelet settings of thei
     expect(steps(facts)).toEqual(['run kubelet on worker-4 (restart)']);
   });
 
-  test('pools that have only labels of their own share one canary', () => {
+  test('pools with the same kubelet settings share one canary', () => {
     const facts = outdated('kubelet', ...everyone)(converged(pooled()));
     expect(steps(facts)).toEqual(['run kubelet on cp-1 (restart)']);
   });

@@ -77,7 +77,7 @@ export function predictCniConfigured(
   if (wanted !== undefined) records.cniConfigurations[name] = wanted.text;
 }
 
-/** Assumes that all pods are evicted at the first attempt: only a real eviction shows that a pod can't be evicted. */
+/** Assumes that all pods are evicted at the first attempt, because a refused eviction can't be predicted. */
 export function predictDrained(draft: Draft, name: string, purpose: DrainPurpose): void {
   const { kubernetes, records, at } = draft.observation;
   if (kubernetes.state !== 'observed') return;

@@ -15,11 +15,13 @@ interface Situation {
   reboots: Record<string, RebootRecord>;
   /** By node name: how many seconds ago its drain began. */
   drained?: Record<string, number>;
+  /** By node name: the pods that are still to be evicted. */
   pods?: Record<string, string[]>;
   /** Why the nodes are drained. Omit it for a record from an older release, which stored no purpose. */
   purpose?: DrainPurpose;
   /** Nodes that can't be reached. */
   away?: string[];
+  /** Overrides for the declaration's `reboot` settings. */
   reboot?: object;
 }
 
@@ -119,7 +121,7 @@ test.each<[purpose: DrainPurpose | undefined, expected: string[]]>([
   [undefined, ['reboot-node worker-1 (restart)']],
   ['upgrade', ['uncordon-node worker-1']],
 ])(
-  'a node that is due for a reboot and was drained for %s is rebooted, unless that drain was for an upgrade',
+  'a drained node with a reboot request is rebooted, unless the drain was for an upgrade (drain purpose: %s)',
   (purpose, expected) => {
     const wanted = { reboots: { 'worker-1': wish }, drained: { 'worker-1': 60 } };
     expect(steps({ ...wanted, ...(purpose && { purpose }) })).toEqual(expected);
@@ -221,7 +223,7 @@ describe('the stages of a reboot', () => {
     expect(steps(situation)).toEqual(expected);
   });
 
-  test('the report of an abandoned drain says when it began', () => {
+  test('the report of an abandoned drain gives the drain’s start time', () => {
     const { steps: planned } = decide(facts({ reboots: { 'worker-1': wish }, drained: { 'worker-1': 601 }, pods }));
     const because = `drained since ${before(601)} without success: 1 pod is left on it: default/db-0 (budget)`;
     expect(planned).toMatchObject([{ kind: 'postpone-reboot', targets: [{ because }] }]);

@@ -13,7 +13,7 @@ import { conditionOf } from './placement.ts';
 import { secondsBetween } from './seconds-between.ts';
 import { withoutSetAside } from './set-aside.ts';
 
-/** Seconds between two checks for a machine's return from its reboot. `absent` applies once the machine is overdue. */
+/** Seconds between two checks of whether a rebooted machine is back. `absent` applies once the machine is overdue. */
 const checkIntervalSeconds = { rebooting: 5, absent: 60 };
 
 export interface WantedReboot {

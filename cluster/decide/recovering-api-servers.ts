@@ -18,6 +18,7 @@ export const untilEtcdRiversServes: Block =
 
 interface ApiServers {
   all: Placement[];
+  /** API servers that the caller does not replace now. */
   leftAlone: Placement[];
   blockNewSpec: ReturnType<Block>;
 }
@@ -51,7 +52,9 @@ export function recoverInTurn(facts: Facts, { all, leftAlone, blockNewSpec }: Ap
 }
 
 interface Turn {
+  /** The API server to decide about. */
   one: Placement;
+  /** The API server that is replaced first. */
   first: Placement;
   all: Placement[];
 }

@@ -46,6 +46,7 @@ interface Situation {
   away?: string[];
   /** By node name: how many seconds ago its drain began. */
   drained?: Record<string, number>;
+  /** By node name: the pods that are still to be evicted. */
   pods?: Record<string, string[]>;
   /** Control planes whose etcd member is not in sync. */
   unsynced?: string[];

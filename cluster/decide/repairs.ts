@@ -14,8 +14,8 @@ import { secondsBetween } from './seconds-between.ts';
 
 /**
  * Seconds between two health checks of a machine. `watched` applies during the watch period that follows a repair command, and `waiting`
- * otherwise. Both exceed the 25 s that a cluster operation waits for its next step. So the operation ends between checks, and an hour of
- * health checks does not block other work on the cluster.
+ * otherwise. A cluster operation ends after 25 s without a step. Both intervals are longer, so the operation ends between checks, and
+ * an hour of health checks does not block other work on the cluster.
  */
 const checkIntervalSeconds = { watched: 30, waiting: 60 };
 
@@ -29,7 +29,7 @@ interface WantedRepair {
 }
 
 /**
- * Plans the repairs that people or a machine inventory requested. When a machine's turn comes, its health is checked. While the machine is
+ * Plans the repairs that people or a machine inventory requested. A repair begins with a health check. While the machine is
  * unhealthy, the `repair_steps` of the requested repair operation run one after the other. The node is drained before each repair step
  * that has `need_drain`. `others` are the steps of all other rules.
  */
@@ -87,7 +87,7 @@ function whyRepairMustWait(facts: Facts, machine: string, record: RepairRecord):
   return isControlPlane(facts.declaration, machine) ? whyNotRepairControlPlane(facts, machine) : undefined;
 }
 
-/** The next step for a machine whose turn it is. */
+/** The next step for a machine whose repair has begun. */
 function continueRepair(facts: Facts, one: WantedRepair, others: readonly Step[]): PartialContribution {
   const { machine, record, operation } = one;
   const { at, records } = facts.observation;

@@ -144,7 +144,7 @@ describe('nodes in Kubernetes', () => {
   const tooLate =
     'failed to initialize CSINode: error updating CSINode annotation: timed out waiting for the condition; caused by: nodes "worker-1" not found';
   test.each([
-    ['and would pause for two minutes: it is restarted', 40, tooLate, ['run kubelet on worker-1 (restart)']],
+    ['and is in a two-minute backoff: it is restarted', 40, tooLate, ['run kubelet on worker-1 (restart)']],
     ['but may still retry: it is not restarted', 20, tooLate, []],
     [
       'for a reason that a restart can’t fix: it is not restarted',

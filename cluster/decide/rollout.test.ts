@@ -58,7 +58,7 @@ describe('kubelets', () => {
       ['run kubelet on cp-1 (restart)'],
     ],
     [
-      'once the new spec is proven, a crashing kubelet gets it together with the others',
+      'once the new spec is healthy on one node, a crashing kubelet is updated together with the others',
       all(outdated('kubelet', 'worker-1', 'worker-2'), crashLooping('kubelet', 'worker-1')),
       ['run kubelet on worker-1', 'run kubelet on worker-2 (restart)'],
     ],
@@ -153,7 +153,7 @@ describe('controller-managers and schedulers', () => {
     expect(steps(change(converged())).toSorted()).toEqual(expected.toSorted());
   });
 
-  test('a scheduler refuses a flag: only one node tries it, and its message is shown', () => {
+  test('a scheduler refuses a new flag: no other node gets the flag, and the scheduler’s error is shown', () => {
     const facts = all(outdated('kube-scheduler', 'cp-2', 'cp-3'), crashLooping('kube-scheduler', 'cp-1'))(converged());
     expect(steps(facts)).toEqual([]);
     expect(decide(facts).blockers[0]).toMatchObject({

@@ -100,7 +100,7 @@ describe('which components does a stage change?', () => {
   });
 });
 
-describe('a stage is done by ordinary rounds', () => {
+describe('ordinary reconcile rounds carry out a stage', () => {
   test('etcd members are restarted one at a time', () => {
     const plan = decide(fleet(declare(), inStage('etcd-peer', 'trust-both')));
     expect(plan.steps.map(({ kind }) => kind)).toEqual(['restart-etcd-member']);
@@ -132,7 +132,7 @@ describe('the CA of the KMS plugin', () => {
     expect(steps(facts)).toEqual(['run vault-kms on cp-1 (restart)']);
   });
 
-  test('a plugin is not declared any more, but API servers still use it: the old CA stays', () => {
+  test('the plugin is no longer declared, but API servers still use it: the old CA stays trusted', () => {
     const { observation } = converged(inStage(of, 'trust-both'));
     const back = { ...declare({ encryption: '{provider: secretbox}' }), trust: { [of]: reissue } };
     const missing = rotationStageObstacles({ declaration: back, observation, of, rotation: reissue });
@@ -218,7 +218,7 @@ describe('what keeps a stage from being complete', () => {
     ['2026-01-01T00:00:00Z', 1],
     ['2026-01-02T00:59:59Z', 1],
     ['2026-01-02T01:00:00Z', 0],
-  ])('tokens signed by the old key, until they expire: at %s there are %i reasons to wait', (at, count) => {
+  ])('unexpired tokens signed by the old key: at %s there are %i reasons to wait', (at, count) => {
     const overlap = inStage(tokenSigner, 'overlap');
     const observation = { ...converged(overlap).observation, at };
     const rotation: Rotation = { ...begun, stage: 'overlap' };

@@ -21,6 +21,7 @@ export interface RotationObstacle {
 export interface RotationFacts {
   declaration: Declaration;
   observation: Observation;
+  /** The CA or signing key that is being rotated. */
   of: Rotatable;
   rotation: Rotation;
 }

@@ -21,7 +21,7 @@ test('approved certificate signing requests are signed, and no other step follow
   expect(forecast(facts).ends).toBe('then the cluster is as declared');
 });
 
-test('a thousand requests are split into batches that one activity can sign', () => {
+test('a thousand requests are split into batches, each small enough for one activity', () => {
   const many = Array.from({ length: 1000 }, (_, index) => ({ ...kubelet, name: `csr-${index}` }));
   const [step] = decide(approved(many)).steps;
   expect(step?.kind === 'sign-requests' && step.requests).toHaveLength(100);

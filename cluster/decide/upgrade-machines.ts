@@ -9,7 +9,9 @@ import { newRuntimes, oldRuntimes, oldRuntimeTexts } from '../node-needs/old-run
 import type { ClusterView, NodeView } from '../view.ts';
 
 interface Upgrade {
+  /** The current declaration. */
   accepted: Declaration;
+  /** The new declaration, which is being validated. */
   wished: Declaration;
   view: Pick<ClusterView, 'nodes'>;
 }

@@ -42,7 +42,7 @@ test.each<[question: string, etcd: EtcdView, says: RegExp]>([
     /cp-2 can’t be observed/,
   ],
   [
-    'blocks an upgrade if it is unknown whether it is an etcd voter',
+    'blocks an upgrade while its etcd membership is unknown',
     { state: 'unobservable', because: 'no quorum' },
     /cp-2 can’t be observed/,
   ],

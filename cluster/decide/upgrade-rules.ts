@@ -9,13 +9,16 @@ import { judgeMachines } from './upgrade-machines.ts';
 import { isOlderMinor, whySkewTooLarge, type ComponentVersion } from './version-skew.ts';
 
 interface ObservedUpgrade {
+  /** The current declaration. */
   accepted: Declaration;
+  /** The new declaration, which is being validated. */
   wished: Declaration;
   view: Pick<ClusterView, 'nodes' | 'leaving' | 'etcd'>;
 }
 
 /** A product that is upgraded one minor at a time. Each upgrade must be complete before the next one begins. */
 interface Product {
+  /** Path of the product's version in the declaration. */
   steps: PathStep[];
   versionIn: (declaration: Declaration) => Version | undefined;
   components: readonly Component[];
@@ -120,7 +123,7 @@ export function allowSkipIfAlreadyUpgraded(
 }
 
 /**
- * Allows an etcd downgrade by one minor, by removing it from `problems`, if the older etcd can read the data of all members (S-04). That
+ * Removes the error about an etcd downgrade by one minor from `problems` if the older etcd can read the data of all members (S-04). That
  * is the case if a downgrade was enabled in etcd, or if the upgrade was never completed: etcd converts its data only once all members run
  * the newer minor. A crashing member does not report the version of its data. Its data counts as unconverted if another member is in sync
  * and still runs the older minor.

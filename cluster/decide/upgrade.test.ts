@@ -64,7 +64,7 @@ function rounds(facts: Facts): string[][] {
   }
 }
 
-test('a declaration from a backup, older than the running version, downgrades no API server', () => {
+test('a declaration restored from a backup names an older version: no API server is downgraded', () => {
   const facts = upgrading(at(newer), at(older));
   expect(summarizeSteps(decide(facts), facts)).toEqual([]);
   expect(decide(facts).blockers).toMatchObject([

@@ -45,6 +45,7 @@ export const admissionPluginsIn1_35 = [...admissionPluginsIn1_33, 'NodeDeclaredF
 
 export const admissionPluginsIn1_37 = [...admissionPluginsIn1_35, 'PodGroupProtection', 'PodResizeValidator'];
 
+/** Builds on the list of 1.37, which no longer has these two plug-ins. */
 export const admissionPluginsIn1_36 = [...admissionPluginsIn1_37, 'JobValidation', 'PodGroupWorkloadExists'];
 
 /** Admission plug-ins that Kubernetes has removed. An API server does not start if a flag names one of them. */
@@ -64,7 +65,7 @@ export const requiredAdmissionPlugins = ['NodeRestriction', 'DenyServiceExternal
 /** Flags of kube-apiserver that name admission plug-ins. */
 export const admissionFlags = ['enable-admission-plugins', 'disable-admission-plugins'];
 
-/** Deletes from kube-api's extra_args the admission plug-ins that Kubernetes has removed. */
+/** Drops admission plug-ins that no longer exist in Kubernetes from `options.kube-api.extra_args`. */
 export function dropRemovedAdmissionPlugins(options: Mapping, report: ReportOldSyntax): void {
   const kubeApi: unknown = options['kube-api'];
   if (typeof kubeApi !== 'object' || kubeApi === null || !('extra_args' in kubeApi)) return;

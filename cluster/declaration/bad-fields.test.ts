@@ -20,7 +20,7 @@ const cases = [
   bad('drain timeout of 10 years', { source: document({ x: 'repair: {eviction_timeout_seconds: 315360000}' }), code: 'out-of-range', says: /upper bound/, }),
   bad('a top-level list of retired nodes', { source: document({ x: 'retired: [cp-1]' }), code: 'unknown-field', says: /no list of retired nodes/, }),
   bad('encryption key as literal', { source: document({ x: 'encryption_key: c2VjcmV0c2VjcmV0c2VjcmV0c2VjcmV0c2VjcmV0MTI=' }), code: 'secret-literal', path: '/encryption_key', says: /references/, }),
-  bad('a private key pasted', { source: document({ x: `ssh_key: |\n  ${pem}\n  b3BlbnNzaC1rZXktdjE\n` }), code: 'secret', path: '/ssh_key', says: /private key/, }),
+  bad('a pasted private key', { source: document({ x: `ssh_key: |\n  ${pem}\n  b3BlbnNzaC1rZXktdjE\n` }), code: 'secret', path: '/ssh_key', says: /private key/, }),
   bad('a token in an annotation', { source: document(worker('address: 10.0.0.2, user: cke, annotations: {note: "ghp_0123456789abcdefghijABCDEFGHIJ012345"}')), code: 'secret', path: '/nodes/1/annotations/note', }),
   bad('a long random text', { source: document(options('kubelet', 'extra_env: {HINT: "q8Zt4kVw1Xr7Lm2Pn9Bs6Yd3Hf5Jg0Ca"}')), code: 'secret', says: /random/, }),
   bad('a token in a comment', { source: `${document()}# hvs.CAESIJlU9JMYEhOPYv4igdhm9PnZDrab\n`, code: 'secret', says: /comment in line 6/, }),

@@ -52,8 +52,10 @@ export const downgradeCode = 'downgrade';
 export const minorSkippedCode = 'minor-skipped';
 
 interface ImmutableField {
+  /** Path of the field. */
   steps: PathStep[];
   value: (declaration: Declaration) => string | number | undefined;
+  /** Why the field can't change. */
   why: string;
 }
 

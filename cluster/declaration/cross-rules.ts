@@ -23,6 +23,7 @@ export interface RawNode {
   hostname: string | undefined;
   hostKey: string | undefined;
   pool: string | undefined;
+  /** `unclear` if `control_plane` is not a boolean. */
   controlPlane: boolean | 'unclear';
 }
 

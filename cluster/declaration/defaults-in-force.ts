@@ -4,7 +4,7 @@ import { isMapping, type Mapping } from './mapping.ts';
 
 /**
  * Fills in the default `options`. The document's field `defaults` selects a generation, which is a numbered set of defaults. If that field
- * is absent, it is set to `inForce`.
+ * is absent, the generation `inForce` is used and written into the field.
  */
 export function withDefaults(document: Mapping, inForce = firstDefaultsGeneration): Mapping {
   const generation = document['defaults'] ?? inForce;

@@ -18,7 +18,7 @@ describe('which generation of defaults a cluster uses', () => {
   test('a cluster with no recorded generation uses the first', () =>
     expect(parseAcceptedDeclaration({ text: document() })).toMatchObject({ declaration: { defaults: 1 } }));
   test.each([
-    ['keeps it if the file names no generation', document(), 2],
+    ['keeps that generation if the file names none', document(), 2],
     ['switches to the generation that the file names', document({ defaults: 'defaults: 1' }), 1],
   ])('a cluster recorded with the second generation %s', (_, text, defaults) => {
     const inForce = { kubernetesVersion: '1.37.3', defaults: 2 };

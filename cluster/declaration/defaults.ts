@@ -10,7 +10,7 @@ export interface Defaults {
   options: { [Name in keyof Options]?: DefaultSettings };
   /** Whether a component's container sees the installed files of all components on the node, or only its own files. */
   visibleFiles: 'of all components' | 'of its own';
-  /** Linux capabilities of each component's container. If they are listed, the container can't gain any others. */
+  /** Linux capabilities of each component's container: exactly the listed ones, or Docker's defaults (`as Docker has them`). */
   capabilities: 'as Docker has them' | Record<Component, Capability[] | 'as Docker has them'>;
   /** Pod Security Standard. If absent, every pod is admitted without a warning. */
   podSecurity?: PodSecurity;
@@ -18,7 +18,7 @@ export interface Defaults {
   administrators: 'system:masters' | typeof administratorsGroup;
 }
 
-/** The group that a ClusterRoleBinding of the same name binds to cluster-admin. */
+/** This group is bound to cluster-admin, by a ClusterRoleBinding with the same name as the group. */
 export const administratorsGroup = 'cke:administrators';
 
 /** Linux capabilities, named as in Docker. */

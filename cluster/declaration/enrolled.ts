@@ -31,7 +31,7 @@ export function knownNode(
   return nodeNamed(declaration, name) ?? (left && departedNode(name, left));
 }
 
-/** Builds a node that is no longer declared from its record. The result has the fields needed to reach and clean up the machine. */
+/** Rebuilds a removed node from its record. The result has the fields needed to reach and clean up the machine. */
 export function departedNode(name: string, { address, user, control_plane, ssh }: EnrolledNode): NodeDeclaration {
   return { name, address, user, control_plane, ssh, labels: {}, annotations: {}, taints: [] };
 }

@@ -7,7 +7,7 @@ export interface PathFinding {
   finding: Finding;
 }
 
-/** An object schema that refuses unknown keys. Its error message lists the known keys, so that a similar key can be suggested. */
+/** An object schema that refuses unknown keys. Its error message lists the known keys, from which `schemaProblems` suggests one. */
 export function strict<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   return z.strictObject(shape, {
     error: (issue) => (issue.code === 'unrecognized_keys' ? Object.keys(shape).join(' ') : undefined),

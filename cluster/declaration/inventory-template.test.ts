@@ -84,7 +84,7 @@ test('empty addresses, as in CKE’s templates, are accepted', () => {
   expect(accepted(text.replaceAll('user: cke', 'address: "", user: cke')).fleet.workers).toHaveLength(2);
 });
 
-test('a template that an older release accepted is opened without applying the validation rules', () => {
+test('a template that an older release accepted is parsed without applying the validation rules', () => {
   const broken = text.replace('count: 3', 'count: 2');
   expect(parseAcceptedTemplate({ text: broken })?.declaration.constraints.control_plane_count).toBe(2);
   expect(parseAcceptedTemplate({ text: 'nodes: [' })).toBeUndefined();

@@ -23,6 +23,7 @@ import { readYaml } from './yaml-document.ts';
 /** A cluster.yaml without machines: its nodes are templates, and an inventory lists the machines. */
 export interface InventoryTemplate {
   inventory: InventorySettings;
+  /** The node templates for control planes and workers. */
   fleet: FleetTemplate;
   /** All other settings. `nodes` holds placeholders. */
   declaration: Declaration;

@@ -24,7 +24,7 @@ describe('a Kubernetes minor version that came out after this release', () => {
     });
   });
 
-  test('is kept by a cluster that runs it when kubernetes_version and untested_version are removed from the file', () => {
+  test('stays in use on an existing cluster after kubernetes_version and untested_version are removed from the file', () => {
     expect(parseDeclaration(document(), { kubernetesVersion: '1.38.0' })).toMatchObject({
       outcome: 'accepted',
       declaration: { kubernetes_version: '1.38.0' },

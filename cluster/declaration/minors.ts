@@ -33,7 +33,10 @@ export interface Minor {
    * configuration.
    */
   cgroup1: 'yes' | 'if told so';
-  /** Whether kubelet works with container runtimes that don't report their cgroup driver, such as containerd 1. */
+  /**
+   * Whether kubelet works with container runtimes that don't report their cgroup driver, such as containerd 1. `loses support` means that
+   * they still work, but upstream has announced that a later minor version will refuse them.
+   */
   oldRuntime: 'works' | 'loses support' | 'refused';
   /** The admission plug-ins that the API server knows. The API server refuses to start if a flag names any other plug-in. */
   admissionPlugins: readonly string[];

@@ -42,6 +42,7 @@ export interface AcceptedText extends Partial<VersionsAndDefaults> {
   text: string;
 }
 
+/** `opened` means that the text was parsed, without applying the validation rules. */
 export type AcceptedParseResult =
   { outcome: 'opened'; declaration: Declaration } | { outcome: 'refused'; problems: Problem[] };
 
@@ -113,7 +114,7 @@ export function parseDeclaration(
 }
 
 /**
- * Reads the cluster's name from a text, and whether the text names a Kubernetes version. Works even if the rest of the declaration is
+ * Returns the cluster's name, and whether the text sets `kubernetes_version`. Works even if the rest of the declaration is
  * invalid.
  */
 export function peekNameAndVersion(source: string | Uint8Array): { cluster?: string; version: 'named' | 'not named' } {

@@ -18,8 +18,8 @@ export function poolOf({ pools }: Pick<WithPools, 'pools'>, { pool }: Pick<NodeD
 
 /**
  * The options of kubelet and kube-proxy on a node: the pool's options, merged over the cluster's options. Flags and environment variables
- * are merged by name, and bind mounts by destination. Configuration documents are merged with `overlay`, in the same way as over the
- * built-in defaults. For any other field, the pool's value replaces the cluster's value.
+ * are merged by name, and bind mounts by destination. Configuration documents are merged with `overlay`: mappings are merged, and lists
+ * are replaced. For any other field, the pool's value replaces the cluster's value.
  */
 export function optionsOf(declaration: WithPools, node: Pick<NodeDeclaration, 'pool'>): NodeOptions {
   const { options } = declaration;

@@ -25,6 +25,7 @@ export interface Finding {
   got?: string;
 }
 
+/** One segment of a path into a document: a key or a list index. */
 export type PathStep = string | number;
 
 /** Builds a JSON pointer (RFC 6901) from the keys and indexes of a path. A key that looks like a secret is redacted. */

@@ -2,6 +2,7 @@ import type { Finding } from './problem.ts';
 
 /** One of the five fields of a cron schedule, as Temporal parses it. */
 interface ScheduleField {
+  /** Name of the field, for messages. */
   what: string;
   least: number;
   most: number;

@@ -2,7 +2,7 @@ import { problemAt } from './problem.ts';
 import type { Finding, PathStep, Problem } from './problem.ts';
 import { secretIn } from './secrets.ts';
 
-/** A problem for each secret in a document's keys and values. The problems never contain the secrets. */
+/** Returns a problem for each secret in a document's keys and values. The problems never contain the secrets. */
 export function secretsInValues(value: unknown, steps: PathStep[] = []): Problem[] {
   if (typeof value === 'string') {
     const kind = secretIn(value, steps);

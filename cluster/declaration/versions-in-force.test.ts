@@ -19,7 +19,7 @@ function etcdIn(text: string, versions: VersionsInForce = { kubernetesVersion, e
   return opening.declaration.images.etcd;
 }
 
-describe('an existing cluster’s etcd version, when a newer release pairs its Kubernetes version with another etcd minor', () => {
+describe('after a new release changes the default etcd minor for a cluster’s Kubernetes version, the cluster’s etcd version', () => {
   test('stays the same', () => {
     expect(etcdIn(document())).toBe(`quay.io/coreos/etcd:${older}`);
     expect(etcdIn(document({ x: `kubernetes_version: ${kubernetesVersion}` }))).toBe(`quay.io/coreos/etcd:${older}`);

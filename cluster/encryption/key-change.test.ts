@@ -65,7 +65,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
   [
-    'to Vault (its plugin is used for reading before it is used for writing)',
+    'to Vault (API servers read with the KMS plugin before they write with it)',
     ['secretbox key-1'],
     'kms v1',
     [

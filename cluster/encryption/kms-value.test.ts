@@ -56,7 +56,7 @@ test('a value is attributed only to the key version that wrote it', () => {
   expect(isWrittenWith('identity', stored)).toBe(false);
 });
 
-test('a value whose id names a newer key version than the one that wrapped it matches neither version, and is detected as torn', () => {
+test('a value wrapped by an older key version than its id names matches neither version, and has a stale wrapped key', () => {
   const torn = value({ id: '3', wrapped: 'vault:v2:x' });
   expect([isWrittenWith('kms v2', torn), isWrittenWith('kms v3', torn)]).toEqual([false, false]);
   expect([

@@ -52,7 +52,7 @@ describe('may a member be added', () => {
       '3.6.16, 3.6.17',
     ],
     [
-      'in the middle of upgrading two voters, neither of which may be restarted?',
+      'in the middle of an upgrade of a two-voter cluster, where restarting either voter would lose quorum?',
       { etcd: changed(etcdWith({ synced: 2 }), '2', { version: '3.6.17' }), wantedSize: 3 },
       'allowed',
       '',

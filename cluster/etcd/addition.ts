@@ -32,7 +32,7 @@ export interface AddLearner {
  * under way (I-04, I-15), and no member may have the peer URL yet (I-12).
  *
  * etcd derives a member's id from its peer URL and the time. So a new member that reused a removed member's peer URL within two seconds
- * could get the removed id. I-04 prevents this by requiring a pause after every membership change.
+ * could get that member's id. I-04 prevents this by requiring a pause after every membership change.
  */
 export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSeconds }: AddLearner): Verdict {
   return allOf(
@@ -50,7 +50,7 @@ export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSecond
  * I-18, when adding: while a member is being replaced, there may be one voter more than declared, but never two more.
  *
  * The limit does not apply when all voters are leaving, because it would cause a deadlock. A voter is removed only after its API server is
- * withdrawn from the endpoints. That requires a healthy API server on a declared control plane, which in turn requires a new member.
+ * withdrawn from the endpoints. The withdrawal needs a healthy API server on a declared control plane, which needs a new member.
  */
 function isSizeWanted(voters: EtcdMember[], wanted: number, staying: readonly string[] | undefined): Verdict {
   const allLeave = staying && voters.every(({ node }) => node !== undefined && !staying.includes(node));

@@ -17,7 +17,7 @@ export interface WipeDirectory {
   /** The member list, read through a quorum after the container had stopped. */
   etcd: ObservedEtcd;
   peerUrl: string;
-  /** A person has agreed to lose the data. */
+  /** Whether a person has agreed to lose the data. */
   condemned: 'yes' | 'no';
 }
 
@@ -61,6 +61,7 @@ export function mayWipeForDestruction({
   cluster,
   container = 'absent',
 }: {
+  /** `given up`: a person has ordered the destruction of the cluster. */
   cluster: 'given up' | 'wanted';
   /** State of the container that uses the directory. Omit it when the container itself is about to be removed. */
   container?: WipeDirectory['container'];

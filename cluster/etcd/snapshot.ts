@@ -18,6 +18,7 @@ export interface SnapshotFacts {
   copy: 'elsewhere' | 'on-the-node';
 }
 
+/** The size of a database file is a multiple of this many bytes. */
 const page = 512;
 
 /** Size of the SHA-256 at the end of a snapshot, in bytes. */

@@ -7,7 +7,7 @@ import type { Verdict } from './verdict.ts';
  */
 const settledSeconds = 10;
 
-/** I-04: the members have been stable since the last change. */
+/** I-04: whether all voters have been in sync for long enough to allow the next membership change. */
 export function isStable(seconds: number): Verdict {
   if (seconds >= settledSeconds) return allowed;
   return refusedForNow(

@@ -9,7 +9,9 @@ import type { Verdict } from './verdict.ts';
 /** The most voters that may be down for an action to be allowed. `never` stands for a dash in table T1 of docs/rules.md. */
 type Down = number | 'never';
 interface Row {
+  /** Number of voters. */
   n: number;
+  /** The quorum of `n` voters. */
   q: number;
   commit: Down;
   restart: Down;
@@ -136,7 +138,7 @@ function actions(
   };
 }
 
-/** The healthy voter to remove is a follower, if there is one in sync. */
+/** The verdict for removing a follower that is in sync. If there is no such follower, member 1 is removed instead. */
 function removeHealthy(n: number, down: number, wantedSize: number): Verdict {
   const etcd = etcdWith({ synced: n - down, down });
   const follower = etcd.members.find(({ sync, leader }) => sync === 'synced' && leader === 'follower')?.id ?? '1';
@@ -181,7 +183,7 @@ describe.each(table)('$n voters', (row) => {
 const restart = (synced: number, down: number, unobserved: number) =>
   mayRestartVoter({ etcd: etcdWith({ synced, down, unobserved }), memberId: '1' });
 
-describe('a voter that cannot be observed counts as down, and is named', () => {
+describe('a voter that cannot be observed counts as down, and the verdict names that voter', () => {
   test.each([
     ['5 voters, 1 unobserved: may I restart a healthy voter?', restart(4, 0, 1), 'allowed'],
     ['5 voters, 2 unobserved: may I restart a healthy voter?', restart(3, 0, 2), 'unknown'],

@@ -54,7 +54,7 @@ describe('a new cluster', () => {
   });
 });
 
-describe('the same inventory', () => {
+describe('an inventory that still lists the same machines', () => {
   test('changes nothing, in whatever order it lists the machines', () => {
     const next = generated({ machines: machines(10).toReversed(), nodes: standing });
     expect(next).toEqual({ outcome: 'nodes', nodes: standing, reasons: [] });

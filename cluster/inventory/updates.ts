@@ -4,7 +4,7 @@ import { settingDifferences } from '../declaration/differences.ts';
 
 type Fields = Readonly<Record<string, string>>;
 
-/** The node fields that come from the inventory and its template, by kind. */
+/** For each kind of field, a function that returns a node's fields of that kind. The inventory and its template set these fields. */
 const kinds: Readonly<Record<string, (node: NodeDeclaration) => Fields>> = {
   label: ({ labels }) => labels,
   annotation: ({ annotations }) => annotations,

@@ -53,7 +53,7 @@ test('a boot may take 900 s unless the declaration sets another limit', () => {
   expect(repairsAfter(900)).toHaveLength(1);
 });
 
-test('no repair is requested without declared steps', () => {
+test('no repair is requested unless the machine’s type has a repair operation for its state', () => {
   expect(wanted({ state: 'unhealthy', type: 'r7525' })).toHaveLength(1);
   expect(wanted({ state: 'unreachable', type: 'r7525' })).toEqual([]);
   expect(wanted({ state: 'unhealthy', type: 'other' })).toEqual([]);

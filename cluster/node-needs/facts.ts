@@ -46,6 +46,7 @@ export type DockerState =
       /** Names such as `selinux`, `rootless`, `userns`. */
       securityOptions: string[];
     }
+  // Docker does not answer: it is not installed or not running.
   | { state: 'silent' }
   | { state: 'denied'; user: string }
   | { state: 'not forwarded'; user: string };

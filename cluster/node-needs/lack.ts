@@ -9,7 +9,7 @@ export interface Lack {
  * How an unmet requirement is fixed.
  * - `commands`: a program can run the commands as root, in this order, and may repeat them.
  * - `commands on a drained node`: like `commands`, but the node must be drained first, because the commands restart all its containers.
- * - `person`: advice for an operator, with a command. It is used for a fix that may lose data, or that needs a reboot or a decision.
+ * - `person`: advice for an operator, with a command. Advice is used for a fix that may lose data, or that needs a reboot or a decision.
  */
 export type Cure =
   { by: 'commands' | 'commands on a drained node'; commands: readonly string[] } | { by: 'person'; advice: string };

@@ -61,7 +61,7 @@ function portLacks({ listening, running }: NodeFacts, { ports }: NodeRequirement
     }));
 }
 
-/** Container runtimes use the CNI configuration whose file name sorts first. */
+/** Reports CNI configuration files that sort before the declared file, because container runtimes use the file that sorts first. */
 function networkLacks({ cniFiles }: NodeFacts, { cni }: NodeRequirements): Lack[] {
   if (cni === undefined) return [];
   return cniFiles

@@ -31,7 +31,7 @@ test('a node’s requirements follow from the settings of its pool', () => {
   expect(member).toMatchObject({ swap: 'tolerated', cgroup: 'any version', criSocket: '/run/crio/crio.sock' });
 });
 
-test('a firewall must let the manager reach the components’ health ports', () => {
+test('a firewall must let this program reach the components’ health ports', () => {
   const [controlPlane, worker] = declaration.nodes.map((node) => requirementsOf(declaration, node).healthPorts);
   expect(controlPlane?.toSorted()).toEqual([10248, 10249, 10257, 10259]);
   expect(worker?.toSorted()).toEqual([10248, 10249]);
@@ -52,7 +52,7 @@ test.each([
   },
 );
 
-test('a firewall need not let the manager reach ports on the loopback interface', () => {
+test('a firewall need not open health ports that listen on the loopback interface', () => {
   const second = accepted(document({ defaults: 'defaults: 2', ...withKms }));
   const healthPorts = second.nodes.map((node) => requirementsOf(second, node).healthPorts);
   expect(healthPorts).toEqual([[], []]);

@@ -24,11 +24,11 @@ export interface NodeRequirements {
   sharedPaths: string[];
   /** Addresses that must be able to reach every port: the addresses of all nodes, and the pod subnet. */
   peers: string[];
-  /** Ports that the manager and users of the cluster connect to. */
+  /** Ports that this program and users of the cluster connect to. */
   publicPorts: number[];
   /**
-   * Ports on which the manager checks the health of components that have just started. If a port does not answer, the manager waits a
-   * minute for it.
+   * Ports on which this program checks the health of components that have just started. A port that does not answer delays the check by
+   * a minute.
    */
   healthPorts: number[];
 }

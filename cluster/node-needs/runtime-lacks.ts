@@ -19,7 +19,7 @@ export function runtimeLacks(facts: NodeFacts, demands: NodeRequirements): Lack[
   return known === 'containerd' ? [...versionLacks(facts, demands), ...containerdLacks(facts, demands)] : [];
 }
 
-/** An upgrade of containerd restarts all containers on a node, including the etcd member of a control plane. */
+/** Reports a containerd that is too old. A node in use must be drained, because the upgrade restarts all its containers, even etcd. */
 function versionLacks({ docker, system, running }: NodeFacts, { oldRuntime }: NodeRequirements): Lack[] {
   const version = docker.state === 'answers' ? docker.containerd : undefined;
   if (oldRuntime !== 'refused' || version === undefined || !isOldRuntime(`containerd://${version}`)) return [];
@@ -60,7 +60,7 @@ function pluginLacks(disabled: string): Lack[] {
   ];
 }
 
-/** Docker's package containerd.io is installed with the CRI plugin disabled. */
+/** Arguments for sed that enable the CRI plugin in the default config.toml of Docker's package containerd.io, which disables it. */
 const sedForDefaultConfig = String.raw`-i.before-cke 's/^disabled_plugins = \["cri"]/disabled_plugins = []/'`;
 
 function sedForPluginList(names: string[]): string {

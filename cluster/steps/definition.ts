@@ -29,7 +29,7 @@ type Common<S> = { phase: Phase | ((step: S) => Phase); title: (step: S) => stri
 interface OnNode<S, T> {
   step: S;
   target: T;
-  /** Input of every activity for this node. */
+  /** The operation's mandate plus the name of the target node: the input of every activity for this node. */
   place: NodeMandate;
   activities: StepActivities;
 }

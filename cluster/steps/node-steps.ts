@@ -6,6 +6,7 @@ import { nodesAndReasons, onEachNode } from './definition.ts';
 /** Cordons a node and tries once to evict its pods. Pods that can't be evicted yet are tried again in the next round. */
 export interface DrainNode extends StepBase {
   kind: 'drain-node';
+  /** The work that the drain prepares for. */
   before: DrainPurpose;
   targets: Target[];
 }

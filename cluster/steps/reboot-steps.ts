@@ -4,6 +4,7 @@ import { nodesAndReasons, onEachNode } from './definition.ts';
 /** Reboots a drained node. */
 export interface RebootNode extends StepBase {
   kind: 'reboot-node';
+  /** `runs` is set if the node runs an etcd member; leadership is then moved away first. */
   targets: (Target & { runs?: 'etcd' })[];
 }
 

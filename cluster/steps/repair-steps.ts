@@ -13,6 +13,7 @@ export interface CheckRepair extends StepBase {
 /** Runs the command of the repair's next step. */
 export interface RepairMachine extends StepBase {
   kind: 'repair-machine';
+  /** `runs` is set if the machine runs an etcd member; leadership is then moved away first. */
   targets: (Target & { runs?: 'etcd' })[];
 }
 

@@ -17,6 +17,7 @@ export interface Machine {
   readonly lower: string;
   /** A path of two parts: the lab's cgroup, then the node's cgroup. */
   readonly cgroup: string;
+  /** Path of the file that holds the machine's process record (PID, start time and boot id). */
   readonly record: string;
   readonly log: string;
   /** Whether the machine runs until killMachine is called (`its own`), or dies with the process that booted it (`its starter’s`). */
@@ -45,7 +46,7 @@ export function initPid({ record }: Pick<Machine, 'record'>): number | undefined
   const outer = runningProcess(record)?.pid;
   if (outer === undefined) return undefined;
   const children = readOrNothing(`/proc/${outer}/task/${outer}/children`).trim().split(' ');
-  // Look for the child that is PID 1 in its namespace: before `unshare` runs, the outer process is a shell with other children.
+  // Look for the child that is PID 1 in its namespace: before `unshare` runs, the recorded process is a shell with other children.
   const init = children.find((pid) => /^NSpid:.*\t1$/m.test(readOrNothing(`/proc/${pid}/status`)));
   return init === undefined ? undefined : Number(init);
 }

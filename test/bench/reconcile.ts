@@ -30,8 +30,8 @@ interface ReconcileCostInput {
 
 /**
  * Reconciles a cluster once and returns the milliseconds of CPU time that each process used for it. Status queries cost the worker and
- * Temporal CPU time, so this sleeps instead of polling closely. The CPU time that the processes use when idle for an equally long period
- * is subtracted.
+ * Temporal CPU time, so this sleeps instead of polling closely. Then it measures the idle processes for the same duration, and
+ * subtracts that CPU time.
  */
 export async function costOfReconcile({ client, cluster, onNoWorker, pids }: ReconcileCostInput): Promise<number[]> {
   const [began, worked] = [performance.now(), startCpuMeter(pids)];

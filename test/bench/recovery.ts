@@ -9,7 +9,7 @@ import type { Site } from './site.ts';
 const killMethods = ['docker kill', 'docker rm -f', 'kill -9'] as const;
 type KillMethod = (typeof killMethods)[number];
 
-/** Each way is used at most three times, on a different node each time: more kills would look like a crash loop. */
+/** Each kill method is used at most three times, on a different node each time: more kills would look like a crash loop. */
 const mostRounds = 3;
 
 const patienceMilliseconds = 60_000;

@@ -81,7 +81,7 @@ export const boundariesOf = {
   remade: boundariesAround(memberRecreation),
 };
 
-/** The activities that have boundaries in a replacement. If a replacement calls any other activity, this list is incomplete. */
+/** The activities of a replacement around which the worker is killed. Must include every activity that a replacement calls. */
 export const replacementActivities: readonly string[] = replacement;
 
 function boundariesAround(activities: readonly string[]): Boundary[] {

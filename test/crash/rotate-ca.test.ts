@@ -30,7 +30,7 @@ import { sampleTlsConnections, tlsClientsOf } from '../e2e/tls-connections.ts';
 /** Leaves out the KMS plugin's CA, because this cluster does not run the plugin. test/long/kms.test.ts rotates that CA. */
 const rotated = rotatables.filter((of) => of !== kmsPluginAuthority);
 
-/** A worker dies at each activity boundary, unless `CKE_CRASH_DEATHS=0` asks for the rotations alone. */
+/** A worker dies at each activity boundary. With `CKE_CRASH_DEATHS=0`, the rotations run without worker deaths. */
 const deaths = env['CKE_CRASH_DEATHS'] === '0' ? 'none' : 'at each boundary';
 
 /** Timeout in milliseconds. A rotation takes a few minutes on an idle machine, and each worker death adds about 15 s. */

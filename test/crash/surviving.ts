@@ -11,8 +11,8 @@ export const patienceSeconds = 2400;
 type Story = (load: DowntimeExcuses) => Promise<void>;
 
 /**
- * Runs the scenario and kills the worker once at every activity boundary reached; these must include all of `known`. Afterwards nothing
- * may be lost, half done or duplicated.
+ * Runs the scenario and kills the worker once at every activity boundary that it reaches. Every boundary in `known` must be reached.
+ * Afterwards nothing may be lost, half done or duplicated.
  */
 export async function expectSurvivesEachDeath(what: string, known: readonly Boundary[], story: Story): Promise<void> {
   const begun = performance.now();

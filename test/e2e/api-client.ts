@@ -60,7 +60,7 @@ export interface ApiClient {
   stop(): Promise<number>;
 }
 
-/** How often a request is tried before it counts as failed, half a second apart. */
+/** Number of attempts, half a second apart, before a request counts as failed. */
 const tries = 40;
 
 /**

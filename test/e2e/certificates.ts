@@ -11,7 +11,7 @@ export interface Pair {
   readonly node: string;
   readonly path: string;
   readonly serial: string;
-  /** Whether the key matches the certificate. A mismatch means that two different install attempts wrote them. */
+  /** Whether the key matches the certificate. A mismatch means that the two files come from different install attempts. */
   readonly fits: boolean;
 }
 

@@ -12,7 +12,7 @@ import {
   type ConnectionSampler,
 } from './tls-connections.ts';
 
-/** A certificate or token, with a check of whether the component that verifies it currently accepts it. */
+/** A certificate or token, with a function that checks whether it is still accepted. */
 export interface CapturedCredential {
   readonly what: string;
   /** Returns `yes` if it is accepted, otherwise the response or error. */
@@ -22,7 +22,7 @@ export interface CapturedCredential {
 const pki = '/etc/kubernetes/pki';
 const plugin = '/etc/kubernetes/vault-kms';
 
-/** Captures certificates or tokens that the authority currently signs, so that their acceptance can be checked again later. */
+/** Captures certificates or tokens signed by the authority's current key, so that a test can check later whether they are accepted. */
 export async function captureCredentials(of: Rotatable): Promise<CapturedCredential[]> {
   const there = lab.node('cp-2');
   const now = (pair: string, ca: string) => identityOf({ node: 'cp-1', files: { ca, pair } });

@@ -9,7 +9,7 @@ import { lab, replaceNode } from './story.ts';
 export interface Boundary {
   readonly activity: string;
   readonly when: 'before' | 'after';
-  /** Which of the worker's calls of the activity is meant. Defaults to the first. */
+  /** The worker dies at its nth call of the activity. Defaults to 1. */
   readonly nth?: number;
 }
 

@@ -22,7 +22,7 @@ const controlPlanes = declaredNames.filter((name) => !workerNames.includes(name)
 
 const edits: Edit[] = [
   {
-    what: 'a label of one worker',
+    what: 'a label of one worker node',
     change: (document) => document.setIn(['nodes', 3, 'labels'], document.createNode({ 'example.com/rack': 'r7' })),
     planned: 'update-node-attributes',
     renewed: [],
@@ -98,7 +98,7 @@ async function mostPods(name: string): Promise<number> {
   return fromJson<{ kubeletconfig: { maxPods: number } }>(text).kubeletconfig.maxPods;
 }
 
-describe('a worker is added to the declaration', () => {
+describe('a worker node is added to the declaration', () => {
   beforeAll(ensureCluster);
   afterAll(async () => {
     await ensureCluster();

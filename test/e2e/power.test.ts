@@ -7,7 +7,7 @@ import { ensureCluster, untilReady } from './cluster-setup.ts';
 import { fromJson } from './json.ts';
 import { printMeasurement, kubectl, lab, reconcile, seconds, status, until } from './story.ts';
 
-/** The control plane to power off. A client runs on another node, and retries through that node's rivers. */
+/** The control plane to power off. A client runs on `clientOn`, and retries through the rivers on `clientOn`. */
 const off = 'cp-2';
 const others = ['cp-1', 'cp-3'];
 const clientOn = 'worker-1';

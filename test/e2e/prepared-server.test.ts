@@ -7,7 +7,7 @@ import { apply, cke, lab } from './story.ts';
 
 const fresh = 'fresh-1';
 
-/** Writes the test cluster's declaration with the new server added as a worker. */
+/** Writes the test cluster's declaration with the new server added as a worker node. */
 const withFresh = () =>
   writeDeclaration((document) => document.addIn(['nodes'], document.createNode(nodeEntry(fresh))));
 

@@ -154,7 +154,7 @@ describe('user-defined Kubernetes objects', () => {
     expect((await cke('resource', 'list', '--cluster', cluster)).code).toBe(0);
   });
 
-  test('a change is applied promptly even without --wait; an object with pruning disabled outlives its definition', async () => {
+  test('a change is applied promptly even without --wait; an object with pruning disabled survives `resource delete`', async () => {
     const kept = configMap('kept', { key: 'stays' });
     kept.metadata.annotations = { 'cke.cybozu.com/prune': 'disabled' };
     await run('cke-client', 'resource', 'set', write([kept]), '--cluster', cluster);

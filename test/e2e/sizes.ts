@@ -9,7 +9,7 @@ interface ControlPlaneOptions {
   readonly replaced?: 'rolling';
 }
 
-/** Writes a declaration with these machines as control planes, and the workers; returns the file's path. */
+/** Writes a declaration with these machines as control planes, plus the usual worker nodes; returns the file's path. */
 export function withControlPlanes(names: readonly string[], { replaced }: ControlPlaneOptions = {}): string {
   const workers = declaredNames.filter((name) => name.startsWith('worker-'));
   const nodes = [

@@ -18,7 +18,7 @@ interface TlsClient {
 }
 
 /**
- * An endpoint and how to test it. With `tryTlsHandshake`, a TLS handshake is enough, because it verifies the client certificate.
+ * An endpoint and how to test it. With `'shake'`, a TLS handshake is enough, because the handshake verifies the client certificate.
  * With a path, an HTTP request is sent, and the server must authenticate the sender.
  */
 interface TlsEndpoint {
@@ -85,7 +85,7 @@ export const frontProxyHeaders = { 'X-Remote-User': 'story', 'X-Remote-Group': '
 
 const others = (node: string): string[] => masters.filter((name) => name !== node);
 
-/** Reads a talker's current CA, certificate and key from its node in one command. */
+/** Reads a TLS client's current CA, certificate and key from its node in one command. */
 export async function identityOf({ node, files }: Pick<TlsClient, 'node' | 'files'>): Promise<Identity> {
   const paths = 'kubeconfig' in files ? [files.kubeconfig] : [files.ca, `${files.pair}.crt`, `${files.pair}.key`];
   const script = 'for file; do cat "$file"; echo "@@"; done';
@@ -175,7 +175,7 @@ export function startConnectionSampler(look: (note: RecordAttempt) => Promise<un
   return { seen, stop: () => stop().then(() => seen) };
 }
 
-/** Repeatedly connects to each component's peers with that component's credentials, for connections that rely on this authority. */
+/** Repeatedly tests every connection that relies on this authority, with the credentials of the component that is its client. */
 export function sampleTlsConnections(of: Rotatable): ConnectionSampler {
   const talkers = tlsClientsOf(of);
   return startConnectionSampler((note) => Promise.all(talkers.map((talker) => probeEndpointsOf(talker, note))));

@@ -6,7 +6,7 @@ import { ensureCluster } from './cluster-setup.ts';
 import { apply, printMeasurement, lab, reconcile, seconds, until } from './story.ts';
 import { untilActivityRuns } from './temporal-server.ts';
 
-describe('two workers run at once, and one is killed during an operation', () => {
+describe('two Temporal workers run at once, and one is killed during an operation', () => {
   beforeAll(ensureCluster);
   afterAll(async () => {
     await lab.endWorkers();

@@ -6,10 +6,10 @@ import { extract } from 'tar-stream';
 import { damageFile, hostPrefix, operationsFile, resolversFile } from '../../activities/node/publish-script.ts';
 import { packTar } from '../../activities/node/tar.ts';
 
-/** Files of one node, as its file container shows them. */
+/** The files of one node, as seen through `cke-files`, the helper container that installs files. */
 export interface HollowFiles {
   write: (archive: Readable) => Promise<void>;
-  /** Does what the script in the file container does. */
+  /** Like the script in `cke-files`: runs the queued file operations, then switches each pending file set to its new generation. */
   publish: () => void;
   /** The value of Docker's path-stat header for a path, or undefined if the path does not exist. */
   stat: (path: string) => string | undefined;

@@ -36,6 +36,7 @@ export interface Counts {
   loginsAtOnce: number;
   /** The number of open Docker event streams. */
   streams: number;
+  /** The number of container list requests. */
   lists: number;
 }
 

@@ -23,8 +23,9 @@ import type { FleetAnswer, FleetOrder, WholeFleetOptions } from './whole-fleet.t
 /** A manager with real Temporal, Vault and etcd, and a fleet of simulated nodes to build a cluster on. */
 export interface FleetSite {
   directory: string;
-  /** `settings` is the path of the manager's settings file; `sshKey` is the path of the key for logging in to nodes. */
+  /** The path of the manager's settings file. */
   settings: string;
+  /** The path of the key for logging in to nodes. */
   sshKey: string;
   vaultToken: string;
   /** Runs cke-client. Throws with the end of its output unless the exit code is in `codes` (default: 0). */

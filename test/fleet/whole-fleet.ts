@@ -30,6 +30,7 @@ export interface WholeFleetOptions {
 /** `silent`: accepts connections but never responds. `garbage`: sends an endless container list. `slow`: each response takes 30 s. */
 export type Fault = 'none' | 'silent' | 'garbage' | 'slow';
 
+/** A command to this process. `tell` only returns the counters; `kill` kills a container; `break` injects a fault into nodes. */
 export type FleetOrder =
   | { order: 'tell' }
   | { order: 'kill'; node: string; component: string }

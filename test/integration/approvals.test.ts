@@ -98,7 +98,7 @@ describe('an answer to an approval request', () => {
     expect(await refusal(answer('q-1'))).toBe('no error');
   });
 
-  test('expires with its request; an expired request can’t be answered and is created again', async () => {
+  test('expires with its request; an expired request can’t be answered, but can be created again', async () => {
     await ask('q-3');
     await answer('q-3');
     later(25);
@@ -118,7 +118,7 @@ describe('an answer to an approval request', () => {
     expect(facts.stateOf('q-5')).toEqual({ state: 'rejected', by: 'bob', reason: 'not today' });
   });
 
-  test('stays valid in a converged cluster if it allows changing the Secret encryption key without a lost machine', async () => {
+  test('stays valid in a converged cluster if it lets a change of the Secret encryption key skip a lost machine', async () => {
     const lost = { ...question('q-7'), kind: 'change-encryption-key-without', target: 'cp-3', to: 'secretbox key-2' };
     await store.approvals.request(cluster, [lost], { by: 'timer', expireAfterHours: 24, epoch });
     await answer('q-7');

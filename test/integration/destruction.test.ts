@@ -88,7 +88,7 @@ test('a destroyed cluster loses its records but keeps its host keys, and its nam
   expect(await store.declarations.clusters()).toContain(cluster);
 });
 
-test('a node that a destruction left behind stays on record until it is cleaned or the cluster name is reused', async () => {
+test('a node that a destruction could not clean stays on record until it is cleaned or the cluster name is reused', async () => {
   const cluster = await standing();
   const first = await store.destructions.begin(cluster, order);
   const left = [{ node: 'cp-1', because: 'no answer' }];

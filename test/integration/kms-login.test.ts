@@ -116,7 +116,7 @@ describe('the plugin', () => {
     await plugin.remove();
   });
 
-  test('counts as healthy while Vault is sealed if it is already logged in, so API servers need not wait', async () => {
+  test('once logged in, counts as healthy even while Vault is sealed, so API servers need not wait', async () => {
     const plugin = await pluginOf('alpha');
     await plugin.start();
     await server.seal();

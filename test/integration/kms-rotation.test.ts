@@ -133,7 +133,7 @@ describe('Secrets with data keys wrapped by Vault', () => {
     expect((await read(servers.at(-1), 'written-meanwhile')).data).toHaveProperty('value');
   });
 
-  test('API servers notice a new key version within about a minute, and it is not reported as noticed before then', async () => {
+  test('a new key version is reported as in use only once the API servers have noticed it, which takes about a minute', async () => {
     expect(await vault.ensureTransitVersionAfter({ cluster, than: 1 })).toBe(2);
     expect(await unnoticed(2)).toMatch(/^the API server on cp-\d does not know of kms v2 yet/);
     for (let second = 0; second < 150 && (await unnoticed(2)) !== undefined; second += 1) await sleep(1000);

@@ -130,7 +130,7 @@ describe('a container', () => {
   });
 });
 
-describe('a delayed Docker call', () => {
+describe('a Docker call that arrives late', () => {
   test('creates nothing if the name is taken, and returns the id of the existing container', async () => {
     const id = await run();
     expect(await docker.create({ name: 'rivers', spec, labels })).toEqual({ outcome: 'exists', id });
@@ -184,7 +184,7 @@ describe('images', () => {
     expect(await docker.hasImage(kept)).toBe(true);
   });
 
-  test('that no registry provides cause ImageMissing on create and on pull, and the pull error names the image', async () => {
+  test('missing from the registry cause ImageMissing on create and on pull, and the pull error names the image', async () => {
     const image = '127.0.0.1:5999/nobody/nothing:1';
     const said = await complaintOf(docker.pull(image));
     expect(said).toMatchObject({ code: 'ImageMissing', message: expect.stringContaining(image) });

@@ -179,14 +179,14 @@ describe('a set of files', () => {
     expect(await inNode('find /etc/kubernetes /etc/cni/net.d -type f -o -type l')).toBe('');
   });
 
-  test('is installed even if somebody removed the file container, which is recreated', async () => {
+  test('is installed even if somebody removed the file container: the container is recreated', async () => {
     await inNode('docker rm -f cke-files');
     await files.installFileSet(pair('apiserver', 'three'));
     expect(await inNode('cat /etc/kubernetes/pki/apiserver.key')).toBe('three');
   });
 });
 
-/** A script that reads the certificate and key of the current generation in a loop, until /tmp/enough exists. */
+/** A script that reads the current certificate and key in a loop until /tmp/enough exists. Prints `torn` if they do not match. */
 const readPairs = `cd /etc/kubernetes/.sets/proxy; : >/tmp/reading; read=0 different=0 last=
 while [ ! -e /tmp/enough ]; do
   generation=$(readlink ..data) || { echo torn: no generation; continue; }

@@ -110,7 +110,7 @@ describe('signing requests that await a certificate', () => {
   });
 });
 
-test('an approval raises an alarm, even if it came before the watch started or after an API server stopped', async () => {
+test('an approved request raises an alarm, even if it was approved before the watch started or after an API server stopped', async () => {
   const rung = new Map<string, () => void>();
   const ringsFor = (name: string) =>
     new Promise<void>((resolve) => rung.set(`CertificateSigningRequest ${name} awaits its certificate`, resolve));

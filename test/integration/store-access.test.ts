@@ -137,7 +137,7 @@ describe('certificates created by deploy/prepare.sh', () => {
   });
   afterAll(() => rmSync(home, { recursive: true }));
 
-  test('the manager gets a different name than in release 0.1.0, whose certificate stays valid for two years', () => {
+  test('the manager’s certificate gets a new name, because its certificate from release 0.1.0 stays valid for two years', () => {
     expect(nameIn('manager/client.crt')).toBe('CN=root');
   });
 

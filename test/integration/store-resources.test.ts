@@ -35,7 +35,7 @@ describe('resources', () => {
     expect(after.has(key(9))).toBe(false);
   });
 
-  test('who deleted a definition is recorded until the object is deleted, and is not carried over to a later definition', async () => {
+  test('the person who deleted a definition stays on record until the object is deleted, but not for a later definition', async () => {
     const cluster = newCluster();
     const epoch = await store.epochs.acquire(cluster);
     const define = async () => {

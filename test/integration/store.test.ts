@@ -44,7 +44,7 @@ describe('declarations', () => {
     expect(await store.declarations.clusters()).toEqual(expect.arrayContaining([a, b].sort()));
   });
 
-  test('a change based on an outdated revision is refused, unless its text is already the latest', async () => {
+  test('a change based on an outdated revision is refused, unless the latest revision already has the same text', async () => {
     const cluster = newCluster();
     await store.declarations.put(cluster, 'one', { kubernetesVersion, defaults: 1, by: 'alice' });
     await store.declarations.put(cluster, 'two', { kubernetesVersion, defaults: 1, by: 'bob', expectedRevision: 1 });
@@ -106,7 +106,7 @@ describe('declarations', () => {
     expect(await store.declarations.get(cluster, 'latest')).toMatchObject({ revision: 55 });
   });
 
-  test('a cluster name that would reach into another cluster’s keys is refused', async () => {
+  test('a cluster name that would overlap another cluster’s etcd keys is refused', async () => {
     expect(await codeOf(store.declarations.put('a/epoch', 'x', { kubernetesVersion, defaults: 1, by: 'x' }))).toBe(
       'InvalidRequest',
     );

@@ -186,7 +186,7 @@ describe('the secret-id', () => {
     expect((await vault.issue({ cluster: 'alpha', request: requestFor('scheduler') })).issued.kind).toBe('scheduler');
   });
 
-  test('is still valid for a later init, which keeps it', async () => {
+  test('is still valid at a later init, and is not replaced', async () => {
     const connection = { addresses: [server.address], caFile: server.caFile, token: server.rootToken };
     const again = await initialiseCluster({ ...connection, cluster: 'alpha', credentials: heldBy('alpha') });
     expect(again).toMatchObject({ secretId: 'kept', changes: [] });

@@ -41,7 +41,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   const write = (path: string, body = {}) =>
     server.operator.write({ path, token: server.rootToken, body, shape: anything });
 
-  /** A separate worker, as if on another machine. */
+  /** The Vault client of a separate worker, as if on another machine. */
   const worker = (credentials = pair): Vault =>
     createVault({
       ...connection(),

@@ -63,7 +63,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  where('a copied login gets certificates for at most a year, or two days for an administrator', async (own) => {
+  where('a copied login gets certificates valid for at most a year, or two days for administrator certificates', async (own) => {
     const token = await tokenOfCopy(own);
     const issued = z.object({ data: z.object({ expiration: z.number() }) });
     const issue = (role: string, body: Record<string, unknown>) => {

@@ -150,7 +150,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   );
 
   where(
-    'a manager that logs in by certificate needs --people to create login files, and their roles are enforced',
+    'a manager that logs in by certificate needs --people to create login files, and the roles in those files are enforced',
     async (own) => {
       const { server, cke } = own;
       const home = server.directory;

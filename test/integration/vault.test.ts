@@ -186,7 +186,7 @@ describe('certificates', () => {
     ['with short lifetimes', { max_ttl: 3600 }, 'it expires in 1.0 hours, want 720'],
     ['for another name', { allowed_domains: ['elsewhere.example.com'] }, 'HTTP 400: common name system:kube-proxy'],
     ['for another group', { organization: ['system:masters'] }, 'organizations: got system:masters'],
-  ])('certificates from a role %s are rejected, and init restores the role', async (_, change, got) => {
+  ])('if somebody rewrites a role %s, its certificates are rejected, and init restores the role', async (_, change, got) => {
     const asked = { cluster: 'alpha', request: requestFor('kube-proxy') };
     const { parameters } = preparedRoles.find(({ name }) => name === 'kube-proxy') ?? {};
     const path = 'cke/alpha/ca-kubernetes/roles/kube-proxy';

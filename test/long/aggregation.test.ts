@@ -198,7 +198,7 @@ describe('an aggregated API server', () => {
     expect(await directly(port, { cert, key })).toBe(401);
   });
 
-  test('that is down makes only its own API unavailable', async () => {
+  test('when it is down, only its own API is unavailable', async () => {
     await server?.stop();
     await kubectl('wait', `apiservice/${apiService}`, '--for=condition=Available=False', '--timeout=120s');
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });

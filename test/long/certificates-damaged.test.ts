@@ -12,7 +12,7 @@ const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 const etcd = '/etc/etcd/pki';
 const kubernetes = '/etc/kubernetes';
 
-/** One way to damage a set of files, and the reason that history should then give. Each case damages a different set. */
+/** One way to damage a set of files, and the reason that `cke-client history` should then show. Each case damages a different set. */
 interface Case {
   readonly what: string;
   readonly node: string;

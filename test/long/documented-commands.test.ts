@@ -389,7 +389,7 @@ test('a cluster is destroyed, built again, and destroyed by a script (daily.md)'
   const [init = '', create = '', validate = '', plan = '', ...apply] = linesOf('daily.md', 'Build another cluster');
   const instead = [{ guide: 'staging', here: 'prod' }];
   await runDocumentedCommands(destroy, { instead, answers: { "Type the cluster's name": 'prod' } });
-  // Skip the documented reboot, which clears the old pod network's bridge. This machine has no such bridge, and would lose its SSH user.
+  // Skip the documented reboot. It only clears the old pod network's bridge, which this machine lacks, and would erase the SSH user.
   expect(await runDocumentedCommands(forProd(init))).toMatch(/^ssh-ed25519 \S+/mu);
   await declareProd(create);
   await runDocumentedCommands(forProd(validate));
@@ -412,7 +412,7 @@ test(
   },
 );
 
-/** Tolerates exit code 3 (blocked): the operation may end while a container still has to wait. That wait is over by the next operation. */
+/** Tolerates exit code 3 (blocked): an operation may end while a container is still waiting. The next operation finishes the work. */
 const orAgain = (command: string) => `${command.trimEnd()} || test $? = 3`;
 
 const snapshot = { place: '' };

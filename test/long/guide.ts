@@ -5,7 +5,9 @@ import { repository } from '../../lab/state.ts';
 
 /** A substitution in a documented command, needed because the lab has no Internet, uses other addresses, or runs unattended. */
 export interface GuideSubstitution {
+  /** The text to find in the documented command. */
   readonly guide: string | RegExp;
+  /** The text to run in its place. */
   readonly here: string;
 }
 

@@ -100,7 +100,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     await untilWell();
   });
 
-  test('cke-client finds its compiled code in the image', async () => {
+  test('cke-client uses the Node compile cache that is built into the image', async () => {
     const said = await manager.type(
       'docker compose run --rm -T -e NODE_DEBUG_NATIVE=COMPILE_CACHE client history 2>&1',
     );
@@ -152,7 +152,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     await expect(manager.type(`docker compose exec -T ${asServer} etcd etcdctl get --prefix cke/`)).rejects.toThrow();
   });
 
-  test('a container beside Temporal reaches neither the management etcd nor Vault', async () => {
+  test('Temporal’s container reaches neither the management etcd nor Vault', async () => {
     const reach = (server: string) => manager.type(`docker compose exec -T temporal nc -z ${server}`);
     await reach('postgres 5432');
     await expect(reach('etcd 2379')).rejects.toThrow();

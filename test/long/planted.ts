@@ -64,7 +64,7 @@ export async function deleteSecrets(): Promise<void> {
     await cke('resource', 'delete', 'secret', `default/${name}`, '--cluster', cluster);
 }
 
-/** Runs cke-client on invalid inputs that contain secrets, and returns all output. cke-client or an API server must refuse each. */
+/** Runs cke-client on invalid inputs that contain secrets, and returns all output. Throws if an input is accepted. */
 export async function collectRefusalOutput(): Promise<string> {
   const value = Buffer.from(canaries.refused).toString('base64');
   const noCertificate = { type: 'kubernetes.io/tls', data: { 'tls.key': value } };
@@ -90,7 +90,7 @@ export async function collectRefusalOutput(): Promise<string> {
   return said.join('\n');
 }
 
-/** Returns the secrets that must not leak and, as one text, the contents of the places where they legitimately appear. */
+/** Returns the secrets that must not leak. Also returns, as one text, the contents of the places that legitimately hold them. */
 export async function knownSecrets(): Promise<{ secrets: Secret[]; own: string }> {
   const [encryption, serviceAccount, ssh, notifications, payloads, keys] = await Promise.all([
     vaultValue<{ keys: { secret: string }[] }>('encryption'),

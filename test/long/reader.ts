@@ -13,6 +13,7 @@ export const directory = mkdtempSync(join(tmpdir(), 'cke-pages-'));
 export const inReaderDirectory = (file: string): string => join(directory, file);
 
 export interface DocumentedRunOptions {
+  /** Substitutions to apply to the commands before they run. */
   readonly instead?: readonly GuideSubstitution[];
   readonly answers?: Answers;
   /** The exit code that the page promises. */

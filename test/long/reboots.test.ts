@@ -116,7 +116,7 @@ async function untilAllTakePods(): Promise<void> {
   await until('nodes that take pods', async () => (await cordoned()) === '' || undefined, { seconds: 300 });
 }
 
-/** A DaemonSet patch whose new pods are created only when the old pods are deleted. */
+/** Changes a DaemonSet's pod template and sets the OnDelete strategy, so each pod is updated only when it is deleted. */
 const onDelete = {
   spec: { updateStrategy: { type: 'OnDelete' }, template: { metadata: { labels: { release: 'b' } } } },
 };

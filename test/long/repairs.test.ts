@@ -18,20 +18,21 @@ const worn = join(directory, 'worn');
 const program = (name: string) => join(directory, name);
 
 /**
- * The worker requests a power cycle by appending the address to a file. The test acts as the power distribution unit and carries it out.
+ * The worker requests a power cycle by appending the machine's address to a file.
+ * The test acts as the power distribution unit: it reads the file and power-cycles the machine.
  */
 const powerCycle = `#!/bin/sh
 echo "$1" >>${orders}
 `;
 
-/** Whether sshd accepts a connection. */
+/** A script that prints `true` if sshd accepts a connection. */
 const isHealthy = `#!/bin/bash
 timeout 2 bash -c "</dev/tcp/$1/22" 2>/dev/null && echo true
 `;
 const isFresh = `#!/bin/sh
 [ -e ${worn} ] || echo true
 `;
-/** Whether the simulated power distribution unit has switched on the machine with address $1 since time $2. */
+/** A script that prints `true` if the simulated power distribution unit has switched on the machine with address $1 since time $2. */
 const hasBooted = `#!/bin/sh
 [ "$(cat ${directory}/on-$1)" -ge "$2" ] && echo true
 `;

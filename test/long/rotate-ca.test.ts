@@ -56,6 +56,6 @@ describe('CAs are rotated while a client sends requests and retries failures', {
   });
 });
 
-test('the list of what can be rotated is exactly Vault’s CAs, the token signing key and the KMS plugins’ CA', () => {
+test('the rotatable keys are exactly Vault’s CAs, the token signing key and the KMS plugins’ CA', () => {
   expect(rotatables).toEqual([...authorities, tokenSigner, kmsPluginAuthority]);
 });

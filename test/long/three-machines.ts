@@ -43,7 +43,7 @@ export async function startMachines(images?: ImageChoice): Promise<() => Promise
   return stopDns;
 }
 
-/** Adds a machine with the checkout, and with the published images that `files` name. The images are copied from `other`. */
+/** Adds a machine and installs the checkout on it. Copies from `other` the published images that are mentioned in `files`. */
 export async function addMachine(name: string, other: LabNode, files = [composeFile]): Promise<LabNode> {
   const machine = await lab.addNode(name, asInstalled);
   const naming = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');

@@ -124,7 +124,7 @@ interface Death {
   readonly other: LabNode;
 }
 
-/** Makes one machine the leader of everything. Vault's active node can't be chosen, so the etcd and PostgreSQL leaders move to it. */
+/** Moves the etcd and PostgreSQL leaders to the machine of the active Vault, because Vault's active node can't be chosen. */
 async function withAllRoles(): Promise<Death> {
   const [first, second] = managers();
   // A Vault that was just unsealed does not know the active node yet.
@@ -180,7 +180,7 @@ test(
     const [first, second, lost] = managers();
     const startOfVault = async () => (await containerOn(first, 'cke-three-vault-1'))?.startedAt;
     const begun = await startOfVault();
-    // Add the new machine before removing the lost one. Otherwise it would reuse an address for which ssh knows a different host key.
+    // Add the new machine first. Otherwise it would reuse the lost machine's address, for which ssh knows a different host key.
     const comes = await addMachine('manager-4', first);
     await lab.removeNode(lost.name);
     await installDocker(comes);

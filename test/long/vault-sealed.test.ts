@@ -20,7 +20,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     await apply(writeDeclaration());
   });
 
-  test('all leaf certificates: the old ones keep working, each certificate on disk matches its key, and all end up new', async () => {
+  test('leaf rotation: the old certificates keep working, each certificate on disk matches its key, and all are replaced', async () => {
     const before = new Set((await allPairs()).map(({ serial }) => serial));
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
@@ -43,7 +43,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
-  test('a CA: the rotation waits at its current stage, and resumes from that stage', async () => {
+  test('CA rotation: it waits at its current stage while Vault is sealed, and resumes from that stage', async () => {
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
     const going = rotate('server');

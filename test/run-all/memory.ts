@@ -13,7 +13,7 @@ const neededBytes = 12 * gibibyte;
  * without the right to mount, the directory stays on the disk.
  */
 export async function keepInMemory(directory: string): Promise<void> {
-  // `freemem` ignores a container's memory limit, and `availableMemory` ignores a full machine.
+  // `freemem` ignores a container's memory limit, and `availableMemory` ignores how much memory the host has left.
   if (Math.min(freemem(), availableMemory()) < neededBytes) return;
   await tryRun('mount', ['-t', 'tmpfs', '-o', `size=${neededBytes},mode=755`, 'cke-test', directory]);
 }

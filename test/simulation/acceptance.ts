@@ -12,7 +12,10 @@ import { latest, type World } from './model/world.ts';
 /** Whether a new declaration may replace the currently accepted declaration. */
 export type Acceptance = (world: World, after: Declaration) => boolean;
 
-/** Checks D-01, D-04 and D-08 against etcd's actual voters. This is stricter than `apply` while members are being replaced. */
+/**
+ * Checks D-01, D-04 and D-08 against etcd's actual voters: the number of control planes is odd, and a quorum of the voters stays.
+ * This is stricter than `apply` while members are being replaced.
+ */
 export const keepsVoterQuorum: Acceptance = (world, after) => {
   const masters = controlPlaneNames(after);
   const votes = voters(world).map(({ node }) => node);

@@ -5,7 +5,7 @@ import { pick } from './schedules.ts';
 
 const person = 'somebody';
 
-/** A person answers a pending approval request, or replays an answer to any request, even a closed one. Or a request expires. */
+/** Plays one event: a person answers a pending approval request, an open request expires, or any request, even closed, is approved. */
 export function playApprovalEvent(world: World, choice: number): void {
   const open = world.approvals.filter((record) => isApprovalLive(world, record));
   const waiting = open.filter((record) => record.answer === undefined);

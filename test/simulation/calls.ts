@@ -50,9 +50,10 @@ export interface Calls {
   effect<T>(call: { what: string; run: Run; host?: Host; act: () => T; delay?: 'none' }): Promise<T>;
   /** A read-only call, which is answered immediately. */
   read<T>(host: Host | undefined, answer: () => T): Promise<T>;
-  /** A pause between two of the manager's own actions, during which other events can happen. It never fails. */
+  /** A yield point between two of the manager's own actions, at which other events can happen. It never fails. */
   moment(what: string, run: Run): Promise<void>;
   sleep(seconds: number): Promise<void>;
+  /** Ends every sleep that is due at the current simulated time. */
   wakeUp(): void;
   isAsleep(): boolean;
 }

@@ -14,8 +14,8 @@ import type { OperatorBehaviour } from './event-profiles.ts';
 const convergesWithin = 600;
 
 /**
- * Ends the faults and checks that the cluster converges. If a person rejected a request, everything unrelated must converge first. A
- * new revision then requests the approval again.
+ * Ends the faults and checks that the cluster converges. If a person rejected an approval request, all unrelated work must finish first.
+ * A new revision then requests the approval again.
  */
 export async function converge(simulation: Simulation, people: OperatorBehaviour): Promise<void> {
   const { world } = simulation;

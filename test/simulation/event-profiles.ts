@@ -4,14 +4,15 @@ import { isUpkeepSeed } from './fleets.ts';
 import { editable, type Editable } from './model/fleet.ts';
 import { pick } from './schedules.ts';
 
+/** `go on` completes pending calls, `blur` adds a blind spot to an observation, `harm` injects a fault, `heal` restores a host. */
 export type EventKind = 'go on' | 'time' | 'break call' | 'crash' | 'edit' | 'blur' | 'heal' | 'harm' | 'answer';
 
 /**
- * A weather sets how often each kind of event occurs and which options operators edit, so that each schedule stresses one area
- * (swarm testing).
+ * Sets how often each kind of event occurs and which options operators edit, so that each schedule stresses one area (swarm testing).
  */
 export interface EventProfile {
   kinds: EventKind[];
+  /** The components whose options may be edited. */
   edited: readonly Editable[];
   edits: readonly EditKind[];
   isAccepted: Acceptance;
@@ -68,7 +69,7 @@ const eventProfiles = withOperatorBehaviour({ isAccepted: keepsVoterQuorum, peop
   },
 ]);
 
-/** In these weathers versions and roles change, operators answer approval requests, and every change is validated as in `apply`. */
+/** In these profiles, versions and roles change, operators answer approval requests, and every change is validated as in `apply`. */
 const upkeepEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyChecks, people: 'say yes in the end' }, [
   {
     kinds: mix({ 'go on': 16, time: 2, 'break call': 1, crash: 1, edit: 2, answer: 1, harm: 1 }),
@@ -97,7 +98,7 @@ const upkeepEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyCheck
   },
 ]);
 
-/** Gives several weathers the same operator behaviour. */
+/** Gives several event profiles the same operator behaviour. */
 function withOperatorBehaviour(
   same: Pick<EventProfile, 'isAccepted' | 'people'>,
   different: Omit<EventProfile, 'isAccepted' | 'people'>[],

@@ -11,7 +11,7 @@ interface Listeners {
 /** Schedules create many short-lived objects. With a larger young generation, the garbage collector runs less often. */
 const youngGenerationMegabytes = 64;
 
-/** The number of seeds that a lane (a worker thread) runs per batch. A batch shares one `Memory`, which takes about a second to fill. */
+/** The number of seeds that a lane (a worker thread) runs per batch. A batch shares one `SpecCache`, which takes about 1 s to fill. */
 const seedsPerBatch = 1_000;
 
 /** Runs seeds on several threads in parallel, until all seeds are done or the signal aborts. */

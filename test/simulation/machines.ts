@@ -22,7 +22,7 @@ export interface Machines {
   told: string[];
   tell(name: string): void;
   bootId(name: string): Promise<string>;
-  /** Powers off or on the machines that are due to go down or come back at the current time. */
+  /** Powers off the machines that are due to go down now, and powers on the machines that are due to come back. */
   goOn(): void;
 }
 

@@ -8,6 +8,7 @@ interface NodesChange {
   kind: 'another worker' | 'no worker' | 'swap' | 'swap all' | 'grow' | 'shrink';
   shape: FleetShape;
   declaration: Declaration;
+  /** A number from the schedule that selects the control plane to remove. */
   rest: number;
 }
 

@@ -137,8 +137,8 @@ export function whyUnrelatedWorkRemains(world: World, memory: SpecCache): string
 }
 
 /**
- * A container that crashes on a bad flag needs a new spec. That spec may include a version whose approval a person rejected, so the
- * container may stay unhealthy.
+ * A container that crashes on a bad flag needs a new spec. The new spec may also contain a version upgrade that a person rejected,
+ * so the container may stay unhealthy.
  */
 const isRefusingFlag = (world: World, container: ModelContainer): boolean =>
   specOf(world, container).container.command.includes(badFlag);

@@ -56,7 +56,7 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
       ),
       pull: async () => undefined,
       openLocalPort: async () => 'nobody listens',
-      // No schedule requests a reboot.
+      // A stub, because no random schedule requests a reboot.
       machine: { bootId: async () => 'b-1', reboot: async () => undefined },
       preflight: async () => [],
       wanted: async (component) => memory.specOf(wanted(component)),

@@ -58,8 +58,8 @@ export function beforeStop(
   if (isReplaced) watch.disturbed.add(`${host.name} ${component}`);
   if (component === 'etcd' && world.records.etcd.state === 'done') checkVoterStop({ world, watch, host }, wanted);
   if (component === 'kube-apiserver') checkApiServerWithdrawn(world, host);
-  // A worker can crash after it has requested the stop of a dead API server. If that stop arrives just after the server has recovered, it
-  // does not count as taking the server down.
+  // A Temporal worker can crash after asking Docker to stop a dead API server. If the request arrives just after the server has
+  // recovered, the stop does not count as taking the server down.
   const isMet = component === 'kube-apiserver' && (run.state === 'alive' || hasServed(world, host));
   const opensGap = isMet || (component === 'etcd-rivers' && hasServed(world, host));
   if (opensGap && wanted !== undefined) checkOneApiServerDown(world, watch, host);
@@ -74,7 +74,7 @@ export function beforeStop(
     violate(world, 'P15', `${component} on ${host.name} was replaced although it was healthy and had the wanted spec`);
 }
 
-/** Whether the API server has been up for over 10 s and is healthy. The delay excludes a server that started during a replacement. */
+/** Whether the API server has been up for over 10 s and is healthy. The 10 s exclude a server that started during a replacement. */
 function hasServed(world: World, host: Host): boolean {
   const server = host.containers.get('kube-apiserver');
   return server !== undefined && world.now - server.startedAt > 10 && serves(world, host, 'kube-apiserver');
@@ -110,8 +110,8 @@ function checkApiServerWithdrawn(world: World, host: Host): void {
 }
 
 /**
- * P2, P3: our steps never cost etcd its quorum. Clusters of one or two voters are exempt, because stopping any voter
- * loses their quorum.
+ * P2, P3: our steps never cost etcd its quorum. Clusters of one or two voters are exempt, because they lose their quorum
+ * whenever a voter stops.
  */
 function checkQuorumKept(world: World, host: Host): void {
   const all = voters(world);

@@ -46,7 +46,7 @@ interface Round {
 }
 
 export interface SimulationHooks {
-  /** Activities in place of the model's usual ones. */
+  /** Overrides some of the model's activities. */
   activities?: (run: Run) => Partial<StepActivities>;
   /** Properties that must hold after every event. */
   check?: () => void;
@@ -116,8 +116,8 @@ function seenNodes({ nodes }: Observation): string[] {
 }
 
 /**
- * Delivers or drops each pending call of a dead run, because no call stays in flight longer than a takeover lasts (E-04). If the
- * response is delivered too, the activity continues as if nothing had happened. This models a manager that was only frozen.
+ * Delivers or drops each pending call of a dead run, because no call is still in flight when a takeover ends (E-04). If the response
+ * is delivered too, the dead run's activity continues as if nothing had happened. This models a manager that was only frozen.
  */
 function settleDeadRuns({ world, calls }: Simulation): void {
   for (const call of calls.pending.filter(({ run }) => run.state === 'dead'))

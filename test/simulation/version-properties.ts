@@ -74,7 +74,7 @@ function componentSkewViolation(component: Component, behind: number): string | 
   return most !== undefined && (behind < 0 || behind > most) ? 'S-02' : undefined;
 }
 
-/** The running or restarting containers. Those on a reachable departing machine count too, because they still write to the same etcd. */
+/** Running or restarting containers, including those on reachable departing machines, which still write to the same etcd. */
 function neighbours(world: World, { declaration, powered }: Decision): Neighbour[] {
   return [...world.hosts.values()].flatMap((host) => {
     if (host.power === 'off' || !powered.has(host.name)) return [];

@@ -104,7 +104,7 @@ async function isConverged(revision: number): Promise<true | undefined> {
 
 const identity = async () => identityOf(await manager.type('cke-client kubeconfig'));
 
-/** Starts API and etcd clients, whose writes must not be lost. They append to ever-growing values, so each turn uses new objects. */
+/** Starts API and etcd clients, whose writes must not be lost. Their appends make values grow, so each turn uses new objects. */
 async function startWriting(name: string): Promise<Workload> {
   const { ca, cert, key } = await identity();
   const etcd = fromJson<{ ca: string; cert: string; key: string }>(await manager.type('cke-client etcd root-cert'));

@@ -32,7 +32,7 @@ interface CertificateSamples {
   readonly serials: Map<string, Set<string>>;
 }
 
-/** Repeatedly samples the certificates that components serve or were started with, directly from TLS handshakes and container labels. */
+/** Repeatedly samples certificates: those that components serve (by TLS handshake) and those they started with (by container label). */
 export function sampleCertificates(): CertificateSampler {
   const seen: CertificateSamples = { samples: 0, expired: new Set(), serials: new Map() };
   const note = (place: string, serial: string, until: number) => {

@@ -21,7 +21,7 @@ const renewed = [
   ['haproxy:3.0.10', 'haproxy:3.0.25'],
 ] as const;
 
-test.each(files)('%s means what it meant when it was accepted', (file) => {
+test.each(files)('%s still parses to the same declaration as when it was accepted', (file) => {
   const then = read(file.replace(/yaml$/, 'json'));
   const now = renewed.reduce((text, [old, image]) => text.replaceAll(`"${old}"`, `"${image}"`), then);
   // Only a partial match: fields added by later releases are present too, with their defaults.
@@ -40,7 +40,7 @@ const builtThen = {
   kubelet: 'ghcr.io/siderolabs/kubelet:v1.34.4',
 };
 
-test('a cluster whose file names no version is not rebuilt for a newer default', () => {
+test('a cluster whose declaration sets no version keeps its images when the default version changes', () => {
   const opening = parseAcceptedDeclaration({ text: read('flow.yaml') });
   if (opening.outcome === 'refused') throw new Error('refused');
   const { declaration } = opening;

@@ -104,7 +104,7 @@ describe.each([
   ['deploy/three/docker-compose.yml', composeOfThree],
 ])('%s', (_file, { services: all }) => {
   test.each(Object.entries(all))(
-    '%s: core dumps are disabled, because they would contain its keys',
+    '%s: core dumps are disabled, because they would contain the service’s keys',
     (_, { ulimits }) => {
       expect(ulimits).toEqual({ core: 0 });
     },
@@ -151,7 +151,7 @@ describe('deploy/three', () => {
     },
   );
 
-  test('the settings are valid, and Temporal has the same namespace and speed as on one machine', () => {
+  test('the settings are valid, and Temporal has the same namespace and dynamic config as on one machine', () => {
     const settings = loadSettings(fileURLToPath(new URL('cke.yaml', folder)));
     expect(text('deploy/temporal-namespace.sh')).toContain(`namespace=${settings.temporal.namespace}\n`);
     expect(parse(text('deploy/three/temporal-dynamic-config.yaml'))).toMatchObject(

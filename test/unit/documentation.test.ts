@@ -80,7 +80,7 @@ describe('links lead to a file, and to a heading in it', () => {
     expect(broken.map(({ link }) => link)).toEqual([]);
   });
 
-  test('code names only pages that exist', () => {
+  test('every page that the source code mentions exists', () => {
     const code = globSync(['*.yml', '{activities,client,cluster,examples,lab,test,worker,workflows}/**/*.{ts,yaml}'], {
       cwd: root,
     });
@@ -106,7 +106,7 @@ const smallest = {
 const yamlBlocksOf = (file: string): string[] =>
   [...(pages.get(file) ?? '').matchAll(/^ *```yaml\n([^]*?)^ *```/gmu)].map(([, yaml = '']) => yaml);
 
-/** Fills in the digests and certificates that a page abbreviates. */
+/** Replaces a page's abbreviated digests and certificates with complete dummy values. */
 const withValues = (yaml: string): string =>
   yaml.replaceAll(/\d{4}…/gu, 'a'.repeat(64)).replaceAll(/^( *)…$/gmu, '$1AAAA\n$1-----END CERTIFICATE-----');
 

@@ -57,7 +57,7 @@ interface Case {
 
 /**
  * `no effect`: the activity only reads, waits, or writes on the worker's own machine. `epoch`: the activity takes a new epoch, or
- * its only write carries the epoch.
+ * its only write is conditional on the epoch.
  */
 type Kind = Case | 'no effect' | 'epoch';
 

@@ -38,7 +38,7 @@ function fleetOf(template: string): FleetFacts['template'] {
 }
 const template = fleetOf(text);
 
-/** How many seconds a newly retired machine has been `retired`. This is too short for it to be removed from the cluster. */
+/** How many seconds a newly retired machine has been `retired`: too few for the machine to be removed from the cluster. */
 const justRetired = 100;
 
 /** Days between validations of the whole generated declaration, as if it were hand-written. Validating daily would be too slow. */

@@ -30,7 +30,7 @@ const workersOf = ({ declaration }: Facts): string[] => declaration.nodes.slice(
 
 /**
  * Returns the lowest CPU time of three runs, in milliseconds. A warm-up run first compiles the code and fills caches. Only this thread is
- * measured, because other threads collect the garbage of earlier test files.
+ * measured, because other threads may still be garbage-collecting after earlier test files.
  */
 function cpuOf(run: () => unknown): number {
   run();
@@ -121,7 +121,7 @@ describe('5,000 nodes in the worst case', () => {
     ['canaries crash', halted],
     ['a third of the workers is unreachable, and a step failed on another third', sick],
     ['components are missing everywhere', bare],
-  ])('%s: the plan fits into a Temporal payload, and its reasons fit into a stored record', async (_, change) => {
+  ])('%s: the plan fits into a Temporal payload, and its blockers and waits fit into a stored record', async (_, change) => {
     const facts = change(many);
     const plan = decide(facts);
     expect(await payloadOf(plan)).toBeLessThan(most);

@@ -42,7 +42,7 @@ interface Row {
 
 // prettier-ignore
 const rows: Row[] = [
-  { question: 'a name that another cluster has', found: () => change(document(cp(1)), document(cp(9))), at: 'name-in-use /name', says: /runs on 10\.0\.0\.1.*name of its own/ },
+  { question: 'the name is already used by another cluster', found: () => change(document(cp(1)), document(cp(9))), at: 'name-in-use /name', says: /runs on 10\.0\.0\.1.*name of its own/ },
   { question: 'the service subnet changed', found: () => change(document(), document({ service_subnet: 'service_subnet: 10.97.0.0/16' })), at: 'immutable-field /service_subnet', says: /10\.96\.0\.0\/16 → 10\.97\.0\.0\/16/ },
   { question: 'the cluster domain changed', found: () => change(document(), document(options('kubelet', `config: {${domain}}`))), at: 'immutable-field /options/kubelet/config/clusterDomain', says: /cluster\.local → b\.org/ },
   { question: 'a minor version skipped', found: () => change(version('1.33.5'), version('1.35.0')), at: 'minor-skipped /kubernetes_version', says: /a version of 1\.34 first/ },

@@ -3,7 +3,7 @@ import { importsIn, importsOf, loadedFrom, type Import } from '../../packages/im
 
 const rooms = ['cluster', 'workflows', 'activities', 'worker', 'client', 'lab', 'packages', 'test'];
 
-/** The allowed imports of each room (a top-level folder). Dependencies point one way only. Tests may import anything. */
+/** The allowed imports of each top-level folder. Dependencies point one way only. Tests may import anything. */
 const arrows: Record<string, { rooms: string[]; packages: RegExp }> = {
   cluster: { rooms: ['cluster'], packages: /^(zod|yaml|semver|ipaddr\.js)$/ },
   workflows: { rooms: ['workflows', 'cluster'], packages: /^@temporalio\/(workflow|common)$/ },

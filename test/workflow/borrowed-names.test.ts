@@ -30,7 +30,7 @@ import { nothingToDo, scriptActivities } from './script.ts';
 import { withTestCluster } from './test-cluster.ts';
 
 // These tests reach the manager's servers the way a logged-in person does: etcd has authentication on, and Temporal is behind its gateway.
-// The test worker polls a task queue with the cluster's name, so the cluster is named after the queue that cke-client uses.
+// The test worker polls the task queue that has the cluster's name. So that cke-client reaches it, the cluster is named `cke`.
 
 let etcd: TestEtcd;
 let store: Store;

@@ -72,7 +72,7 @@ describe('destroying a cluster', () => {
     });
   });
 
-  test('a reconcile request during the destruction starts a cluster workflow that ends automatically', async () => {
+  test('a reconcile request during the destruction starts a cluster workflow, which then ends by itself', async () => {
     const done = gate();
     const observeAndDecide = async () => {
       throw new CkeError({ code: 'ClusterDestroyed', message: 'it is being destroyed', remedy: 'never' });

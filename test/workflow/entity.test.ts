@@ -6,7 +6,7 @@ import { gate, withTestCluster, until, type TestCluster } from './test-cluster.t
 import { clusterWorkflowId, operationWorkflowId, wake } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 
-/** Waits until there have been `count` observations. Tests use this to wait for operations that the cluster workflow starts on its own. */
+/** Waits for `count` observations in total. Useful for operations that the cluster workflow starts on its own: those have no ticket. */
 const looked = (performance: ScriptedActivities, count: number) =>
   until(`${count} observations`, async () => (performance.looks.length >= count ? count : undefined));
 

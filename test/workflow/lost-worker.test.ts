@@ -9,7 +9,7 @@ import { connectTestCluster, withTestCluster, until } from './test-cluster.ts';
 
 const doomed = fileURLToPath(new URL('doomed-worker.ts', import.meta.url));
 
-test('a worker that is killed in the middle of a step is replaced by another, and the step is done', async () => {
+test('when a worker is killed in the middle of a step, another worker completes the step', async () => {
   const cluster = 'lost-worker';
   const address = inject('temporalAddress');
   const first = spawn(execPath, [doomed, address, cluster, inject('workflowBundle')], {

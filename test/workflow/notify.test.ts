@@ -18,7 +18,7 @@ const blocked: Plan = {
 };
 const listeners = webhooks.map(({ name, events }) => ({ name, events: [...events] }));
 
-test('a blocker and its end are each notified once, and a failing webhook does not hold up the cluster', async () => {
+test('a blocker and its resolution each cause one notification, and a failing webhook does not hold up the cluster', async () => {
   const told: WebhookNotification[] = [];
   let attempts = 0;
   const performance = scriptActivities({

@@ -27,7 +27,7 @@ describe('an operation', () => {
     });
   });
 
-  test('sets aside only the node on which a step failed', async () => {
+  test('sets aside (skips from then on) only the node on which a step failed', async () => {
     const performance = scriptActivities({
       look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1', 'cp-2', 'cp-3'])) : {}),
       step: async ({ node }) => {

@@ -21,7 +21,7 @@ const peers = 'etcd-peer';
 /** Fakes the stored record and the cluster for one rotation. `missing` returns the reasons why a stage is not yet complete. */
 function campaign(missing: (stage: string, look: number) => string[]) {
   const stages: string[] = [];
-  /** The stages in which `settleHolders` was called. It updates the copies of the CA that reconcile does not manage, such as Vault's. */
+  /** The stages that called `settleHolders`, which updates the copies of the CA that reconcile does not manage, such as Vault's. */
   const told: string[] = [];
   let trust: AuthorityTrust | undefined;
   let looks = 0;
@@ -124,7 +124,7 @@ describe('the rotation of a CA', () => {
     });
   });
 
-  test('updates Vault during each stage if it is the KMS plugins’ CA, and otherwise only after each stage', async () => {
+  test('updates Vault during each stage for the KMS plugins’ CA, but only after each stage for other CAs', async () => {
     for (const [of, name] of [
       ['vault-kms', 'plugins'],
       ['etcd-peer', 'peers'],

@@ -1,4 +1,4 @@
-/** The servers ("doors") that clients can use, some of which may be down. A server that did not answer is avoided for a while. */
+/** The servers that clients can use, some of which may be down. A server that did not answer is avoided for a while. */
 export interface ServerPicker<T> {
   /** Picks a random server, preferring servers that have not failed recently. */
   pick(): T;

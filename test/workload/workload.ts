@@ -84,7 +84,7 @@ function configMapsAt(address: string, credentials: ClientCredentials): Store {
   return configMapStore(createRequestSender(`https://${address}:6443`, credentials));
 }
 
-/** Creates an object through the first server that answers. If the object already exists, an earlier unanswered attempt created it. */
+/** Creates an object through the first server that answers. An existing object is fine: an earlier unanswered attempt created it. */
 async function create(object: string, { kind, stores }: Part): Promise<void> {
   await retryOnAnyStore(stores, async (store) => {
     if ((await store.read(object)) === undefined) await store.write(object, undefined, initialValueOf(kind));

@@ -49,7 +49,7 @@ export async function startBucketService(habits: BucketQuirks = {}) {
       if (object === undefined) return { status: 404, code: 'NoSuchKey', message: 'the key does not exist' };
       return request.method === 'GET' ? { status: 200, body: object } : { status: 200, length: object.length };
     }
-    // A POST is a bulk deletion. Refuse it because it has no Content-MD5 header, as older MinIO, ECS and OVH do.
+    // A POST is a bulk deletion, which the SDK sends without Content-MD5. Older MinIO, ECS and OVH refuse such a request.
     if (request.method === 'POST') return refusal('MissingContentMD5', 'Missing required header: Content-MD5');
     if (habits.mayDelete === 'no') return accessDenied;
     objects.delete(key);

@@ -102,7 +102,7 @@ export const settledContainer =
     return facts;
   };
 
-/** Makes these nodes unreachable. They must have been removed from the declaration. */
+/** Makes these nodes unreachable. Works only for nodes that were removed from the declaration. */
 export const switchedOff =
   (...names: string[]): Change =>
   (facts) => {

@@ -9,7 +9,7 @@ import { unboundConf } from './unbound-conf.ts';
 const declaration = accepted(document(fleet(3, 2)));
 const objects = builtInObjects({ declaration, upstreams: [] });
 
-test('each built-in object has a key of its own, and workloads come last', () => {
+test('each built-in object has a unique key, and workloads come last', () => {
   expect(objects.map(objectKey)).toEqual([
     'ClusterRole/system:kube-apiserver-to-kubelet',
     'ClusterRoleBinding/system:kube-apiserver',
@@ -61,7 +61,7 @@ test('dns_exporter adds a container, which does not list its shared port in the 
   expect(podsOf(others)).not.toContain('ports');
 });
 
-test('CoreDNS is granted its binary’s only file capability, because the kernel would not execute it otherwise', () => {
+test('CoreDNS gets NET_BIND_SERVICE, because its binary has that file capability and cannot be executed without it', () => {
   const coredns = objects.find(({ kind }) => kind === 'Deployment');
   expect(JSON.stringify(coredns)).toContain('"capabilities":{"add":["NET_BIND_SERVICE"],"drop":["ALL"]}');
 });
@@ -91,7 +91,7 @@ test.each([
   },
   { upstreams: [], coredns: /^(?![^]*forward)/, unbound: /^include: "\/run\/unbound\/node-upstreams\.conf"$/m },
 ])(
-  'where queries for names outside the cluster are forwarded, with the upstreams $upstreams',
+  'forwarding of queries for external names when the upstreams are $upstreams',
   ({ upstreams, coredns, unbound }) => {
     expect(corefile({ declaration, upstreams })).toMatch(coredns);
     expect(unboundConf({ declaration, upstreams })).toMatch(unbound);

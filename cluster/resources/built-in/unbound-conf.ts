@@ -4,7 +4,9 @@ import type { BuiltInInput } from './built-in-objects.ts';
 
 /** Paths inside the pod. Settings that differ between nodes are written to `own` and `nodeUpstreams` when the pod starts. */
 export const unboundPaths = {
+  /** The configuration from the ConfigMap. */
   wanted: '/etc/unbound/unbound.conf',
+  /** The copy of `wanted` that Unbound has loaded. */
   running: '/run/unbound/unbound.conf',
   own: '/run/unbound/node.conf',
   nodeUpstreams: '/run/unbound/node-upstreams.conf',

@@ -10,9 +10,9 @@ export interface ResourceFindings {
   defined: number;
   /** Objects that have to be applied. */
   outdated: ResourceFinding[];
-  /** Objects that are not defined any more. */
+  /** Objects that are not defined any more. `fate` says whether the live object is deleted or kept. */
   unwanted: (ResourceFinding & Pick<AppliedResource, 'deletedBy'> & { revision: string; fate: 'delete' | 'keep' })[];
-  /** Objects that an API server refused, and that are waiting for their next attempt. */
+  /** Objects that an API server refused, and objects in backoff because another field manager keeps overwriting our fields. */
   refused: ResourceFinding[];
   /** Kinds that could not be listed. */
   unknown: { kind: string; because: string }[];

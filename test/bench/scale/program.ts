@@ -23,7 +23,7 @@ import { countReads } from './reads.ts';
 /** Measures the whole program: run by `npm run bench:scale -- --only program` in a network of its own. */
 export interface ProgramOptions {
   nodes: number;
-  /** Worker counts. Everything is measured with the first count; reconciles, repairs and a rollout also with the other counts. */
+  /** Worker counts. All measurements run with the first count. Reconciles, repairs and a rollout are repeated with each other count. */
   workers: number[];
   latency: number;
   seed: number;

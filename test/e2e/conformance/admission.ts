@@ -54,8 +54,8 @@ export const admission: Check[] = [
     what: 'a ValidatingAdmissionPolicy refuses objects according to its expression and its binding’s parameters',
     run: async (place) => {
       const name = place.named('colours');
-      // The parameters have a kind that API servers watch anyway. For ConfigMaps, an API server starts a shared informer and stops it with
-      // the policy. If a slow server has not synced that informer by then, its /readyz fails with informer-sync until it is restarted.
+      // Use a parameter kind that API servers watch anyway. For ConfigMaps, an API server would start a shared informer, and stop it when
+      // the policy is deleted. If that informer has not synced by then, /readyz fails with informer-sync until the server is restarted.
       const paramKind = { apiVersion: 'v1', kind: 'ServiceAccount' };
       const validation = {
         expression:

@@ -39,7 +39,7 @@ export interface CheckNamespace {
    * new quotas, policies and webhooks.
    */
   untilRefused<K extends Kind>(kind: K, name: string, body: Body<K>, words: string): Promise<void>;
-  /** Waits until an event about an object has these words in its `REASON: MESSAGE`. */
+  /** Waits for an event about the object `name` whose `REASON: MESSAGE` contains `words`. */
   untilEvent(name: string, words: string): Promise<void>;
   /** Waits until `probe` accepts the object. On timeout, the error shows the object's last state. */
   untilIs<K extends Kind>(kind: K, name: string, what: string, probe: (object: Kinds[K]) => boolean): Promise<Kinds[K]>;

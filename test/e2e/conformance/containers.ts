@@ -18,7 +18,7 @@ import {
 
 export const containers: Check[] = [
   {
-    what: 'a pod gets its name, node, addresses, account and limits through environment variables',
+    what: 'a pod gets its name, node, addresses, service account and limits through environment variables',
     run: async (place) => {
       const field = (name: string, fieldPath: string) => ({ name, valueFrom: { fieldRef: { fieldPath } } });
       const env = [

@@ -26,7 +26,7 @@ export function echoContainer(extra: Partial<Container> = {}): Container {
 
 export const sleepContainer = (extra: Partial<Container> = {}): Container => shellContainer('sleep 1000000', extra);
 
-/** A pod of these containers that ends at once when it is deleted. */
+/** A pod spec with these containers and no termination grace period. */
 export function pod(containers: Container[], extra: Partial<PodSpec> = {}): PodSpec {
   return { terminationGracePeriodSeconds: 0, ...extra, containers };
 }
@@ -159,8 +159,8 @@ interface Outcome {
 }
 
 /**
- * Creates a pod, and recreates it as long as the outcome is wrong. The scheduler and the kubelet decide about a pod only once, and may
- * not have seen the latest change to the Node by then.
+ * Creates a pod and waits until `right` accepts it. Recreates the pod whenever `wrong` is true: the scheduler and the kubelet decide about
+ * a pod only once, and may not have seen the latest change to the Node by then.
  */
 function recreatePodUntil(
   place: CheckNamespace,

@@ -139,8 +139,8 @@ export const workloads: Check[] = [
   {
     what: 'a ReplicaSet adopts a matching pod, and releases and replaces it when it no longer matches',
     run: async (place) => {
-      // A controller that has not seen this pod yet creates a second pod, then deletes one of the two. The higher deletion cost makes it
-      // keep this pod.
+      // A controller that has not seen this pod yet creates a second pod, then deletes one of the two. The higher deletion cost protects
+      // this pod.
       const annotations = { 'controller.kubernetes.io/pod-deletion-cost': '1' };
       await place.create('Pod', 'first', {
         metadata: { labels: { app: 'set' }, annotations },

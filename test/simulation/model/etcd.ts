@@ -32,7 +32,7 @@ const liveVoters = (world: World): string[] =>
     .map(({ node }) => node)
     .filter((node) => isMemberUp(world, node));
 
-/** Whether a majority of the voters is up. Allocates no list, because it is the simulation's most frequently called function. */
+/** Whether a majority of the voters is up. Allocates no list, because the simulation calls no function more often. */
 export function hasQuorum(world: World): boolean {
   let [live, all] = [0, 0];
   for (const { role, node } of world.etcd.members) {
@@ -50,7 +50,7 @@ export function isSynced(world: World, name: string): boolean {
   return hasQuorum(world) && disk.index >= acknowledged - 2;
 }
 
-/** The directory of a host's current membership. */
+/** The data directory that the etcd record names for this host. */
 export function diskOf(world: World, host: Host): EtcdDisk | undefined {
   const { etcd } = world.records;
   const directory = etcd.state === 'never' ? undefined : etcd.memberships[host.name]?.directory;
@@ -91,7 +91,7 @@ function agreeOnVersion(world: World): void {
     etcd.agreedVersion = versions.reduce((oldest, one) => (minorsAhead(one, oldest) < 0 ? one : oldest));
 }
 
-/** The leader brings its successor up to date before it hands over. */
+/** The leader brings its successor up to date before handing over the leadership. */
 export function transferLeadership(world: World, memberId: string): void {
   const { etcd } = world;
   const successor = etcd.members.find((member) => member.memberId === memberId)?.node;

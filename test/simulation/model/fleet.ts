@@ -6,6 +6,7 @@ import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/
 export interface FleetShape {
   controlPlanes: number;
   workers: number;
+  /** Machines that may become worker nodes. */
   spares: number;
   /** Machines that may become control planes. */
   spareMasters: number;

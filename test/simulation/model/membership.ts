@@ -6,7 +6,7 @@ import { hasQuorum, isSynced, memberDisk, voters } from './etcd.ts';
 import { newMember } from './etcd-process.ts';
 import { hostOf, isReachable, latest, logTrace, violate, type ModelMember, type World } from './world.ts';
 
-/** This file simulates membership changes on an etcd that has its own strict reconfiguration checks turned off. */
+/** The only check that the model's etcd makes before a membership change: its strict reconfiguration checks are turned off. */
 function throwUnlessQuorum(world: World): void {
   if (hasQuorum(world) && world.etcd.leader !== undefined) return;
   throw new CkeError({ code: 'EtcdUnavailable', message: 'etcd does not answer', remedy: 'retry' });

@@ -16,7 +16,7 @@ import { healthOf, servingApiServers } from './serving.ts';
 import { kubeletVersionText, versionOf } from './versions.ts';
 import { hostOf, isReachable, latest, type Host, type ModelContainer, type ModelMember, type World } from './world.ts';
 
-/** Something that a single observation fails to see, even though it may be reachable. */
+/** A part of the cluster that one observation misses, even though that part may be reachable. */
 export type BlindSpot =
   | { kind: 'node'; node: string }
   | { kind: 'health'; node: string; component: Component }
@@ -25,8 +25,8 @@ export type BlindSpot =
   | { kind: 'kubernetes' };
 
 /**
- * Observes the fleet, and reports nothing false. The result is used immediately, so it shares objects with the world instead of copying
- * them.
+ * Observes the fleet. The observation may have gaps, but is never wrong. It shares objects with the world instead of copying them, which
+ * is safe because callers use it immediately.
  */
 export function observe(world: World, blurs: BlindSpot[] = []): Observation {
   const isBlurred = (kind: BlindSpot['kind'], node?: string) =>

@@ -8,7 +8,7 @@ import { scheduleOf } from '../schedules.ts';
 import { brokenDirectoryRules } from '../small-states/directories.ts';
 import { unsafeMembershipCalls } from '../small-states/membership.ts';
 
-/** How the simulation tries to catch a mutant: by checking all small states, or by running up to `most` schedules. */
+/** How the simulation tries to catch a mutant: by checking every state of a small etcd cluster, or by running up to `most` schedules. */
 export type MutantSearch =
   { in: 'small states' } | { in: 'schedules'; most: number; from: number } | { in: 'rotations'; most: number };
 

@@ -6,7 +6,7 @@ import { failsWhenMutated } from './named-test.ts';
 
 export type Judgement = { kind: 'caught'; by: Catch } | { kind: 'escaped' } | { kind: 'out of time' };
 
-/** Whether a mutant is caught. Rejects if the mutant can't be run at all, because that does not count as catching it. */
+/** Whether a mutant is caught. Throws if the mutant can't be run at all: a failure to run does not count as a catch. */
 export async function judge({ edits, hunt }: Mutant, signal?: AbortSignal): Promise<Judgement> {
   if (hunt.in !== 'a test') return inSimulation(edits, hunt, signal);
   const { project, file, name } = hunt.test;

@@ -10,6 +10,7 @@ import type { NamedTest } from './named-test.ts';
 export interface Mutant {
   /** The id of the rule or property in docs/rules.md, or a plain name if the guard has no id there. */
   rule: string;
+  /** The guard that the mutant lacks, in words. */
   removes: string;
   edits: Edit[];
   hunt: MutantSearch | { in: 'a test'; test: NamedTest };

@@ -7,6 +7,7 @@ export interface Edit {
   /** The search for `find` starts at this text. Needed if `find` occurs more than once in the file. */
   after?: string;
   find: string;
+  /** The text that replaces `find`. */
   put: string;
 }
 

@@ -8,7 +8,7 @@ import type { Simulation } from '../simulation.ts';
 import { modelCampaignActivities, type CampaignActivities } from './activities.ts';
 import type { RotationState } from './rotation-state.ts';
 
-/** A running CA rotation or key change. Temporal keeps its progress even if the workers die. */
+/** A running CA rotation or key change. Its progress survives the death of a Temporal worker. */
 export interface Campaign {
   of: Rotatable | 'secrets';
   /** Undefined while no activity is running. */

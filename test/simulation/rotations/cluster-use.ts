@@ -5,7 +5,7 @@ import { pick } from '../schedules.ts';
 import { pollKmsPlugin, write } from './secrets.ts';
 import type { RotationState } from './rotation-state.ts';
 
-/** How long a token is in use. The old and the new signing key are both valid for longer (the model's `token_overlap_hours`). */
+/** How long a token is in use. Shorter than the model's `token_overlap_hours`, during which both signing keys are valid. */
 const tokenSeconds = 60;
 
 /** The average interval at which an API server polls its KMS plugin. */

@@ -12,7 +12,7 @@ export interface ReversedRotation {
   while: 'the first new files are on their way' | 'the first new files are there, and the manager dies';
 }
 
-/** Webhooks are skipped because the model has no user objects. The KMS plugin is skipped because only random schedules declare it. */
+/** Skips the webhook CA, because the model has no user objects, and the KMS plugin's CA, because only random schedules use the plugin. */
 const scriptedRotatables = rotatables.filter((of) => of !== 'kubernetes-webhook' && of !== kmsPluginAuthority);
 
 export const reversedRotations: ReversedRotation[] = scriptedRotatables.flatMap((of) => [

@@ -15,16 +15,16 @@ export interface RotationState {
   /** The version of the encryption record in the management etcd. */
   recordVersion: number;
   answers: ApprovalRecord[];
-  /** The time, in simulated seconds, up to which `live` has simulated cluster use. */
+  /** The time, in simulated seconds, up to which `tickClusterUse` has simulated cluster use. */
   livedUntil: number;
-  /** Texts that are visible to people, in the history or in logs. */
+  /** Texts that people can read in a workflow history or in logs. */
   told: string[];
 }
 
 export interface VaultTruth {
   /** Names of issuers, and of key pairs for tokens. The default signer comes first. */
   issuers: Map<Rotatable | Authority, string[]>;
-  /** The issuers whose plugin certificates Vault accepts for login. */
+  /** The issuers that Vault trusts when a KMS plugin logs in with its certificate. */
   login: string[];
   keys: Set<string>;
   /** The versions of the transit key. `since` is when the newest version was created, in simulated seconds. */

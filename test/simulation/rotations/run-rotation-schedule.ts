@@ -82,7 +82,7 @@ async function converge(scene: RotationScene): Promise<void> {
   if (old !== undefined) violate(world, 'C-01', `all campaigns have ended, but ${old}`);
 }
 
-/** Declares the KMS plugin again if it was removed while API servers still need it, as the resulting blocker tells operators to do. */
+/** Declares the KMS plugin again if it was removed while API servers still need it. The blocker tells operators to do the same. */
 function keepPlugin(world: World): void {
   const { encryption } = world.records;
   if (latest(world).secrets_encryption?.provider === 'kms') return;

@@ -78,7 +78,7 @@ function encrypted(cipher: string, dataKey: DataKey | undefined): StoredValue | 
 
 const processOf = ({ id, startedAt }: ModelContainer): string => `${id} ${startedAt}`;
 
-/** The data key of an API server process. A key is wrapped at startup, and again whenever the process sees another key version. */
+/** The data key of an API server process. A key is wrapped at startup, and again whenever the process sees a new transit key version. */
 function dataKeyOf({ now }: World, { dataKeys, vault }: RotationState, host: Host): DataKey | undefined {
   const container = host.containers.get('kube-apiserver');
   if (!container?.loaded?.ciphers?.includes(kmsServerCipher)) return undefined;

@@ -7,7 +7,7 @@ import type { InstalledSet } from '../model/file-sets.ts';
 import { isReachable, latest, violate, type Host, type World } from '../model/world.ts';
 import type { RotationState } from './rotation-state.ts';
 
-/** The credentials that a running process presents (`shows`) and trusts (`believes`), whether loaded at startup or reloaded from files. */
+/** The credentials that a running process presents and trusts, whether loaded at startup or reloaded from files. */
 interface RunningCredentials {
   host: Host;
   component: Component;

@@ -35,7 +35,7 @@ const records: EtcdRecord[] = [
   { state: 'done', token: 't', memberships: {} },
 ];
 
-/** Two members and a learner are enough. The directory rules do not depend on alarms or on the cluster size. */
+/** States with at most three members are enough. The directory rules do not depend on alarms or on the cluster size. */
 function* calmStates(): Generator<EtcdState> {
   for (const state of etcdStates())
     if (state.etcd.members.length <= 3 && state.wantedSize === 3 && state.seconds === 0) yield state;
