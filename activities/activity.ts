@@ -39,18 +39,18 @@ export function asActivities<T extends object>(
 function wrapActivity(activity: AnyActivity, { attempts, withoutVault }: Required<Attempts>): AnyActivity {
   return async (input) => {
     const context = Context.current();
-    const turn = createFreezeDetector();
-    const beat = setInterval(() => {
-      turn.beat();
+    const freezeDetector = createFreezeDetector();
+    const heartbeatTimer = setInterval(() => {
+      freezeDetector.beat();
       context.heartbeat();
     }, heartbeatMilliseconds);
     try {
-      return await runWithFreezeDetector(turn, () => activity(input));
+      return await runWithFreezeDetector(freezeDetector, () => activity(input));
     } catch (error) {
       const limit = isVaultUnavailable(error) ? withoutVault : attempts;
       throw asFailure(error, context.info.attempt < limit ? 'may retry' : 'last attempt');
     } finally {
-      clearInterval(beat);
+      clearInterval(heartbeatTimer);
     }
   };
 }
@@ -60,20 +60,20 @@ function isVaultUnavailable(error: unknown): boolean {
 }
 
 /** Converts an activity's error into the failure that Temporal stores. An unexpected error is cut to its first line and redacted. */
-export function asFailure(error: unknown, turn: 'may retry' | 'last attempt' = 'may retry'): Error {
+export function asFailure(error: unknown, retryState: 'may retry' | 'last attempt' = 'may retry'): Error {
   if (error instanceof ApplicationFailure) return error;
   if (error instanceof Error && error.name === 'CancelledFailure') return error;
   if (!(error instanceof CkeError))
     return ApplicationFailure.create({
       message: `unforeseen: ${redact(String(error))}`,
       type: 'NotHealthy',
-      nonRetryable: turn === 'last attempt',
+      nonRetryable: retryState === 'last attempt',
     });
   const { code, message, remedy, ...rest } = error.complaint;
   return ApplicationFailure.create({
     message,
     type: code,
-    nonRetryable: remedy === 'never' || turn === 'last attempt',
+    nonRetryable: remedy === 'never' || retryState === 'last attempt',
     details: [{ code, remedy, ...rest }],
   });
 }

@@ -33,35 +33,36 @@ export interface Alarms {
  * key are delayed more and more, so that a crash loop does not cause endless reconciliation.
  */
 export function createAlarms(wake: (because: string) => void, now: () => number = Date.now): Alarms {
-  const sources = new Map<string, AlarmHistory>();
+  const histories = new Map<string, AlarmHistory>();
   const startedAt = new Map<string, number>();
-  const waiting = new Map<string, string>();
+  const pendingReasons = new Map<string, string>();
   let timer: NodeJS.Timeout | undefined;
   let due = Infinity;
 
   const fire = () => {
     timer = undefined;
     due = Infinity;
-    const reasons = [...new Set(waiting.values())];
-    waiting.clear();
-    const more = reasons.length > 3 ? ` and ${reasons.length - 3} more` : '';
-    if (reasons.length > 0) wake(`${reasons.slice(0, 3).join('; ')}${more}`);
+    const reasons = [...new Set(pendingReasons.values())];
+    pendingReasons.clear();
+    const suffix = reasons.length > 3 ? ` and ${reasons.length - 3} more` : '';
+    if (reasons.length > 0) wake(`${reasons.slice(0, 3).join('; ')}${suffix}`);
   };
 
   return {
     raise({ key, because }) {
-      const known = sources.get(key);
-      const lived = now() - (startedAt.get(key) ?? now());
+      const previous = histories.get(key);
+      const uptimeMs = now() - (startedAt.get(key) ?? now());
       startedAt.delete(key);
-      const fresh = known === undefined || lived > stableRunMilliseconds || now() - known.lastAt > forgetMilliseconds;
-      const source = fresh ? { raised: 0, lastAt: now() } : known;
-      sources.set(key, { raised: source.raised + 1, lastAt: now() });
-      waiting.set(key, because);
-      const at = now() + delayAfter(source.raised);
-      if (at >= due) return;
+      const resetsBackoff =
+        previous === undefined || uptimeMs > stableRunMilliseconds || now() - previous.lastAt > forgetMilliseconds;
+      const history = resetsBackoff ? { raised: 0, lastAt: now() } : previous;
+      histories.set(key, { raised: history.raised + 1, lastAt: now() });
+      pendingReasons.set(key, because);
+      const fireAt = now() + delayAfter(history.raised);
+      if (fireAt >= due) return;
       clearTimeout(timer);
-      due = at;
-      timer = setTimeout(fire, Math.max(0, at - now()));
+      due = fireAt;
+      timer = setTimeout(fire, Math.max(0, fireAt - now()));
       timer.unref();
     },
     started(key) {

@@ -89,9 +89,9 @@ export function approvalActivities({ store }: { store: AnswerStore }): ApprovalA
       const fingerprint = shortHashOf(subjectText(subject));
       const because = `${by} wants to rotate it`;
       const risk = 'certificate-authority-rotation';
-      const question: PendingApproval = { ...subject, fingerprint, risk, because, nodes: [], askedBy: by };
-      const asked = { by, expireAfterHours: policy.expire_after_hours };
-      const [record] = await store.approvals.request(cluster, [question], asked);
+      const request: PendingApproval = { ...subject, fingerprint, risk, because, nodes: [], askedBy: by };
+      const requestOptions = { by, expireAfterHours: policy.expire_after_hours };
+      const [record] = await store.approvals.request(cluster, [request], requestOptions);
       const answer = record?.answer;
       if (answer?.answer === 'approved') return undefined;
       if (answer?.answer === 'rejected') throw rotationRejected(of, answer);
@@ -109,15 +109,15 @@ async function requireOtherApprover(
   { fingerprint, by }: AnswerInput,
 ): Promise<void> {
   if ((await store.approvals.policy(cluster))?.by_another_person !== true) return;
-  const question = (await store.approvals.list(cluster)).find((one) => one.fingerprint === fingerprint);
-  if (question === undefined) return;
-  const requesters = await requestersOf(store, cluster, question);
-  if (requesters.length === 0) throw unknownRequester(question);
+  const request = (await store.approvals.list(cluster)).find((one) => one.fingerprint === fingerprint);
+  if (request === undefined) return;
+  const requesters = await requestersOf(store, cluster, request);
+  if (requesters.length === 0) throw unknownRequester(request);
   if (!requesters.includes(by)) return;
   throw new CkeError({
     code: 'ApprovalRefused',
     message: `${by} can’t approve this change: ${by} asked for it`,
-    got: describeSubject(question),
+    got: describeSubject(request),
     want: 'the approval of another person (approvals.by_another_person)',
     fix: `have somebody else run, with a login of their own: cke-client approve ${fingerprint} --cluster ${cluster}`,
     remedy: 'never',
@@ -128,25 +128,25 @@ async function requireOtherApprover(
  * Returns the people who requested the change that awaits approval. A requester either ran the command, or was the last to edit the
  * affected part of the declaration. Edits of other parts don't count. The list is empty if no requester is on record.
  */
-async function requestersOf(store: AnswerStore, cluster: string, question: ApprovalRecord): Promise<string[]> {
-  if (question.askedBy !== undefined) return [question.askedBy];
-  const latest = await store.declarations.get(cluster, question.revision);
+async function requestersOf(store: AnswerStore, cluster: string, request: ApprovalRecord): Promise<string[]> {
+  if (request.askedBy !== undefined) return [request.askedBy];
+  const latest = await store.declarations.get(cluster, request.revision);
   if (latest === undefined) return [];
   const requesters: string[] = [];
-  let opened: Declaration | undefined;
-  let parts = declarationPartsBehind(question);
+  let parsedLatest: Declaration | undefined;
+  let parts = declarationPartsBehind(request);
   let authors = await authorsOf(store, cluster, latest);
   for (let revision = latest.revision - 1; parts.length > 0; revision -= 1) {
     const before = await store.declarations.get(cluster, revision);
     if (before === undefined) return [...requesters, ...authors];
-    const others = await authorsOf(store, cluster, before);
+    const earlierAuthors = await authorsOf(store, cluster, before);
     // Revisions by the same authors need no comparison. Skipping them saves parsing, which takes seconds for a thousand nodes.
-    if (isDeepStrictEqual(others, authors)) continue;
-    const is = (opened ??= declarationOf(cluster, latest));
-    const was = declarationOf(cluster, before);
-    const unchanged = parts.filter((part) => isDeepStrictEqual(part(is), part(was)));
+    if (isDeepStrictEqual(earlierAuthors, authors)) continue;
+    const current = (parsedLatest ??= declarationOf(cluster, latest));
+    const earlier = declarationOf(cluster, before);
+    const unchanged = parts.filter((part) => isDeepStrictEqual(part(current), part(earlier)));
     if (unchanged.length < parts.length) requesters.push(...authors);
-    [parts, authors] = [unchanged, others];
+    [parts, authors] = [unchanged, earlierAuthors];
   }
   return requesters;
 }
@@ -166,11 +166,11 @@ async function authorsOf(
   return [appliedBy, setBy, generated.groups?.['approver']].filter((name) => name !== undefined);
 }
 
-function unknownRequester(question: ApprovalRecord): CkeError {
+function unknownRequester(request: ApprovalRecord): CkeError {
   return new CkeError({
     code: 'ApprovalRefused',
     message: 'nobody can approve this change: there is no record of who requested it',
-    got: describeSubject(question),
+    got: describeSubject(request),
     want: 'the approval of another person (approvals.by_another_person)',
     fix: 'request the change again with cke-client: apply the declaration with a changed comment, or set the resource and delete it again',
     remedy: 'never',

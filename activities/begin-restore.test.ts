@@ -10,45 +10,48 @@ import { startBucketService } from './backups/testing/bucket-service.ts';
 import { restoreActivities } from './begin-restore.ts';
 import { concludeBootstrap } from './steps/etcd-bootstrap.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'cke-begin-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const tempDirectory = mkdtempSync(join(tmpdir(), 'cke-begin-'));
+afterAll(() => rmSync(tempDirectory, { recursive: true }));
 const body = Buffer.alloc(1024, 1);
-const [place, elsewhere] = [join(home, 'a.db'), join(home, 'b.db')];
-writeFileSync(place, Buffer.concat([body, createHash('sha256').update(body).digest()]));
-copyFileSync(place, elsewhere);
+const [snapshotPath, otherPath] = [join(tempDirectory, 'a.db'), join(tempDirectory, 'b.db')];
+writeFileSync(snapshotPath, Buffer.concat([body, createHash('sha256').update(body).digest()]));
+copyFileSync(snapshotPath, otherPath);
 
 const { declaration, observation } = converged(declare());
-const gone: EtcdObservation = { state: 'unobservable', because: 'nobody answers' };
+const unobservableEtcd: EtcdObservation = { state: 'unobservable', because: 'nobody answers' };
 const settled = (directory: string): Membership => ({ directory, memberId: directory, state: 'settled' });
-const former = (name: string) => [name, { address: '10.9.9.9', user: 'u', control_plane: true, ssh: { port: 22 } }];
+const formerNodeEntry = (name: string) => [
+  name,
+  { address: '10.9.9.9', user: 'u', control_plane: true, ssh: { port: 22 } },
+];
 
-interface Scene {
+interface Scenario {
   etcd?: EtcdObservation;
   /** Nodes on which etcd is running. */
   running?: string[];
   /** Memberships in addition to those of the declared control planes. */
   memberships?: Record<string, Membership>;
   /** The declared control planes that have an etcd member (default: all). New machines have no member. */
-  own?: string[];
+  withMember?: string[];
   /** Nodes that can't be reached. */
-  silent?: string[];
+  unreachable?: string[];
   /** The endpoint of the S3 service that hosts the declared bucket. */
   bucket?: string;
 }
 
-function sceneWith({
-  etcd = gone,
+function setUp({
+  etcd = unobservableEtcd,
   running = [],
   memberships = {},
-  own = ['cp-1', 'cp-2', 'cp-3'],
-  silent = [],
+  withMember = ['cp-1', 'cp-2', 'cp-3'],
+  unreachable = [],
   bucket,
-}: Scene) {
-  const members = Object.fromEntries(own.map((name) => [name, settled(name.replace('cp', 'm'))]));
+}: Scenario) {
+  const members = Object.fromEntries(withMember.map((name) => [name, settled(name.replace('cp', 'm'))]));
   let record: EtcdRecord = { state: 'done', token: 't', memberships: { ...members, ...memberships } };
-  const nodes: unknown = Object.fromEntries(Object.keys(memberships).map(former));
+  const nodes: unknown = Object.fromEntries(Object.keys(memberships).map(formerNodeEntry));
   const inspect = (name: string) => async () => {
-    if (silent.includes(name)) throw new Error(`${name} is silent`);
+    if (unreachable.includes(name)) throw new Error(`${name} is silent`);
     return running.includes(name) ? { state: 'running' } : undefined;
   };
   const ports = {
@@ -64,16 +67,16 @@ function sceneWith({
       get: async () => ({ declaration: bucket ? { ...declaration, ...backedUpTo(bucket) } : declaration }),
     },
     vault: { bucketCredentials: async () => ({ accessKeyId: 'id', secretAccessKey: 'key' }) },
-    snapshots: home,
+    snapshots: tempDirectory,
     fence: { mayAct: async () => undefined },
     etcd: { observe: async () => etcd },
     nodes: { docker: ({ name }: { name: string }) => ({ inspect: inspect(name) }) },
     credentials: { etcd: async () => ({}) },
   } as unknown as Parameters<typeof restoreActivities>[0];
-  const order = (at = place, lost: string[] = []) =>
+  const requestRestore = (location = snapshotPath, lost: string[] = []) =>
     restoreActivities(ports).beginRestore({
       cluster: declaration.name,
-      place: at,
+      place: location,
       loss: 'accepted',
       lost,
       by: 'alice',
@@ -82,7 +85,7 @@ function sceneWith({
     const serving = { ...ports, etcd: { observe: async () => observation.etcd } };
     return concludeBootstrap(serving as never, { cluster: declaration.name, revision: 1, epoch: 8 });
   };
-  return { order, conclude, record: () => record };
+  return { order: requestRestore, conclude, record: () => record };
 }
 
 function backedUpTo(endpoint: string) {
@@ -92,23 +95,23 @@ function backedUpTo(endpoint: string) {
 
 describe('when a restore is requested', () => {
   test('leftovers of old members do not delay the restore: they are cleaned up later', async () => {
-    const { order, record } = sceneWith({ memberships: { 'cp-9': { ...settled('m-9'), state: 'removed' } } });
+    const { order, record } = setUp({ memberships: { 'cp-9': { ...settled('m-9'), state: 'removed' } } });
     await order();
     const facts = converged(declare());
     facts.observation.records.etcd = record();
-    facts.observation.etcd = gone;
+    facts.observation.etcd = unobservableEtcd;
     const { steps, blockers } = decide(facts);
     expect(blockers).toEqual([]);
     expect(steps.map(({ kind }) => kind)).toContain('bootstrap-etcd');
   });
 
   test('a second request with the same snapshot at another path continues the restore from the new path', async () => {
-    const { order, record } = sceneWith({});
+    const { order, record } = setUp({});
     await order();
     const before = record();
-    await order(elsewhere);
+    await order(otherPath);
     const after = record();
-    expect(after).toMatchObject({ restore: { place: elsewhere } });
+    expect(after).toMatchObject({ restore: { place: otherPath } });
     if (before.state === 'never' || after.state === 'never') throw new Error('expected an etcd record');
     expect([after.token, after.memberships]).toEqual([before.token, before.memberships]);
   });
@@ -116,18 +119,18 @@ describe('when a restore is requested', () => {
 
 describe('a restore from the backup bucket', () => {
   const inBucket = 's3://b/test/2026-01-01.db';
-  const downloads = join(home, declaration.name);
+  const downloads = join(tempDirectory, declaration.name);
 
   test('the downloaded snapshot is kept until the members have its data, and a retry reuses it', async () => {
     const service = await startBucketService();
-    service.objects.set('test/2026-01-01.db', readFileSync(place));
-    const { order, record, conclude } = sceneWith({ bucket: service.endpoint });
+    service.objects.set('test/2026-01-01.db', readFileSync(snapshotPath));
+    const { order, record, conclude } = setUp({ bucket: service.endpoint });
     await order(inBucket);
     service.stop();
-    const ordered = record();
-    expect(ordered).toMatchObject({ state: 'started', restore: { place: expect.stringContaining(downloads) } });
+    const requested = record();
+    expect(requested).toMatchObject({ state: 'started', restore: { place: expect.stringContaining(downloads) } });
     await order(inBucket);
-    expect(record()).toBe(ordered);
+    expect(record()).toBe(requested);
     expect(readdirSync(downloads)).toEqual(['2026-01-01.db.downloaded']);
     await conclude();
     expect(record()).toMatchObject({ state: 'done' });
@@ -135,7 +138,7 @@ describe('a restore from the backup bucket', () => {
   });
 
   test('nothing is downloaded while the quorum is healthy', async () => {
-    const { order } = sceneWith({ bucket: 'http://127.0.0.1:1', etcd: observation.etcd });
+    const { order } = setUp({ bucket: 'http://127.0.0.1:1', etcd: observation.etcd });
     await expect(order(inBucket)).rejects.toThrow('the cluster is healthy');
   });
 });
@@ -143,20 +146,22 @@ describe('a restore from the backup bucket', () => {
 describe('a restore onto new machines while the old machines don’t answer', () => {
   const old = ['old-1', 'old-2', 'old-3'];
   const memberships = Object.fromEntries(old.map((name) => [name, settled(name)]));
-  const scene = () => sceneWith({ own: [], silent: old, memberships });
+  const setUpNewMachines = () => setUp({ withMember: [], unreachable: old, memberships });
 
   test('is refused until a person declares the old machines lost, because they may still have a quorum', async () => {
-    await expect(scene().order(place, ['old-1'])).rejects.toThrow("etcd runs on old-2, old-3, but can't be queried");
+    await expect(setUpNewMachines().order(snapshotPath, ['old-1'])).rejects.toThrow(
+      "etcd runs on old-2, old-3, but can't be queried",
+    );
   });
 
   const seen = { state: 'unreachable', code: 'NodeUnreachable', because: 'silent' } as const;
   const departing = Object.fromEntries(old.map((name) => [name, { seen }]));
 
   test('starts etcd on the new machines once the old machines are declared lost', async () => {
-    const { order, record } = scene();
-    await order(place, old);
+    const { order, record } = setUpNewMachines();
+    await order(snapshotPath, old);
     const facts = converged(declare());
-    Object.assign(facts.observation, { departing, etcd: gone });
+    Object.assign(facts.observation, { departing, etcd: unobservableEtcd });
     facts.observation.records.etcd = record();
     const { steps, blockers } = decide(facts);
     expect(blockers).toEqual([]);
@@ -165,9 +170,14 @@ describe('a restore onto new machines while the old machines don’t answer', ()
   });
 
   test('also starts when one old member survives and stays declared', async () => {
-    const { 'old-1': _left, ...others } = memberships;
-    const { order, record } = sceneWith({ own: ['cp-1'], running: ['cp-1'], silent: old, memberships: others });
-    await order(place, ['old-2', 'old-3']);
+    const { 'old-1': _left, ...lostMemberships } = memberships;
+    const { order, record } = setUp({
+      withMember: ['cp-1'],
+      running: ['cp-1'],
+      unreachable: old,
+      memberships: lostMemberships,
+    });
+    await order(snapshotPath, ['old-2', 'old-3']);
     // The lost members no longer belong to any cluster. Their leftovers are cleaned up when their machines come back.
     expect(record()).toMatchObject({
       state: 'started',
@@ -195,25 +205,25 @@ describe('a restore onto new machines while the old machines don’t answer', ()
 describe('a restore is refused', () => {
   test('while a machine that was given up as lost is still declared: the error says what to do', async () => {
     const lost = ['cp-2', 'cp-3'];
-    await expect(sceneWith({ running: ['cp-1'], silent: lost }).order(place, lost)).rejects.toMatchObject({
+    await expect(setUp({ running: ['cp-1'], unreachable: lost }).order(snapshotPath, lost)).rejects.toMatchObject({
       complaint: { code: 'InvalidRequest', fix: expect.stringContaining('apply cluster.yaml --lost cp-2 cp-3') },
     });
   });
 
-  const observedWithout = (...silent: string[]): EtcdObservation => {
+  const observedWithout = (...unreachableNodes: string[]): EtcdObservation => {
     const { etcd } = converged(declare()).observation;
     if (etcd.state !== 'observed') throw new Error('expected etcd to be observed');
-    for (const member of etcd.members) if (silent.includes(member.node ?? '')) member.sync = 'unknown';
+    for (const member of etcd.members) if (unreachableNodes.includes(member.node ?? '')) member.sync = 'unknown';
     return etcd;
   };
 
   test('while the remaining members have a quorum: one machine that is off is no reason to restore', async () => {
-    const { order } = sceneWith({ etcd: observedWithout('cp-2'), running: ['cp-1', 'cp-3'], silent: ['cp-2'] });
+    const { order } = setUp({ etcd: observedWithout('cp-2'), running: ['cp-1', 'cp-3'], unreachable: ['cp-2'] });
     await expect(order()).rejects.toThrow('the cluster is healthy: 2 of 3 voters are in sync');
   });
 
   test('while control planes are off: the error names all of them, and says how to continue without them', async () => {
-    await expect(sceneWith({ running: ['cp-1'], silent: ['cp-2', 'cp-3'] }).order()).rejects.toMatchObject({
+    await expect(setUp({ running: ['cp-1'], unreachable: ['cp-2', 'cp-3'] }).order()).rejects.toMatchObject({
       complaint: {
         message: expect.stringContaining('cp-2 is silent; cp-3 is silent'),
         fix: expect.stringMatching(
@@ -224,7 +234,7 @@ describe('a restore is refused', () => {
   });
 
   test('while members are running but this worker can’t reach them', async () => {
-    const { order } = sceneWith({ etcd: observedWithout('cp-2', 'cp-3'), running: ['cp-1', 'cp-2', 'cp-3'] });
+    const { order } = setUp({ etcd: observedWithout('cp-2', 'cp-3'), running: ['cp-1', 'cp-2', 'cp-3'] });
     await expect(order()).rejects.toThrow('is not restored');
   });
 
@@ -232,14 +242,14 @@ describe('a restore is refused', () => {
     'while a quorum of voters is running and there is also a learner (%s)',
     async (state) => {
       const memberships = { 'cp-4': { ...settled('m-4'), state } };
-      const { order } = sceneWith({ running: ['cp-1', 'cp-2'], memberships });
+      const { order } = setUp({ running: ['cp-1', 'cp-2'], memberships });
       await expect(order()).rejects.toThrow('is not restored');
     },
   );
 
   test('while a quorum is running on nodes that are leaving the cluster', async () => {
     const memberships = { 'old-1': settled('o-1'), 'old-2': settled('o-2'), 'old-3': settled('o-3') };
-    const { order } = sceneWith({ running: ['cp-1', 'old-1', 'old-2', 'old-3'], memberships });
+    const { order } = setUp({ running: ['cp-1', 'old-1', 'old-2', 'old-3'], memberships });
     await expect(order()).rejects.toThrow('is not restored');
   });
 });

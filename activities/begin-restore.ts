@@ -44,15 +44,15 @@ export function restoreActivities(ports: RestorePorts): RestoreActivities {
 async function beginFromBucket(ports: RestorePorts, declaration: Declaration, order: RestoreOrder): Promise<void> {
   const { cluster } = order;
   const place = localPlaceOf(pathOfDownload(ports, declaration, order.place));
-  const known = requireBootstrappedEtcd(cluster, (await ports.store.records.getEtcdRecord(cluster)).record);
-  const isOrdered = known.state === 'started' && known.restore?.place === place;
+  const etcdRecord = requireBootstrappedEtcd(cluster, (await ports.store.records.getEtcdRecord(cluster)).record);
+  const isAlreadyRequested = etcdRecord.state === 'started' && etcdRecord.restore?.place === place;
   // Check the quorum first, so that gigabytes are not downloaded for a restore that is then refused.
-  if (!isOrdered) await requireLostQuorum(ports, declaration, { order, known });
+  if (!isAlreadyRequested) await requireLostQuorum(ports, declaration, { order, known: etcdRecord });
   const snapshot = await downloadSnapshot(ports, declaration, order.place);
   try {
     await recordRestoreRequest(ports, declaration, { order: { ...order, place }, snapshot });
   } catch (error) {
-    if (!isOrdered) await dropDownload(place);
+    if (!isAlreadyRequested) await dropDownload(place);
     throw error;
   }
 }
@@ -70,32 +70,38 @@ async function recordRestoreRequest(
   const { cluster, place, by } = order;
   const { store } = ports;
   const { record, version } = await store.records.getEtcdRecord(cluster);
-  const known = requireBootstrappedEtcd(cluster, record);
-  if (known.state === 'started' && known.restore?.digest === snapshot.digest) {
-    if (known.restore.place === place) return;
+  const etcdRecord = requireBootstrappedEtcd(cluster, record);
+  if (etcdRecord.state === 'started' && etcdRecord.restore?.digest === snapshot.digest) {
+    if (etcdRecord.restore.place === place) return;
     // The same snapshot is now at another location, because another worker took over the restore or the file was moved.
-    const moved: EtcdRecord = { ...known, restore: { ...known.restore, place } };
+    const moved: EtcdRecord = { ...etcdRecord, restore: { ...etcdRecord.restore, place } };
     await store.records.putEtcdRecord(cluster, moved, { version, epoch: await store.epochs.current(cluster) });
     return;
   }
-  await requireLostQuorum(ports, declaration, { order, known });
+  await requireLostQuorum(ports, declaration, { order, known: etcdRecord });
   // Acquiring a new fencing epoch locks out running operations, whose changes would be lost in the restore.
   const epoch = await store.epochs.acquire(cluster);
   const { token, memberships } = newBootstrapRecord(declaration);
   const restored: EtcdRecord = {
     state: 'started',
     token,
-    memberships: { ...formerMemberships(declaration, known), ...memberships },
-    restore: { place, digest: snapshot.digest, by, at: new Date().toISOString(), before: preRestoreDirectories(known) },
+    memberships: { ...formerMemberships(declaration, etcdRecord), ...memberships },
+    restore: {
+      place,
+      digest: snapshot.digest,
+      by,
+      at: new Date().toISOString(),
+      before: preRestoreDirectories(etcdRecord),
+    },
   };
   await store.records.putEtcdRecord(cluster, restored, { version, epoch });
 }
 
 /** Marks the members on former control planes as removed. They are cleaned up once their nodes are reachable. */
 function formerMemberships(declaration: Declaration, { memberships }: ExistingEtcdRecord): Record<string, Membership> {
-  const masters = new Set(controlPlaneNames(declaration));
-  const others = Object.entries(memberships).filter(([name]) => !masters.has(name));
-  return Object.fromEntries(others.map(([name, one]) => [name, { ...one, state: 'removed' as const }]));
+  const declared = new Set(controlPlaneNames(declaration));
+  const former = Object.entries(memberships).filter(([name]) => !declared.has(name));
+  return Object.fromEntries(former.map(([name, one]) => [name, { ...one, state: 'removed' as const }]));
 }
 
 /**
@@ -134,18 +140,18 @@ async function observeRestoreFacts(
   { order, known }: QuorumCheck,
 ): Promise<RestoreFacts> {
   const { loss, lost = [] } = order;
-  const rest = { snapshotRevision: undefined, currentRevision: undefined, loss };
+  const commonFacts = { snapshotRevision: undefined, currentRevision: undefined, loss };
   const { running, silent } = await runningMembers(ports, declaration, lost);
   const etcd = await ports.etcd.observe(await etcdAccessOf(ports, declaration));
   const voters = etcd.state === 'observed' ? countLiveVoters(etcd.members, running) : undefined;
   if (silent.length > 0 && (voters === undefined || voters.synced < quorum(voters.total)))
     throw unreachableControlPlanesError(declaration.name, silent, lost);
-  if (voters !== undefined) return { ...rest, voters };
+  if (voters !== undefined) return { ...commonFacts, voters };
   const total = Object.values(known.memberships).filter(({ state }) => state !== 'removed').length;
   // If a majority of the members is running but can't be queried, etcd may still have a quorum, so a person has to check first. The
   // majority is computed from `total - 1`, because one of the recorded members may be a learner, which has no vote.
-  if (running.length >= quorum(Math.max(1, total - 1))) return { ...rest, voters: undefined, running };
-  return { ...rest, voters: { synced: running.length, total } };
+  if (running.length >= quorum(Math.max(1, total - 1))) return { ...commonFacts, voters: undefined, running };
+  return { ...commonFacts, voters: { synced: running.length, total } };
 }
 
 /**

@@ -11,22 +11,22 @@ test.each([
     declarations: { get: async () => ({ declaration: declare(), revision: 1 }) },
     store: { records: { all: async () => ({ reboots: {} }) } },
   } as never;
-  const look = await campaignActivities(ports).lookAtReboot({ cluster: 'test', node });
-  expect(look).toEqual({ stage: 'done', because, isNext: false });
+  const result = await campaignActivities(ports).lookAtReboot({ cluster: 'test', node });
+  expect(result).toEqual({ stage: 'done', because, isNext: false });
 });
 
 test('a repair request is refused while a different repair of the same machine is queued or running', async () => {
   const steps = 'health_check_command: [check], repair_steps: [{repair_command: [reset]}]';
   const procedure = `{machine_types: [a], repair_operations: [{operation: fails, ${steps}}]}`;
   const declaration = accepted(document({ repair: `repair: {repair_procedures: [${procedure}]}` }));
-  const wish = { cluster: 'demo', machine: 'worker-1', machineType: 'a', operation: 'fails', by: 'bob' };
-  const askWhile = (operation: string) => {
+  const request = { cluster: 'demo', machine: 'worker-1', machineType: 'a', operation: 'fails', by: 'bob' };
+  const requestRepairDuring = (operation: string) => {
     const ports = {
       declarations: { get: async () => ({ declaration, revision: 1 }) },
-      store: { repairs: { ask: async () => ({ ...wish, operation }) } },
+      store: { repairs: { ask: async () => ({ ...request, operation }) } },
     } as never;
-    return campaignActivities(ports).askForRepair(wish);
+    return campaignActivities(ports).askForRepair(request);
   };
-  await expect(askWhile('harmless')).rejects.toThrow('another repair is queued or running');
-  await askWhile('fails');
+  await expect(requestRepairDuring('harmless')).rejects.toThrow('another repair is queued or running');
+  await requestRepairDuring('fails');
 });

@@ -35,8 +35,8 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
       const latest = await store.declarations.get(cluster, 'latest');
       if (latest?.text === text) return { revision: latest.revision };
       const { kubernetes_version: kubernetesVersion, defaults } = judgeEdit({ cluster, latest, text });
-      const put = { by, kubernetesVersion, defaults, expectedRevision: baseRevision };
-      return { revision: await store.declarations.put(cluster, text, put) };
+      const putOptions = { by, kubernetesVersion, defaults, expectedRevision: baseRevision };
+      return { revision: await store.declarations.put(cluster, text, putOptions) };
     },
 
     async askForRenewal({ cluster, kind, node, by, id }) {
@@ -64,8 +64,8 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
         throw replacementSuperseded({ old, replacement });
       const observation = await observeCluster(observe, declaration);
       const { steps, waits, blockers, pending = [], notes = [] } = decide({ declaration, observation, setAside: [] });
-      const open = steps.length + waits.length + blockers.length + pending.length;
-      if (open === 0)
+      const remaining = steps.length + waits.length + blockers.length + pending.length;
+      if (remaining === 0)
         return { state: 'done', because: notes.find((note) => note.startsWith(`${old} `)) ?? `${old} is gone` };
       const [because = `${steps.length} steps are left`] = [...blockers, ...pending, ...waits].map(
         (one) => one.because,
@@ -82,15 +82,15 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
     async lookAtReboot({ cluster, node }) {
       const { declaration } = await declarations.get(cluster, 'latest');
       const records = await store.records.all(cluster);
-      const all = viewReboots({ declaration, observation: { records, at: new Date().toISOString() } });
-      const one = all.find((other) => other.node === node);
-      if (one === undefined) {
+      const reboots = viewReboots({ declaration, observation: { records, at: new Date().toISOString() } });
+      const reboot = reboots.find((other) => other.node === node);
+      if (reboot === undefined) {
         const hasLeft = nodeNamed(declaration, node) === undefined;
         return { stage: 'done', because: hasLeft ? 'it has left the cluster' : 'it was rebooted', isNext: false };
       }
-      const isActive = all.some(({ stage }) => stage === 'draining' || stage === 'rebooting');
-      const isNext = !isActive && all.find(({ stage }) => stage === 'queued') === one;
-      return { stage: one.stage, because: one.because, isNext };
+      const isActive = reboots.some(({ stage }) => stage === 'draining' || stage === 'rebooting');
+      const isNext = !isActive && reboots.find(({ stage }) => stage === 'queued') === reboot;
+      return { stage: reboot.stage, because: reboot.because, isNext };
     },
 
     async cancelReboot({ cluster, node }) {
@@ -114,13 +114,13 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
       const { declaration } = await declarations.get(cluster, 'latest');
       const records = await store.records.all(cluster);
       const address = machineAddress(declaration, machine);
-      const all = viewRepairs({ declaration, observation: { records, at: new Date().toISOString() } });
-      const one = all.find((other) => other.address === address);
-      if (one === undefined) return { stage: 'deleted', because: 'its entry was deleted', isNext: false };
+      const repairs = viewRepairs({ declaration, observation: { records, at: new Date().toISOString() } });
+      const repair = repairs.find((other) => other.address === address);
+      if (repair === undefined) return { stage: 'deleted', because: 'its entry was deleted', isNext: false };
       const isActive = Object.values(records.repairs ?? {}).some(hasTurn);
-      const isFirst = !isActive && all.find(({ stage }) => stage === 'queued') === one;
+      const isFirst = !isActive && repairs.find(({ stage }) => stage === 'queued') === repair;
       const isNext = isFirst || isCheckOverdue(records.repairs?.[address]);
-      return { stage: one.stage, because: one.because, isNext };
+      return { stage: repair.stage, because: repair.because, isNext };
     },
 
     async cancelRepair({ cluster, machine, by }) {
@@ -147,8 +147,8 @@ function renewalProgressOf({ certificates, unknown }: CertificatesView, generati
       state: 'going on',
       because: `${certificates.length - old.length} of ${certificates.length} are new; next is ${first.kind} on ${first.node}`,
     };
-  const [unseen] = unknown;
-  if (unseen !== undefined) return { state: 'going on', because: unseen.because };
+  const [firstUnknown] = unknown;
+  if (firstUnknown !== undefined) return { state: 'going on', because: firstUnknown.because };
   return { state: 'done', because: `${certificates.length} certificates are new` };
 }
 

@@ -24,22 +24,23 @@ export function certificateViewActivities({
       return viewCertificates({ declaration, observation: await observeCluster(observe, declaration) }, scope);
     },
 
-    checkFiles: async ({ cluster, node: only }) => {
+    checkFiles: async ({ cluster, node: onlyNode }) => {
       const { declaration } = await declarations.get(cluster, 'latest');
-      const nodes = declaration.nodes.filter(({ name }) => (only ?? name) === name);
-      const unchecked = await Promise.all(nodes.map((node) => checkNodeFiles(observe, declaration, node)));
-      const { nodes: seen } = await observeCluster(observe, declaration);
-      return unchecked.map((one): FileCheck => {
-        if (one.because !== undefined) return { node: one.node, state: 'unknown', because: one.because };
-        const found = seen[one.node];
-        if (found?.state !== 'observed') return { node: one.node, state: 'unknown', because: found?.because ?? '' };
-        const declared = nodeNamed(declaration, one.node);
+      const nodes = declaration.nodes.filter(({ name }) => (onlyNode ?? name) === name);
+      const checkResults = await Promise.all(nodes.map((node) => checkNodeFiles(observe, declaration, node)));
+      const { nodes: observedNodes } = await observeCluster(observe, declaration);
+      return checkResults.map((result): FileCheck => {
+        if (result.because !== undefined) return { node: result.node, state: 'unknown', because: result.because };
+        const observed = observedNodes[result.node];
+        if (observed?.state !== 'observed')
+          return { node: result.node, state: 'unknown', because: observed?.because ?? '' };
+        const declared = nodeNamed(declaration, result.node);
         const components = declared === undefined ? [] : componentsOf(declaration, declared);
         const damage = components.flatMap((name) => {
-          const because = found.damage?.[name];
+          const because = observed.damage?.[name];
           return because === undefined ? [] : [`${name}: ${because}`];
         });
-        return { node: one.node, state: 'checked', damage };
+        return { node: result.node, state: 'checked', damage };
       });
     },
   };

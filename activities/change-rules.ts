@@ -42,11 +42,11 @@ export async function findChangeProblems(
   ports: ChangePorts,
   { accepted, wished, lost }: DeclarationChange,
 ): Promise<Problem[]> {
-  const elsewhere = validateEnrolment(wished, await otherClusters(ports.store, wished.name));
-  if (accepted === undefined) return elsewhere;
-  const written = [...validateChange(accepted, lost ? withRollingReplace(wished) : wished), ...elsewhere];
-  const standing = await dropDisprovedProblems(ports, written, { accepted, wished });
-  return [...standing, ...(await observedProblems(ports, { accepted, wished, lost }))];
+  const clusterConflicts = validateEnrolment(wished, await otherClusters(ports.store, wished.name));
+  if (accepted === undefined) return clusterConflicts;
+  const staticProblems = [...validateChange(accepted, lost ? withRollingReplace(wished) : wished), ...clusterConflicts];
+  const remaining = await dropDisprovedProblems(ports, staticProblems, { accepted, wished });
+  return [...remaining, ...(await observedProblems(ports, { accepted, wished, lost }))];
 }
 
 /** Returns the new control planes that have no declared SSH host key. This is a pure function. */
@@ -54,13 +54,15 @@ export function newControlPlanesWithoutHostKey({
   accepted,
   wished,
 }: Pick<DeclarationChange, 'accepted' | 'wished'>): NodeDeclaration[] {
-  const standing = new Set(accepted && controlPlanes(accepted).map(({ address }) => address));
-  return controlPlanes(wished).filter(({ ssh, address }) => ssh.host_key === undefined && !standing.has(address));
+  const existingAddresses = new Set(accepted && controlPlanes(accepted).map(({ address }) => address));
+  return controlPlanes(wished).filter(
+    ({ ssh, address }) => ssh.host_key === undefined && !existingAddresses.has(address),
+  );
 }
 
 /** Disables the rule that a majority of the control planes must stay. When machines are lost, `judgeLostMachines` decides instead. */
-function withRollingReplace(wished: Declaration): Declaration {
-  return { ...wished, update_strategy: { ...wished.update_strategy, rolling_replace: true } };
+function withRollingReplace(proposed: Declaration): Declaration {
+  return { ...proposed, update_strategy: { ...proposed.update_strategy, rolling_replace: true } };
 }
 
 /**
@@ -69,19 +71,19 @@ function withRollingReplace(wished: Declaration): Declaration {
  */
 async function dropDisprovedProblems(
   ports: ChangePorts,
-  written: Problem[],
+  staticProblems: Problem[],
   { accepted, wished }: { accepted: Declaration; wished: Declaration },
 ): Promise<Problem[]> {
-  if (!written.some(({ code }) => code === downgradeCode || code === minorSkippedCode)) return written;
+  if (!staticProblems.some(({ code }) => code === downgradeCode || code === minorSkippedCode)) return staticProblems;
   const [operation, view] = await Promise.all([ports.operation(), ports.view()]);
-  const problems = allowSkipIfAlreadyUpgraded(written, { wished, view });
-  const standing = allowSafeEtcdDowngrade(allowRevertOfUnusedVersion(problems, { wished, view }), {
+  const problems = allowSkipIfAlreadyUpgraded(staticProblems, { wished, view });
+  const remaining = allowSafeEtcdDowngrade(allowRevertOfUnusedVersion(problems, { wished, view }), {
     accepted,
     wished,
     view,
   });
-  if (operation === 'none') return standing;
-  return problems.map((problem) => (standing.includes(problem) ? problem : { ...problem, hint: pauseFirstHint }));
+  if (operation === 'none') return remaining;
+  return problems.map((problem) => (remaining.includes(problem) ? problem : { ...problem, hint: pauseFirstHint }));
 }
 
 const pauseFirstHint =
@@ -96,8 +98,8 @@ async function observedProblems(
   ports: ChangePorts,
   { accepted, wished, lost }: DeclarationChange & { accepted: Declaration },
 ): Promise<Problem[]> {
-  const after = new Set(controlPlaneNames(wished));
-  const removesControlPlane = controlPlanes(accepted).some(({ name }) => !after.has(name));
+  const proposedControlPlanes = new Set(controlPlaneNames(wished));
+  const removesControlPlane = controlPlanes(accepted).some(({ name }) => !proposedControlPlanes.has(name));
   if (!removesControlPlane && !isMinorUpgrade(accepted, wished) && !changesFrozenFields({ accepted, wished }))
     return [];
   const view = await ports.view();
@@ -126,6 +128,6 @@ async function otherClusters(
 }
 
 function declaredNodes(latest: StoredDeclaration | undefined): OtherCluster['nodes'] {
-  const opening = parseAcceptedDeclaration(latest ?? { text: '' });
-  return opening.outcome === 'opened' ? opening.declaration.nodes : [];
+  const parsed = parseAcceptedDeclaration(latest ?? { text: '' });
+  return parsed.outcome === 'opened' ? parsed.declaration.nodes : [];
 }

@@ -60,9 +60,9 @@ export async function requireProgram(
 ): Promise<void> {
   const [program = ''] = argv;
   const directories = (env['PATH'] ?? '').split(delimiter);
-  const places = program.includes('/') ? [program] : directories.map((directory) => join(directory, program));
+  const candidates = program.includes('/') ? [program] : directories.map((directory) => join(directory, program));
   const failures = await Promise.all(
-    places.map((place) => access(place, constants.X_OK).catch((error: unknown) => error)),
+    candidates.map((path) => access(path, constants.X_OK).catch((error: unknown) => error)),
   );
   if (failures.includes(undefined)) return;
   throw commandFailedError(argv, { ...names, timeoutSeconds: 0, retries: 0, intervalSeconds: 0 }, failures[0]);
@@ -79,12 +79,12 @@ function commandFailedError(argv: readonly string[], options: CommandOptions, er
   const [lastStderrLine = ''] = stderr.trim().split('\n').slice(-1);
   const cannotRun = code === 'ENOENT' || code === 'EACCES';
   const timedOut = killed === true;
-  const what = timedOut ? `took longer than ${timeoutSeconds} s` : 'failed';
-  const ending = cannotRun ? spawnErrorTexts[code] : timedOut ? 'it was killed' : `exit code ${code}`;
+  const outcome = timedOut ? `took longer than ${timeoutSeconds} s` : 'failed';
+  const exitReason = cannotRun ? spawnErrorTexts[code] : timedOut ? 'it was killed' : `exit code ${code}`;
   return new CkeError({
     code: 'NotHealthy',
-    message: `${machine === undefined ? '' : `${machine}: `}${field} ${what}: ${argv.join(' ')}`,
-    got: lastStderrLine === '' ? ending : `${ending}: ${lastStderrLine.slice(0, 200)}`,
+    message: `${machine === undefined ? '' : `${machine}: `}${field} ${outcome}: ${argv.join(' ')}`,
+    got: lastStderrLine === '' ? exitReason : `${exitReason}: ${lastStderrLine.slice(0, 200)}`,
     ...(timedOut && timeoutField && { fix: `make the command faster, or raise ${timeoutField}` }),
     ...(cannotRun && {
       fix: `install the program where the worker runs (in its container), or correct ${field} and apply`,

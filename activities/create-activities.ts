@@ -79,8 +79,9 @@ export function createActivities(ports: Ports): Activities {
   const places = createPlaces({ declarations, nodes, store, vault });
   const etcdPorts = { places, fence, declarations, store, etcd, credentials, pause };
   const observe = { store, nodes, etcd, kubernetes, credentials, vault };
-  const quiet = createQuietNodeCache();
-  const judgingUpgrades = (declaration: Declaration) => observeCluster(observe, declaration, { upgrades: 'judged' });
+  const quietNodeCache = createQuietNodeCache();
+  const observeWithUpgradeChecks = (declaration: Declaration) =>
+    observeCluster(observe, declaration, { upgrades: 'judged' });
   const campaignPorts = {
     store,
     declarations,
@@ -91,7 +92,7 @@ export function createActivities(ports: Ports): Activities {
     now: () => new Date(),
   };
   const observingActivities = {
-    ...operationActivities({ store, declarations, observe, quiet, ...(seen && { seen }) }),
+    ...operationActivities({ store, declarations, observe, quiet: quietNodeCache, ...(seen && { seen }) }),
     ...viewActivities({ store, declarations, observe }),
     ...certificateViewActivities({ declarations, observe }),
   };
@@ -141,10 +142,13 @@ export function createActivities(ports: Ports): Activities {
     ...asActivities(backupActivities({ declarations, store, etcd, vault, credentials, snapshots }), { attempts: 10 }),
     ...asActivities(recoveryActivities({ store, declarations, etcd, nodes, credentials, vault, snapshots, pause })),
     ...asActivities(drillActivities({ declarations, store, vault, credentials })),
-    ...asActivities(inventoryActivities({ store, look: judgingUpgrades }), { attempts: 3 }),
+    ...asActivities(inventoryActivities({ store, look: observeWithUpgradeChecks }), { attempts: 3 }),
     ...asActivities(steps),
-    ...asActivities(watchActivities({ store, declarations, nodes, quiet, followRequests, takeLooks, stopping, wake }), {
-      attempts: Infinity,
-    }),
+    ...asActivities(
+      watchActivities({ store, declarations, nodes, quiet: quietNodeCache, followRequests, takeLooks, stopping, wake }),
+      {
+        attempts: Infinity,
+      },
+    ),
   };
 }

@@ -34,8 +34,8 @@ interface CachedCredentials {
 export function ownCredentials(vault: Vault, now: () => number = Date.now): OwnCredentials {
   const cache = new Map<string, Promise<CachedCredentials>>();
   const getOrIssue = async (key: string, issue: () => Promise<ClientCredentials>): Promise<ClientCredentials> => {
-    const known = await cache.get(key)?.catch(() => undefined);
-    if (known !== undefined && known.renewAt > now()) return known.credentials;
+    const cached = await cache.get(key)?.catch(() => undefined);
+    if (cached !== undefined && cached.renewAt > now()) return cached.credentials;
     const fresh = issue().then((credentials) => ({
       credentials,
       renewAt: renewalTimeOf(credentials.certificate, now()),
@@ -69,8 +69,8 @@ export function ownCredentials(vault: Vault, now: () => number = Date.now): OwnC
 
 /** Builds the cache key. The key includes the issuers, because each stage of a CA rotation needs its own certificates. */
 function cacheKey(purpose: string, { name, trust }: Declaration, authorities: Authority[]): string {
-  const pins = authorities.map((one) => [signingIssuer(trust, one) ?? '', ...(trustedIssuers(trust, one) ?? [])]);
-  return [purpose, name, ...pins.flat()].join(' ');
+  const issuers = authorities.map((one) => [signingIssuer(trust, one) ?? '', ...(trustedIssuers(trust, one) ?? [])]);
+  return [purpose, name, ...issuers.flat()].join(' ');
 }
 
 function renewalTimeOf(certificate: string, now: number): number {

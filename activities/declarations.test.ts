@@ -26,9 +26,9 @@ test('a revision is parsed only once, unless restoring a backup has changed its 
 });
 
 test('a new declaration is validated against today’s rules', async () => {
-  const wished = { cluster: 'demo', latest: stored, text: `${text}dns_exporter: true\n` };
-  expect(await codeOf((async () => judgeDeclaration(wished))())).toBe('DeclarationRefused');
-  expect(await codeOf((async () => previewAcceptance(wished))())).toBe('DeclarationRefused');
+  const next = { cluster: 'demo', latest: stored, text: `${text}dns_exporter: true\n` };
+  expect(await codeOf((async () => judgeDeclaration(next))())).toBe('DeclarationRefused');
+  expect(await codeOf((async () => previewAcceptance(next))())).toBe('DeclarationRefused');
 });
 
 test('when a node is replaced in a declaration that breaks a later rule, only the edit is validated', async () => {
@@ -36,15 +36,15 @@ test('when a node is replaced in a declaration that breaks a later rule, only th
   const declaration = judgeEdit({ cluster: 'demo', latest: stored, text: edited });
   expect(declaration.nodes[0]).toMatchObject({ address: '10.0.0.12' });
   expect(declaration.kubernetes_version).toBe('1.34.4');
-  const wrong = text.replace('10.0.0.11', '10.0.0.21');
-  const call = (async () => judgeEdit({ cluster: 'demo', latest: stored, text: wrong }))();
+  const withDuplicateAddress = text.replace('10.0.0.11', '10.0.0.21');
+  const call = (async () => judgeEdit({ cluster: 'demo', latest: stored, text: withDuplicateAddress }))();
   await expect(call).rejects.toMatchObject({
     complaint: { got: expect.stringMatching(/^\/nodes\/1\/address[^;]*$/) as unknown },
   });
 });
 
 const plain = document();
-const named = (version: string) => document({ x: `kubernetes_version: ${version}` });
+const withVersion = (version: string) => document({ x: `kubernetes_version: ${version}` });
 
 // prettier-ignore
 test.each([
@@ -52,11 +52,11 @@ test.each([
   { question: 'a cluster of release 0.1.0', latest: { text: plain }, text: `${plain}dns_exporter: true\n`, version: '1.34.4' },
   { question: 'a cluster that is edited', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: `${plain}dns_exporter: true\n`, version: '1.36.8' },
   { question: 'the accepted text is applied again', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: plain, version: '1.36.8' },
-  { question: 'kubernetes_version is removed', latest: { text: named('1.35.12'), kubernetesVersion: '1.35.12' }, text: plain, version: '1.35.12' },
-  { question: 'kubernetes_version is removed after release 0.1.0 accepted it', latest: { text: named('1.35.0') }, text: plain, version: '1.35.0' },
-  { question: 'a version is declared', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: named('1.37.3'), version: '1.37.3' },
-])('$question: Kubernetes $version', ({ latest, text: wished, version }) => {
-  const next = { cluster: 'demo', latest: latest && { ...stored, ...latest }, text: wished };
+  { question: 'kubernetes_version is removed', latest: { text: withVersion('1.35.12'), kubernetesVersion: '1.35.12' }, text: plain, version: '1.35.12' },
+  { question: 'kubernetes_version is removed after release 0.1.0 accepted it', latest: { text: withVersion('1.35.0') }, text: plain, version: '1.35.0' },
+  { question: 'a version is declared', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: withVersion('1.37.3'), version: '1.37.3' },
+])('$question: Kubernetes $version', ({ latest, text: nextText, version }) => {
+  const next = { cluster: 'demo', latest: latest && { ...stored, ...latest }, text: nextText };
   expect(previewAcceptance(next).declaration.kubernetes_version).toBe(version);
 });
 

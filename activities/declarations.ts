@@ -28,8 +28,8 @@ export function acceptedDeclarations(stored: Pick<StoredDeclarations, 'get'>): A
   const parsed = new Map<string, (AcceptedRevision & { found: StoredDeclaration })[]>();
   return {
     async get(cluster, revision) {
-      const known = parsed.get(cluster)?.find((one) => one.revision === revision);
-      if (known) return known;
+      const cached = parsed.get(cluster)?.find((one) => one.revision === revision);
+      if (cached) return cached;
       const found = await stored.get(cluster, revision);
       if (found === undefined) throw declarationMissingError(cluster, revision);
       // Compare the whole content: after the management etcd is restored from a backup, the same revision number may have a different
@@ -52,13 +52,13 @@ export function declarationOf(
   cluster: string,
   { trust, ...accepted }: Pick<StoredDeclaration, 'text' | 'kubernetesVersion' | 'etcd' | 'defaults' | 'trust'>,
 ): Declaration {
-  const opening = parseAcceptedDeclaration(accepted);
-  if (opening.outcome === 'refused')
-    throw declarationRefusedError(opening.problems, {
+  const parsed = parseAcceptedDeclaration(accepted);
+  if (parsed.outcome === 'refused')
+    throw declarationRefusedError(parsed.problems, {
       message: `${cluster}: this release can’t read the accepted declaration`,
       fix: 'use the release that accepted it, or a newer one',
     });
-  return { ...opening.declaration, ...(trust && { trust }) };
+  return { ...parsed.declaration, ...(trust && { trust }) };
 }
 
 /** Parses a stored revision without the state of CA rotations, so that the result can be compared with a declaration file. */
@@ -88,9 +88,9 @@ export function versionsInForce(cluster: string, latest: StoredDeclaration): Ver
 
 /** Validates a new text by this release's rules. @throws CkeError DeclarationRefused with every problem */
 export function judgeDeclaration(next: NextDeclaration): Declaration {
-  const parsing = parseNextRevision(next);
-  if (parsing.outcome === 'accepted') return parsing.declaration;
-  throw invalidDeclarationError(next.cluster, parsing.problems);
+  const parsed = parseNextRevision(next);
+  if (parsed.outcome === 'accepted') return parsed.declaration;
+  throw invalidDeclarationError(next.cluster, parsed.problems);
 }
 
 /**
@@ -99,11 +99,11 @@ export function judgeDeclaration(next: NextDeclaration): Declaration {
  * @throws CkeError DeclarationRefused with the problems that the edit introduced
  */
 export function judgeEdit({ cluster, latest, text }: NextDeclaration): Declaration {
-  const parsing = parseNextRevision({ cluster, latest, text });
-  if (parsing.outcome === 'accepted') return parsing.declaration;
+  const parsed = parseNextRevision({ cluster, latest, text });
+  if (parsed.outcome === 'accepted') return parsed.declaration;
   const before = latest && parseNextRevision({ cluster, latest, text: latest.text });
   const inherited = new Set(before?.outcome === 'refused' ? before.problems.map(problemKey) : []);
-  const introduced = parsing.problems.filter((problem) => !inherited.has(problemKey(problem)));
+  const introduced = parsed.problems.filter((problem) => !inherited.has(problemKey(problem)));
   if (introduced.length === 0) return declarationOf(cluster, { ...latest, text });
   throw invalidDeclarationError(cluster, introduced);
 }

@@ -10,17 +10,22 @@ interface Attempt {
   /** The age of the activity attempt, in seconds. */
   seconds: number;
   /** The age of the attempt in seconds after the epoch has been read. */
-  secondsThen?: number;
+  secondsAfterRead?: number;
   cancelled?: 'yes';
   /** The fencing epoch in the store. */
-  newest?: number;
+  currentEpoch?: number;
 }
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'] }));
 afterEach(() => void vi.useRealTimers());
 
 /** Returns the fence's verdict on an activity attempt. Time passes only while the epoch is read. */
-function ask({ seconds, secondsThen = seconds, cancelled, newest = mandate.epoch }: Attempt): Promise<string> {
+function fenceVerdict({
+  seconds,
+  secondsAfterRead = seconds,
+  cancelled,
+  currentEpoch = mandate.epoch,
+}: Attempt): Promise<string> {
   const begun = Date.now();
   const info = { startToCloseTimeoutMs, currentAttemptScheduledTimestampMs: begun };
   const environment = new MockActivityEnvironment(info, { logger: new DefaultLogger('ERROR') });
@@ -28,8 +33,8 @@ function ask({ seconds, secondsThen = seconds, cancelled, newest = mandate.epoch
   vi.setSystemTime(begun + seconds * 1000);
   const fence = createFence({
     assertCurrent: async (_cluster, epoch) => {
-      vi.setSystemTime(begun + secondsThen * 1000);
-      if (epoch !== newest) throw new Error('a newer operation has taken over');
+      vi.setSystemTime(begun + secondsAfterRead * 1000);
+      if (epoch !== currentEpoch) throw new Error('a newer operation has taken over');
     },
   });
   return environment
@@ -48,13 +53,13 @@ describe('an activity attempt', () => {
     ['may not act after it was cancelled (E-04)', { seconds: 1, cancelled: 'yes' }, /is outdated/],
     [
       'may not act if it became too old while the epoch was read (E-04)',
-      { seconds: 1, secondsThen: 55 },
+      { seconds: 1, secondsAfterRead: 55 },
       /is outdated/,
     ],
     [
       'may not act after a newer operation has begun (E-02)',
-      { seconds: 1, newest: 8 },
+      { seconds: 1, currentEpoch: 8 },
       /a newer operation has taken over/,
     ],
-  ])('%s', async (_, attempt, says) => expect(await ask(attempt)).toMatch(says));
+  ])('%s', async (_, attempt, expected) => expect(await fenceVerdict(attempt)).toMatch(expected));
 });

@@ -3,18 +3,18 @@ import { followNode, reconnectPause } from './follow-node.ts';
 import type { FollowEvents } from './node/container-events.ts';
 import { authenticationRefused } from './node/node-errors.ts';
 
-/** Follows a node whose connection attempts go as listed in `turns`, then stops. Returns the reasons of the raised alarms. */
+/** Follows a node whose connection attempts go as listed in `attempts`, then stops. Returns the reasons of the raised alarms. */
 async function reasonsOf(
-  turns: readonly ('stands, then breaks' | 'refused')[],
+  attempts: readonly ('stands, then breaks' | 'refused')[],
   begun: 'at first' | 'again' = 'at first',
 ) {
   const reasons: string[] = [];
   const controller = new AbortController();
-  const left = [...turns];
+  const remaining = [...attempts];
   const events = async ({ onOpen }: FollowEvents) => {
-    const turn = left.shift();
-    if (turn === undefined) return controller.abort();
-    if (turn !== 'refused') onOpen?.();
+    const attempt = remaining.shift();
+    if (attempt === undefined) return controller.abort();
+    if (attempt !== 'refused') onOpen?.();
     throw new Error('the connection is gone');
   };
   const alarms = { raise: ({ because }: { because: string }) => reasons.push(because), started: () => undefined };
@@ -29,23 +29,26 @@ async function reasonsOf(
   return reasons;
 }
 
-const stops = 'cp-2 stopped answering';
-const again = 'cp-2 answers again';
+const stoppedAnswering = 'cp-2 stopped answering';
+const answersAgain = 'cp-2 answers again';
 
 test('an alarm is raised each time a node stops answering, not only the first time', async () => {
   expect(await reasonsOf(['stands, then breaks', 'refused', 'refused', 'stands, then breaks', 'refused'])).toEqual([
-    stops,
-    again,
-    stops,
+    stoppedAnswering,
+    answersAgain,
+    stoppedAnswering,
   ]);
 });
 
 test('a node that has never answered raises one alarm', async () => {
-  expect(await reasonsOf(['refused', 'refused', 'refused'])).toEqual([stops]);
+  expect(await reasonsOf(['refused', 'refused', 'refused'])).toEqual([stoppedAnswering]);
 });
 
 test('a worker that takes over the watch reports the interruption', async () => {
-  expect(await reasonsOf(['stands, then breaks'], 'again')).toEqual(['the watch of the nodes was interrupted', stops]);
+  expect(await reasonsOf(['stands, then breaks'], 'again')).toEqual([
+    'the watch of the nodes was interrupted',
+    stoppedAnswering,
+  ]);
 });
 
 test('files that stay damaged (e.g. because the kubelet is not replaced) raise only one alarm', async () => {
@@ -70,15 +73,15 @@ test('files that stay damaged (e.g. because the kubelet is not replaced) raise o
 });
 
 const minute = 60_000;
-const silent = new Error('no route to host');
+const unreachable = new Error('no route to host');
 const refused = authenticationRefused(
   { cluster: 'demo', name: 'cp-2', address: '10.0.0.12', port: 22, user: 'cke' },
   'no',
 );
 
 test.each([
-  ['a node that is back after a reboot of two minutes is noticed within 15 s', silent, 2 * minute, 15_000],
-  ['a node that has been down for an hour is retried once a minute', silent, 60 * minute, minute],
+  ['a node that is back after a reboot of two minutes is noticed within 15 s', unreachable, 2 * minute, 15_000],
+  ['a node that has been down for an hour is retried once a minute', unreachable, 60 * minute, minute],
   [
     'a node that refuses the SSH key is retried more often, because Vault may have a new key',
     refused,

@@ -25,37 +25,37 @@ export interface FollowNode {
  */
 export async function followNode(input: FollowNode): Promise<void> {
   const { node, docker, alarms, begun, signal, nextLogin, onChange } = input;
-  let last: 'not asked yet' | 'answers' | 'silent' = 'not asked yet';
+  let lastState: 'not asked yet' | 'answers' | 'silent' = 'not asked yet';
   let silentSince = 0;
-  let wereDamaged = false;
+  let filesWereDamaged = false;
   while (!signal.aborted) {
     try {
       await docker.events({
         signal,
         onOpen: () => {
           onChange?.('open');
-          if (last === 'silent') alarms.raise({ key: node, because: `${node} answers again` });
+          if (lastState === 'silent') alarms.raise({ key: node, because: `${node} answers again` });
           else if (begun === 'again') alarms.raise({ key: 'watch', because: 'the watch of the nodes was interrupted' });
-          last = 'answers';
+          lastState = 'answers';
         },
         onEvent: (event) => {
           onChange?.('open');
           if (event.container !== fileContainerName || event.action !== 'die')
             return reportEvent({ node, alarms, event });
           // The helper container that installs and checks files exits after every run. Raise an alarm only if it reports new damage.
-          const areDamaged = event.exitCode === damagedExitCode;
-          if (areDamaged && !wereDamaged)
+          const filesAreDamaged = event.exitCode === damagedExitCode;
+          if (filesAreDamaged && !filesWereDamaged)
             alarms.raise({ key: `${fileContainerName} on ${node}`, because: `files on ${node} are damaged` });
-          wereDamaged = areDamaged;
+          filesWereDamaged = filesAreDamaged;
         },
       });
     } catch (error) {
-      if (last !== 'silent') {
+      if (lastState !== 'silent') {
         onChange?.('broken');
         alarms.raise({ key: node, because: `${node} stopped answering` });
         silentSince = Date.now();
       }
-      last = 'silent';
+      lastState = 'silent';
       const pause = AbortSignal.timeout(reconnectPause(error, Date.now() - silentSince));
       await nextLogin(AbortSignal.any([signal, pause]));
     }
@@ -76,10 +76,10 @@ const longestPauseWhenRefused = 10_000;
  * node that takes two minutes to reboot is therefore noticed within 15 s. Random jitter shortens the pause by up to a third, so that nodes
  * that failed together are not all retried at once.
  */
-export function reconnectPause(error: unknown, silentMilliseconds: number, chance = Math.random()): number {
+export function reconnectPause(error: unknown, silentMilliseconds: number, jitter = Math.random()): number {
   const longest = isLoginRefusal(error) ? longestPauseWhenRefused : longestPause;
   const pause = Math.min(longest, Math.max(shortestPause, silentMilliseconds / 8));
-  return Math.round(pause * (1 - chance / 3));
+  return Math.round(pause * (1 - jitter / 3));
 }
 
 interface NodeEvent {

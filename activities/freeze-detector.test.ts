@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { createFreezeDetector, wasAttemptFrozen, runWithFreezeDetector } from './freeze-detector.ts';
 
 /** Whether an activity attempt has kept or lost its right to act after heartbeats or checks at these seconds. */
-async function askedAt(...seconds: number[]): Promise<string> {
+async function verdictAfterBeats(...seconds: number[]): Promise<string> {
   const clock = { now: 0 };
-  const turn = createFreezeDetector(() => clock.now);
-  return runWithFreezeDetector(turn, async () => {
+  const detector = createFreezeDetector(() => clock.now);
+  return runWithFreezeDetector(detector, async () => {
     const answers = seconds.map((at) => {
       clock.now = at * 1000;
       return wasAttemptFrozen();
@@ -20,7 +20,7 @@ describe('an activity attempt keeps its right to act (E-04)', () => {
     ['when a heartbeat is slightly late', [2, 8], 'kept'],
     ['not after the worker was frozen', [2, 30], 'lost'],
     ['not after a freeze, even if a heartbeat runs before the check', [2, 30, 30.1], 'lost'],
-  ])('%s', async (_, seconds, wanted) => expect(await askedAt(...seconds)).toBe(wanted));
+  ])('%s', async (_, seconds, wanted) => expect(await verdictAfterBeats(...seconds)).toBe(wanted));
 
   test('code outside an activity never counts as frozen', () => expect(wasAttemptFrozen()).toBe(false));
 });

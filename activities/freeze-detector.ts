@@ -27,8 +27,8 @@ export function createFreezeDetector(now: () => number = () => performance.now()
 }
 
 /** Runs an attempt. Code inside the attempt can call `wasAttemptFrozen` to check whether it may still act. */
-export function runWithFreezeDetector<T>(turn: FreezeDetector, attempt: () => Promise<T>): Promise<T> {
-  return freezeDetectors.run(turn, attempt);
+export function runWithFreezeDetector<T>(detector: FreezeDetector, attempt: () => Promise<T>): Promise<T> {
+  return freezeDetectors.run(detector, attempt);
 }
 
 /** Whether the calling attempt was frozen for so long that another attempt may have replaced it. */

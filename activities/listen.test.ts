@@ -3,12 +3,12 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, expect, test } from 'vitest';
 import { listenAt } from './listen.ts';
 
-const first = createServer();
-afterAll(() => first.close());
+const firstServer = createServer();
+afterAll(() => firstServer.close());
 
 test('the error for a port that is in use names the setting and the address', async () => {
-  await listenAt(first, { setting: 'metrics.address', address: '127.0.0.1:0' });
-  const address = `127.0.0.1:${(first.address() as AddressInfo).port}`;
+  await listenAt(firstServer, { setting: 'metrics.address', address: '127.0.0.1:0' });
+  const address = `127.0.0.1:${(firstServer.address() as AddressInfo).port}`;
   await expect(listenAt(createServer(), { setting: 'metrics.address', address })).rejects.toMatchObject({
     complaint: {
       code: 'SettingsInvalid',
@@ -19,6 +19,8 @@ test('the error for a port that is in use names the setting and the address', as
 });
 
 test('an address of another machine is refused', async () => {
-  const place = { setting: 'temporal.codec_server', address: '192.0.2.1:0' };
-  await expect(listenAt(createServer(), place)).rejects.toThrow('temporal.codec_server: cannot listen at 192.0.2.1:0');
+  const foreignAddress = { setting: 'temporal.codec_server', address: '192.0.2.1:0' };
+  await expect(listenAt(createServer(), foreignAddress)).rejects.toThrow(
+    'temporal.codec_server: cannot listen at 192.0.2.1:0',
+  );
 });

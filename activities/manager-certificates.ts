@@ -30,19 +30,19 @@ export async function managerCertificates(
     ...vault.addresses.map((url) => ({ name: 'Vault', url })),
     ...(temporal.tls === undefined ? [] : [{ name: 'Temporal', url: `https://${temporal.address}` }]),
   ];
-  const own = { cert: await readFile(etcd.cert_file), key: await readFile(etcd.key_file) };
+  const clientCredentials = { cert: await readFile(etcd.cert_file), key: await readFile(etcd.key_file) };
   const found = await Promise.all(
     servers.map(async ({ name, url }) => {
       const { host, hostname, port } = new URL(url);
       const notAfter = await serverCertificateExpiry({
         host: hostname.replaceAll(/[[\]]/gu, ''),
         port: Number(port) || 443,
-        ...own,
+        ...clientCredentials,
       });
       return notAfter === undefined ? [] : [{ owner: `${name} at ${host}`, notAfter }];
     }),
   );
-  return [{ owner: caller, notAfter: new X509Certificate(own.cert).validToDate }, ...found.flat()];
+  return [{ owner: caller, notAfter: new X509Certificate(clientCredentials.cert).validToDate }, ...found.flat()];
 }
 
 interface Server {
@@ -58,9 +58,9 @@ interface Server {
  * safe because no data is sent.
  */
 function serverCertificateExpiry(server: Server): Promise<Date | undefined> {
-  const name = isIP(server.host) === 0 ? { servername: server.host } : {};
+  const sniOption = isIP(server.host) === 0 ? { servername: server.host } : {};
   return new Promise((resolve) => {
-    const socket = connect({ ...server, ...name, ALPNProtocols: ['h2', 'http/1.1'], rejectUnauthorized: false });
+    const socket = connect({ ...server, ...sniOption, ALPNProtocols: ['h2', 'http/1.1'], rejectUnauthorized: false });
     socket.setTimeout(handshakeMilliseconds, () => socket.destroy());
     socket.once('secureConnect', () => {
       resolve(new Date(socket.getPeerCertificate().valid_to));

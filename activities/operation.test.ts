@@ -10,10 +10,10 @@ vi.mock('./observe/observe-cluster.ts', () => ({ observeCluster: vi.fn(async () 
 
 type Ports = Parameters<typeof operationActivities>[0];
 
-const mayBeCured = vi.fn();
+const shortenLoginBackoff = vi.fn();
 const quiet = createQuietNodeCache();
 
-function operation(pause?: { by: string; because: string; at: string }, round: Partial<Round> = { epoch: 7 }) {
+function runRound(pause?: { by: string; because: string; at: string }, round: Partial<Round> = { epoch: 7 }) {
   const store = {
     epochs: { assertCurrent: async () => undefined, acquire: async () => 8 },
     approvals: {
@@ -29,15 +29,15 @@ function operation(pause?: { by: string; because: string; at: string }, round: P
     store,
     declarations,
     quiet,
-    observe: { nodes: { mayBeCured } },
+    observe: { nodes: { shortenLoginBackoff } },
   } as unknown as Ports);
   return activities.observeAndDecide({ cluster: 'test', setAside: [], requestedBy: 'timer', ...round });
 }
 
 test('every observation reads whether the cluster is paused, and reports who paused it (E-07)', async () => {
   const pause = { by: 'alice', because: 'a move', at: '2026-01-01T00:00:00Z' };
-  expect((await operation(pause)).paused).toEqual({ by: 'alice', because: 'a move' });
-  expect((await operation()).paused).toBeUndefined();
+  expect((await runRound(pause)).paused).toEqual({ by: 'alice', because: 'a move' });
+  expect((await runRound()).paused).toBeUndefined();
 });
 
 test.each<[string, Partial<Round>, number]>([
@@ -46,9 +46,9 @@ test.each<[string, Partial<Round>, number]>([
   ['are not retried at once when the timer starts an operation', { requestedBy: 'timer' }, 0],
   ['are not retried at once when an event starts an operation', { requestedBy: 'event' }, 0],
 ])('nodes that refused the SSH key %s', async (_what, round, times) => {
-  mayBeCured.mockClear();
-  await operation(undefined, round);
-  expect(mayBeCured).toHaveBeenCalledTimes(times);
+  shortenLoginBackoff.mockClear();
+  await runRound(undefined, round);
+  expect(shortenLoginBackoff).toHaveBeenCalledTimes(times);
 });
 
 test.each([
@@ -56,9 +56,9 @@ test.each([
   ['an operation started by the timer', 'askAll', { requestedBy: 'timer' }],
   ['an operation started by an event', 'askChanged', { requestedBy: 'event' }],
   ['a later round', 'askChanged', { requestedBy: 'alice', epoch: 8 }],
-] as const)('%s observes the nodes with %s', async (_what, way, round) => {
-  await operation(undefined, round);
-  expect(vi.mocked(observeCluster).mock.lastCall?.[2]?.lookAtNode).toBe(quiet[way]);
+] as const)('%s observes the nodes with %s', async (_what, policy, round) => {
+  await runRound(undefined, round);
+  expect(vi.mocked(observeCluster).mock.lastCall?.[2]?.lookAtNode).toBe(quiet[policy]);
 });
 
 test.each([

@@ -43,7 +43,7 @@ export function operationActivities({
   return {
     observeAndDecide: async (round) => {
       const { cluster, setAside, planned, spent = [] } = round;
-      if (round.epoch === undefined && isRequestedByPerson(round)) observe.nodes.mayBeCured(cluster);
+      if (round.epoch === undefined && isRequestedByPerson(round)) observe.nodes.shortenLoginBackoff(cluster);
       const epoch = await epochOf(store, round);
       await store.approvals.spend(cluster, spent, { epoch });
       const { declaration, revision } = planned
@@ -54,23 +54,23 @@ export function operationActivities({
           })
         : await declarations.get(cluster, 'latest');
       const lookAtNode = needsFullObservation(round) ? fullObservationPolicy(quiet, round) : quiet.askChanged;
-      const [seenNow, paused, records, policy] = await Promise.all([
+      const [rawObservation, paused, approvalRecords, storedPolicy] = await Promise.all([
         observeCluster(observe, declaration, { files: 'check when due', lookAtNode }),
         store.pauses.get(cluster),
         store.approvals.list(cluster),
         store.approvals.policy(cluster),
       ]);
-      const observation = withUnrecordedMembers(seenNow);
-      if (observation !== seenNow) await recordMembers(store, { cluster, epoch }, observation);
+      const observation = withUnrecordedMembers(rawObservation);
+      if (observation !== rawObservation) await recordMembers(store, { cluster, epoch }, observation);
       const now = new Date();
-      const approvals = approvalFacts(records, revision, now, policy);
+      const approvals = approvalFacts(approvalRecords, revision, now, storedPolicy);
       const plan = decide({ declaration, observation, setAside, approvals });
       quiet.forget(cluster, plan.steps.flatMap(nodesOf));
       if (planned) await acceptSavedPlan({ store, saved: planned, declaration, revision, plan, observation });
       const inForce = policyInForce({ declaration, approvals });
-      if (mustStorePolicy(inForce, policy)) await store.approvals.putPolicy(cluster, inForce, { epoch });
+      if (mustStorePolicy(inForce, storedPolicy)) await store.approvals.putPolicy(cluster, inForce, { epoch });
       seen?.({ declaration, observation });
-      await store.approvals.spend(cluster, obsoleteApprovals(records, plan, now), { epoch });
+      await store.approvals.spend(cluster, obsoleteApprovals(approvalRecords, plan, now), { epoch });
       return {
         plan: await requestApprovals({ store, declaration, round: { ...round, epoch }, plan }),
         epoch,
@@ -86,7 +86,7 @@ export function operationActivities({
 
     lookAtShare: async (share) => {
       const { cluster } = share;
-      if (isRequestedByPerson(share)) observe.nodes.mayBeCured(cluster);
+      if (isRequestedByPerson(share)) observe.nodes.shortenLoginBackoff(cluster);
       const { declaration } = await declarations.get(cluster, 'latest');
       const nodes = nodesOfShare(declaration, share);
       const found = await observeWorkerNodes(observe, { declaration, nodes, lookAtNode: quiet.askAll });
@@ -95,8 +95,8 @@ export function operationActivities({
 
     finishOperation: async ({ cluster, requestedBy, because, report }) => {
       const [last] = await store.history.list(cluster, 1);
-      const stuck = report.outcome !== 'converged' && report.done.length === 0;
-      if (last && stuck && isSameResult(last.report, report)) return;
+      const madeNoProgress = report.outcome !== 'converged' && report.done.length === 0;
+      if (last && madeNoProgress && isSameResult(last.report, report)) return;
       await store.history.append(cluster, { at: new Date().toISOString(), because, requestedBy, report });
     },
   };
@@ -201,13 +201,22 @@ export function viewActivities({ store, declarations, observe }: ViewPorts): Pic
       if (text === undefined) throw declarationMissingError(cluster, 'latest');
       const { declaration, revision } = previewAcceptance({ cluster, latest, text });
       const observation = withUnrecordedMembers(await observeCluster(observe, declaration));
-      const [records, policy] = await Promise.all([store.approvals.list(cluster), store.approvals.policy(cluster)]);
-      const approvals = approvalFacts(records, revision, new Date(), policy);
+      const [approvalRecords, policy] = await Promise.all([
+        store.approvals.list(cluster),
+        store.approvals.policy(cluster),
+      ]);
+      const approvals = approvalFacts(approvalRecords, revision, new Date(), policy);
       const facts = { declaration, observation, setAside: [], approvals };
       const plan = decide(facts);
       const identity = identityOf({ plan, observation, revision, text });
-      const old = deprecatedRuntimes(facts);
-      return { ...plan, revision, forecast: forecast(facts), identity, ...(old.length > 0 && { oldRuntimes: old }) };
+      const oldRuntimes = deprecatedRuntimes(facts);
+      return {
+        ...plan,
+        revision,
+        forecast: forecast(facts),
+        identity,
+        ...(oldRuntimes.length > 0 && { oldRuntimes: oldRuntimes }),
+      };
     },
   };
 }

@@ -52,8 +52,8 @@ export function readPemFile(field: string, path: string): string {
 
 const pemBlockTypes = ['private key', 'certificate'] as const;
 
-const hasPemBlock = (text: string, content: (typeof pemBlockTypes)[number]): boolean =>
-  new RegExp(`^-----BEGIN ([A-Z0-9]+ )*${content.toUpperCase()}-----`, 'm').test(text);
+const hasPemBlock = (text: string, blockType: (typeof pemBlockTypes)[number]): boolean =>
+  new RegExp(`^-----BEGIN ([A-Z0-9]+ )*${blockType.toUpperCase()}-----`, 'm').test(text);
 
 function textOf(field: string, path: string): string {
   try {

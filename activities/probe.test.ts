@@ -16,7 +16,7 @@ import { newSshKey } from './vault/ssh-keys.ts';
 
 const declaration = accepted(document({ defaults: 'defaults: 2' }));
 const [node] = declaration.nodes;
-const closing: (() => unknown)[] = [];
+const cleanups: (() => unknown)[] = [];
 const directory = mkdtempSync(join(tmpdir(), 'cke-probe-'));
 let authority: TestAuthority;
 
@@ -28,10 +28,10 @@ beforeAll(async () => {
 afterAll(() => rmSync(directory, { recursive: true }));
 
 afterEach(async () => {
-  for (const close of closing.splice(0).toReversed()) await close();
+  for (const close of cleanups.splice(0).toReversed()) await close();
 });
 
-interface Answer {
+interface Scenario {
   /** How the node's sshd treats the login. */
   manner?: LoginBehaviour;
   /** The HTTP status. If it is omitted, nothing listens on the port. */
@@ -41,13 +41,16 @@ interface Answer {
 }
 
 /** Probes a fake component whose health port listens on the node's loopback interface, and returns the reported health. */
-async function healthOf(component: 'kubelet' | 'kube-scheduler', { manner = 'accepts', status, certificate }: Answer) {
+async function healthOf(
+  component: 'kubelet' | 'kube-scheduler',
+  { manner = 'accepts', status, certificate }: Scenario,
+) {
   const sshd = await startSshd(manner);
   const nodes = createNodes({
     privateKey: async () => newSshKey('test'),
     hostKeys: { get: async () => undefined, pin: async (_cluster, _address, line) => line },
   });
-  closing.push(sshd.close, () => nodes.close());
+  cleanups.push(sshd.close, () => nodes.close());
   const { ca, certificate: cert, privateKey: key } = authority.credentials(certificate ?? 'own');
   const server = certificate === undefined ? createServer() : createTlsServer({ cert, key });
   server.on('request', (_request, response) => response.writeHead(status ?? 200).end('ok'));
@@ -56,15 +59,15 @@ async function healthOf(component: 'kubelet' | 'kube-scheduler', { manner = 'acc
   const address = server.address();
   const port = typeof address === 'object' && address !== null ? address.port : 0;
   if (status === undefined) server.close();
-  else closing.push(() => server.close());
+  else cleanups.push(() => server.close());
   const target = { ...nodeTarget(declaration, node!), address: '127.0.0.1', port: sshd.port };
-  const asked: number[] = [];
+  const requestedPorts: number[] = [];
   const openLocalPort = (wanted: number) => {
-    asked.push(wanted);
+    requestedPorts.push(wanted);
     return nodes.openLocalPort(target, port);
   };
   const health = await probeComponent({ declaration, node: node!, component, ca, openLocalPort });
-  expect(asked).toEqual([component === 'kubelet' ? ports.kubeletHealth : ports.scheduler]);
+  expect(requestedPorts).toEqual([component === 'kubelet' ? ports.kubeletHealth : ports.scheduler]);
   return health;
 }
 

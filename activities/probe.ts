@@ -23,37 +23,43 @@ interface Probe {
 
 /** Probes the health of a component on a node. Never throws. */
 export async function probeComponent({ declaration, node, component, ca, openLocalPort }: Probe): Promise<Health> {
-  const at = healthPortOf(declaration, node, component);
-  if (at === undefined) return { state: 'healthy' };
-  const url = `${at.scheme}://${endpoint(node.address, at.port)}${at.path}`;
-  if (at.from === 'network') return requestHealth(url, at, { ca, agent: false });
+  const healthPort = healthPortOf(declaration, node, component);
+  if (healthPort === undefined) return { state: 'healthy' };
+  const url = `${healthPort.scheme}://${endpoint(node.address, healthPort.port)}${healthPort.path}`;
+  if (healthPort.from === 'network') return requestHealth(url, healthPort, { ca, agent: false });
   try {
-    const port = await openLocalPort(at.port);
-    if (port === 'nobody listens') return notListening(at);
+    const socket = await openLocalPort(healthPort.port);
+    if (socket === 'nobody listens') return notListening(healthPort);
     // If sshd does not forward the port, a running component counts as healthy. The same applies to components without a health port.
-    if (port === 'not forwarded') return { state: 'healthy' };
+    if (socket === 'not forwarded') return { state: 'healthy' };
     const { address: host } = node;
-    const createConnection = () => (at.scheme === 'https' ? connect({ socket: port, host, ca }) : port);
-    return await requestHealth(url, at, { createConnection });
+    const createConnection = () => (healthPort.scheme === 'https' ? connect({ socket: socket, host, ca }) : socket);
+    return await requestHealth(url, healthPort, { createConnection });
   } catch (error) {
-    return { state: 'unknown', because: `port ${at.port}: ${asError(error).message}` };
+    return { state: 'unknown', because: `port ${healthPort.port}: ${asError(error).message}` };
   }
 }
 
-function requestHealth(url: string, at: HealthPort, connection: RequestOptions & { ca?: string }): Promise<Health> {
+function requestHealth(
+  url: string,
+  healthPort: HealthPort,
+  connection: RequestOptions & { ca?: string },
+): Promise<Health> {
   return new Promise((resolve) => {
     const options = { timeout: probeMilliseconds, signal: AbortSignal.timeout(probeMilliseconds), ...connection };
-    const get = at.scheme === 'http' ? httpGet : httpsGet;
+    const get = healthPort.scheme === 'http' ? httpGet : httpsGet;
     const request = get(url, options, (response) => {
       const { statusCode: status } = response.resume();
-      resolve(status === 200 ? { state: 'healthy' } : { state: 'unhealthy', because: `${at.path} answers ${status}` });
+      resolve(
+        status === 200 ? { state: 'healthy' } : { state: 'unhealthy', because: `${healthPort.path} answers ${status}` },
+      );
     });
     request.on('error', (error: Error & { code?: string }) =>
       // A refused connection proves that nothing listens; a timeout proves nothing.
       resolve(
         error.code === 'ECONNREFUSED'
-          ? notListening(at)
-          : { state: 'unknown', because: `port ${at.port}: ${error.code ?? error.message}` },
+          ? notListening(healthPort)
+          : { state: 'unknown', because: `port ${healthPort.port}: ${error.code ?? error.message}` },
       ),
     );
   });

@@ -11,16 +11,16 @@ const snapshots = mkdtempSync(join(tmpdir(), 'cke-recover-'));
 afterAll(() => rmSync(snapshots, { recursive: true }));
 
 const { declaration, observation } = converged(declare());
-const gone: EtcdObservation = { state: 'unobservable', because: 'nobody answers' };
+const unobservableEtcd: EtcdObservation = { state: 'unobservable', because: 'nobody answers' };
 const settled = (directory: string) => ({ directory, memberId: directory, state: 'settled' as const });
-const done: EtcdRecord = {
+const bootstrappedRecord: EtcdRecord = {
   state: 'done',
   token: 't',
   memberships: { 'cp-1': settled('m-1'), 'cp-2': settled('m-2'), 'cp-3': settled('m-3') },
 };
 
 let record: EtcdRecord;
-beforeEach(() => void (record = done));
+beforeEach(() => void (record = bootstrappedRecord));
 
 interface Scene {
   etcd?: EtcdObservation;
@@ -30,12 +30,12 @@ interface Scene {
   writes?: 'yes';
 }
 
-function sceneWith({ etcd = gone, intact = ['cp-1'], writes }: Scene = {}) {
-  let looks = 0;
+function sceneWith({ etcd = unobservableEtcd, intact = ['cp-1'], writes }: Scene = {}) {
+  let statCalls = 0;
   const filesOf = (name: string) => ({
     directoryState: async () => (intact.includes(name) ? 'intact' : 'empty'),
-    stat: async () => ({ state: 'file', modifiedAt: writes ? String((looks += 1)) : 'then' }),
-    fetchFile: async ({ to }: { to: string }) => writeFileSync(to, Buffer.alloc(4096, name)),
+    stat: async () => ({ state: 'file', modifiedAt: writes ? String((statCalls += 1)) : 'then' }),
+    downloadFile: async ({ to }: { to: string }) => writeFileSync(to, Buffer.alloc(4096, name)),
   });
   const status = { appliedIndex: '100', revision: '90' };
   const ports = {
@@ -65,12 +65,12 @@ function sceneWith({ etcd = gone, intact = ['cp-1'], writes }: Scene = {}) {
   return recoveryActivities(ports);
 }
 
-const order = { cluster: declaration.name, from: 'cp-1', by: 'alice' };
+const request = { cluster: declaration.name, from: 'cp-1', by: 'alice' };
 
 describe('etcd is restored from the data of the surviving member', () => {
   test('the data is saved as a snapshot on this machine, and a restore from that snapshot is recorded', async () => {
     const activities = sceneWith();
-    expect(await activities.lookAtSurvivors(order)).toEqual([
+    expect(await activities.lookAtSurvivors(request)).toEqual([
       {
         node: 'cp-1',
         data: 'there',
@@ -82,7 +82,7 @@ describe('etcd is restored from the data of the surviving member', () => {
       { node: 'cp-2', data: 'gone' },
       { node: 'cp-3', data: 'gone' },
     ]);
-    await activities.beginRecovery(order);
+    await activities.beginRecovery(request);
     if (record.state !== 'started' || record.restore === undefined) throw new Error('no restore is on record');
     const { bytes, digest } = await openSnapshotFile(record.restore.place);
     expect([bytes, digest]).toEqual([4096 + 32, record.restore.digest]);
@@ -90,31 +90,31 @@ describe('etcd is restored from the data of the surviving member', () => {
   });
 
   test('a restore from a snapshot lists the members, needs no survivor, is refused if etcd has quorum, and is repeatable', async () => {
-    const { from: _from, ...restore } = order;
-    const told = await sceneWith({ intact: [] }).lookAtSurvivors(restore);
-    expect(told.map(({ data }) => data)).toEqual(['gone', 'gone', 'gone']);
+    const { from: _from, ...restore } = request;
+    const survivors = await sceneWith({ intact: [] }).lookAtSurvivors(restore);
+    expect(survivors.map(({ data }) => data)).toEqual(['gone', 'gone', 'gone']);
     await expect(
       sceneWith({ etcd: observation.etcd, intact: ['cp-1', 'cp-2', 'cp-3'] }).lookAtSurvivors(restore),
     ).rejects.toThrow('3 of 3 voters are in sync');
-    await sceneWith().beginRecovery(order);
+    await sceneWith().beginRecovery(request);
     expect(await sceneWith({ etcd: observation.etcd }).lookAtSurvivors(restore)).toHaveLength(3);
   });
 
   test('a missing or incomplete snapshot file is noticed before anyone is asked to confirm', async () => {
-    const { from: _from, ...restore } = order;
-    const look = (name: string) => sceneWith().lookAtSurvivors({ ...restore, place: join(snapshots, name) });
-    await expect(look('nope.db')).rejects.toThrow("nope.db can't be restored: there is no such file");
+    const { from: _from, ...restore } = request;
+    const checkSnapshot = (name: string) => sceneWith().lookAtSurvivors({ ...restore, place: join(snapshots, name) });
+    await expect(checkSnapshot('nope.db')).rejects.toThrow("nope.db can't be restored: there is no such file");
     writeFileSync(join(snapshots, 'db'), Buffer.alloc(4096));
-    await expect(look('db')).rejects.toThrow('no checksum at its end');
+    await expect(checkSnapshot('db')).rejects.toThrow('no checksum at its end');
     writeFileSync(join(snapshots, 'a.db'), Buffer.alloc(4096 + 32));
-    expect(await look('a.db')).toHaveLength(3);
+    expect(await checkSnapshot('a.db')).toHaveLength(3);
   });
 
   test('a retry copies nothing if the restore is already recorded', async () => {
-    await sceneWith().beginRecovery(order);
-    const [ordered, files] = [record, readdirSync(join(snapshots, declaration.name))];
-    await sceneWith({ intact: [] }).beginRecovery(order);
-    expect(record).toBe(ordered);
+    await sceneWith().beginRecovery(request);
+    const [recordBefore, files] = [record, readdirSync(join(snapshots, declaration.name))];
+    await sceneWith({ intact: [] }).beginRecovery(request);
+    expect(record).toBe(recordBefore);
     expect(readdirSync(join(snapshots, declaration.name))).toEqual(files);
   });
 });
@@ -124,6 +124,6 @@ test.each<[string, Scene, string]>([
   ['the chosen member has no data', { intact: [] }, 'cp-1 has no data'],
   ['the chosen member’s database changes during the copy', { writes: 'yes' }, 'changes while it is copied'],
 ])('no restore is recorded if %s', async (_, scene, because) => {
-  await expect(sceneWith(scene).beginRecovery(order)).rejects.toThrow(because);
-  expect(record).toBe(done);
+  await expect(sceneWith(scene).beginRecovery(request)).rejects.toThrow(because);
+  expect(record).toBe(bootstrappedRecord);
 });

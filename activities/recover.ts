@@ -26,28 +26,28 @@ interface RecoveryPorts extends RestorePorts {
 
 export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
   const { declarations, store } = ports;
-  const checkRecovery = async (order: SurvivorsQuery) => {
-    const { cluster, from, place } = order;
+  const checkRecovery = async (query: SurvivorsQuery) => {
+    const { cluster, from, place } = query;
     const { declaration } = await declarations.get(cluster, 'latest');
-    const known = requireBootstrappedEtcd(cluster, (await store.records.getEtcdRecord(cluster)).record);
-    if (known.state === 'started' && from !== undefined)
-      throw restoreInProgress(cluster, known.restore?.place ?? 'a snapshot');
+    const etcdRecord = requireBootstrappedEtcd(cluster, (await store.records.getEtcdRecord(cluster)).record);
+    if (etcdRecord.state === 'started' && from !== undefined)
+      throw restoreInProgress(cluster, etcdRecord.restore?.place ?? 'a snapshot');
     // Skip the quorum check if a restore is already in progress, so that the request can be repeated even if members are running again.
-    if (known.state === 'done')
-      await requireLostQuorum(ports, declaration, { order: { ...order, loss: 'accepted' }, known });
+    if (etcdRecord.state === 'done')
+      await requireLostQuorum(ports, declaration, { order: { ...query, loss: 'accepted' }, known: etcdRecord });
     if (place !== undefined) await requireSnapshot(ports, declaration, place);
     const survivors = await survivorsOf(ports, declaration);
     if (from !== undefined) requireNewestSurvivor({ cluster, from }, survivors);
     return { declaration, survivors };
   };
   return {
-    lookAtSurvivors: async (order) => (await checkRecovery(order)).survivors,
-    async beginRecovery(order) {
-      const { cluster, from, ...rest } = order;
+    lookAtSurvivors: async (query) => (await checkRecovery(query)).survivors,
+    async beginRecovery(request) {
+      const { cluster, from, ...rest } = request;
       const { record } = await store.records.getEtcdRecord(cluster);
       // An earlier attempt already started this restore, and its worker crashed before reporting success.
       if (record.state === 'started' && record.restore?.place.endsWith(copySuffix(from))) return;
-      const { declaration } = await checkRecovery(order);
+      const { declaration } = await checkRecovery(request);
       const place = localPlaceOf(await copyMemberDatabase(ports, declaration, from));
       await restoreActivities(ports).beginRestore({ cluster, ...rest, place, loss: 'accepted' });
     },
@@ -81,13 +81,13 @@ async function survivorsOf(ports: RecoveryPorts, declaration: Declaration): Prom
   const statuses = await ports.etcd.statuses(await etcdAccessOf(ports, declaration));
   const survivors = statuses.map(async ({ node, status }): Promise<Survivor> => {
     try {
-      const data = await dataOf(ports, declaration, node);
-      if (data === undefined || (await data.files.directoryState(data.directory)) !== 'intact')
+      const member = await dataOf(ports, declaration, node);
+      if (member === undefined || (await member.files.directoryState(member.directory)) !== 'intact')
         return { node, data: 'gone' };
-      const container = await data.docker.inspect('etcd');
+      const container = await member.docker.inspect('etcd');
       const process = container?.state === 'running' ? 'runs' : 'stopped';
       const index = status && { raftIndex: status.appliedIndex, revision: status.revision };
-      return { node, data: 'there', directory: data.directory, process, ...index };
+      return { node, data: 'there', directory: member.directory, process, ...index };
     } catch (error) {
       return { node, data: 'unknown', because: error instanceof Error ? error.message : 'unknown error' };
     }
@@ -123,18 +123,18 @@ const unchangedSeconds = 5;
  * @throws CkeError BackupFailed when something writes to the database during the copy
  */
 async function copyMemberDatabase(ports: RecoveryPorts, declaration: Declaration, node: string): Promise<string> {
-  const data = await dataOf(ports, declaration, node);
-  if (data === undefined) throw new RangeError(`${node} passed the recovery checks, but has no recorded etcd member`);
-  const { files, directory } = data;
+  const member = await dataOf(ports, declaration, node);
+  if (member === undefined) throw new RangeError(`${node} passed the recovery checks, but has no recorded etcd member`);
+  const { files, directory } = member;
   const database = `${directory}/member/snap/db`;
-  const home = snapshotDirectory(declaration, ports.snapshots);
-  const path = join(home, `${new Date().toISOString().replaceAll(/[:.]/gu, '-')}${copySuffix(node)}`);
+  const snapshotDir = snapshotDirectory(declaration, ports.snapshots);
+  const path = join(snapshotDir, `${new Date().toISOString().replaceAll(/[:.]/gu, '-')}${copySuffix(node)}`);
   const partial = `${path}.partial`;
-  await mkdir(home, { recursive: true, mode: 0o700 });
+  await mkdir(snapshotDir, { recursive: true, mode: 0o700 });
   try {
     const before = await files.stat(database);
     await ports.pause(unchangedSeconds);
-    await files.fetchFile({ from: database, to: partial });
+    await files.downloadFile({ from: database, to: partial });
     const after = await files.stat(database);
     if (before.state !== 'file' || after.state !== 'file' || before.modifiedAt !== after.modifiedAt)
       throw databaseChanged(node, database);

@@ -43,13 +43,13 @@ export async function renderFiles(input: {
 }): Promise<RenderedSet> {
   const { cluster, node, spec, vault, rotations } = input;
   const issued = new Map<string, Promise<IssuedPair>>();
-  const pair = (request: CertificateRequest): Promise<IssuedPair> => {
+  const issueOnce = (request: CertificateRequest): Promise<IssuedPair> => {
     const key = canonicalJson(request);
-    const known = issued.get(key) ?? vault.issue({ cluster, request });
-    issued.set(key, known);
-    return known;
+    const keyPair = issued.get(key) ?? vault.issue({ cluster, request });
+    issued.set(key, keyPair);
+    return keyPair;
   };
-  const texts = await Promise.all(spec.files.map((file) => textOf(file, { cluster, vault, pair })));
+  const texts = await Promise.all(spec.files.map((file) => textOf(file, { cluster, vault, issueOnce })));
   const pairs = await Promise.all(issued.values());
   return {
     files: spec.files.map(({ path, mode }, index) => ({ path, mode, bytes: Buffer.from(texts[index] ?? '') })),
@@ -63,21 +63,21 @@ export async function renderFiles(input: {
 interface Sources {
   cluster: string;
   vault: Vault;
-  pair: (request: CertificateRequest) => Promise<IssuedPair>;
+  issueOnce: (request: CertificateRequest) => Promise<IssuedPair>;
 }
 
-async function textOf(file: FileSpec, { cluster, vault, pair }: Sources): Promise<string> {
+async function textOf(file: FileSpec, { cluster, vault, issueOnce }: Sources): Promise<string> {
   switch (file.content) {
     case 'text':
       return file.text;
     case 'certificate':
-      return (await pair(file.certificate)).certificate;
+      return (await issueOnce(file.certificate)).certificate;
     case 'private-key':
-      return (await pair(file.certificate)).privateKey;
+      return (await issueOnce(file.certificate)).privateKey;
     case 'authority':
       return vault.authorityBundle({ cluster, authority: file.authority, ...issuersOption(file) });
     case 'kubeconfig': {
-      const { certificate, privateKey } = await pair(file.certificate);
+      const { certificate, privateKey } = await issueOnce(file.certificate);
       const authority = await vault.authorityBundle({ cluster, authority: 'kubernetes', ...issuersOption(file) });
       const user = file.certificate.commonName;
       return renderKubeconfig({ cluster: file.cluster, server: file.server, user, authority, certificate, privateKey });

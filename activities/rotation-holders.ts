@@ -64,8 +64,8 @@ async function oldKeyTokenReasons(
   { pods, since }: Rotation,
 ): Promise<string[]> {
   if (pods === 'leave') return [];
-  const lasting = await kubernetes.lastingTokens({ ...servers, at: since });
-  return lasting.map(
+  const tokenSecrets = await kubernetes.lastingTokens({ ...servers, at: since });
+  return tokenSecrets.map(
     (secret) =>
       `Secret ${secret} holds a non-expiring token signed by the old key: delete the Secret, or pass --leave-pods`,
   );

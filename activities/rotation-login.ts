@@ -17,14 +17,14 @@ interface PluginRotation {
 }
 
 /** Reports a mismatch if the plugin's Vault login does not trust exactly the CAs of the current stage. Empty otherwise. */
-export async function kmsLoginDriftReasons({ vault }: LoginPorts, campaign: PluginRotation): Promise<string[]> {
-  const drift = await vault.kmsLoginDrift(loginOf(campaign));
+export async function kmsLoginDriftReasons({ vault }: LoginPorts, input: PluginRotation): Promise<string[]> {
+  const drift = await vault.kmsLoginDrift(loginOf(input));
   return drift === undefined ? [] : [drift];
 }
 
 /** Updates the plugin's Vault login to trust exactly the CAs of the current stage. Idempotent. */
-export async function syncKmsLoginTrust({ vault }: LoginPorts, campaign: PluginRotation): Promise<void> {
-  await vault.ensureKmsLoginTrust(loginOf(campaign));
+export async function syncKmsLoginTrust({ vault }: LoginPorts, input: PluginRotation): Promise<void> {
+  await vault.ensureKmsLoginTrust(loginOf(input));
 }
 
 function loginOf({ declaration, rotation }: PluginRotation) {

@@ -44,15 +44,15 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
   return {
     async beginRotation({ cluster, of, to, by, without, pods }) {
       const stored = await ports.declarations.get(cluster, 'latest');
-      const known = rotationOf(stored, of);
-      if (known !== undefined) return known;
+      const existing = rotationOf(stored, of);
+      if (existing !== undefined) return existing;
       requireRotatable(stored.declaration, of);
       const [other] = openRotations(stored.declaration.trust);
       if (other !== undefined) throw oneAtATime(of, other.of);
       const { issuer, insteadOf } = signingIssuerFields(stored.declaration.trust, of);
       const from = issuer ?? (await vault.currentIssuer({ cluster, of }));
       await vault.prepareIssuer({ cluster, of, name: to });
-      const declared = stored.declaration.ca_rotation.pods;
+      const declaredPodPolicy = stored.declaration.ca_rotation.pods;
       const at = now();
       const rotation: Rotation = {
         stage: 'trust-both',
@@ -63,7 +63,7 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
         since: at,
         direction: 'forward',
         without,
-        pods: pods ?? declared,
+        pods: pods ?? declaredPodPolicy,
         ...(insteadOf !== undefined && { insteadOf }),
       };
       await storeTrustChange(ports, cluster, { stored, of, next: rotation, by });
@@ -72,16 +72,16 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
 
     async directRotation({ cluster, of, by, without, pods, turn }) {
       const stored = await ports.declarations.get(cluster, 'latest');
-      const known = rotationOf(stored, of);
-      if (known === undefined) throw notRotating(cluster, of);
-      const turned = turn === 'back' ? rolledBackRotation(known, now()) : known;
-      if (turned === undefined) throw tooLate(of, known);
+      const current = rotationOf(stored, of);
+      if (current === undefined) throw notRotating(cluster, of);
+      const redirected = turn === 'back' ? rolledBackRotation(current, now()) : current;
+      if (redirected === undefined) throw tooLate(of, current);
       const next = {
-        ...turned,
-        without: [...new Set([...turned.without, ...without])],
+        ...redirected,
+        without: [...new Set([...redirected.without, ...without])],
         ...(pods && { pods }),
       };
-      if (JSON.stringify(next) !== JSON.stringify(known))
+      if (JSON.stringify(next) !== JSON.stringify(current))
         await storeTrustChange(ports, cluster, { stored, of, next, by });
       return next;
     },
@@ -90,13 +90,13 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
 
     async advanceRotation({ cluster, of, stage }) {
       const stored = await ports.declarations.get(cluster, 'latest');
-      const known = rotationOf(stored, of);
+      const current = rotationOf(stored, of);
       // If the stage has changed, an earlier attempt of this activity has already advanced the rotation.
-      if (known?.stage !== stage) return;
-      const seen = await checkRotationStage(ports, { cluster, of });
-      if (seen.state !== 'complete') throw notComplete(of, seen);
-      if (stage === 'drop-old') await vault.retireIssuer({ cluster, of, name: known.from, successor: known.to });
-      await storeTrustChange(ports, cluster, { stored, of, next: trustAfterStage(of, known, now()), by: known.by });
+      if (current?.stage !== stage) return;
+      const check = await checkRotationStage(ports, { cluster, of });
+      if (check.state !== 'complete') throw notComplete(of, check);
+      if (stage === 'drop-old') await vault.retireIssuer({ cluster, of, name: current.from, successor: current.to });
+      await storeTrustChange(ports, cluster, { stored, of, next: trustAfterStage(of, current, now()), by: current.by });
     },
 
     async settleHolders({ cluster, of }) {
@@ -146,11 +146,18 @@ async function checkRotationStage(
   const { declaration } = stored;
   const pause = await ports.store.pauses.get(cluster);
   const observation = await ports.look(declaration);
-  const open = rotationStageObstacles({ declaration, observation, of, rotation }).map(({ because }) => because);
-  const held = open.length > 0 ? [] : await pendingTrustHolders(ports, { declaration, of, rotation });
-  const all = [...(pause ? [`${cluster} is paused by ${pause.by}: ${pause.because}`] : []), ...open, ...held];
-  const shown = { missing: all.slice(0, maxReasons), more: Math.max(0, all.length - maxReasons) };
-  return { state: all.length === 0 ? 'complete' : 'going on', rotation, ...shown };
+  const componentReasons = rotationStageObstacles({ declaration, observation, of, rotation }).map(
+    ({ because }) => because,
+  );
+  const holderReasons =
+    componentReasons.length > 0 ? [] : await pendingTrustHolders(ports, { declaration, of, rotation });
+  const reasons = [
+    ...(pause ? [`${cluster} is paused by ${pause.by}: ${pause.because}`] : []),
+    ...componentReasons,
+    ...holderReasons,
+  ];
+  const shown = { missing: reasons.slice(0, maxReasons), more: Math.max(0, reasons.length - maxReasons) };
+  return { state: reasons.length === 0 ? 'complete' : 'going on', rotation, ...shown };
 }
 
 function refused(message: string, fix: string): CkeError {

@@ -36,8 +36,8 @@ export async function runningMembers(
   lost: readonly string[],
 ): Promise<RunningMembers> {
   const records = await store.records.all(declaration.name);
-  const masters = new Set(controlPlaneNames(declaration));
-  const silent: UnreachableControlPlane[] = [];
+  const declaredControlPlanes = new Set(controlPlaneNames(declaration));
+  const unreachable: UnreachableControlPlane[] = [];
   const states = await Promise.all(
     etcdNodes(declaration, records).map(async ({ name }) => {
       const node = knownNode(declaration, name, records.nodes);
@@ -46,13 +46,13 @@ export async function runningMembers(
         const container = await nodes.docker(nodeTarget(declaration, node)).inspect('etcd');
         return container?.state === 'running' ? [name] : [];
       } catch (error) {
-        if (masters.has(name)) silent.push({ name, error });
+        if (declaredControlPlanes.has(name)) unreachable.push({ name, error });
         // An unreachable former control plane might still be part of a quorum, unless an operator has reported its machine as lost.
-        return masters.has(name) || lost.includes(name) ? [] : [name];
+        return declaredControlPlanes.has(name) || lost.includes(name) ? [] : [name];
       }
     }),
   );
-  return { running: states.flat(), silent };
+  return { running: states.flat(), silent: unreachable };
 }
 
 /**
@@ -61,15 +61,15 @@ export async function runningMembers(
  */
 export function unreachableControlPlanesError(
   cluster: string,
-  silent: readonly UnreachableControlPlane[],
+  unreachable: readonly UnreachableControlPlane[],
   lost: readonly string[],
 ): CkeError {
-  const given = silent.find(({ name }) => lost.includes(name));
-  if (given !== undefined) return lostNodeDeclaredError(given.name, lost);
-  const complaints = silent.flatMap(({ error }) => (error instanceof CkeError ? [error.complaint] : []));
+  const reportedLost = unreachable.find(({ name }) => lost.includes(name));
+  if (reportedLost !== undefined) return lostNodeDeclaredError(reportedLost.name, lost);
+  const complaints = unreachable.flatMap(({ error }) => (error instanceof CkeError ? [error.complaint] : []));
   const [{ code, fix } = { code: 'NodeUnreachable' as const, fix: undefined }] = complaints;
-  const reasons = silent.map(({ name, error }) => (error instanceof Error ? error.message : name)).toSorted();
-  const flags = `--lost ${silent
+  const reasons = unreachable.map(({ name, error }) => (error instanceof Error ? error.message : name)).toSorted();
+  const flags = `--lost ${unreachable
     .map(({ name }) => shellWord(name))
     .toSorted()
     .join(' ')}`;

@@ -96,9 +96,9 @@ describe('invalid settings are refused with a specific message', () => {
 
   test('an explicitly named file that does not exist', () => {
     const path = join(directory, 'absent.yaml');
-    const says =
+    const expected =
       /absent\.yaml: .* cannot be read[^]*got +there is no such file\n[^]*fix +name the settings file with --config/u;
-    expect(complaintOfFile(path)).toMatch(says);
+    expect(complaintOfFile(path)).toMatch(expected);
   });
 
   test.skipIf(existsSync('/etc/cke/cke.yaml'))(

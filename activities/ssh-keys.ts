@@ -19,7 +19,7 @@ interface SshKeyPorts {
  * in Vault, so it is idempotent.
  */
 export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): SshKeyActivities {
-  const at = async (cluster: string, server: string): Promise<SshServer> => {
+  const getServer = async (cluster: string, server: string): Promise<SshServer> => {
     const { declaration } = await declarations.get(cluster, 'latest');
     const target = targetsOf(declaration).find(({ name }) => name === server);
     if (target === undefined) throw unknownServer(cluster, server);
@@ -38,7 +38,7 @@ export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): S
     },
 
     async authoriseNextKey({ cluster, node }) {
-      const { target, keys, door } = await at(cluster, node);
+      const { target, keys, door } = await getServer(cluster, node);
       if (keys.next === undefined) return;
       await door.add(authorizedKeyLineOf(keys.next, `cke-${cluster}`));
       if ((await door.tryKey(keys.next)) === 'is refused')
@@ -49,7 +49,7 @@ export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): S
     },
 
     async withdrawPreviousKey({ cluster, node }) {
-      const { target, keys, door } = await at(cluster, node);
+      const { target, keys, door } = await getServer(cluster, node);
       if (keys.previous === undefined) return;
       if ((await door.tryKey(keys.current)) === 'is refused')
         throw sshdMismatch(target, 'sshd refuses the new key, so the old key was not removed');
@@ -85,10 +85,10 @@ function unknownServer(cluster: string, server: string): CkeError {
   });
 }
 
-function sshdMismatch({ name, address, user }: NodeTarget, sentence: string): CkeError {
+function sshdMismatch({ name, address, user }: NodeTarget, problem: string): CkeError {
   return new CkeError({
     code: 'NodeAuthentication',
-    message: `${name} (${address}): ${sentence}`,
+    message: `${name} (${address}): ${problem}`,
     node: name,
     fix: `check AuthorizedKeysFile in the server’s sshd_config: for ${user}, sshd must read only the file in ssh.authorized_keys_file`,
     remedy: 'never',

@@ -7,6 +7,6 @@ import { env } from 'node:process';
  * otherwise `folder` in the user's home directory. The XDG standard requires relative paths to be ignored.
  */
 export function userFolder(variable: 'XDG_CACHE_HOME' | 'XDG_CONFIG_HOME', folder: string): string {
-  const named = env[variable] ?? '';
-  return isAbsolute(named) ? named : join(homedir(), folder);
+  const fromEnv = env[variable] ?? '';
+  return isAbsolute(fromEnv) ? fromEnv : join(homedir(), folder);
 }

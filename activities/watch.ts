@@ -47,13 +47,19 @@ export function watchActivities({
       const { cancellationSignal, info } = Context.current();
       const signal = AbortSignal.any([cancellationSignal, stopping]);
       const alarms = createAlarms((because) => void wake(cluster, because).catch(() => undefined));
-      const follow = followNodes({ nodes, quiet, signal, alarms, begun: info.attempt > 1 ? 'again' : begun });
+      const updateFollowedNodes = followNodes({
+        nodes,
+        quiet,
+        signal,
+        alarms,
+        begun: info.attempt > 1 ? 'again' : begun,
+      });
       let pollingQueue: Promise<void> | undefined;
       const refresh = async () => {
         try {
           const { declaration } = await declarations.get(cluster, 'latest');
           const { nodes: onRecord } = await store.records.all(cluster);
-          follow(declaration, [...declaration.nodes, ...departedNodes(declaration, onRecord)]);
+          updateFollowedNodes(declaration, [...declaration.nodes, ...departedNodes(declaration, onRecord)]);
           if (isLargeCluster(declaration)) pollingQueue ??= takeLooks(cluster, signal);
         } catch {
           // Nothing is declared yet, or the management etcd is down. `store.watch` below triggers another `refresh` when a declaration
@@ -83,7 +89,7 @@ interface FollowInput {
   begun: WatchStartKind;
 }
 
-type Follow = (declaration: Declaration, all: readonly NodeDeclaration[]) => void;
+type Follow = (declaration: Declaration, watchedNodes: readonly NodeDeclaration[]) => void;
 
 /**
  * Keeps one stream of Docker events per node. The returned function is called with each new declaration. Nodes that were removed from the
@@ -92,10 +98,10 @@ type Follow = (declaration: Declaration, all: readonly NodeDeclaration[]) => voi
 function followNodes({ nodes, quiet, signal, alarms, ...first }: FollowInput): Follow {
   const followed = new Map<string, AbortController>();
   let { begun } = first;
-  return (declaration, all) => {
+  return (declaration, watchedNodes) => {
     // A changed address, user or host key needs a new connection.
     const targets = new Map(
-      all.map((node) => nodeTarget(declaration, node)).map((target) => [keyOfTarget(target), target]),
+      watchedNodes.map((node) => nodeTarget(declaration, node)).map((target) => [keyOfTarget(target), target]),
     );
     for (const [key, controller] of followed) {
       if (targets.has(key)) continue;
@@ -104,18 +110,18 @@ function followNodes({ nodes, quiet, signal, alarms, ...first }: FollowInput): F
     }
     for (const [key, target] of targets) {
       if (followed.has(key)) continue;
-      const own = new AbortController();
-      followed.set(key, own);
+      const nodeController = new AbortController();
+      followed.set(key, nodeController);
       const events: NodeDocker['events'] = (options) => nodes.docker(target).events(options);
-      const ended = AbortSignal.any([signal, own.signal]);
+      const nodeSignal = AbortSignal.any([signal, nodeController.signal]);
       void followNode({
         node: target.name,
         docker: { events },
         nextLogin: (until) => nodes.nextLogin(target, until),
         alarms,
         begun,
-        signal: ended,
-        onChange: quiet.follow(target, ended),
+        signal: nodeSignal,
+        onChange: quiet.follow(target, nodeSignal),
       });
     }
     begun = 'at first';

@@ -40,22 +40,22 @@ async function pendingApprovals(client: Client, cluster: string): Promise<Pendin
   const status = await askStatus(client, cluster);
   const reported = status?.lastReport?.pending ?? [];
   if (status?.state !== 'reconciling') return reported;
-  const asked = (await askProgress(client, cluster).catch(() => undefined))?.pending ?? [];
+  const fromOperation = (await askProgress(client, cluster).catch(() => undefined))?.pending ?? [];
   const known = new Set(reported.map(({ fingerprint }) => fingerprint));
-  return [...reported, ...asked.filter(({ fingerprint }) => !known.has(fingerprint))];
+  return [...reported, ...fromOperation.filter(({ fingerprint }) => !known.has(fingerprint))];
 }
 
 /**
- * Expands the prefix `start` to the full fingerprint of a pending approval. Pure.
+ * Expands the prefix `prefix` to the full fingerprint of a pending approval. Pure.
  * @throws CkeError ApprovalRefused if the prefix is too short, or does not match exactly one pending approval
  */
-export function expandFingerprint(start: string, pending: PendingApproval[]): string {
-  const found = pending.filter(({ fingerprint }) => fingerprint.startsWith(start.toLowerCase()));
+export function expandFingerprint(prefix: string, pending: PendingApproval[]): string {
+  const found = pending.filter(({ fingerprint }) => fingerprint.startsWith(prefix.toLowerCase()));
   const [only] = found;
-  if (only !== undefined && found.length === 1 && start.length >= minFingerprintDigits) return only.fingerprint;
+  if (only !== undefined && found.length === 1 && prefix.length >= minFingerprintDigits) return only.fingerprint;
   throw new CkeError({
     code: 'ApprovalRefused',
-    message: `${start} ${found.length === 0 ? 'does not wait for an answer' : tooShort}`,
+    message: `${prefix} ${found.length === 0 ? 'does not wait for an answer' : tooShort}`,
     got: pending.length === 0 ? 'no approval is pending' : pending.map(({ fingerprint }) => fingerprint).join(', '),
     fix: 'cke-client status lists the pending approvals, each with the command to answer it',
     remedy: 'never',
@@ -78,11 +78,13 @@ function answerText({ cluster, answer, by, question }: AnsweredApproval): string
 }
 
 /** Formats a pending approval for `status`: its subject, reason, requester and expiry, and the commands to approve or reject it. */
-export function pendingText(one: PendingApproval, cluster?: string): string {
-  const { fingerprint, risk, because, nodes, requestedBy, expiresAt } = one;
-  const where = cluster === undefined ? '' : ` --cluster ${cluster}`;
-  const asked = requestedBy === undefined ? '' : `\n    asked  for ${requestedBy}, until ${expiresAt ?? 'it is done'}`;
-  const on = nodes.length === 0 ? '' : `; now on ${nodes.slice(0, 5).join(', ')}${nodes.length > 5 ? ', …' : ''}`;
-  const what = `${describeSubject(one)} (${risk}${on})`;
-  return `${what}: ${because}${asked}\n    yes    cke-client approve ${fingerprint}${where}\n    no     cke-client reject ${fingerprint} --reason "…"${where}`;
+export function pendingText(approval: PendingApproval, cluster?: string): string {
+  const { fingerprint, risk, because, nodes, requestedBy, expiresAt } = approval;
+  const clusterFlag = cluster === undefined ? '' : ` --cluster ${cluster}`;
+  const requesterLine =
+    requestedBy === undefined ? '' : `\n    asked  for ${requestedBy}, until ${expiresAt ?? 'it is done'}`;
+  const nodesText =
+    nodes.length === 0 ? '' : `; now on ${nodes.slice(0, 5).join(', ')}${nodes.length > 5 ? ', …' : ''}`;
+  const what = `${describeSubject(approval)} (${risk}${nodesText})`;
+  return `${what}: ${because}${requesterLine}\n    yes    cke-client approve ${fingerprint}${clusterFlag}\n    no     cke-client reject ${fingerprint} --reason "…"${clusterFlag}`;
 }

@@ -11,8 +11,8 @@ export function ipAddressArgument(text: string): string {
 
 export function networkArgument(text: string): string {
   const [address = '', bits = '0', ...rest] = text.split('/');
-  const longest = isIP(address) === 6 ? 128 : 32;
-  const isNetwork = isIP(address) !== 0 && /^\d{1,3}$/u.test(bits) && Number(bits) <= longest && rest.length === 0;
+  const maxBits = isIP(address) === 6 ? 128 : 32;
+  const isNetwork = isIP(address) !== 0 && /^\d{1,3}$/u.test(bits) && Number(bits) <= maxBits && rest.length === 0;
   return requireValidArgument(text, isNetwork, 'want a network, such as 10.0.0.0/28.');
 }
 

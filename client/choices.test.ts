@@ -115,11 +115,11 @@ test('a report shows the outcome, the finished and failed steps, and the waits',
 
 test('history shows what was done, and why', () => {
   const entry = { at: '2026-01-01T00:00:00Z', because: 'kubelet died on w-1', requestedBy: 'event', report };
-  const look = { now: Date.parse('2026-01-01T00:02:00Z') };
-  expect(historyText([entry], { ...look, detail: 'summary' })).toContain(
+  const clock = { now: Date.parse('2026-01-01T00:02:00Z') };
+  expect(historyText([entry], { ...clock, detail: 'summary' })).toContain(
     '2 min ago  failed   2    event  kubelet died on w-1  run rivers on cp-1: it is missing',
   );
-  const steps = historyText([entry], { ...look, detail: 'steps' });
+  const steps = historyText([entry], { ...clock, detail: 'steps' });
   expect(steps).toContain('because kubelet died on w-1 (event)');
   expect(steps).toContain('✗ run kubelet on w-1: it crashed 3 times (CrashLoop)');
 });

@@ -36,8 +36,8 @@ export async function makeClientCertificate({
   days,
 }: CertificateOptions): Promise<ClientCertificate> {
   const [caFile, caKey] = [join(authority, 'ca.crt'), join(authority, 'ca.key')];
-  const work = await mkdtemp(join(tmpdir(), 'cke-client-certificate-'));
-  const [key, certificate] = [join(work, 'client.key'), join(work, 'client.crt')];
+  const tempDir = await mkdtemp(join(tmpdir(), 'cke-client-certificate-'));
+  const [key, certificate] = [join(tempDir, 'client.key'), join(tempDir, 'client.crt')];
   const signingArgs = [
     '-CA',
     caFile,
@@ -73,12 +73,14 @@ export async function makeClientCertificate({
       ...signingArgs,
       ...usage.flatMap((one) => ['-addext', one]),
     ]);
-    const [ca, own, privateKey] = await Promise.all([caFile, certificate, key].map((file) => readFile(file, 'utf8')));
-    return { authority: ca ?? '', certificate: own ?? '', privateKey: privateKey ?? '' };
+    const [ca, clientPem, privateKey] = await Promise.all(
+      [caFile, certificate, key].map((file) => readFile(file, 'utf8')),
+    );
+    return { authority: ca ?? '', certificate: clientPem ?? '', privateKey: privateKey ?? '' };
   } catch (error) {
     throw signingFailed(authority, error);
   } finally {
-    await rm(work, { recursive: true });
+    await rm(tempDir, { recursive: true });
   }
 }
 

@@ -24,10 +24,10 @@ export async function chosenClusterEvenIfDestroyed(
 ): Promise<{ cluster: string; destruction?: Destruction }> {
   const { declarations, destructions } = session.store();
   const named = namedCluster(options);
-  const gone = named === undefined ? undefined : await destructions.get(named);
-  if (named !== undefined && gone !== undefined) return { cluster: named, destruction: gone };
+  const namedDestruction = named === undefined ? undefined : await destructions.get(named);
+  if (named !== undefined && namedDestruction !== undefined) return { cluster: named, destruction: namedDestruction };
   const cluster = selectCluster(named, await declarations.clusters());
-  const destruction = named === undefined ? await destructions.get(cluster) : gone;
+  const destruction = named === undefined ? await destructions.get(cluster) : namedDestruction;
   return { cluster, ...(destruction && { destruction }) };
 }
 
@@ -63,10 +63,10 @@ export function selectCluster(named: string | undefined, known: readonly string[
 }
 
 function unknownCluster(named: string, known: readonly string[]): never {
-  const near = closestName(named, known);
+  const suggestion = closestName(named, known);
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `there is no cluster ${named}${near === undefined ? '' : `; did you mean ${near}?`}`,
+    message: `there is no cluster ${named}${suggestion === undefined ? '' : `; did you mean ${suggestion}?`}`,
     got: `clusters: ${known.join(', ')}`,
     fix: 'select one of these clusters with --cluster',
     remedy: 'never',

@@ -20,15 +20,27 @@ import {
 import { loginFileText, readLoginFile } from './login-file.ts';
 import { newLogin } from './new-login.ts';
 
-let manager: string;
+let managerDirectory: string;
 let home: string;
 let certificate: ClientCertificate;
 
 beforeAll(async () => {
-  manager = mkdtempSync(join(tmpdir(), 'cke-manager-'));
-  const authority = ['-keyout', join(manager, 'ca.key'), '-out', join(manager, 'ca.crt'), '-subj', '/CN=cke manager'];
-  execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-noenc', ...authority], { stdio: 'ignore' });
-  certificate = await makeClientCertificate({ authority: manager, commonName: 'alice', role: 'viewer', days: 7 });
+  managerDirectory = mkdtempSync(join(tmpdir(), 'cke-manager-'));
+  const caFlags = [
+    '-keyout',
+    join(managerDirectory, 'ca.key'),
+    '-out',
+    join(managerDirectory, 'ca.crt'),
+    '-subj',
+    '/CN=cke manager',
+  ];
+  execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-noenc', ...caFlags], { stdio: 'ignore' });
+  certificate = await makeClientCertificate({
+    authority: managerDirectory,
+    commonName: 'alice',
+    role: 'viewer',
+    days: 7,
+  });
 });
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), 'cke-home-'));
@@ -39,7 +51,7 @@ afterEach(() => {
   vi.unstubAllEnvs();
   rmSync(home, { recursive: true });
 });
-afterAll(() => rmSync(manager, { recursive: true }));
+afterAll(() => rmSync(managerDirectory, { recursive: true }));
 
 const login = (context: string) =>
   newLogin({
@@ -48,11 +60,11 @@ const login = (context: string) =>
       temporal: { address: 'temporal:7233', namespace: 'cke', codec_server: '0.0.0.0:9465' },
       etcd: {
         endpoints: ['https://etcd:2379'],
-        ca_file: join(manager, 'ca.crt'),
+        ca_file: join(managerDirectory, 'ca.crt'),
         cert_file: '/tls/client.crt',
         key_file: '/tls/client.key',
       },
-      vault: { addresses: ['https://vault:8200'], ca_file: join(manager, 'ca.crt') },
+      vault: { addresses: ['https://vault:8200'], ca_file: join(managerDirectory, 'ca.crt') },
       credentials_directory: '/var/lib/cke/credentials',
       metrics: { address: '0.0.0.0:9464' },
     },
@@ -81,11 +93,11 @@ describe('a login file from the manager', () => {
   });
 
   test('has a client certificate that is signed by the manager and expires', () => {
-    const own = new X509Certificate(certificate.certificate);
-    expect(own.verify(new X509Certificate(readFileSync(join(manager, 'ca.crt'))).publicKey)).toBe(true);
-    expect(own.subject).toContain('CN=alice');
-    expect((own.validToDate.getTime() - Date.now()) / 86_400_000).toBeCloseTo(7, 0);
-    expect(own.ca).toBe(false);
+    const clientCert = new X509Certificate(certificate.certificate);
+    expect(clientCert.verify(new X509Certificate(readFileSync(join(managerDirectory, 'ca.crt'))).publicKey)).toBe(true);
+    expect(clientCert.subject).toContain('CN=alice');
+    expect((clientCert.validToDate.getTime() - Date.now()) / 86_400_000).toBeCloseTo(7, 0);
+    expect(clientCert.ca).toBe(false);
   });
 
   test.each(['../../.ssh/authorized_keys', '/etc/passwd', 'a/../../b', '.bashrc'])('never writes %s', (path) => {
@@ -133,9 +145,9 @@ describe('several managers', () => {
     for (const path of ['contexts/prod', 'current', 'contexts/../current'])
       expect(personOf(`${folder}/${path}/cke.yaml`), path).toEqual({ name: 'alice', role: 'viewer' });
     expect(personOf(relative('.', join(folder, 'current/cke.yaml')))).toEqual({ name: 'alice', role: 'viewer' });
-    const own = join(folder, 'cke.yaml');
+    const outsideContexts = join(folder, 'cke.yaml');
     cpSync(join(folder, 'current/'), folder, { recursive: true });
-    expect(personOf(own)).toBeUndefined();
+    expect(personOf(outsideContexts)).toBeUndefined();
   });
 
   test('without a current login, the machine’s settings file is used', () => {
@@ -164,9 +176,9 @@ describe('several managers', () => {
     const [prod, staging] = contexts;
     expect(prod).toHaveProperty('validUntil');
     expect(staging).toMatchObject({ name: 'staging', complaint: { got: expect.stringContaining(got) } });
-    const said = contextsText(contexts, Date.now());
-    expect(said).toMatch(/^ +prod +[67] d .*\n\* +staging +damaged /mu);
-    expect(said).toMatch(/your login to staging is damaged[^]*\n {2}fix .*cke-client login login\.cke/u);
+    const output = contextsText(contexts, Date.now());
+    expect(output).toMatch(/^ +prod +[67] d .*\n\* +staging +damaged /mu);
+    expect(output).toMatch(/your login to staging is damaged[^]*\n {2}fix .*cke-client login login\.cke/u);
     expect(() => clientSettings({}), 'using the login fails too').toThrow('your login to staging is damaged');
   });
 

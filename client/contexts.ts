@@ -57,9 +57,9 @@ export function clientSettingsPath({ config }: ConnectionOptions): string {
 
 /** Whether a command uses a person's login rather than the manager's own settings. */
 export function usesLogin(options: ConnectionOptions): boolean {
-  const own = dirname(resolve(clientSettingsPath(options)));
-  if (!existsSync(own) || !existsSync(contextsFolder())) return false;
-  return dirname(realpathSync(own)) === realpathSync(contextsFolder());
+  const settingsFolder = dirname(resolve(clientSettingsPath(options)));
+  if (!existsSync(settingsFolder) || !existsSync(contextsFolder())) return false;
+  return dirname(realpathSync(settingsFolder)) === realpathSync(contextsFolder());
 }
 
 /**
@@ -83,8 +83,8 @@ export function clientSettings(options: ConnectionOptions): Settings {
   const login = openLogin(path);
   if ('complaint' in login) throw new CkeError(login.complaint);
   if (Date.parse(login.validUntil) > Date.now()) return login.settings;
-  const ended = `your login to the manager ended at ${login.validUntil}`;
-  throw new CkeError(unusableLoginComplaint(ended, path, personInCertificate(login.settings.etcd.cert_file)));
+  const message = `your login to the manager ended at ${login.validUntil}`;
+  throw new CkeError(unusableLoginComplaint(message, path, personInCertificate(login.settings.etcd.cert_file)));
 }
 
 /** Returns the settings and the expiry time of a login, or the reason why the login is unusable. */
@@ -120,24 +120,24 @@ export function listContexts(): Context[] {
 export function saveContext({ context, files }: LoginFile): void {
   const directory = join(contextsFolder(), context);
   // Names of contexts have no dot, so a half-written `.new` directory is never listed as a context.
-  const fresh = `${directory}.new`;
-  rmSync(fresh, { recursive: true, force: true });
+  const tempDirectory = `${directory}.new`;
+  rmSync(tempDirectory, { recursive: true, force: true });
   for (const [path, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(fresh, path)), { recursive: true, mode: 0o700 });
-    writeFileSync(join(fresh, path), text, { mode: 0o600 });
+    mkdirSync(dirname(join(tempDirectory, path)), { recursive: true, mode: 0o700 });
+    writeFileSync(join(tempDirectory, path), text, { mode: 0o600 });
   }
   rmSync(directory, { recursive: true, force: true });
-  renameSync(fresh, directory);
+  renameSync(tempDirectory, directory);
   useContext(context);
 }
 
 /** @throws CkeError InvalidRequest if the context does not exist */
 export function useContext(name: string): void {
   requireContext(name);
-  const fresh = `${currentLink()}.new`;
-  rmSync(fresh, { force: true });
-  symlinkSync(join('contexts', name), fresh);
-  renameSync(fresh, currentLink());
+  const tempLink = `${currentLink()}.new`;
+  rmSync(tempLink, { force: true });
+  symlinkSync(join('contexts', name), tempLink);
+  renameSync(tempLink, currentLink());
 }
 
 /** @throws CkeError InvalidRequest if the context does not exist */
@@ -169,10 +169,10 @@ function namesOfContexts(): string[] {
 function requireContext(name: string): void {
   const known = namesOfContexts();
   if (known.includes(name)) return;
-  const near = closestName(name, known);
+  const suggestion = closestName(name, known);
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `there is no context ${name}${near === undefined ? '' : `; did you mean ${near}?`}`,
+    message: `there is no context ${name}${suggestion === undefined ? '' : `; did you mean ${suggestion}?`}`,
     got: known.length === 0 ? 'no login at all' : known.join(', '),
     fix: 'cke-client contexts lists them; cke-client login FILE adds one',
     remedy: 'never',

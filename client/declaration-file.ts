@@ -12,13 +12,13 @@ import { unwrapValidateOutput } from './printed-declaration.ts';
  * version is accepted if it is valid for a new cluster, or for at least one supported minor version.
  */
 export function parseDeclarationOffline(source: string | Uint8Array): DeclarationParseResult {
-  const forNew = parseDeclaration(source);
-  if (forNew.outcome === 'accepted' || peekNameAndVersion(source).version === 'named') return forNew;
+  const asNewCluster = parseDeclaration(source);
+  if (asNewCluster.outcome === 'accepted' || peekNameAndVersion(source).version === 'named') return asNewCluster;
   for (const { tested } of Object.values(minors).toReversed()) {
     const parsing = parseDeclaration(source, { kubernetesVersion: tested });
     if (parsing.outcome === 'accepted') return parsing;
   }
-  return forNew;
+  return asNewCluster;
 }
 
 /**

@@ -60,8 +60,8 @@ function sectionText(section: Section): string {
 }
 
 function row({ name, field, required }: { name: string; field: Schema; required: string[] }): string {
-  const fallback = required.includes(name) ? '**required**' : defaultText(field.default);
-  return `| \`${name}\` | ${typeText(field)} | ${fallback} | ${cell(field.description ?? '')} |`;
+  const defaultCell = required.includes(name) ? '**required**' : defaultText(field.default);
+  return `| \`${name}\` | ${typeText(field)} | ${defaultCell} | ${cell(field.description ?? '')} |`;
 }
 
 function typeText(field: Schema): string {

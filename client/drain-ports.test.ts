@@ -6,7 +6,7 @@ import type { DrainRecord, NodeLease } from '../cluster/observation.ts';
 import { createDrainPorts, underNewestEpoch, whyNotStop } from './drain-ports.ts';
 import type { Session } from './session.ts';
 
-const server = (name: string, health = 'healthy'): NodeView => ({
+const controlPlane = (name: string, health = 'healthy'): NodeView => ({
   name,
   address: '10.0.0.1',
   role: 'control-plane',
@@ -15,7 +15,7 @@ const server = (name: string, health = 'healthy'): NodeView => ({
   components: [{ component: 'kube-apiserver', state: 'running', upSeconds: 9, health }],
 });
 const member = (node: string, sync = 'synced') => ({ node, id: node, role: 'voter', sync, leader: 'follower' });
-const nodes = [server('cp-1'), server('cp-2'), server('cp-3')];
+const nodes = [controlPlane('cp-1'), controlPlane('cp-2'), controlPlane('cp-3')];
 
 test.each<[string, Pick<ClusterView, 'nodes' | 'etcd'>, string | undefined]>([
   [
@@ -36,7 +36,7 @@ test.each<[string, Pick<ClusterView, 'nodes' | 'etcd'>, string | undefined]>([
   [
     'another API server is still starting',
     {
-      nodes: [server('cp-1'), server('cp-2', 'unhealthy: starting')],
+      nodes: [controlPlane('cp-1'), controlPlane('cp-2', 'unhealthy: starting')],
       etcd: { state: 'observed', members: [member('cp-1'), member('cp-2')] },
     },
     'the API server on cp-2 is not healthy',
@@ -55,15 +55,15 @@ test('a drain continues under the new epoch when an operation begins in the mean
   await expect(underNewestEpoch(async () => 7, write)).rejects.toThrow('a newer operation has taken over');
 });
 
-const did: string[] = [];
+const calls: string[] = [];
 vi.mock('../activities/credentials.ts', () => ({ ownCredentials: () => ({ kubernetes: async () => ({}) }) }));
-vi.mock('./earlier-steps.ts', () => ({ waitForStepsBeforePause: async () => did.push('the last round is over') }));
-vi.mock('./commands/pause.ts', () => ({ notifyEntity: async () => did.push('reconcile is woken') }));
+vi.mock('./earlier-steps.ts', () => ({ waitForStepsBeforePause: async () => calls.push('the last round is over') }));
+vi.mock('./commands/pause.ts', () => ({ notifyEntity: async () => calls.push('reconcile is woken') }));
 vi.mock('../activities/kubernetes/kubernetes.ts', () => ({
   createKubernetes: () => ({
     schedulability: async () => 'schedulable',
-    evictPods: async () => (did.push('cordoned'), []),
-    uncordon: async () => did.push('uncordoned'),
+    evictPods: async () => (calls.push('cordoned'), []),
+    uncordon: async () => calls.push('uncordoned'),
   }),
 }));
 
@@ -76,17 +76,20 @@ function sessionWith(because?: string, leases: Record<string, NodeLease> = {}): 
   const store = {
     epochs: { current: async () => 7 },
     leases: {
-      grant: async (_cluster: string, _node: string, wish: { because: string }) => ({ because, ...(!because && wish) }),
-      release: async () => did.push('released'),
+      grant: async (_cluster: string, _node: string, request: { because: string }) => ({
+        because,
+        ...(!because && request),
+      }),
+      release: async () => calls.push('released'),
     },
     records: {
       all: async () => ({ drains, leases }),
       ofNode: async (_cluster: string, node: string) => ({ drain: drains[node] }),
       putDrain: async (_cluster: string, node: string, drain: DrainRecord) => {
-        did.push('on record');
+        calls.push('on record');
         drains[node] = drain;
       },
-      removeDrain: async () => did.push('off record'),
+      removeDrain: async () => calls.push('off record'),
     },
   };
   return { store: () => store, vault: () => ({}) } as unknown as Session;
@@ -94,12 +97,12 @@ function sessionWith(because?: string, leases: Record<string, NodeLease> = {}): 
 
 test('a drain is recorded before the node is cordoned, so that reconcile knows who cordoned the node even after a crash', async () => {
   const ports = createDrainPorts(sessionWith(), declare());
-  did.length = 0;
-  await ports.hold('worker-1');
+  calls.length = 0;
+  await ports.pauseNode('worker-1');
   await ports.evict('worker-1');
   await ports.uncordon('worker-1');
-  await ports.giveBack('worker-1');
-  expect(did).toEqual([
+  await ports.resumeNode('worker-1');
+  expect(calls).toEqual([
     'the last round is over',
     'on record',
     'cordoned',
@@ -112,7 +115,7 @@ test('a drain is recorded before the node is cordoned, so that reconcile knows w
 });
 
 test('a node that the same person has paused for other work is left alone', async () => {
-  await expect(createDrainPorts(sessionWith('a new disk'), declare()).hold('worker-1')).rejects.toMatchObject({
+  await expect(createDrainPorts(sessionWith('a new disk'), declare()).pauseNode('worker-1')).rejects.toMatchObject({
     complaint: { code: 'StoreConflict', got: 'a new disk' },
   });
 });
@@ -120,5 +123,5 @@ test('a node that the same person has paused for other work is left alone', asyn
 test('a control plane is not stopped while another is paused, even if the paused node is healthy', async () => {
   const lease = { holder: 'bob@bastion', because: 'new memory', at: '2026-12-01T00:00:00Z' };
   const ports = createDrainPorts(sessionWith(undefined, { 'cp-1': lease, 'cp-2': lease }), declare());
-  expect(await ports.whyNeeded('cp-1')).toBe('cp-2 is paused by bob@bastion: new memory');
+  expect(await ports.whyNotDrain('cp-1')).toBe('cp-2 is paused by bob@bastion: new memory');
 });

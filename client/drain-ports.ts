@@ -32,18 +32,18 @@ export function createDrainPorts(session: Session, declaration: Declaration): Om
     const servers = await serversOf(credentials, declaration);
     return { servers, node, records, kubernetes, mayAct };
   };
-  const current = () => epochs.current(cluster);
+  const currentEpoch = () => epochs.current(cluster);
   return {
-    async hold(node) {
+    async pauseNode(node) {
       const lease = await leases.grant(cluster, node, { holder: operatorName(session), because: leaseReason });
       if (lease.because !== leaseReason) throw heldForOtherWork(node, lease.because);
       await waitForStepsBeforePause(() => session.temporal(), cluster);
     },
-    async giveBack(node) {
+    async resumeNode(node) {
       await leases.release(cluster, node);
       await notifyEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
     },
-    async whyNeeded(node) {
+    async whyNotDrain(node) {
       if (!declaredNode(declaration, node).control_plane) return undefined;
       // Checked after our own lease is taken: if two commands run at the same time, at least one sees the other's lease.
       const other = otherPausedControlPlane(node, declaration, await records.all(cluster));
@@ -51,19 +51,19 @@ export function createDrainPorts(session: Session, declaration: Declaration): Om
     },
     async evict(node) {
       const drain = await drainContext(node);
-      return underNewestEpoch(current, (epoch) => runRecordedDrainPass({ ...drain, purpose: 'upgrade', epoch }));
+      return underNewestEpoch(currentEpoch, (epoch) => runRecordedDrainPass({ ...drain, purpose: 'upgrade', epoch }));
     },
     async observe(node) {
       const servers = await serversOf(credentials, declaration);
-      const seen = await kubernetes.observe({ ...servers, declaration, podsOn: [node] });
-      if (seen.state === 'unobservable')
-        throw new CkeError({ code: 'KubernetesUnavailable', message: seen.because, remedy: 'retry' });
-      const { ready = 'unknown', runtime = '' } = seen.nodes.find(({ name }) => name === node) ?? {};
-      return { ready, runtime, pods: seen.podsToEvict?.[node] ?? [] };
+      const observation = await kubernetes.observe({ ...servers, declaration, podsOn: [node] });
+      if (observation.state === 'unobservable')
+        throw new CkeError({ code: 'KubernetesUnavailable', message: observation.because, remedy: 'retry' });
+      const { ready = 'unknown', runtime = '' } = observation.nodes.find(({ name }) => name === node) ?? {};
+      return { ready, runtime, pods: observation.podsToEvict?.[node] ?? [] };
     },
     async uncordon(node) {
       const drain = await drainContext(node);
-      await underNewestEpoch(current, (epoch) => endRecordedDrain({ ...drain, epoch }));
+      await underNewestEpoch(currentEpoch, (epoch) => endRecordedDrain({ ...drain, epoch }));
     },
     drainSeconds: drainSeconds(declaration.reboot),
     pauseMilliseconds: 5_000,
@@ -77,12 +77,12 @@ const maxAttempts = 5;
  * fences our write. Retrying is safe, because operations do not touch a paused node.
  */
 export async function underNewestEpoch<T>(
-  current: () => Promise<number>,
+  currentEpoch: () => Promise<number>,
   write: (epoch: number) => Promise<T>,
 ): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await write(await current());
+      return await write(await currentEpoch());
     } catch (error) {
       const isFenced = error instanceof CkeError && error.complaint.code === 'Fenced';
       if (!isFenced || attempt === maxAttempts) throw error;
@@ -107,8 +107,8 @@ function otherPausedControlPlane(
   declaration: Declaration,
   { leases = {} }: ClusterRecords,
 ): string | undefined {
-  const others = Object.entries(leases).filter(([name]) => name !== node && isControlPlane(declaration, name));
-  return others.map(([name, { holder, because: why }]) => `${name} is paused by ${holder}: ${why}`)[0];
+  const paused = Object.entries(leases).filter(([name]) => name !== node && isControlPlane(declaration, name));
+  return paused.map(([name, { holder, because: why }]) => `${name} is paused by ${holder}: ${why}`)[0];
 }
 
 /**

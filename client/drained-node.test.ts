@@ -3,59 +3,63 @@ import { CkeError } from '../cluster/errors.ts';
 import { type DrainPorts, type ServingNode, drainAndUpgrade } from './drained-node.ts';
 
 const old: ServingNode = { ready: 'true', runtime: 'containerd://1.7.24', pods: [] };
-const fresh: ServingNode = { ready: 'true', runtime: 'containerd://2.1.5', pods: [] };
+const upgraded: ServingNode = { ready: 'true', runtime: 'containerd://2.1.5', pods: [] };
 
-interface Story {
+interface Scenario {
   /** The results of successive observations of the node. The last result repeats. */
-  looks: (ServingNode | CkeError)[];
+  observations: (ServingNode | CkeError)[];
   /** Successive reasons why the node may not be drained yet. */
-  needed?: (string | undefined)[];
-  fails?: string;
+  waitReasons?: (string | undefined)[];
+  upgradeError?: string;
   uncordon?: () => Promise<void>;
 }
 
-async function played({ looks, needed = [], fails, uncordon }: Story) {
-  const did: string[] = [];
-  const act = (what: string) => async () => void did.push(what);
+async function runScenario({ observations, waitReasons = [], upgradeError, uncordon }: Scenario) {
+  const calls: string[] = [];
+  const recordCall = (what: string) => async () => void calls.push(what);
   const ports: DrainPorts = {
-    hold: act('hold'),
-    giveBack: act('give back'),
-    whyNeeded: async () => (did.push('may it stop?'), needed.shift()),
-    evict: async () => (did.push('evict'), [{ pod: 'default/web', because: 'its budget allows no disruption' }]),
+    pauseNode: recordCall('hold'),
+    resumeNode: recordCall('give back'),
+    whyNotDrain: async () => (calls.push('may it stop?'), waitReasons.shift()),
+    evict: async () => (calls.push('evict'), [{ pod: 'default/web', because: 'its budget allows no disruption' }]),
     observe: async () => {
-      const seen = (looks.length > 1 ? looks.shift() : looks[0]) ?? old;
+      const seen = (observations.length > 1 ? observations.shift() : observations[0]) ?? old;
       if (seen instanceof CkeError) throw seen;
       return seen;
     },
-    uncordon: uncordon ?? act('uncordon'),
+    uncordon: uncordon ?? recordCall('uncordon'),
     tell: () => undefined,
     drainSeconds: 0,
     pauseMilliseconds: 0,
   };
   const upgrade = async () => {
-    did.push('upgrade');
-    if (fails !== undefined) throw new Error(fails);
+    calls.push('upgrade');
+    if (upgradeError !== undefined) throw new Error(upgradeError);
   };
   const error = await drainAndUpgrade('w-1', upgrade, ports).catch((reason: unknown) => reason);
-  return { did, error, last: looks };
+  return { did: calls, error, remainingObservations: observations };
 }
 
-const silent = new CkeError({ code: 'KubernetesUnavailable', message: 'no API server answers', remedy: 'retry' });
+const apiUnavailable = new CkeError({
+  code: 'KubernetesUnavailable',
+  message: 'no API server answers',
+  remedy: 'retry',
+});
 
 test('a node is paused, drained, upgraded, Ready with the new runtime, uncordoned and resumed, in this order', async () => {
-  const restarting: ServingNode = { ...fresh, ready: 'false' };
-  const { did, error, last } = await played({
-    looks: [old, old, silent, restarting, fresh],
-    needed: ['cp-2 is behind'],
+  const restarting: ServingNode = { ...upgraded, ready: 'false' };
+  const { did, error, remainingObservations } = await runScenario({
+    observations: [old, old, apiUnavailable, restarting, upgraded],
+    waitReasons: ['cp-2 is behind'],
   });
   expect(error).toBeUndefined();
-  const asked = 'may it stop?';
-  expect(did).toEqual(['hold', asked, asked, 'evict', asked, 'upgrade', 'uncordon', 'give back']);
-  expect(last, 'it has waited for the new runtime').toEqual([fresh]);
+  const check = 'may it stop?';
+  expect(did).toEqual(['hold', check, check, 'evict', check, 'upgrade', 'uncordon', 'give back']);
+  expect(remainingObservations, 'it has waited for the new runtime').toEqual([upgraded]);
 });
 
 test('if a pod can’t be evicted, the runtime is not changed and the node is uncordoned', async () => {
-  const { did, error } = await played({ looks: [{ ...old, pods: ['default/web'] }] });
+  const { did, error } = await runScenario({ observations: [{ ...old, pods: ['default/web'] }] });
   expect(did).toEqual(['hold', 'may it stop?', 'evict', 'uncordon', 'give back']);
   expect(error).toMatchObject({
     message: 'w-1: 1 pod is left on it: default/web (its budget allows no disruption)',
@@ -63,13 +67,13 @@ test('if a pod can’t be evicted, the runtime is not changed and the node is un
 });
 
 test('a failed upgrade leaves the node drained and paused, so no pod is scheduled onto a broken runtime', async () => {
-  const { did } = await played({ looks: [old], fails: 'no network' });
+  const { did } = await runScenario({ observations: [old], upgradeError: 'no network' });
   expect(did.slice(-2)).toEqual(['may it stop?', 'upgrade']);
 });
 
 test('if no API server answers after a failed drain, the node is resumed and the drain’s error is shown', async () => {
-  const uncordon = () => Promise.reject(silent);
-  const { did, error } = await played({ looks: [{ ...old, pods: ['default/web'] }], uncordon });
+  const uncordon = () => Promise.reject(apiUnavailable);
+  const { did, error } = await runScenario({ observations: [{ ...old, pods: ['default/web'] }], uncordon });
   expect(did.at(-1)).toBe('give back');
   expect(error).toMatchObject({ message: expect.stringContaining('1 pod is left on it') });
 });

@@ -19,11 +19,11 @@ export interface ServingNode {
 
 export interface DrainPorts {
   /** Pauses reconciliation of the node. @throws CkeError StoreConflict if somebody else has already paused the node */
-  hold: (node: string) => Promise<void>;
+  pauseNode: (node: string) => Promise<void>;
   /** Resumes reconciliation of the node. */
-  giveBack: (node: string) => Promise<void>;
+  resumeNode: (node: string) => Promise<void>;
   /** Why this node must stay in service for now; undefined when it may be drained. */
-  whyNeeded: (node: string) => Promise<string | undefined>;
+  whyNotDrain: (node: string) => Promise<string | undefined>;
   /** Cordons the node, and tries once to evict each pod. */
   evict: (node: string) => Promise<Refusal[]>;
   observe: (node: string) => Promise<ServingNode>;
@@ -49,11 +49,11 @@ const recoverySeconds = 600;
  * @throws CkeError NotHealthy with the reason why a wait timed out
  */
 export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>, ports: DrainPorts): Promise<void> {
-  await ports.hold(node);
-  const untilNotNeeded = () =>
-    pollUntilClear(() => ports.whyNeeded(node), { ...recoveryLimits(ports, node), fix: 'cke-client status' });
+  await ports.pauseNode(node);
+  const waitUntilDrainable = () =>
+    pollUntilClear(() => ports.whyNotDrain(node), { ...recoveryLimits(ports, node), fix: 'cke-client status' });
   try {
-    await untilNotNeeded();
+    await waitUntilDrainable();
     ports.tell(`${node}: draining`);
     const fix =
       'make these pods evictable (relax their PodDisruptionBudget, or add replicas) or run kubectl delete pod; then repeat the command';
@@ -63,11 +63,11 @@ export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>
       fix,
     });
     // Check again: another control plane may have failed during the drain.
-    await untilNotNeeded();
+    await waitUntilDrainable();
   } catch (error) {
     // A failed uncordon is ignored: the drain is recorded, so reconcile uncordons the node once it is no longer paused.
     await ports.uncordon(node).catch(() => undefined);
-    await ports.giveBack(node);
+    await ports.resumeNode(node);
     throw error;
   }
   await upgrade();
@@ -75,7 +75,7 @@ export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>
   const fix = `${node} stays drained. When it is Ready: cke-client resume --node ${node}`;
   await pollUntilClear(() => whyNotUpgradedAndReady(node, ports), { ...recoveryLimits(ports, node), fix });
   await ports.uncordon(node);
-  await ports.giveBack(node);
+  await ports.resumeNode(node);
   ports.tell(`${node}: takes pods again`);
 }
 

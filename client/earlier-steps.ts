@@ -25,11 +25,11 @@ export async function waitForStepsBeforePause(
     const client = await connect();
     const first = await queryOperationSnapshot(client, cluster);
     for (
-      let now = first, printed = '';
-      mayEarlierStepsRun(first, now);
-      now = await queryOperationSnapshot(client, cluster)
+      let current = first, printed = '';
+      mayEarlierStepsRun(first, current);
+      current = await queryOperationSnapshot(client, cluster)
     ) {
-      const steps = now?.running.join(', ') ?? '';
+      const steps = current?.running.join(', ') ?? '';
       if (steps !== '' && steps !== printed)
         stderr.write(`${cluster}: waiting for running steps to finish: ${steps}\n`);
       printed = steps || printed;
@@ -47,9 +47,9 @@ export async function waitForStepsBeforePause(
  * counter increases only after a round is planned, so both `first.round` and the next round may have been planned before the pause. All
  * later rounds and operations were planned after the pause. Pure.
  */
-export function mayEarlierStepsRun(first: OperationSnapshot, now: OperationSnapshot): boolean {
-  if (first === undefined || now === undefined || now.since !== first.since) return false;
-  return now.round < first.round + 2;
+export function mayEarlierStepsRun(first: OperationSnapshot, current: OperationSnapshot): boolean {
+  if (first === undefined || current === undefined || current.since !== first.since) return false;
+  return current.round < first.round + 2;
 }
 
 async function queryOperationSnapshot(client: Client, cluster: string): Promise<OperationSnapshot> {

@@ -30,8 +30,14 @@ export async function issueAndPrintEtcdCertificate(
   const { serial, notAfter } = issued;
   const { commonName: user } = request;
   // The certificate is recorded before it is printed.
-  const given = { at: new Date().toISOString(), by: operatorName(session), user, groups: [], opens: 'etcd' as const };
-  await session.store().issued.append(cluster, { ...given, serial, notAfter });
+  const issuance = {
+    at: new Date().toISOString(),
+    by: operatorName(session),
+    user,
+    groups: [],
+    opens: 'etcd' as const,
+  };
+  await session.store().issued.append(cluster, { ...issuance, serial, notAfter });
   const endpoints = controlPlanes(declaration).map(({ address }) => `https://${endpoint(address, ports.etcdClient)}`);
   stdout.write(`${JSON.stringify({ endpoints, user, ca, cert: certificate, key: privateKey, notAfter }, null, 2)}\n`);
   if (stdout.isTTY)

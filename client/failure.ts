@@ -58,8 +58,8 @@ function isWrapper(error: unknown): error is Error {
 
 /** Workers put the error code into the failure's type, the message into its message, and all other fields into its details. */
 function applicationComplaint(failure: ApplicationFailure): Complaint {
-  const [rest] = failure.details ?? [];
-  if (isComplaintDetails(rest)) return { ...rest, message: failure.message };
+  const [details] = failure.details ?? [];
+  if (isComplaintDetails(details)) return { ...details, message: failure.message };
   return unexpected(failure.message);
 }
 
@@ -138,8 +138,8 @@ const grpcComplaints: Record<number, (details: string) => Complaint> = {
 function grpcComplaint(error: unknown): Complaint | undefined {
   const inner = error instanceof ServiceError ? error.cause : error;
   if (!isGrpcServiceError(inner)) return undefined;
-  const make = grpcComplaints[inner.code];
-  return make === undefined ? unexpected(`Temporal: ${inner.details}`) : make(firstLine(inner.details));
+  const toComplaint = grpcComplaints[inner.code];
+  return toComplaint === undefined ? unexpected(`Temporal: ${inner.details}`) : toComplaint(firstLine(inner.details));
 }
 
 const fileWriteSyscalls = /^(?:open|write|mkdir|rename|symlink|unlink|rm|rmdir|copyfile)$/u;

@@ -8,10 +8,10 @@ import { askPerson, canAsk } from './terminal.ts';
 vi.mock('./look.ts');
 vi.mock('./terminal.ts');
 
-const line = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA';
+const hostKey = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA';
 
-function declared(nodes: string[], more = '') {
-  const parsing = parseDeclaration(`${more}
+function declared(nodes: string[], extraYaml = '') {
+  const parsing = parseDeclaration(`${extraYaml}
 name: demo
 kubernetes_version: 1.36.0
 service_subnet: 10.96.0.0/16
@@ -20,17 +20,19 @@ nodes: [${nodes.join(', ')}]
   if (parsing.outcome === 'refused') throw new Error(parsing.problems.map(({ hint }) => hint).join());
   return parsing.declaration;
 }
-const controlPlane = (number: number, more = '') =>
-  `{ address: 10.0.0.${number}, hostname: cp-${number}, user: cke, control_plane: true${more} }`;
+const controlPlane = (number: number, extraFields = '') =>
+  `{ address: 10.0.0.${number}, hostname: cp-${number}, user: cke, control_plane: true${extraFields} }`;
 const nodes = [controlPlane(1), controlPlane(2), controlPlane(3), '{ address: 10.0.0.9, user: cke }'];
-const three = declared(nodes);
-const strict = declared(nodes, 'ssh: { require_host_keys: true }');
+const threeControlPlanes = declared(nodes);
+const requiringHostKeys = declared(nodes, 'ssh: { require_host_keys: true }');
 
 /** The host key of cp-1 is already pinned. Running a plan pins the key of cp-2; cp-3 is unreachable. */
 const pinned = new Set<string>();
 const session = {
   temporal: async () => ({}),
-  store: () => ({ hostKeys: { get: async (_: string, address: string) => (pinned.has(address) ? line : undefined) } }),
+  store: () => ({
+    hostKeys: { get: async (_: string, address: string) => (pinned.has(address) ? hostKey : undefined) },
+  }),
 } as unknown as Session;
 
 beforeEach(() => {
@@ -44,7 +46,8 @@ beforeEach(() => {
 });
 afterEach(() => vi.resetAllMocks());
 
-const confirm = (wished = three, accepted?: typeof three) => confirmHostKeys(session, { text: '', wished, accepted });
+const confirm = (proposed = threeControlPlanes, accepted?: typeof threeControlPlanes) =>
+  confirmHostKeys(session, { text: '', wished: proposed, accepted });
 
 test('the user is asked to confirm the fingerprint of each new control plane that answers', async () => {
   vi.mocked(askPerson).mockResolvedValue('yes');
@@ -62,11 +65,11 @@ test.each(['no', ''])('the answer %j stops the apply', async (answer) => {
 
 test.each([
   ['there is no terminal', async () => vi.mocked(canAsk).mockReturnValue(false), confirm],
-  ['no control plane is new', async () => undefined, () => confirm(three, three)],
+  ['no control plane is new', async () => undefined, () => confirm(threeControlPlanes, threeControlPlanes)],
   [
     'the key is declared',
     async () => undefined,
-    () => confirm(declared([controlPlane(1, `, ssh: { host_key: ${line} }`)])),
+    () => confirm(declared([controlPlane(1, `, ssh: { host_key: ${hostKey} }`)])),
   ],
 ])('there is no prompt if %s', async (_, prepare, act) => {
   await prepare();
@@ -76,12 +79,12 @@ test.each([
 });
 
 describe('ssh.require_host_keys', () => {
-  const withYes = (wished: typeof three, accepted?: typeof three) =>
-    confirmHostKeys(session, { text: '', wished, accepted, answer: 'yes' });
+  const confirmWithYes = (proposed: typeof threeControlPlanes, accepted?: typeof threeControlPlanes) =>
+    confirmHostKeys(session, { text: '', wished: proposed, accepted, answer: 'yes' });
 
   test.each([
-    ['with --yes', () => withYes(strict)],
-    ['without a terminal', () => (vi.mocked(canAsk).mockReturnValue(false), confirm(strict))],
+    ['with --yes', () => confirmWithYes(requiringHostKeys)],
+    ['without a terminal', () => (vi.mocked(canAsk).mockReturnValue(false), confirm(requiringHostKeys))],
   ])('%s: new control planes are refused, and the error shows the host_key lines to add', async (_, act) => {
     await expect(act()).rejects.toMatchObject({
       complaint: {
@@ -96,24 +99,24 @@ describe('ssh.require_host_keys', () => {
 
   test('the user can still confirm the keys that servers present', async () => {
     vi.mocked(askPerson).mockResolvedValue('yes');
-    const known = controlPlane(3, `, ssh: { host_key: ${line} }`);
+    const known = controlPlane(3, `, ssh: { host_key: ${hostKey} }`);
     await confirm(declared([controlPlane(1), controlPlane(2), known], 'ssh: { require_host_keys: true }'));
     expect(askPerson).toHaveBeenCalledOnce();
   });
 
   test('the key of an unreachable node cannot be confirmed', async () => {
     vi.mocked(askPerson).mockResolvedValue('yes');
-    await expect(confirm(strict)).rejects.toThrow('nobody has seen the SSH host keys of cp-3');
+    await expect(confirm(requiringHostKeys)).rejects.toThrow('nobody has seen the SSH host keys of cp-3');
     expect(askPerson).not.toHaveBeenCalled();
   });
 
   test('without this setting, --yes trusts the keys seen at first contact and does not wait to fetch them', async () => {
-    await withYes(three);
+    await confirmWithYes(threeControlPlanes);
     expect(askPlan).not.toHaveBeenCalled();
   });
 
   test('existing control planes need no declared host key', async () => {
-    await expect(withYes(strict, three)).resolves.toBeUndefined();
+    await expect(confirmWithYes(requiringHostKeys, threeControlPlanes)).resolves.toBeUndefined();
     expect(askPlan).not.toHaveBeenCalled();
   });
 });

@@ -30,13 +30,13 @@ export async function confirmHostKeys(
 ): Promise<void> {
   const nodes = newControlPlanesWithoutHostKey({ accepted, wished });
   if (nodes.length === 0) return;
-  const asksNobody = answer === 'yes' || !canAsk();
-  if (asksNobody && !wished.ssh.require_host_keys) {
+  const skipsPrompt = answer === 'yes' || !canAsk();
+  if (skipsPrompt && !wished.ssh.require_host_keys) {
     stderr.write(`${wished.name}: ${trustOnFirstUseText(nodes)}\n`);
     return;
   }
   const keys = await pinNewHostKeys(session, { text, cluster: wished.name, nodes });
-  if (asksNobody) throw hostKeysRequired(nodes, keys);
+  if (skipsPrompt) throw hostKeysRequired(nodes, keys);
   const unreachable = nodes.filter(({ name }) => !keys.has(name));
   if (unreachable.length > 0 && wished.ssh.require_host_keys) throw unseenHostKeys(unreachable);
   if ((await askPerson(questionText(nodes, keys)))?.toLowerCase() === 'yes') return;

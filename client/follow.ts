@@ -37,7 +37,7 @@ interface FollowInput {
 
 async function pollUntilDone({ client, cluster, ticket, view, signal }: FollowInput): Promise<FollowResult> {
   let history: StepsByOperation = {};
-  const silence = createNoResponseTimer();
+  const noResponseTimer = createNoResponseTimer();
   let poll: Poll = { sample: { seen: 'queued' } };
   while (!signal.aborted) {
     poll = await pollAgain(client, cluster, poll);
@@ -52,14 +52,14 @@ async function pollUntilDone({ client, cluster, ticket, view, signal }: FollowIn
       };
     }
     view.show(sample);
-    if (sample.seen !== 'silence') silence.heard();
-    else if (silence.unheard() === 'give up') {
-      view.say(gaveUpWaitingText(cluster));
+    if (sample.seen !== 'silence') noResponseTimer.onResponse();
+    else if (noResponseTimer.onNoResponse() === 'give up') {
+      view.printLine(gaveUpWaitingText(cluster));
       return { ended: 'lost' };
     }
     await sleep(EVERY_MS, undefined, { signal }).catch(() => undefined);
   }
-  view.say(`Detached. The work goes on; look again with: cke-client status --watch --cluster ${cluster}`);
+  view.printLine(`Detached. The work goes on; look again with: cke-client status --watch --cluster ${cluster}`);
   return { ended: 'detached' };
 }
 
@@ -82,10 +82,10 @@ export function recordFinishedOperation(
   if (status === undefined) return history;
   const last = { finishedAt: status.lastFinishedAt ?? 'never', done: status.lastReport?.done ?? [] };
   const isFirst = Object.keys(history).length === 0;
-  const fresh = [status.lastWork ?? last, last].filter(({ finishedAt }) => !(finishedAt in history));
+  const unrecorded = [status.lastWork ?? last, last].filter(({ finishedAt }) => !(finishedAt in history));
   return {
     ...history,
-    ...Object.fromEntries(fresh.map(({ finishedAt, done }) => [finishedAt, isFirst ? 'old' : done])),
+    ...Object.fromEntries(unrecorded.map(({ finishedAt, done }) => [finishedAt, isFirst ? 'old' : done])),
   };
 }
 
@@ -109,8 +109,11 @@ interface Poll {
 async function pollAgain(client: Client, cluster: string, last: Poll): Promise<Poll> {
   try {
     const { run, retries } = await askOperation(client, cluster);
-    const known = run !== undefined && run === last.run ? last.status : undefined;
-    const [status, progress] = await Promise.all([known ?? askStatus(client, cluster), askProgress(client, cluster)]);
+    const cachedStatus = run !== undefined && run === last.run ? last.status : undefined;
+    const [status, progress] = await Promise.all([
+      cachedStatus ?? askStatus(client, cluster),
+      askProgress(client, cluster),
+    ]);
     if (status === undefined) throw workflowEnded(cluster);
     const begun = status.state === 'reconciling' && progress !== undefined;
     const sample: Sample = begun ? { seen: 'progress', progress, retries } : { seen: 'queued' };

@@ -15,12 +15,12 @@ export function withGlobalFlags(program: Command): Command {
  * accepts `--config`, even if it needs no settings, because a shell alias may add this flag to all commands.
  */
 function inheritFlags(command: Command): void {
-  for (let before = command.parent; before !== null; before = before.parent) {
-    for (const { long, name } of flagsSetOnCommandLine(before)) {
-      const has = command.options.some((option) => option.attributeName() === name);
-      if (!has && name !== 'config') command.error(`error: ${command.name()} has no option ${long}`);
-      if (has && command.getOptionValueSource(name) !== 'cli')
-        command.setOptionValueWithSource(name, before.getOptionValue(name), 'cli');
+  for (let ancestor = command.parent; ancestor !== null; ancestor = ancestor.parent) {
+    for (const { long, name } of flagsSetOnCommandLine(ancestor)) {
+      const hasOption = command.options.some((option) => option.attributeName() === name);
+      if (!hasOption && name !== 'config') command.error(`error: ${command.name()} has no option ${long}`);
+      if (hasOption && command.getOptionValueSource(name) !== 'cli')
+        command.setOptionValueWithSource(name, ancestor.getOptionValue(name), 'cli');
     }
   }
 }

@@ -44,8 +44,8 @@ test.each([
         return 'yes';
       }),
   ],
-])('nothing is written when %s', async (_, shown, prepare) => {
+])('nothing is written when %s', async (_, offeredKeys, prepare) => {
   prepare();
-  expect(await offerHostKeys({ file, text }, shown)).toBe('not written');
+  expect(await offerHostKeys({ file, text }, offeredKeys)).toBe('not written');
   expect(readFileSync(file, 'utf8')).not.toContain('host_key');
 });

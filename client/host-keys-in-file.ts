@@ -13,12 +13,12 @@ export async function offerHostKeys(
 ): Promise<'written' | 'not written'> {
   // Cloned machines share a host key, but a declaration may contain each key only once.
   const areUnique = new Set(keys.values()).size === keys.size;
-  const changed =
+  const newText =
     keys.size > 0 && areUnique && canAsk() && isFileUnchanged(file, text) ? declareHostKeys(text, keys) : undefined;
-  if (changed === undefined) return 'not written';
+  if (newText === undefined) return 'not written';
   const answer = await askPerson(hostKeysQuestion(keys, file));
   if (answer?.toLowerCase() !== 'yes' || !isFileUnchanged(file, text)) return 'not written';
-  return replaceText(file, changed);
+  return replaceText(file, newText);
 }
 
 /**

@@ -9,21 +9,22 @@ const manifest = '{"schemaVersion": 2, "manifests": []}';
 const digest = `sha256:${createHash('sha256').update(manifest).digest('hex')}`;
 
 /** A fake registry: `open/…` needs no authentication, `public/…` needs an anonymous token, and everything else needs a login. */
-function answer(request: IncomingMessage, response: ServerResponse): void {
+function serveRegistry(request: IncomingMessage, response: ServerResponse): void {
   const { pathname, searchParams } = new URL(request.url ?? '', registry());
-  const say = (status: number, text = '', headers = {}) => response.writeHead(status, headers).end(text);
+  const respond = (status: number, text = '', headers = {}) => response.writeHead(status, headers).end(text);
   if (pathname === '/token')
-    return void say(200, JSON.stringify({ token: `${searchParams.get('service')} ${searchParams.get('scope')}` }));
-  const [, part = '', name = ''] = /^\/v2\/(\w+)\/(\w+)\/manifests\/1\.0$/u.exec(pathname) ?? [];
-  if (!request.headers.accept?.includes('image.index') || name !== 'one') return void say(404);
-  const scope = `repository:${part}/one:pull`;
-  if (part === 'open' || (part === 'public' && request.headers.authorization === `Bearer mock ${scope}`))
-    return void say(200, manifest);
-  const challenge = part === 'public' ? `Bearer realm="${registry()}/token",service="mock",scope="${scope}"` : 'Basic';
-  say(401, '', { 'www-authenticate': challenge });
+    return void respond(200, JSON.stringify({ token: `${searchParams.get('service')} ${searchParams.get('scope')}` }));
+  const [, project = '', name = ''] = /^\/v2\/(\w+)\/(\w+)\/manifests\/1\.0$/u.exec(pathname) ?? [];
+  if (!request.headers.accept?.includes('image.index') || name !== 'one') return void respond(404);
+  const scope = `repository:${project}/one:pull`;
+  if (project === 'open' || (project === 'public' && request.headers.authorization === `Bearer mock ${scope}`))
+    return void respond(200, manifest);
+  const challenge =
+    project === 'public' ? `Bearer realm="${registry()}/token",service="mock",scope="${scope}"` : 'Basic';
+  respond(401, '', { 'www-authenticate': challenge });
 }
 
-const server = createServer(answer);
+const server = createServer(serveRegistry);
 const host = () => `127.0.0.1:${(server.address() as AddressInfo).port}`;
 const registry = () => `http://${host()}`;
 

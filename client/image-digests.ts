@@ -47,12 +47,12 @@ async function manifestOf(image: string): Promise<Buffer> {
   const url = manifestUrl(image);
   const headers = { accept: manifestTypes };
   const first = await fetchWithTimeout(url, headers);
-  const answer =
+  const response =
     first.status === 401
       ? await fetchWithTimeout(url, { ...headers, ...(await anonymousAuthorization(first)) })
       : first;
-  if (!answer.ok) throw new Error(`HTTP status ${answer.status}`);
-  return Buffer.from(await answer.arrayBuffer());
+  if (!response.ok) throw new Error(`HTTP status ${response.status}`);
+  return Buffer.from(await response.arrayBuffer());
 }
 
 const fetchWithTimeout = (url: string, headers: Record<string, string> = {}): Promise<Response> =>
@@ -73,8 +73,8 @@ async function anonymousAuthorization({ headers }: Response): Promise<{ authoriz
   const fields = [...challenge.matchAll(/(\w+)="([^"]*)"/gu)].map(([, name = '', value = '']) => [name, value]);
   const { realm, ...query } = Object.fromEntries(fields) as Record<string, string>;
   if (realm === undefined || !/^bearer /iu.test(challenge)) throw new Error('the registry requires a login');
-  const answer = await fetchWithTimeout(`${realm}?${new URLSearchParams(query).toString()}`);
-  if (!answer.ok) throw new Error(`the registry requires a login: HTTP status ${answer.status}`);
-  const { token, access_token } = (await answer.json()) as { token?: string; access_token?: string };
+  const response = await fetchWithTimeout(`${realm}?${new URLSearchParams(query).toString()}`);
+  if (!response.ok) throw new Error(`the registry requires a login: HTTP status ${response.status}`);
+  const { token, access_token } = (await response.json()) as { token?: string; access_token?: string };
   return { authorization: `Bearer ${token ?? access_token ?? ''}` };
 }

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 const module = new URL('interrupt.ts', import.meta.url).href;
 
 /** Runs `program` in a child process, sends the next signal each time it prints, and returns its exit code and signal. */
-async function endOf(program: string, signals: NodeJS.Signals[]) {
+async function exitStatusOf(program: string, signals: NodeJS.Signals[]) {
   const script = `import { exitOnSignals, abortOnCtrlC } from '${module}'; exitOnSignals(); ${program}`;
   const argv = ['--input-type=module', '--eval', `${script}; console.log('ready'); setInterval(() => {}, 1000);`];
   const child = spawn(execPath, argv, {
@@ -26,14 +26,14 @@ test.each<[NodeJS.Signals, number]>([
   ['SIGINT', 130],
   ['SIGTERM', 143],
 ])('the program handles %s and exits, as PID 1 of a container must', async (signal, code) => {
-  expect(await endOf('', [signal])).toEqual([code, null]);
+  expect(await exitStatusOf('', [signal])).toEqual([code, null]);
 });
 
 test('the first Ctrl-C stops watching, and the second exits the program', async () => {
   const watching = `abortOnCtrlC().addEventListener('abort', () => console.log('detached'))`;
-  expect(await endOf(watching, ['SIGINT', 'SIGINT'])).toEqual([130, null]);
+  expect(await exitStatusOf(watching, ['SIGINT', 'SIGINT'])).toEqual([130, null]);
 });
 
 test('after Ctrl-C, a watcher that waits for an unresponsive server does not keep the program running', async () => {
-  expect(await endOf('abortOnCtrlC()', ['SIGINT'])).toEqual([130, null]);
+  expect(await exitStatusOf('abortOnCtrlC()', ['SIGINT'])).toEqual([130, null]);
 });

@@ -14,8 +14,8 @@ export async function inventoryCluster(
 ): Promise<{ cluster: string; template: StoredTemplate }> {
   const { inventory } = session.store();
   const named = namedCluster(options);
-  const known = named === undefined ? undefined : await inventory.template(named);
-  if (named !== undefined && known !== undefined) return { cluster: named, template: known };
+  const namedTemplate = named === undefined ? undefined : await inventory.template(named);
+  if (named !== undefined && namedTemplate !== undefined) return { cluster: named, template: namedTemplate };
   const cluster = await chosenCluster(session, options);
   const template = await inventory.template(cluster);
   if (template !== undefined) return { cluster, template };

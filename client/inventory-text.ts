@@ -17,11 +17,11 @@ export function inventoryRunText(run: InventoryRun, cluster: string): string {
     return `Nothing is changed: ${message}\n  got    ${got}\n  want   ${want}\n  fix    ${fix}`;
   }
   const { machines, reasons, revision, withheld, repairs } = run;
-  const more = reasons.length - maxReasonsShown;
+  const omitted = reasons.length - maxReasonsShown;
   return [
     `${count(machines, 'machine')} in the inventory: ${reasons.length === 0 ? 'nothing to change' : count(reasons.length, 'change')}`,
     ...reasons.slice(0, maxReasonsShown).map((reason) => `  ${reason}`),
-    ...(more > 0 ? [`  and ${more} more`] : []),
+    ...(omitted > 0 ? [`  and ${omitted} more`] : []),
     ...(revision === undefined
       ? []
       : [`Accepted as revision ${revision}. Next: cke-client status --watch --cluster ${cluster}`]),

@@ -8,15 +8,15 @@ import type { CheckResult } from './checks.ts';
 import { kmsChecks, pluginChecks, type KmsFacts } from './kms-checks.ts';
 
 const settled: EncryptionRecord = { generation: 1, settled: ['kms v2'] };
-const to3 = { to: 'kms v3', by: 'ann', since: '2026-01-01T00:00:00Z' } as const;
+const changeToV3 = { to: 'kms v3', by: 'ann', since: '2026-01-01T00:00:00Z' } as const;
 
-const begun: Rotation = {
+const rotationInProgress: Rotation = {
   stage: 'trust-both',
   from: 'root-1',
   to: 'root-2',
   by: 'ann@bastion',
-  startedAt: to3.since,
-  since: to3.since,
+  startedAt: changeToV3.since,
+  since: changeToV3.since,
   direction: 'forward',
   without: [],
   pods: 'ask',
@@ -29,7 +29,7 @@ interface Case extends Partial<Omit<KmsFacts, 'vault'>> {
   trust?: AuthorityTrust;
 }
 
-async function examine({
+async function runKmsChecks({
   encryption = vaultKmsEncryption,
   key = { latest: 3, oldest: 2 },
   drift,
@@ -49,11 +49,11 @@ async function examine({
 
 const complaints = (results: CheckResult[]) =>
   results.flatMap((one) => (one.state === 'bad' ? [`${one.check}: ${one.complaint.message}`] : []));
-const cures = (results: CheckResult[]) => results.flatMap((one) => (one.state === 'bad' ? [one.complaint.fix] : []));
+const fixes = (results: CheckResult[]) => results.flatMap((one) => (one.state === 'bad' ? [one.complaint.fix] : []));
 
 describe('the checks of Vault for the encryption provider kms', () => {
   test('a passing check reports which key versions can decrypt and which version the Secrets need', async () => {
-    expect(await examine({})).toEqual([
+    expect(await runKmsChecks({})).toEqual([
       { check: 'transit key', state: 'ok', detail: 'versions 2 to 3 can decrypt; Secrets need version 2' },
       { check: 'vault-kms login', state: 'ok', detail: 'accepts plugin certificates signed by their CA' },
     ]);
@@ -63,15 +63,15 @@ describe('the checks of Vault for the encryption provider kms', () => {
     ['never recorded', undefined],
     ['secretbox', { generation: 1, settled: ['secretbox key-1'] }],
   ])('Vault is not checked when another provider is declared and in use (%s)', async (_, record) => {
-    expect(await examine({ encryption: '{provider: secretbox}', record })).toEqual([]);
+    expect(await runKmsChecks({ encryption: '{provider: secretbox}', record })).toEqual([]);
   });
 
   test('Vault is checked when another provider is declared but Secrets still need Vault', async () => {
-    expect(await examine({ encryption: '{provider: secretbox}' })).toHaveLength(2);
+    expect(await runKmsChecks({ encryption: '{provider: secretbox}' })).toHaveLength(2);
   });
 
   test('the key check passes when kms is declared but no Secret has been encrypted yet', async () => {
-    const [first] = await examine({ record: undefined });
+    const [first] = await runKmsChecks({ record: undefined });
     expect(first).toMatchObject({ state: 'ok', detail: expect.stringContaining('no Secret needs the key yet') });
   });
 
@@ -79,36 +79,36 @@ describe('the checks of Vault for the encryption provider kms', () => {
     'the error %s is reported with its fix',
     async (code) => {
       const key = new CkeError({ code, message: 'it does not answer', fix: 'the cure', remedy: 'retry' });
-      const results = await examine({ key });
-      expect([complaints(results), cures(results)]).toEqual([['transit key: it does not answer'], ['the cure']]);
+      const results = await runKmsChecks({ key });
+      expect([complaints(results), fixes(results)]).toEqual([['transit key: it does not answer'], ['the cure']]);
     },
   );
 
   test('the check fails when Vault no longer decrypts with the key version that Secrets need', async () => {
-    const results = await examine({ key: { latest: 3, oldest: 3 } });
+    const results = await runKmsChecks({ key: { latest: 3, oldest: 3 } });
     expect(complaints(results)[0]).toMatch(/Secrets need version 2 of the transit key, but Vault refuses to decrypt/);
-    expect(cures(results)).toEqual(['vault write cke/prod/transit/keys/secrets/config min_decryption_version=2']);
+    expect(fixes(results)).toEqual(['vault write cke/prod/transit/keys/secrets/config min_decryption_version=2']);
   });
 
   test('the old key version is no longer required once it is being dropped', async () => {
-    const record: EncryptionRecord = { ...settled, change: { ...to3, stage: 'dropping' } };
-    expect(complaints(await examine({ record, key: { latest: 3, oldest: 3 } }))).toEqual([]);
+    const record: EncryptionRecord = { ...settled, change: { ...changeToV3, stage: 'dropping' } };
+    expect(complaints(await runKmsChecks({ record, key: { latest: 3, oldest: 3 } }))).toEqual([]);
   });
 
   test('the check fails when the transit key was recreated, and advises restoring Vault', async () => {
-    const results = await examine({ key: { latest: 1, oldest: 1 } });
+    const results = await runKmsChecks({ key: { latest: 1, oldest: 1 } });
     expect(complaints(results)).toEqual(['transit key: prod: Secrets were written with a different transit key']);
-    expect(cures(results)[0]).toMatch(/^restore Vault from a backup/);
+    expect(fixes(results)[0]).toMatch(/^restore Vault from a backup/);
   });
 
   test.each<[string, AuthorityTrust | undefined, RegExp]>([
     ['CA never rotated', undefined, /^cke-client init prod --kms-from CIDR/],
     ['rotation finished', { stage: 'settled', issuer: 'root-2' }, /^cke-client init prod --kms-from CIDR/],
-    ['rotation in progress', begun, /^the rotation of vault-kms will correct this/],
-  ])('the check fails when the plugin’s Vault login trusts the wrong CAs (%s)', async (_, trust, cure) => {
-    const results = await examine({ drift: 'it does not trust the CA root-2 yet', ...(trust && { trust }) });
+    ['rotation in progress', rotationInProgress, /^the rotation of vault-kms will correct this/],
+  ])('the check fails when the plugin’s Vault login trusts the wrong CAs (%s)', async (_, trust, fix) => {
+    const results = await runKmsChecks({ drift: 'it does not trust the CA root-2 yet', ...(trust && { trust }) });
     expect(complaints(results)).toEqual(['vault-kms login: prod: it does not trust the CA root-2 yet']);
-    expect(cures(results)[0]).toMatch(cure);
+    expect(fixes(results)[0]).toMatch(fix);
   });
 });
 

@@ -21,8 +21,8 @@ export interface KmsFacts {
 /** Checks Vault for the provider `kms`. Returns no results if neither the declaration nor any Secret needs that provider. */
 export async function kmsChecks(facts: KmsFacts): Promise<CheckResult[]> {
   const { declaration, record } = facts;
-  const needs = usesKmsProvider(declaration) || versionsNeeded(record).length > 0;
-  if (!needs) return [];
+  const needsVault = usesKmsProvider(declaration) || versionsNeeded(record).length > 0;
+  if (!needsVault) return [];
   return [
     await runCheck('transit key', () => checkTransitKey(facts)),
     await runCheck('vault-kms login', () => checkLogin(facts)),
@@ -35,29 +35,29 @@ async function checkTransitKey({ cluster, record, vault }: KmsFacts): Promise<st
   const key = await vault.transitKey({ cluster });
   const needed = versionsNeeded(record);
   requireVersions(cluster, { key, needed });
-  const uses =
+  const neededText =
     needed.length === 0 ? 'no Secret needs the key yet' : `Secrets need version ${needed.map(String).join(' and ')}`;
-  return `versions ${key.oldest} to ${key.latest} can decrypt; ${uses}`;
+  return `versions ${key.oldest} to ${key.latest} can decrypt; ${neededText}`;
 }
 
 function requireVersions(cluster: string, { key, needed }: { key: TransitKey; needed: number[] }): void {
-  const [least, most] = [Math.min(key.latest, ...needed), Math.max(0, ...needed)];
-  if (key.latest < most)
+  const [oldestNeeded, newestNeeded] = [Math.min(key.latest, ...needed), Math.max(0, ...needed)];
+  if (key.latest < newestNeeded)
     throw new CkeError({
       code: 'VaultFailed',
       message: `${cluster}: Secrets were written with a different transit key`,
       got: `the key's newest version is ${key.latest}`,
-      want: `version ${most}, which the Secrets refer to`,
+      want: `version ${newestNeeded}, which the Secrets refer to`,
       fix: 'restore Vault from a backup that has this version: no other key can decrypt the data that was encrypted with it',
       remedy: 'never',
     });
-  if (key.oldest > least)
+  if (key.oldest > oldestNeeded)
     throw new CkeError({
       code: 'VaultFailed',
-      message: `${cluster}: Secrets need version ${least} of the transit key, but Vault refuses to decrypt with that version`,
+      message: `${cluster}: Secrets need version ${oldestNeeded} of the transit key, but Vault refuses to decrypt with that version`,
       got: `min_decryption_version ${key.oldest}`,
-      want: `${least} or lower`,
-      fix: `vault write cke/${cluster}/transit/keys/secrets/config min_decryption_version=${least}`,
+      want: `${oldestNeeded} or lower`,
+      fix: `vault write cke/${cluster}/transit/keys/secrets/config min_decryption_version=${oldestNeeded}`,
       remedy: 'never',
     });
 }
@@ -67,11 +67,11 @@ async function checkLogin({ cluster, declaration: { trust }, vault }: KmsFacts):
   const drift = await vault.kmsLoginDrift({ cluster, ...(issuers && { issuers }) });
   if (drift === undefined)
     return `accepts plugin certificates signed by ${issuers === undefined ? 'their CA' : issuers.join(' and ')}`;
-  const isRotated = openRotations(trust).some(({ of }) => of === kmsPluginAuthority);
+  const isRotating = openRotations(trust).some(({ of }) => of === kmsPluginAuthority);
   throw new CkeError({
     code: 'VaultFailed',
     message: `${cluster}: ${drift}`,
-    fix: isRotated
+    fix: isRotating
       ? `the rotation of ${kmsPluginAuthority} will correct this; for its progress: cke-client status`
       : `cke-client init ${cluster} --kms-from CIDR, for each network that the control planes are in`,
     remedy: 'never',

@@ -26,8 +26,8 @@ const schema = z
 
 /** @throws CkeError InvalidRequest if the text is not a login file */
 export function readLoginFile(text: string, name: string): LoginFile {
-  const read = schema.safeParse(valueOf(text));
-  if (read.success) return read.data;
+  const parsed = schema.safeParse(valueOf(text));
+  if (parsed.success) return parsed.data;
   throw new CkeError({
     code: 'InvalidRequest',
     message: `${name}: this is not a login file`,

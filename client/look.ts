@@ -106,15 +106,15 @@ export async function askToWrite<Result = void>(client: Client, input: WriteForP
 
 async function runWorkflow<T>(
   client: Client,
-  question: { type: string; id: string; input: { cluster: string } },
+  request: { type: string; id: string; input: { cluster: string } },
 ): Promise<T> {
   await requireWorker(client);
-  const handle = await client.workflow.start<(input: { cluster: string }) => Promise<T>>(question.type, {
-    workflowId: `${question.id}/${randomUUID().slice(0, 8)}`,
+  const handle = await client.workflow.start<(input: { cluster: string }) => Promise<T>>(request.type, {
+    workflowId: `${request.id}/${randomUUID().slice(0, 8)}`,
     taskQueue,
-    args: [question.input],
+    args: [request.input],
     workflowExecutionTimeout: TIMEOUT_MS,
-    typedSearchAttributes: [{ key: searchAttributes.cluster, value: question.input.cluster }],
+    typedSearchAttributes: [{ key: searchAttributes.cluster, value: request.input.cluster }],
   });
   const result = client.connection.withDeadline(Date.now() + TIMEOUT_MS, () => handle.result());
   await Promise.race([result.catch(() => undefined), sleep(CHECK_AFTER_MS, undefined, { ref: false })]);
@@ -138,6 +138,6 @@ async function requireProgress(client: Client, handle: RunningWorkflow): Promise
 }
 
 function failureOf({ because, code, fix }: Retry): ApplicationFailure {
-  const rest = { code, remedy: 'retry', ...(fix !== undefined && { fix }) };
-  return ApplicationFailure.create({ message: because, type: code, details: [rest] });
+  const details = { code, remedy: 'retry', ...(fix !== undefined && { fix }) };
+  return ApplicationFailure.create({ message: because, type: code, details: [details] });
 }

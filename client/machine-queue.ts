@@ -61,11 +61,11 @@ const pollMilliseconds = 2_000;
 interface QueueWait {
   session: Session;
   names: string[];
-  look: () => Promise<QueuedMachine[]>;
+  listQueue: () => Promise<QueuedMachine[]>;
   /** Id of the workflow that records the request for a machine. */
   workflowId: (name: string) => string;
   /** The text to print for a machine that has left the queue without being cancelled. */
-  fate: (name: string) => Promise<string>;
+  outcomeText: (name: string) => Promise<string>;
 }
 
 /**
@@ -73,41 +73,47 @@ interface QueueWait {
  * @returns the machines that a person took out of the queue
  * @throws the error of a machine's workflow, if the machine is not in the queue and that workflow has failed
  */
-export async function waitForQueuedMachines({ session, names, look, workflowId, fate }: QueueWait): Promise<string[]> {
+export async function waitForQueuedMachines({
+  session,
+  names,
+  listQueue,
+  workflowId,
+  outcomeText,
+}: QueueWait): Promise<string[]> {
   const lastPrinted = new Map<string, string>();
   const printStage = (name: string, stage: string, because?: string) => {
     if (lastPrinted.get(name) !== stage)
       stderr.write(`${name}: ${stage}${because === undefined ? '' : ` (${because})`}\n`);
     lastPrinted.set(name, stage);
   };
-  const left = new Set(names);
-  const seen = new Set<string>();
+  const remaining = new Set(names);
+  const seenInQueue = new Set<string>();
   const cancelled: string[] = [];
   /** Whether to stop waiting for a machine that is not in the queue. False if the machine is still about to be added to the queue. */
-  const isSettled = async (name: string): Promise<boolean> => {
+  const isFinished = async (name: string): Promise<boolean> => {
     const client = await session.temporal();
     const state = await stateOfCampaign(client, workflowId(name));
-    if (state === 'running' && !seen.has(name)) {
+    if (state === 'running' && !seenInQueue.has(name)) {
       printStage(name, 'requested', 'no worker has picked up the request yet');
       return false;
     }
     if (state === 'cancelled') {
       cancelled.push(name);
       printStage(name, await cancelledByText(client, workflowId(name)));
-    } else if (seen.has(name)) printStage(name, await fate(name));
+    } else if (seenInQueue.has(name)) printStage(name, await outcomeText(name));
     return true;
   };
   for (;;) {
-    const queued = new Map((await look()).map((machine) => [machine.name, machine]));
-    for (const name of left) {
+    const queued = new Map((await listQueue()).map((machine) => [machine.name, machine]));
+    for (const name of remaining) {
       const machine = queued.get(name);
       if (machine) {
-        seen.add(name);
+        seenInQueue.add(name);
         printStage(name, machine.stage, machine.because);
-        if (machine.state === 'over') left.delete(name);
-      } else if (await isSettled(name)) left.delete(name);
+        if (machine.state === 'over') remaining.delete(name);
+      } else if (await isFinished(name)) remaining.delete(name);
     }
-    if (left.size === 0) return cancelled;
+    if (remaining.size === 0) return cancelled;
     await sleep(pollMilliseconds);
   }
 }

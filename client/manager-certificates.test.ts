@@ -10,10 +10,10 @@ test.each([
   [29, 'the certificate of etcd ends on 2026-01-30'],
   [-1, 'the certificate of etcd ended on 2025-12-31'],
 ])('a manager certificate gets a warning only when it is close to expiry or expired: %i days left', (days, because) => {
-  const found = certificateExpiryCheck([vault, { owner: 'etcd', notAfter: inDays(days) }], now);
+  const result = certificateExpiryCheck([vault, { owner: 'etcd', notAfter: inDays(days) }], now);
   const fix = expect.stringContaining('docs/manager-care.md') as string;
-  expect(found).toMatchObject({ state: 'ok', ...(because !== undefined && { warning: { because, fix } }) });
-  expect('warning' in found).toBe(because !== undefined);
+  expect(result).toMatchObject({ state: 'ok', ...(because !== undefined && { warning: { because, fix } }) });
+  expect('warning' in result).toBe(because !== undefined);
 });
 
 test('the certificate check is skipped when no server responds', () => {

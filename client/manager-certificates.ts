@@ -16,8 +16,8 @@ export async function checkManagerCertificates({ settings, person }: Session): P
   try {
     const found = await managerCertificates(settings, client);
     // A person's certificate is skipped: it expires within 30 days by design.
-    const judged = person === undefined ? found : found.filter(({ owner }) => owner !== client);
-    return certificateExpiryCheck(judged, Date.now());
+    const toCheck = person === undefined ? found : found.filter(({ owner }) => owner !== client);
+    return certificateExpiryCheck(toCheck, Date.now());
   } catch {
     return {
       check,
@@ -32,10 +32,10 @@ export function certificateExpiryCheck(certificates: readonly ManagerCertificate
   const [first] = certificates.toSorted((a, b) => a.notAfter.getTime() - b.notAfter.getTime());
   if (first === undefined)
     return { check, state: 'skipped', because: 'none of the manager’s servers presents a certificate' };
-  const left = first.notAfter.getTime() - now;
-  const end = `${left < 0 ? 'ended' : 'ends'} on ${first.notAfter.toISOString().slice(0, 10)}`;
+  const remainingMs = first.notAfter.getTime() - now;
+  const end = `${remainingMs < 0 ? 'ended' : 'ends'} on ${first.notAfter.toISOString().slice(0, 10)}`;
   const detail = `the manager's own certificates are valid; the earliest ${end}`;
-  if (left > renewalWindowMs) return { check, state: 'ok', detail };
+  if (remainingMs > renewalWindowMs) return { check, state: 'ok', detail };
   const because = `the certificate of ${withManagersAddresses(first.owner)} ${end}`;
   const fix = 'renew it on the manager: docs/manager-care.md, "Certificates of the manager"';
   return { check, state: 'ok', detail: because, warning: { because, fix } };

@@ -51,7 +51,7 @@ function declarationText(
     })),
     ...workers.map((address, index) => ({ address, hostname: `worker-${index + 1}`, user, ...ssh(address) })),
   ];
-  const compared =
+  const hostKeyComment =
     hostKeys.size === 0
       ? ''
       : `\n# host_key is the key that the server just presented. To verify it, run this on the server’s console:\n#   ${fingerprintCommand}`;
@@ -66,7 +66,7 @@ function declarationText(
 ${yaml({ name })}
 # cke-client versions lists the available versions. Upgrade one minor version at a time.
 ${yaml({ kubernetes_version: defaultKubernetesVersion })}
-# hostname is the node's name in Kubernetes. user is the SSH user, who must be root or in the group docker.${compared}
+# hostname is the node's name in Kubernetes. user is the SSH user, who must be root or in the group docker.${hostKeyComment}
 ${yaml({ nodes })}
 # Control planes receive the cluster's private keys. So apply trusts a new control plane only if you declare or confirm its host_key.
 ${yaml({ ssh: { require_host_keys: true } })}

@@ -19,13 +19,13 @@ export interface NewLogin {
 }
 
 /** Builds the files that a user's machine needs to connect to this manager: settings, a client certificate, Vault credentials and CAs. */
-export function newLogin({ context, certificate, credentials, ...how }: NewLogin): LoginFile {
-  const { settings } = how;
+export function newLogin({ context, certificate, credentials, ...connection }: NewLogin): LoginFile {
+  const { settings } = connection;
   const { tls } = settings.temporal;
   return {
     context,
     files: {
-      'cke.yaml': stringify(settingsFor(how), { lineWidth: 0 }),
+      'cke.yaml': stringify(settingsFor(connection), { lineWidth: 0 }),
       'client.crt': certificate.certificate,
       'client.key': certificate.privateKey,
       'etcd-ca.crt': readPemFile('etcd.ca_file', settings.etcd.ca_file),
@@ -46,29 +46,29 @@ export function newLogin({ context, certificate, credentials, ...how }: NewLogin
 /** Builds the settings for the user's machine. Paths are relative to the settings file. Settings that only a worker needs are left out. */
 function settingsFor({ settings, ssh, address }: Pick<NewLogin, 'settings' | 'ssh' | 'address'>): Settings {
   const { temporal, etcd, vault } = settings;
-  const at = (text: string) =>
+  const withHost = (text: string) =>
     address === undefined ? text : text.replace(/^([a-z]+:\/\/)?(\[[^\]]+\]|[^:/]+)/u, `$1${address}`);
-  const own = { cert_file: 'client.crt', key_file: 'client.key' };
+  const clientCertFiles = { cert_file: 'client.crt', key_file: 'client.key' };
   return {
     ...(ssh !== undefined && { ssh }),
     temporal: {
-      address: at(temporal.address),
+      address: withHost(temporal.address),
       namespace: temporal.namespace,
       ...(temporal.ui !== undefined && { ui: temporal.ui }),
-      ...(temporal.codec_server !== undefined && { codec_server: at(temporal.codec_server) }),
+      ...(temporal.codec_server !== undefined && { codec_server: withHost(temporal.codec_server) }),
       ...(temporal.tls && {
         tls: {
           ...(temporal.tls.ca_file !== undefined && { ca_file: 'temporal-ca.crt' }),
-          ...(temporal.tls.cert_file !== undefined && own),
+          ...(temporal.tls.cert_file !== undefined && clientCertFiles),
           ...(temporal.tls.server_name !== undefined && { server_name: temporal.tls.server_name }),
         },
       }),
     },
-    etcd: { endpoints: etcd.endpoints.map(at), ca_file: 'etcd-ca.crt', ...own },
+    etcd: { endpoints: etcd.endpoints.map(withHost), ca_file: 'etcd-ca.crt', ...clientCertFiles },
     vault: {
-      addresses: vault.addresses.map(at),
+      addresses: vault.addresses.map(withHost),
       ...(vault.ca_file !== undefined && { ca_file: 'vault-ca.crt' }),
-      ...(vault.cert_file !== undefined && own),
+      ...(vault.cert_file !== undefined && clientCertFiles),
     },
     credentials_directory: 'credentials',
   };

@@ -5,18 +5,18 @@ const longestMilliseconds = 120_000;
 
 /** Measures how long requests have gone unanswered. Pure except for its clock. */
 export interface NoResponseTimer {
-  heard(): void;
+  onResponse(): void;
   /** Called when a request got no answer. Returns whether to try again. */
-  unheard(): 'try again' | 'give up';
+  onNoResponse(): 'try again' | 'give up';
 }
 
 export function createNoResponseTimer(clock: () => number = () => performance.now()): NoResponseTimer {
   let since: number | undefined;
   return {
-    heard() {
+    onResponse() {
       since = undefined;
     },
-    unheard() {
+    onNoResponse() {
       since ??= clock();
       return clock() - since < longestMilliseconds ? 'try again' : 'give up';
     },

@@ -51,9 +51,9 @@ export function parsePositiveInteger(text: string): number {
 /** Converts a `--ttl` value, such as `30m`, `2h`, `1h30m` or `30d`, to hours. */
 export function durationHours(text: string): number {
   const [, days = 0, hours = 0, minutes = 0] = /^(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?$/u.exec(text) ?? [];
-  const all = Number(days) * 24 + Number(hours) + Number(minutes) / 60;
-  if (all <= 0) throw new InvalidArgumentError('want a duration such as 30m, 2h, 1h30m or 30d.');
-  return all;
+  const totalHours = Number(days) * 24 + Number(hours) + Number(minutes) / 60;
+  if (totalHours <= 0) throw new InvalidArgumentError('want a duration such as 30m, 2h, 1h30m or 30d.');
+  return totalHours;
 }
 
 /** Converts the lifetime of a kubeconfig to hours, and refuses more than 48 hours. */

@@ -61,14 +61,14 @@ const NO_BORDERS = Object.fromEntries(
  */
 export function table({ columns, rows: given }: Rows, width: number = stdout.columns ?? 0): string {
   const rows = given.map((row) => row.map(measurableText));
-  const widest = columns.map((column, index) =>
+  const columnWidths = columns.map((column, index) =>
     rows.reduce((most, row) => Math.max(most, widthOf(row[index] ?? '')), column.length),
   );
-  const last = lastColumnWidth({ widest, rows }, width);
-  if (last === 'too narrow') return rows.map((row) => rowAsBlock(columns, row)).join('\n\n');
-  const lines = [columns.map((column) => column.toUpperCase()), ...rows].map((row) => padCells(row, widest));
+  const wrapWidth = lastColumnWidth({ widest: columnWidths, rows }, width);
+  if (wrapWidth === 'too narrow') return rows.map((row) => rowAsBlock(columns, row)).join('\n\n');
+  const lines = [columns.map((column) => column.toUpperCase()), ...rows].map((row) => padCells(row, columnWidths));
   const parts = Array.from({ length: Math.ceil(lines.length / rowsAtOnce) }, (_, part) =>
-    drawTablePart(lines.slice(part * rowsAtOnce, (part + 1) * rowsAtOnce), last),
+    drawTablePart(lines.slice(part * rowsAtOnce, (part + 1) * rowsAtOnce), wrapWidth),
   );
   return trimmedLines(parts.join('\n'));
 }
@@ -77,16 +77,19 @@ export function table({ columns, rows: given }: Rows, width: number = stdout.col
 const rowsAtOnce = 50;
 
 /** Pads all cells except the last to the width of their columns, so that separately drawn parts of a table line up. */
-const padCells = (row: string[], widest: number[]): string[] =>
+const padCells = (row: string[], columnWidths: number[]): string[] =>
   row.map((cell, index) =>
-    index === widest.length - 1 ? cell : cell + ' '.repeat((widest[index] ?? 0) - widthOf(cell)),
+    index === columnWidths.length - 1 ? cell : cell + ' '.repeat((columnWidths[index] ?? 0) - widthOf(cell)),
   );
 
-function drawTablePart(rows: string[][], last: number | undefined): string {
+function drawTablePart(rows: string[][], wrapWidth: number | undefined): string {
   const part = new Table({
     chars: { ...NO_BORDERS, middle: '  ' },
     style: { head: [], border: [], 'padding-left': 0, 'padding-right': 0 },
-    ...(last !== undefined && { colWidths: [...(rows[0] ?? []).slice(1).map(() => null), last], wordWrap: true }),
+    ...(wrapWidth !== undefined && {
+      colWidths: [...(rows[0] ?? []).slice(1).map(() => null), wrapWidth],
+      wordWrap: true,
+    }),
   });
   part.push(...rows);
   return part.toString();
@@ -104,8 +107,8 @@ function lastColumnWidth(
   { widest, rows }: { widest: number[]; rows: string[][] },
   width: number,
 ): number | 'too narrow' | undefined {
-  const others = widest.slice(0, -1).reduce((sum, column) => sum + column + 2, 0);
-  const room = width - others - 1;
+  const otherColumnsWidth = widest.slice(0, -1).reduce((sum, column) => sum + column + 2, 0);
+  const room = width - otherColumnsWidth - 1;
   if (width === 0 || room >= (widest.at(-1) ?? 0)) return undefined;
   const words = rows.flatMap((row) => (row.at(-1) ?? '').split(/\s/u));
   const longestWord = words.reduce((most, word) => Math.max(most, widthOf(word)), 0);
@@ -123,10 +126,10 @@ function trimmedLines(text: string): string {
 export function duration(milliseconds: number): string {
   const seconds = milliseconds / 1000;
   if (seconds < 59.95) return `${seconds.toFixed(1)} s`;
-  const whole = Math.round(seconds);
-  if (whole < 3600) return twoUnitsText(whole, { unit: 60, names: ['min', 's'] });
-  if (whole < 86_400) return twoUnitsText(Math.round(whole / 60), { unit: 60, names: ['h', 'min'] });
-  return twoUnitsText(Math.round(whole / 3600), { unit: 24, names: ['d', 'h'] });
+  const roundedSeconds = Math.round(seconds);
+  if (roundedSeconds < 3600) return twoUnitsText(roundedSeconds, { unit: 60, names: ['min', 's'] });
+  if (roundedSeconds < 86_400) return twoUnitsText(Math.round(roundedSeconds / 60), { unit: 60, names: ['h', 'min'] });
+  return twoUnitsText(Math.round(roundedSeconds / 3600), { unit: 24, names: ['d', 'h'] });
 }
 
 function twoUnitsText(amount: number, { unit, names }: { unit: number; names: [string, string] }): string {

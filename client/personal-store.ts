@@ -25,16 +25,16 @@ export function personalStore(store: Store, { person, temporal }: User): Store {
       resources: { ...resources, change: (cluster, change) => resources.change(cluster, { ...change, by }) },
     };
 
-  const write = async <Result = void>(order: WriteForPersonInput): Promise<Result> =>
-    askToWrite(await temporal(), order);
+  const write = async <Result = void>(input: WriteForPersonInput): Promise<Result> =>
+    askToWrite(await temporal(), input);
 
   return {
     ...store,
     declarations: {
       ...declarations,
       async put(cluster, text, { expectedRevision: baseRevision = 0 }) {
-        const order = { write: 'declaration', cluster, text, baseRevision, by } as const;
-        return (await write<{ revision: number }>(order)).revision;
+        const input = { write: 'declaration', cluster, text, baseRevision, by } as const;
+        return (await write<{ revision: number }>(input)).revision;
       },
     },
     inventory: {

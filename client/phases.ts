@@ -63,15 +63,15 @@ export function applySample(
   const { track: heard, events } = noteConnectionRestored(track, at);
   if (sample.seen === 'queued') return { track: heard, events };
   const next = applyProgress(heard, sample.progress, at);
-  const tried = noteRetries(next.track, sample.retries ?? []);
-  return { track: tried.track, events: [...events, ...next.events, ...tried.events] };
+  const withRetries = noteRetries(next.track, sample.retries ?? []);
+  return { track: withRetries.track, events: [...events, ...next.events, ...withRetries.events] };
 }
 
 /** Emits one event for each distinct retry reason, however often the reason appears. */
 function noteRetries(track: PhaseTrack, retries: Retry[]): { track: PhaseTrack; events: ProgressEvent[] } {
-  const fresh = retries.filter(({ because }) => !track.retriesSaid.includes(because));
-  const retriesSaid = [...track.retriesSaid, ...fresh.map(({ because }) => because)];
-  return { track: { ...track, retriesSaid }, events: fresh.map((retry) => ({ kind: 'retrying', retry })) };
+  const newRetries = retries.filter(({ because }) => !track.retriesSaid.includes(because));
+  const retriesSaid = [...track.retriesSaid, ...newRetries.map(({ because }) => because)];
+  return { track: { ...track, retriesSaid }, events: newRetries.map((retry) => ({ kind: 'retrying', retry })) };
 }
 
 function noteConnectionLost(track: PhaseTrack, because: string, at: number) {
@@ -91,24 +91,24 @@ function applyProgress(
   at: number,
 ): { track: PhaseTrack; events: ProgressEvent[] } {
   const { track, events } = switchPhase(before, progress, at);
-  const fresh = progress.blockers.filter((blocker) => !track.blockersSaid.includes(blockerIdentity(blocker)));
+  const newBlockers = progress.blockers.filter((blocker) => !track.blockersSaid.includes(blockerIdentity(blocker)));
   const stepSince = Object.fromEntries(progress.running.map(({ step }) => [step, track.stepSince[step] ?? at]));
-  const begins = track.atWork === 'not yet' && progress.running.length > 0;
+  const phaseBegins = track.atWork === 'not yet' && progress.running.length > 0;
   const steps = progress.running.map(({ step }) => step);
   return {
     events: [
       ...events,
-      ...(begins ? [{ kind: 'phase-began' as const, phase: track.phase, at, steps }] : []),
-      ...fresh.map((blocker) => ({ kind: 'blocked' as const, blocker })),
+      ...(phaseBegins ? [{ kind: 'phase-began' as const, phase: track.phase, at, steps }] : []),
+      ...newBlockers.map((blocker) => ({ kind: 'blocked' as const, blocker })),
     ],
     track: {
       ...track,
-      ...(begins && { atWork: 'seen' as const }),
+      ...(phaseBegins && { atWork: 'seen' as const }),
       stepsDone: progress.doneCount ?? progress.done.length,
       stepSince,
       running: progress.running,
       waits: progress.waits,
-      blockersSaid: [...track.blockersSaid, ...fresh.map(blockerIdentity)],
+      blockersSaid: [...track.blockersSaid, ...newBlockers.map(blockerIdentity)],
     },
   };
 }
@@ -141,10 +141,10 @@ function blockerIdentity({ gate, node, component }: Blocker): string {
 
 /** Estimated milliseconds until the running steps end, based on how many nodes are done. Undefined while any step has no node done. */
 export function timeLeft({ running, stepSince }: PhaseTrack, at: number): number | undefined {
-  const left = running.map(({ step, done, of }) => {
+  const estimates = running.map(({ step, done, of }) => {
     const elapsed = at - (stepSince[step] ?? at);
     return done === 0 || elapsed === 0 ? undefined : (elapsed / done) * (of - done);
   });
-  if (left.length === 0 || left.some((one) => one === undefined)) return undefined;
-  return Math.max(...left.map((one) => one ?? 0));
+  if (estimates.length === 0 || estimates.some((one) => one === undefined)) return undefined;
+  return Math.max(...estimates.map((one) => one ?? 0));
 }

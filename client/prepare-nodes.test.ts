@@ -7,39 +7,39 @@ const noDocker: Lack = {
   cure: commands('apt-get update', 'apt-get install docker.io'),
 };
 const noPlugin: Lack = { what: 'containerd runs without its CRI plugin', cure: commands('sed …', 'restart') };
-const small: Lack = { what: 'it has 1024 MiB of memory', cure: advice('give it 1536 MiB') };
+const lowMemory: Lack = { what: 'it has 1024 MiB of memory', cure: advice('give it 1536 MiB') };
 
-interface Story {
+interface Scenario {
   /** For each node, the missing prerequisites that successive inspections find. The last result repeats. */
-  looks: Record<string, Lack[][]>;
+  inspections: Record<string, Lack[][]>;
   /** The user’s answers to successive prompts. */
   answers?: ('yes' | 'no')[];
-  fails?: string;
+  failingCommand?: string;
 }
 
-async function played({ looks, answers = ['yes', 'yes', 'yes'], fails }: Story) {
+async function runScenario({ inspections, answers = ['yes', 'yes', 'yes'], failingCommand }: Scenario) {
   const ran: string[] = [];
-  const told: string[] = [];
+  const output: string[] = [];
   const questions: string[] = [];
   const ports: PreparePorts = {
     look: async (node) => {
-      const left = looks[node] ?? [];
-      const lacks = (left.length > 1 ? left.shift() : left[0]) ?? [];
+      const remaining = inspections[node] ?? [];
+      const lacks = (remaining.length > 1 ? remaining.shift() : remaining[0]) ?? [];
       return lacks.length === 0 ? { state: 'ready' } : { state: 'lacking', lacks };
     },
     run: async (node, command) => {
       ran.push(`${node} ${command}`);
-      return command === fails ? 'exit code 100: no network' : undefined;
+      return command === failingCommand ? 'exit code 100: no network' : undefined;
     },
-    agree: async (question) => (questions.push(question), answers.shift() === 'yes'),
-    tell: (text) => void told.push(text),
+    confirm: async (question) => (questions.push(question), answers.shift() === 'yes'),
+    tell: (text) => void output.push(text),
   };
-  const nodes = await prepareNodes(Object.keys(looks), ports);
-  return { ran, told: told.join('\n'), questions, states: nodes.map(({ state }) => state) };
+  const nodes = await prepareNodes(Object.keys(inspections), ports);
+  return { ran, told: output.join('\n'), questions, states: nodes.map(({ state }) => state) };
 }
 
 test('there is no prompt when the nodes have all their prerequisites', async () => {
-  expect(await played({ looks: { a: [[]], b: [[]] } })).toEqual({
+  expect(await runScenario({ inspections: { a: [[]], b: [[]] } })).toEqual({
     ran: [],
     told: 'a, b: has all it needs',
     questions: [],
@@ -48,12 +48,14 @@ test('there is no prompt when the nodes have all their prerequisites', async () 
 });
 
 test('no command is run without confirmation', async () => {
-  const { ran, states } = await played({ looks: { a: [[noDocker]] }, answers: ['no'] });
+  const { ran, states } = await runScenario({ inspections: { a: [[noDocker]] }, answers: ['no'] });
   expect({ ran, states }).toEqual({ ran: [], states: ['lacking'] });
 });
 
 test('a problem that appears after an installation is fixed after a second prompt, and commands are printed as they run', async () => {
-  const { ran, told, questions, states } = await played({ looks: { a: [[noDocker], [noPlugin], []], b: [[]] } });
+  const { ran, told, questions, states } = await runScenario({
+    inspections: { a: [[noDocker], [noPlugin], []], b: [[]] },
+  });
   expect(ran).toEqual(['a apt-get update', 'a apt-get install docker.io', 'a sed …', 'a restart']);
   expect(questions).toEqual(['Run these as root on a?', 'Run these as root on a?']);
   expect(told).toContain('a # apt-get install docker.io');
@@ -61,9 +63,9 @@ test('a problem that appears after an installation is fixed after a second promp
 });
 
 test('a failed command aborts its own fix and is not retried, but the other fixes still run', async () => {
-  const { ran, told, states } = await played({
-    looks: { a: [[noDocker, noPlugin], [noDocker]] },
-    fails: 'apt-get update',
+  const { ran, told, states } = await runScenario({
+    inspections: { a: [[noDocker, noPlugin], [noDocker]] },
+    failingCommand: 'apt-get update',
   });
   expect(ran).toEqual(['a apt-get update', 'a sed …', 'a restart']);
   expect(told).toContain('a: the command failed: exit code 100: no network');
@@ -71,13 +73,13 @@ test('a failed command aborts its own fix and is not retried, but the other fixe
 });
 
 test('a problem that only a person can fix is listed, and no command is run', async () => {
-  const { ran, questions, told } = await played({ looks: { a: [[small]] } });
+  const { ran, questions, told } = await runScenario({ inspections: { a: [[lowMemory]] } });
   expect({ ran, questions }).toEqual({ ran: [], questions: [] });
   expect(told).toContain('give it 1536 MiB');
 });
 
 test('nodes with the same problems are listed together', () => {
-  const lacking: PrerequisiteCheck = { state: 'lacking', lacks: [noDocker, small] };
+  const lacking: PrerequisiteCheck = { state: 'lacking', lacks: [noDocker, lowMemory] };
   expect(
     prerequisitesText([
       { node: 'a', ...lacking },

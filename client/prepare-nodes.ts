@@ -14,7 +14,7 @@ export interface PreparePorts {
   look: (node: string) => Promise<PrerequisiteCheck>;
   /** Runs a command as root on a node. Returns the error text if the command failed, otherwise undefined. */
   run: (node: string, command: string) => Promise<string | undefined>;
-  agree: (question: string) => Promise<boolean>;
+  confirm: (question: string) => Promise<boolean>;
   /** Prints a message for the user. */
   tell: (text: string) => void;
 }
@@ -26,20 +26,20 @@ export interface PreparePorts {
 export async function prepareNodes(
   names: string[],
   ports: PreparePorts,
-  kinds: readonly Cure['by'][] = ['commands'],
+  fixKinds: readonly Cure['by'][] = ['commands'],
 ): Promise<PreparedNode[]> {
   const nodes = names.map((name) => ({ name, tried: new Set<string>(), ran: [] as string[] }));
   for (;;) {
-    const looks = await Promise.all(nodes.map(async (node) => ({ node, seen: await ports.look(node.name) })));
-    ports.tell(prerequisitesText(looks.map(({ node, seen }) => ({ node: node.name, ...seen }))));
-    const todo = looks
+    const checks = await Promise.all(nodes.map(async (node) => ({ node, seen: await ports.look(node.name) })));
+    ports.tell(prerequisitesText(checks.map(({ node, seen }) => ({ node: node.name, ...seen }))));
+    const todo = checks
       .map(({ node, seen }) => ({
         ...node,
-        cures: fixCommandsOf(seen, kinds).filter((cure) => !node.tried.has(cure.join('\n'))),
+        cures: fixCommandsOf(seen, fixKinds).filter((cure) => !node.tried.has(cure.join('\n'))),
       }))
       .filter(({ cures }) => cures.length > 0);
-    if (todo.length === 0 || !(await ports.agree(`Run these as root on ${todo.map(({ name }) => name).join(', ')}?`)))
-      return looks.map(({ node: { name, ran }, seen }) => ({ node: name, ran, ...seen }));
+    if (todo.length === 0 || !(await ports.confirm(`Run these as root on ${todo.map(({ name }) => name).join(', ')}?`)))
+      return checks.map(({ node: { name, ran }, seen }) => ({ node: name, ran, ...seen }));
     await Promise.all(todo.map((node) => runNodeFixes(node, ports)));
   }
 }
@@ -55,9 +55,9 @@ interface NodeToFix {
 
 /** Runs the fixes one after the other. A failed command aborts only the fix that it belongs to. */
 async function runNodeFixes({ name, tried, ran, cures }: NodeToFix, { run, tell }: PreparePorts): Promise<void> {
-  for (const cure of cures) {
-    tried.add(cure.join('\n'));
-    for (const command of cure) {
+  for (const fixCommands of cures) {
+    tried.add(fixCommands.join('\n'));
+    for (const command of fixCommands) {
       tell(`${name} # ${command}`);
       ran.push(command);
       const failure = await run(name, command);
@@ -68,20 +68,20 @@ async function runNodeFixes({ name, tried, ran, cures }: NodeToFix, { run, tell 
   }
 }
 
-function fixCommandsOf(seen: PrerequisiteCheck, kinds: readonly Cure['by'][]): (readonly string[])[] {
-  if (seen.state !== 'lacking') return [];
-  return seen.lacks.flatMap(({ cure }) => (cure.by !== 'person' && kinds.includes(cure.by) ? [cure.commands] : []));
+function fixCommandsOf(check: PrerequisiteCheck, kinds: readonly Cure['by'][]): (readonly string[])[] {
+  if (check.state !== 'lacking') return [];
+  return check.lacks.flatMap(({ cure }) => (cure.by !== 'person' && kinds.includes(cure.by) ? [cure.commands] : []));
 }
 
 /** Whether a node has to be drained before it can be fixed. */
-export function needsDrain(seen: PrerequisiteCheck): boolean {
-  return fixCommandsOf(seen, ['commands on a drained node']).length > 0;
+export function needsDrain(check: PrerequisiteCheck): boolean {
+  return fixCommandsOf(check, ['commands on a drained node']).length > 0;
 }
 
 /** Lists unmet requirements and the commands that fix them. Nodes with the same results are listed together. Pure. */
-export function prerequisitesText(looks: ({ node: string } & PrerequisiteCheck)[]): string {
-  const alike = Map.groupBy(looks, ({ node: _node, ...seen }) => JSON.stringify(seen));
-  return [...alike.values()]
+export function prerequisitesText(checks: ({ node: string } & PrerequisiteCheck)[]): string {
+  const byResult = Map.groupBy(checks, ({ node: _node, ...seen }) => JSON.stringify(seen));
+  return [...byResult.values()]
     .map((group) => {
       const [first] = group;
       return first === undefined ? '' : `${group.map(({ node }) => node).join(', ')}: ${prerequisiteCheckText(first)}`;
@@ -89,18 +89,18 @@ export function prerequisitesText(looks: ({ node: string } & PrerequisiteCheck)[
     .join('\n');
 }
 
-function prerequisiteCheckText(seen: PrerequisiteCheck): string {
-  switch (seen.state) {
+function prerequisiteCheckText(check: PrerequisiteCheck): string {
+  switch (check.state) {
     case 'ready':
       return 'has all it needs';
     case 'unknown':
-      return describeComplaint(seen.error);
+      return describeComplaint(check.error);
     case 'lacking':
-      return [count(seen.lacks.length, 'problem'), ...seen.lacks.flatMap(linesOf)].join('\n');
+      return [count(check.lacks.length, 'problem'), ...check.lacks.flatMap(linesOf)].join('\n');
   }
 }
 
 function linesOf({ what, cure }: Lack): string[] {
-  const where = cure.by === 'commands on a drained node' ? ' (needs a drained node: use --upgrade-runtime)' : '';
-  return [`  ${what}${where}`, ...cureLines(cure).map((line) => `      ${line}`)];
+  const drainNote = cure.by === 'commands on a drained node' ? ' (needs a drained node: use --upgrade-runtime)' : '';
+  return [`  ${what}${drainNote}`, ...cureLines(cure).map((line) => `      ${line}`)];
 }

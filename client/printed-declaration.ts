@@ -7,12 +7,12 @@ import { readYaml } from '../cluster/declaration/yaml-document.ts';
  * other fields. Any other text is returned unchanged.
  */
 export function unwrapValidateOutput(source: string | Uint8Array): string | Uint8Array {
-  const reading = readYaml(source);
-  if (reading.outcome === 'refused') return source;
-  const { outcome, declaration } = reading.value;
+  const parsed = readYaml(source);
+  if (parsed.outcome === 'refused') return source;
+  const { outcome, declaration } = parsed.value;
   if (outcome !== 'accepted' || !isMapping(declaration)) return source;
   const nodes = Array.isArray(declaration['nodes']) ? declaration['nodes'].filter(isMapping) : [];
-  const written = { ...declaration, nodes: nodes.map(({ name: _name, ...node }) => node) };
+  const withoutNodeNames = { ...declaration, nodes: nodes.map(({ name: _name, ...node }) => node) };
   // YAML 1.1 output quotes strings such as `yes`, which some parsers would otherwise read as booleans.
-  return stringify(written, { lineWidth: 0, version: '1.1' });
+  return stringify(withoutNodeNames, { lineWidth: 0, version: '1.1' });
 }

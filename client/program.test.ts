@@ -58,9 +58,9 @@ describe('an unknown command is reported, with a suggestion if a similar one exi
     ['contexts remov prod', "error: unknown command 'remov'\n(Did you mean remove?)"],
     ['help satus', "error: unknown command 'satus'\n(Did you mean status?)"],
     ['help xyzzyx', "error: unknown command 'xyzzyx'"],
-  ])('%s', async (line, says) => {
+  ])('%s', async (line, expectedError) => {
     vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     const call = program().parseAsync(line.split(' '), { from: 'user' });
-    await expect(call.finally(() => vi.restoreAllMocks())).rejects.toThrow(says);
+    await expect(call.finally(() => vi.restoreAllMocks())).rejects.toThrow(expectedError);
   });
 });

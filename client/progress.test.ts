@@ -27,7 +27,7 @@ const unreachable = {
 };
 
 /** Shows each `[seconds, sample]` pair on a fake screen at the given time, and returns the output. */
-function played(samples: [number, Sample][], terminal: 'terminal' | 'pipe'): string {
+function renderSamples(samples: [number, Sample][], terminal: 'terminal' | 'pipe'): string {
   let now = 0;
   let text = '';
   const screen = { write: (chunk: string) => (text += chunk), isTTY: terminal === 'terminal', columns: 60 };
@@ -40,19 +40,19 @@ function played(samples: [number, Sample][], terminal: 'terminal' | 'pipe'): str
   return text;
 }
 
-function progress(one: OperationProgress) {
+function progressSample(one: OperationProgress) {
   return { seen: 'progress' as const, progress: one };
 }
 
 describe('without a terminal', () => {
   test('each phase prints one line when it begins and another when it ends, with its duration and step count', () => {
-    const text = played(
+    const text = renderSamples(
       [
         [0, { seen: 'queued' }],
-        [1, progress(prepare)],
-        [2, progress(prepare)],
-        [4, progress(proxies)],
-        [5, progress({ ...proxies, done: [...proxies.done, 'run rivers on cp-1'] })],
+        [1, progressSample(prepare)],
+        [2, progressSample(prepare)],
+        [4, progressSample(proxies)],
+        [5, progressSample({ ...proxies, done: [...proxies.done, 'run rivers on cp-1'] })],
       ],
       'pipe',
     );
@@ -68,9 +68,9 @@ describe('without a terminal', () => {
   });
 
   test('a blocker and a lost connection are each printed once, and the reconnection is reported', () => {
-    const blocked = progress({ ...prepare, blockers: [unreachable] });
+    const blocked = progressSample({ ...prepare, blockers: [unreachable] });
     const silent: Sample = { seen: 'silence', because: 'Temporal cannot be reached' };
-    const text = played(
+    const text = renderSamples(
       [
         [1, blocked],
         [2, blocked],
@@ -86,13 +86,13 @@ describe('without a terminal', () => {
   });
 
   test('the step count and the duration start from zero when a new operation begins', () => {
-    const before = progress({ ...proxies, done: ['a', 'b', 'c'] });
-    const text = played(
+    const before = progressSample({ ...proxies, done: ['a', 'b', 'c'] });
+    const text = renderSamples(
       [
         [1, before],
         [2, before],
-        [3, progress(prepare)],
-        [4, progress({ ...prepare, done: ['d'] })],
+        [3, progressSample(prepare)],
+        [4, progressSample({ ...prepare, done: ['d'] })],
       ],
       'pipe',
     );
@@ -101,13 +101,13 @@ describe('without a terminal', () => {
   });
 
   test('a phase without steps is not printed', () => {
-    const idle = progress({ ...prepare, running: [] });
+    const idle = progressSample({ ...prepare, running: [] });
     expect(
-      played(
+      renderSamples(
         [
           [1, idle],
-          [2, progress({ ...proxies, done: [] })],
-          [3, progress({ ...idle.progress, phase: 'converged' })],
+          [2, progressSample({ ...proxies, done: [] })],
+          [3, progressSample({ ...idle.progress, phase: 'converged' })],
         ],
         'pipe',
       ),
@@ -116,8 +116,8 @@ describe('without a terminal', () => {
 
   test('the reason for retrying a step is printed once', () => {
     const retry = { because: 'Vault is sealed', code: 'VaultSealed', attempts: 2, steps: 1 };
-    const retrying = { ...progress(prepare), retries: [retry] };
-    const text = played(
+    const retrying = { ...progressSample(prepare), retries: [retry] };
+    const text = renderSamples(
       [
         [1, retrying],
         [2, { ...retrying, retries: [{ ...retry, attempts: 3 }] }],
@@ -129,8 +129,8 @@ describe('without a terminal', () => {
   });
 
   test('a long-running step prints its progress every 15 s', () => {
-    const text = played(
-      [1, 10, 17, 20, 33].map((at) => [at, progress(prepare)]),
+    const text = renderSamples(
+      [1, 10, 17, 20, 33].map((at) => [at, progressSample(prepare)]),
       'pipe',
     );
     expect(text.match(/1 of 3: prepare/gu)).toHaveLength(2);
@@ -138,10 +138,10 @@ describe('without a terminal', () => {
 });
 
 test('on a terminal, the current phase is redrawn in a single line that is never wider than the screen', () => {
-  const text = played(
+  const text = renderSamples(
     [
-      [1, progress(prepare)],
-      [2, progress(prepare)],
+      [1, progressSample(prepare)],
+      [2, progressSample(prepare)],
     ],
     'terminal',
   );
@@ -153,29 +153,29 @@ test('on a terminal, the current phase is redrawn in a single line that is never
 
 test('when many steps are running, only the first two are shown, and long titles are truncated', () => {
   const running = ['run rivers on cp-1', 'x'.repeat(200), 'c', 'd'].map((step) => ({ step, done: 0, of: 1 }));
-  const track = applySample(initialPhaseTrack, progress({ ...prepare, running }), 0).track;
+  const track = applySample(initialPhaseTrack, progressSample({ ...prepare, running }), 0).track;
   expect(progressLine(track, 1000)).toBe(`prepare  1.0 s  run rivers on cp-1 | ${'x'.repeat(99)}… and 2 more steps`);
 });
 
 test.each(['…', '…, ', '… → '])('a title that is truncated right after "%s" ends in one ellipsis', (end) => {
   const start = 'x'.repeat(99 - end.length);
   const running = [{ step: `${start}${end}and the rest`, done: 0, of: 1 }];
-  const track = applySample(initialPhaseTrack, progress({ ...prepare, running }), 0).track;
+  const track = applySample(initialPhaseTrack, progressSample({ ...prepare, running }), 0).track;
   expect(progressLine(track, 1000)).toBe(`prepare  1.0 s  ${start}…`);
 });
 
 test('between steps, the progress line shows what is being observed or waited for', () => {
-  const looking = applySample(initialPhaseTrack, progress({ ...prepare, running: [] }), 1000).track;
-  expect(progressLine(looking, 3000)).toBe('looking at the cluster  2.0 s');
+  const observing = applySample(initialPhaseTrack, progressSample({ ...prepare, running: [] }), 1000).track;
+  expect(progressLine(observing, 3000)).toBe('looking at the cluster  2.0 s');
   const waits = [{ on: 'w-1', because: 'its pods are being evicted' }];
-  const waiting = applySample(looking, progress({ ...prepare, running: [], waits }), 3000).track;
+  const waiting = applySample(observing, progressSample({ ...prepare, running: [], waits }), 3000).track;
   expect(progressLine(waiting, 3000)).toBe('waiting for w-1  2.0 s  its pods are being evicted');
 });
 
 test('the time left is shown when it can be estimated from the finished nodes', () => {
-  const first = applySample(initialPhaseTrack, progress(prepare), 1000).track;
-  const later = applySample(first, progress(prepare), 5000).track;
+  const first = applySample(initialPhaseTrack, progressSample(prepare), 1000).track;
+  const later = applySample(first, progressSample(prepare), 5000).track;
   expect(timeLeft(later, 5000)).toBe(8000);
   expect(progressLine(later, 5000)).toBe('prepare  4.0 s  about 8.0 s left  1 of 3: prepare cp-1, cp-2, cp-3');
-  expect(timeLeft(applySample(later, progress(proxies), 6000).track, 6500)).toBeUndefined();
+  expect(timeLeft(applySample(later, progressSample(proxies), 6000).track, 6500)).toBeUndefined();
 });

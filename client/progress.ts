@@ -24,7 +24,7 @@ export class ProgressView {
   readonly #began: number;
   #track: PhaseTrack = initialPhaseTrack;
   #frame = 0;
-  #saidAt = 0;
+  #lastPrintedAt = 0;
 
   constructor(screen: Output = stderr, clock: () => number = () => performance.now()) {
     this.#screen = screen;
@@ -41,31 +41,32 @@ export class ProgressView {
     const at = this.elapsed();
     const { track, events } = applySample(this.#track, sample, at);
     this.#track = track;
-    for (const event of events) this.#say(event);
+    for (const event of events) this.#printEvent(event);
     if (this.#screen.isTTY) this.#draw(at);
-    else if (at - this.#saidAt >= PROGRESS_LINE_MS) this.#line(this.#stamp(at) + progressLine(track, at));
+    else if (at - this.#lastPrintedAt >= PROGRESS_LINE_MS)
+      this.#writeLine(this.#timestamp(at) + progressLine(track, at));
   }
 
   /** Ends the current phase, and clears the status line. */
   end(): void {
     this.#clear();
-    for (const event of phaseEndedEvents(this.#track, this.#track.stepsDone, this.elapsed())) this.#say(event);
+    for (const event of phaseEndedEvents(this.#track, this.#track.stepsDone, this.elapsed())) this.#printEvent(event);
   }
 
   /** Prints a permanent line above the status line. */
-  say(text: string): void {
+  printLine(text: string): void {
     this.#clear();
-    this.#line(text);
+    this.#writeLine(text);
   }
 
-  #say(event: ProgressEvent): void {
+  #printEvent(event: ProgressEvent): void {
     if (event.kind === 'phase-began' && this.#screen.isTTY) return;
     this.#clear();
-    this.#line((this.#screen.isTTY ? '' : this.#stamp(this.elapsed())) + eventLine(event, this.#paint));
+    this.#writeLine((this.#screen.isTTY ? '' : this.#timestamp(this.elapsed())) + eventLine(event, this.#paint));
   }
 
-  #line(text: string): void {
-    this.#saidAt = this.elapsed();
+  #writeLine(text: string): void {
+    this.#lastPrintedAt = this.elapsed();
     this.#screen.write(`${text}\n`);
   }
 
@@ -78,7 +79,7 @@ export class ProgressView {
     if (this.#screen.isTTY) this.#screen.replaceLine('');
   }
 
-  #stamp(at: number): string {
+  #timestamp(at: number): string {
     return `[${(at / 1000).toFixed(1).padStart(6)} s] `;
   }
 }
@@ -113,8 +114,8 @@ function abbreviateSteps(steps: string[]): string {
     .map((step) =>
       step.length <= MAX_STEP_LENGTH ? step : `${step.slice(0, MAX_STEP_LENGTH - 1).replace(/…\W*$/u, '')}…`,
     );
-  const more = steps.length - shown.length;
-  return more === 0 ? shown.join(' | ') : `${shown.join(' | ')} and ${count(more, 'more step')}`;
+  const omitted = steps.length - shown.length;
+  return omitted === 0 ? shown.join(' | ') : `${shown.join(' | ')} and ${count(omitted, 'more step')}`;
 }
 
 export function eventLine(event: ProgressEvent, paint: Paint): string {

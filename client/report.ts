@@ -29,33 +29,33 @@ export function headline(
   { outcome, done, failed, blockers, waits, revision, pending = [], nextStep }: OperationReport,
   paint: Paint,
 ): string {
-  const idle = outcome === 'converged' ? 'nothing had to be done' : 'no step was done';
-  const steps = done.length === 0 ? idle : `${count(done.length, 'step')} done`;
-  const at = `revision ${revision}`;
+  const noStepsText = outcome === 'converged' ? 'nothing had to be done' : 'no step was done';
+  const steps = done.length === 0 ? noStepsText : `${count(done.length, 'step')} done`;
+  const revisionText = `revision ${revision}`;
   switch (outcome) {
     case 'converged':
-      return `${paint.green('converged')}: ${steps}; the cluster is as declared (${at})`;
+      return `${paint.green('converged')}: ${steps}; the cluster is as declared (${revisionText})`;
     case 'waiting':
-      return `${paint.yellow('waiting')}: ${steps}, ${waitedFor(waits.length, pending.length)} (${at})`;
+      return `${paint.yellow('waiting')}: ${steps}, ${waitedFor(waits.length, pending.length)} (${revisionText})`;
     case 'blocked':
-      return `${paint.yellow('blocked')}: ${steps}, ${count(blockers.length, 'blocker')} (${at})`;
+      return `${paint.yellow('blocked')}: ${steps}, ${count(blockers.length, 'blocker')} (${revisionText})`;
     case 'failed':
-      return `${paint.red('failed')}: ${steps}, ${count(failed.length, 'step')} failed (${at})`;
+      return `${paint.red('failed')}: ${steps}, ${count(failed.length, 'step')} failed (${revisionText})`;
     case 'paused': {
       const next = nextStep === undefined ? '' : `; next: ${nextStep}`;
       return `${paint.yellow('paused')}: ${steps}; nothing will change until you run: cke-client resume${next}`;
     }
     case 'destroyed':
-      return `${paint.red('destroyed')}: ${steps}${failed.length === 0 ? '' : `, ${count(failed.length, 'node')} not clean`} (${at})`;
+      return `${paint.red('destroyed')}: ${steps}${failed.length === 0 ? '' : `, ${count(failed.length, 'node')} not clean`} (${revisionText})`;
     case 'cancelled':
-      return `${paint.red('cancelled')}: ${steps}; it was stopped by a person in Temporal (${at})`;
+      return `${paint.red('cancelled')}: ${steps}; it was stopped by a person in Temporal (${revisionText})`;
   }
   return outcome satisfies never;
 }
 
 function waitedFor(waits: number, pending: number): string {
-  const asked = pending === 0 ? [] : [`${count(pending, 'step')} for a person to approve`];
-  return [...(waits === 0 ? [] : [`${count(waits, 'thing')} to wait for`]), ...asked].join(', ');
+  const approvals = pending === 0 ? [] : [`${count(pending, 'step')} for a person to approve`];
+  return [...(waits === 0 ? [] : [`${count(waits, 'thing')} to wait for`]), ...approvals].join(', ');
 }
 
 /** Formats a blocker's reason and code, with the fix on a separate line. */

@@ -147,10 +147,10 @@ async function queryIfRunning<T>(client: Client, query: () => Promise<T>): Promi
 export async function sendApprovalAnswer(
   client: Client,
   cluster: string,
-  { answer, ...judgement }: ApprovalAnswerInput & { answer: 'approve' | 'reject' },
+  { answer, ...input }: ApprovalAnswerInput & { answer: 'approve' | 'reject' },
 ): Promise<PendingApproval> {
   await requireWorker(client);
-  const options = { args: [judgement] as [ApprovalAnswerInput], updateId: randomUUID() };
+  const options = { args: [input] as [ApprovalAnswerInput], updateId: randomUUID() };
   return client.connection.withDeadline(Date.now() + ANSWER_MS, () =>
     client.workflow
       .getHandle(clusterWorkflowId(cluster))

@@ -26,11 +26,11 @@ const members: Survivor[] = [
 ];
 const snapshot = 's3://b/demo/2026-01-01T00-30-00-000Z-revision-4711.db';
 
-let [printed, told] = ['', ''];
+let [stdoutText, stderrText] = ['', ''];
 beforeEach(() => {
-  [printed, told] = ['', ''];
-  vi.spyOn(process.stdout, 'write').mockImplementation((part) => Boolean((printed += String(part))));
-  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((told += String(part))));
+  [stdoutText, stderrText] = ['', ''];
+  vi.spyOn(process.stdout, 'write').mockImplementation((part) => Boolean((stdoutText += String(part))));
+  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((stderrText += String(part))));
   vi.mocked(inSession).mockImplementation(async (_, command) => command(session));
   vi.mocked(askSurvivors).mockResolvedValue(members);
 });
@@ -40,7 +40,7 @@ afterEach(() => {
   process.exitCode = 0;
 });
 
-const run = (...words: string[]) => program().parseAsync(words, { from: 'user' });
+const run = (...args: string[]) => program().parseAsync(args, { from: 'user' });
 
 test('the preview shows the snapshot, what is lost, where the old data stay, and which machines are declared lost', () => {
   const source = { snapshot, at: '2026-01-01T00:30:00Z', revision: '4711' };
@@ -54,8 +54,14 @@ test('the preview shows the snapshot, what is lost, where the old data stay, and
 });
 
 test('if a member has newer data than the snapshot, the preview suggests etcd recover, which loses less', () => {
-  const textFor = (revision: string, left = members) =>
-    previewText({ cluster: 'demo', source: { snapshot, revision }, nodes: ['cp-1'], members: left, lost: ['cp-2'] });
+  const textFor = (revision: string, survivors = members) =>
+    previewText({
+      cluster: 'demo',
+      source: { snapshot, revision },
+      nodes: ['cp-1'],
+      members: survivors,
+      lost: ['cp-2'],
+    });
   expect(textFor('4711')).toContain('\n  cke-client etcd recover --from cp-1 --cluster demo --lost cp-2');
   expect(textFor('4812'), 'the snapshot is newer').not.toContain('etcd recover');
   expect(textFor('4711', [{ node: 'cp-1', data: 'gone' }])).not.toContain('etcd recover');
@@ -64,22 +70,22 @@ test('if a member has newer data than the snapshot, the preview suggests etcd re
 test.each([
   ['restore', [snapshot], { snapshot, at: '2026-01-01T00:30:00Z', revision: '4711' }],
   ['recover', ['--from', 'cp-1'], { member: 'cp-1' }],
-])('etcd %s --dry-run prints what would be done, and starts no workflow', async (command, words, source) => {
-  await run('etcd', command, ...words, '--dry-run', '--output', 'json');
-  expect(JSON.parse(printed)).toMatchObject({ cluster: 'demo', source, members });
+])('etcd %s --dry-run prints what would be done, and starts no workflow', async (command, args, source) => {
+  await run('etcd', command, ...args, '--dry-run', '--output', 'json');
+  expect(JSON.parse(stdoutText)).toMatchObject({ cluster: 'demo', source, members });
   expect(startCampaign).not.toHaveBeenCalled();
-  const named = command === 'restore' ? { place: snapshot } : { from: 'cp-1' };
+  const expectedQuery = command === 'restore' ? { place: snapshot } : { from: 'cp-1' };
   expect(
     vi.mocked(askSurvivors).mock.lastCall?.[1],
     'the worker is asked to check the source of the restore',
-  ).toMatchObject(named);
+  ).toMatchObject(expectedQuery);
 });
 
 test('the restore preview is printed before any confirmation is required', async () => {
   await expect(run('etcd', 'restore', snapshot, '--confirm', 'demo')).rejects.toThrow(
     'loses all changes since the snapshot',
   );
-  expect(told).toContain('Lost: everything written after');
+  expect(stderrText).toContain('Lost: everything written after');
   await expect(run('etcd', 'restore', snapshot, '--accept-loss', '--confirm', 'x')).rejects.toThrow(
     '--confirm x does not match',
   );

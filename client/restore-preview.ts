@@ -39,8 +39,8 @@ export async function previewRestore(
 ): Promise<RestorePreview> {
   const declaration = await acceptedDeclaration(session, cluster);
   const from = 'member' in source ? { from: source.member } : { place: source.snapshot };
-  const order = { cluster, by: operatorName(session), lost, ...from };
-  const members = await askSurvivors(await session.temporal(), order);
+  const query = { cluster, by: operatorName(session), lost, ...from };
+  const members = await askSurvivors(await session.temporal(), query);
   const parsed = 'snapshot' in source ? parseSnapshotName(source.snapshot) : {};
   return { cluster, source: { ...source, ...parsed }, nodes: controlPlaneNames(declaration), members, lost };
 }
@@ -69,10 +69,10 @@ function recoverySuggestion({ cluster, source, members, lost }: Omit<RestorePrev
   const best = intact.find(({ node }) => mayRecoverFrom(node, members).kind === 'allowed') ?? intact[0];
   if (best === undefined) return [];
   const { node } = best;
-  const more = lost.length === 0 ? '' : ` --lost ${lost.map(shellWord).join(' ')}`;
+  const lostFlag = lost.length === 0 ? '' : ` --lost ${lost.map(shellWord).join(' ')}`;
   return [
     `${node} still has its data. Recovering from it loses only the writes that ${node} has not received:`,
-    `  cke-client etcd recover --from ${shellWord(node)} --cluster ${cluster}${more}`,
+    `  cke-client etcd recover --from ${shellWord(node)} --cluster ${cluster}${lostFlag}`,
   ];
 }
 
@@ -84,8 +84,8 @@ function sourceText(source: DescribedSource): string {
 
 function lossText(source: DescribedSource, members: Survivor[]): string {
   if ('member' in source) return `writes that ${source.member} has not received`;
-  const all = `everything written after ${source.at ?? 'the snapshot'}`;
+  const text = `everything written after ${source.at ?? 'the snapshot'}`;
   const newest = members.map(({ revision = '0' }) => BigInt(revision)).reduce((a, b) => (a > b ? a : b), 0n);
   const revisions = newest - BigInt(source.revision ?? newest);
-  return revisions > 0n ? `${all}, at least ${revisions} revisions` : all;
+  return revisions > 0n ? `${text}, at least ${revisions} revisions` : text;
 }

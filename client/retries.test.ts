@@ -23,12 +23,12 @@ test('when several steps fail because Vault is sealed, the error is printed once
 });
 
 test('a failure without details, or without a message, is printed, too', () => {
-  const [told, late] = retriesOf([
+  const [noDetails, noMessage] = retriesOf([
     { activityType: { name: 'pullImages' }, attempt: 2, lastFailure: { message: 'first line\nsecond line' } },
     { activityType: { name: 'checkNode' }, attempt: 2, lastFailure: { message: '' } },
   ]);
-  expect(told && retryText(told)).toBe('first line (NotHealthy; tried once)');
-  expect(late && retryText(late)).toBe('checkNode did not end in time (NotHealthy; tried once)');
+  expect(noDetails && retryText(noDetails)).toBe('first line (NotHealthy; tried once)');
+  expect(noMessage && retryText(noMessage)).toBe('checkNode did not end in time (NotHealthy; tried once)');
 });
 
 test('no retry is reported when nothing has failed', () => {

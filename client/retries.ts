@@ -33,8 +33,10 @@ export async function askOperation(client: Client, cluster: string): Promise<Ope
   return client.connection.withDeadline(Date.now() + ASK_MS, async () => {
     const operation = await describeWorkflow(client, operationWorkflowId(cluster));
     const batches = (operation?.raw.pendingChildren ?? []).slice(0, MOST_BATCHES);
-    const parts = await Promise.all(batches.map(({ workflowId }) => describeWorkflow(client, workflowId ?? '')));
-    const pending = [operation, ...parts].flatMap((part) => part?.raw.pendingActivities ?? []);
+    const batchDescriptions = await Promise.all(
+      batches.map(({ workflowId }) => describeWorkflow(client, workflowId ?? '')),
+    );
+    const pending = [operation, ...batchDescriptions].flatMap((part) => part?.raw.pendingActivities ?? []);
     return {
       run: operation?.status.name === 'RUNNING' ? operation.runId : undefined,
       retries: retriesOf(await decryptActivityFailures(client, pending)),
@@ -78,15 +80,15 @@ type Payload = Parameters<typeof defaultPayloadConverter.fromPayload>[0];
 /** Returns the error's suggested fix, which the worker stores in the details of the Temporal failure. */
 function fixIn(payload: Payload | undefined): string | undefined {
   if (payload === undefined) return undefined;
-  const rest: unknown = defaultPayloadConverter.fromPayload(payload);
-  return typeof rest === 'object' && rest !== null && 'fix' in rest && typeof rest.fix === 'string'
-    ? rest.fix
+  const details: unknown = defaultPayloadConverter.fromPayload(payload);
+  return typeof details === 'object' && details !== null && 'fix' in details && typeof details.fix === 'string'
+    ? details.fix
     : undefined;
 }
 
 /** Formats a retry as one line. The suggested fix, if any, follows on a second line. */
 export function retryText({ because, code, fix, attempts, steps }: Retry): string {
-  const where = steps === 1 ? '' : `, in ${steps} steps`;
-  const line = `${because} (${code}; tried ${attempts === 1 ? 'once' : `${attempts} times`}${where})`;
+  const stepsText = steps === 1 ? '' : `, in ${steps} steps`;
+  const line = `${because} (${code}; tried ${attempts === 1 ? 'once' : `${attempts} times`}${stepsText})`;
   return fix === undefined ? line : `${line}\n    fix  ${fix}`;
 }

@@ -7,9 +7,9 @@ const run = new URL('run.ts', import.meta.url).pathname;
 
 test.each([['versions', '-o', 'json'], ['--help']])(
   'cke-client %s fails with a clear error when its output goes to a full disk',
-  (...words) => {
+  (...args) => {
     const full = openSync('/dev/full', 'w');
-    const { status, stderr } = spawnSync(execPath, [run, ...words], {
+    const { status, stderr } = spawnSync(execPath, [run, ...args], {
       stdio: ['ignore', full, 'pipe'],
       encoding: 'utf8',
     });

@@ -60,7 +60,7 @@ async function ensureBackupSchedule(
   const id = backupWorkflowId(cluster);
   if (wanted === undefined) return deleteSchedule(client, id);
   const spec = { cronExpressions: [wanted.schedule] };
-  const made = await createIfMissing(client, {
+  const outcome = await createIfMissing(client, {
     cluster,
     id,
     workflowType: 'backUpEtcd',
@@ -69,7 +69,7 @@ async function ensureBackupSchedule(
     details: workflowDescriptions.backup,
     note: `etcd_backup.schedule of the declaration: ${wanted.schedule} (UTC)`,
   });
-  if (made === 'there') await client.schedule.getHandle(id).update((before) => ({ ...before, spec }));
+  if (outcome === 'there') await client.schedule.getHandle(id).update((before) => ({ ...before, spec }));
 }
 
 /** Schedules a daily restore drill if backups are declared. An existing schedule is left unchanged, to keep manual edits. */
@@ -94,7 +94,7 @@ export async function ensureInventorySchedule(
 ): Promise<void> {
   const id = inventoryWorkflowId(cluster);
   const spec = { intervals: [{ every: `${everyMinutes} minutes` as const }] };
-  const made = await createIfMissing(client, {
+  const outcome = await createIfMissing(client, {
     cluster,
     id,
     workflowType: 'applyInventory',
@@ -103,7 +103,7 @@ export async function ensureInventorySchedule(
     details: workflowDescriptions.inventory,
     note: `inventory.every_minutes of the template: ${everyMinutes}`,
   });
-  if (made === 'there') await client.schedule.getHandle(id).update((before) => ({ ...before, spec }));
+  if (outcome === 'there') await client.schedule.getHandle(id).update((before) => ({ ...before, spec }));
 }
 
 export type InventorySchedule = { state: 'running'; next?: string } | { state: 'paused' | 'missing'; because: string };

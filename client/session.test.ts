@@ -8,16 +8,16 @@ import { inSession } from './session.ts';
 const directory = mkdtempSync(join(tmpdir(), 'cke-session-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const block = (kind: string) => `-----BEGIN ${kind}-----\nplanted\n-----END ${kind}-----\n`;
-const right = {
-  'ca.crt': block('CERTIFICATE'),
-  'client.crt': block('CERTIFICATE'),
-  'client.key': block('EC PRIVATE KEY'),
+const pemBlock = (kind: string) => `-----BEGIN ${kind}-----\nplanted\n-----END ${kind}-----\n`;
+const validFiles = {
+  'ca.crt': pemBlock('CERTIFICATE'),
+  'client.crt': pemBlock('CERTIFICATE'),
+  'client.key': pemBlock('EC PRIVATE KEY'),
 };
 
 /** Returns the error that a command prints when it connects to the management etcd with these TLS files. */
-async function saidOf(files: Record<string, string>): Promise<string> {
-  for (const [name, text] of Object.entries({ ...right, ...files })) writeFileSync(join(directory, name), text);
+async function errorFor(files: Record<string, string>): Promise<string> {
+  for (const [name, text] of Object.entries({ ...validFiles, ...files })) writeFileSync(join(directory, name), text);
   const etcd = {
     endpoints: ['https://127.0.0.1:1'],
     ca_file: 'ca.crt',
@@ -34,16 +34,16 @@ async function saidOf(files: Record<string, string>): Promise<string> {
 }
 
 test.each([
-  ['client.crt', block('PRIVATE KEY'), /etcd\.cert_file .* without a certificate[^]*got +private key\n/],
-  ['client.key', block('CERTIFICATE'), /etcd\.key_file .* without a private key[^]*got +certificate\n/],
+  ['client.crt', pemBlock('PRIVATE KEY'), /etcd\.cert_file .* without a certificate[^]*got +private key\n/],
+  ['client.key', pemBlock('CERTIFICATE'), /etcd\.key_file .* without a private key[^]*got +certificate\n/],
   ['client.key', '', /etcd\.key_file [^]*got +an empty file\n/],
   ['ca.crt', 'planted', /etcd\.ca_file [^]*got +no PEM file\n/],
 ])(
   '%s containing %j is refused before etcd is contacted, and the error names the setting and the file',
-  async (name, text, says) => {
-    const said = await saidOf({ [name]: text });
-    expect(said).toMatch(says);
-    expect(said).toContain(join(directory, name));
-    expect(said).not.toContain('planted');
+  async (name, text, expected) => {
+    const error = await errorFor({ [name]: text });
+    expect(error).toMatch(expected);
+    expect(error).toContain(join(directory, name));
+    expect(error).not.toContain('planted');
   },
 );

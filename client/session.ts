@@ -41,11 +41,11 @@ export async function inSession<T>(options: ConnectionOptions, command: (session
 
 function openSession(settings: Settings, person: Person | undefined): { session: Session; close: () => Promise<void> } {
   let client: Client | undefined;
-  let comparison: Promise<void> | undefined;
+  let versionCheck: Promise<void> | undefined;
   let store: Store | undefined;
   const connect = async () => {
     const connected = await connectTemporal(settings, session.vault(), operatorName({ person }));
-    comparison ??= warnOfWorkerVersion(connected);
+    versionCheck ??= warnOfWorkerVersion(connected);
     return connected;
   };
   const session: Session = {
@@ -57,7 +57,7 @@ function openSession(settings: Settings, person: Person | undefined): { session:
   };
   const close = async () => {
     store?.close();
-    await comparison;
+    await versionCheck;
     await client?.connection.close();
   };
   return { session, close };

@@ -43,19 +43,19 @@ afterAll(() => server.stop());
  */
 describe.concurrent('an API server that never responds', () => {
   const kubernetes = createKubernetes();
-  const draining = createDrainPorts(session as never, declaration);
+  const drainPorts = createDrainPorts(session as never, declaration);
 
   test.each<[string, () => Promise<unknown>]>([
     ['status, nodes, why and doctor, when probing one control plane', () => kubernetes.probe({ ...servers, address })],
     ['status and plan, when observing the cluster’s objects', () => kubernetes.observe({ ...servers, declaration })],
     ['resource set --wait', () => kubernetes.applyResource({ ...servers, object })],
     ['reconcile, which compares resources', () => kubernetes.listResources({ ...servers, kinds: [object] })],
-    ['nodes prepare --upgrade-runtime, when draining', () => draining.evict('worker-1')],
-    ['nodes prepare --upgrade-runtime, when observing the node', () => draining.observe('worker-1')],
-    ['nodes prepare --upgrade-runtime, when uncordoning', () => draining.uncordon('worker-1')],
-  ])('%s: a timeout is reported within the time limit', async (_, ask) => {
-    const late = new Promise((resolve) => setTimeout(resolve, limitMs, 'it still waits'));
-    const said = await Promise.race([ask().then(JSON.stringify, explainFailure), late]);
-    expect(said).toContain('no answer in time');
+    ['nodes prepare --upgrade-runtime, when draining', () => drainPorts.evict('worker-1')],
+    ['nodes prepare --upgrade-runtime, when observing the node', () => drainPorts.observe('worker-1')],
+    ['nodes prepare --upgrade-runtime, when uncordoning', () => drainPorts.uncordon('worker-1')],
+  ])('%s: a timeout is reported within the time limit', async (_, request) => {
+    const timeout = new Promise((resolve) => setTimeout(resolve, limitMs, 'it still waits'));
+    const outcome = await Promise.race([request().then(JSON.stringify, explainFailure), timeout]);
+    expect(outcome).toContain('no answer in time');
   });
 });

@@ -4,36 +4,36 @@ import type { SshKeyStage } from '../activities/vault/ssh-keys.ts';
 import { rotateSshKey, type SshKeyPorts } from './ssh-key.ts';
 
 /** A fake of Vault and of one server with its authorised SSH keys. */
-class Site implements SshKeyPorts {
+class FakeSshKeyPorts implements SshKeyPorts {
   vault: { used: string; next?: string; previous?: string } = { used: 'a' };
   authorised = new Set(['a']);
-  isAway = false;
-  calls = 0;
-  dies = Infinity;
+  isUnreachable = false;
+  killPointsPassed = 0;
+  killAt = Infinity;
 
-  /** Applies `change`. There is a numbered kill point before and after each change; the process is killed at point `dies`. */
+  /** Applies `change`. There is a numbered kill point before and after each change; the process is killed at point `killAt`. */
   private async step(change: () => void): Promise<void> {
-    if (this.calls++ === this.dies) throw new Error('killed');
+    if (this.killPointsPassed++ === this.killAt) throw new Error('killed');
     change();
-    if (this.calls++ === this.dies) throw new Error('killed');
+    if (this.killPointsPassed++ === this.killAt) throw new Error('killed');
   }
 
   stage = async (): Promise<SshKeyStage> => {
     const { next, previous } = this.vault;
     return previous === undefined ? (next === undefined ? 'settled' : 'authorising') : 'withdrawing';
   };
-  make = () =>
+  createNextKey = () =>
     this.step(() => {
       this.vault.next ??= 'b';
     });
-  use = () =>
+  switchToNextKey = () =>
     this.step(() => {
       const { used, next = used } = this.vault;
       this.vault = { used: next, previous: used };
     });
-  forget = () => this.step(() => void delete this.vault.previous);
-  onServers = async (change: 'authorise' | 'withdraw'): Promise<ServerOutcome[]> => {
-    if (this.isAway) return [{ server: 'cp-1', state: 'failed', because: 'cp-1 cannot be reached' }];
+  deletePreviousKey = () => this.step(() => void delete this.vault.previous);
+  updateServers = async (change: 'authorise' | 'withdraw'): Promise<ServerOutcome[]> => {
+    if (this.isUnreachable) return [{ server: 'cp-1', state: 'failed', because: 'cp-1 cannot be reached' }];
     await this.step(() => {
       const { next, previous } = this.vault;
       if (change === 'authorise' && next !== undefined) this.authorised.add(next);
@@ -41,35 +41,35 @@ class Site implements SshKeyPorts {
     });
     return [{ server: 'cp-1', state: 'done' }];
   };
-  tell = () => undefined;
+  log = () => undefined;
 }
 
 describe('rotating the SSH key', () => {
   test('the new key is used and the old key is removed', async () => {
-    const site = new Site();
-    expect(await rotateSshKey(site)).toMatchObject({ state: 'done' });
-    expect([site.vault, [...site.authorised]]).toEqual([{ used: 'b' }, ['b']]);
+    const ports = new FakeSshKeyPorts();
+    expect(await rotateSshKey(ports)).toMatchObject({ state: 'done' });
+    expect([ports.vault, [...ports.authorised]]).toEqual([{ used: 'b' }, ['b']]);
   });
 
   test.each([0, 1, 2, 3, 4, 5, 6, 7, 8])(
     'after a kill at point %i, the server still accepts the key in use, and rerunning the command completes the rotation',
-    async (dies) => {
-      const site = new Site();
-      site.dies = dies;
-      await expect(rotateSshKey(site)).rejects.toThrow('killed');
-      expect(site.authorised).toContain(site.vault.used);
-      site.dies = Infinity;
-      expect(await rotateSshKey(site)).toMatchObject({ state: 'done' });
-      expect([site.vault, [...site.authorised]]).toEqual([{ used: 'b' }, ['b']]);
+    async (killAt) => {
+      const ports = new FakeSshKeyPorts();
+      ports.killAt = killAt;
+      await expect(rotateSshKey(ports)).rejects.toThrow('killed');
+      expect(ports.authorised).toContain(ports.vault.used);
+      ports.killAt = Infinity;
+      expect(await rotateSshKey(ports)).toMatchObject({ state: 'done' });
+      expect([ports.vault, [...ports.authorised]]).toEqual([{ used: 'b' }, ['b']]);
     },
   );
 
   test('the old key stays in use while a server is unreachable', async () => {
-    const site = new Site();
-    site.isAway = true;
-    expect(await rotateSshKey(site)).toMatchObject({ state: 'authorising' });
-    expect([site.vault.used, [...site.authorised]]).toEqual(['a', ['a']]);
-    site.isAway = false;
-    expect(await rotateSshKey(site)).toMatchObject({ state: 'done' });
+    const ports = new FakeSshKeyPorts();
+    ports.isUnreachable = true;
+    expect(await rotateSshKey(ports)).toMatchObject({ state: 'authorising' });
+    expect([ports.vault.used, [...ports.authorised]]).toEqual(['a', ['a']]);
+    ports.isUnreachable = false;
+    expect(await rotateSshKey(ports)).toMatchObject({ state: 'done' });
   });
 });

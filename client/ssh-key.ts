@@ -3,11 +3,11 @@ import type { SshKeyStage } from '../activities/vault/ssh-keys.ts';
 
 export interface SshKeyPorts {
   stage: () => Promise<SshKeyStage>;
-  make: () => Promise<void>;
-  use: () => Promise<void>;
-  forget: () => Promise<void>;
-  onServers: (change: 'authorise' | 'withdraw') => Promise<ServerOutcome[]>;
-  tell: (line: string) => void;
+  createNextKey: () => Promise<void>;
+  switchToNextKey: () => Promise<void>;
+  deletePreviousKey: () => Promise<void>;
+  updateServers: (change: 'authorise' | 'withdraw') => Promise<ServerOutcome[]>;
+  log: (line: string) => void;
 }
 
 export interface SshKeyRotation {
@@ -22,23 +22,23 @@ export interface SshKeyRotation {
  */
 export async function rotateSshKey({
   stage,
-  make,
-  use,
-  forget,
-  onServers,
-  tell,
+  createNextKey,
+  switchToNextKey,
+  deletePreviousKey,
+  updateServers,
+  log,
 }: SshKeyPorts): Promise<SshKeyRotation> {
   if ((await stage()) !== 'withdrawing') {
-    await make();
-    tell('a new key is in Vault; adding it to the servers and testing it');
-    const servers = await onServers('authorise');
+    await createNextKey();
+    log('a new key is in Vault; adding it to the servers and testing it');
+    const servers = await updateServers('authorise');
     if (!isComplete(servers)) return { state: 'authorising', servers };
-    await use();
+    await switchToNextKey();
   }
-  tell('the new key is in use; removing the old key from the servers');
-  const servers = await onServers('withdraw');
+  log('the new key is in use; removing the old key from the servers');
+  const servers = await updateServers('withdraw');
   if (!isComplete(servers)) return { state: 'withdrawing', servers };
-  await forget();
+  await deletePreviousKey();
   return { state: 'done', servers };
 }
 

@@ -45,7 +45,7 @@ export function sshPreparePorts(
     }
   };
 
-  const runIn = async (name: string, command: string): Promise<string | undefined> => {
+  const runOnNode = async (name: string, command: string): Promise<string | undefined> => {
     const shell = await openShell(name);
     const { exitCode, output } = await shell.run(command).finally(() => shell.close());
     if (exitCode === 0) return undefined;
@@ -54,6 +54,6 @@ export function sshPreparePorts(
 
   return {
     look: (name) => checkNode(name).catch((error: unknown) => ({ state: 'unknown', error: complaintOf(error) })),
-    run: (name, command) => runIn(name, command).catch((error: unknown) => describeComplaint(complaintOf(error))),
+    run: (name, command) => runOnNode(name, command).catch((error: unknown) => describeComplaint(complaintOf(error))),
   };
 }

@@ -9,7 +9,7 @@ import { plain } from './paint.ts';
 import { statusText } from './status-text.ts';
 
 const now = Date.parse('2026-01-01T00:10:00Z');
-const look = { paint: plain, now };
+const context = { paint: plain, now };
 const report: OperationReport = {
   outcome: 'converged',
   rounds: 1,
@@ -48,7 +48,7 @@ const view: ClusterView = {
   dns: { cluster: { ready: 1, wanted: 2 }, nodes: { ready: 2, wanted: 2 } },
 };
 /** The cluster of `view`, but fully healthy. */
-const wellView: ClusterView = {
+const healthyView: ClusterView = {
   ...view,
   nodes: view.nodes.map((node) => ({ ...node, reachable: 'yes', ready: 'true' })),
   dns: { cluster: { ready: 2, wanted: 2 }, nodes: { ready: 2, wanted: 2 } },
@@ -65,10 +65,10 @@ const nodeWith = (change: Partial<ComponentView>): NodeView => ({
   components: [{ component: 'kube-scheduler', state: 'running', upSeconds: 9, health: 'healthy', ...change }],
 });
 
-const ofNode = { node: 'w-1', by: 'alice', at: '2026-01-01T00:00:00Z', because: 'as it says' };
-const ofMachine = { ...ofNode, machine: 'w-1', address: '10.0.0.21', machineType: 'a', operation: 'reset' };
+const rebootEntry = { node: 'w-1', by: 'alice', at: '2026-01-01T00:00:00Z', because: 'as it says' };
+const repairEntry = { ...rebootEntry, machine: 'w-1', address: '10.0.0.21', machineType: 'a', operation: 'reset' };
 
-const calm: ClusterSituation = {
+const idleSituation: ClusterSituation = {
   cluster: 'prod',
   at: '2026-01-01T00:10:00Z',
   revision: 3,
@@ -89,7 +89,7 @@ const calm: ClusterSituation = {
 };
 
 test('the status has a row for every node, and gives the reason why a node is unreachable', () => {
-  expect(statusText(calm, look)).toBe(
+  expect(statusText(idleSituation, context)).toBe(
     [
       'cluster    prod, declaration revision 3',
       'state      idle; checks the cluster every 1 min',
@@ -108,15 +108,18 @@ test('the status has a row for every node, and gives the reason why a node is un
 });
 
 test('a paused cluster shows who paused it, when and why, and how to resume', () => {
-  const text = statusText({ ...calm, paused: { by: 'bob@ops', because: 'disks', at: '2026-01-01T00:08:00Z' } }, look);
+  const text = statusText(
+    { ...idleSituation, paused: { by: 'bob@ops', because: 'disks', at: '2026-01-01T00:08:00Z' } },
+    context,
+  );
   expect(text).toContain('paused     by bob@ops 2 min ago: disks');
   expect(text).toContain('Next: cke-client resume');
 });
 
 test('anything that can’t be observed is listed as not known, and the exit code is 3', () => {
-  const { view: _view, ...blind } = calm;
-  const situation = { ...blind, unknown: ['nodes: no worker picked this up yet'] };
-  expect(statusText(situation, look)).toContain('Not known:\n  nodes: no worker picked this up yet');
+  const { view: _view, ...withoutView } = idleSituation;
+  const situation = { ...withoutView, unknown: ['nodes: no worker picked this up yet'] };
+  expect(statusText(situation, context)).toContain('Not known:\n  nodes: no worker picked this up yet');
   expect(statusExitCode(situation)).toBe(3);
 });
 
@@ -135,20 +138,20 @@ test.each<[question: string, change: Partial<ClusterView>, code: number]>([
   ['a component is healthy but has drifted', { nodes: [nodeWith({ drift: 'args changed' })] }, 0],
   ['a component is unhealthy', { nodes: [nodeWith({ health: 'unhealthy: /readyz answers 500' })] }, 3],
 ])('the exit code when the last operation converged and %s', (_, change, code) => {
-  expect(statusExitCode({ ...calm, view: { ...wellView, ...change } })).toBe(code);
+  expect(statusExitCode({ ...idleSituation, view: { ...healthyView, ...change } })).toBe(code);
 });
 
 test('the end of support is shown with the version to upgrade to, and the cluster still counts as healthy', () => {
   const support = supportOf({ major: 1, minor: 33, patch: 13 }, Date.parse('2026-12-18T17:00:00Z'));
-  const old = { ...calm, view: wellView, support };
-  expect(statusText(old, look)).toContain(
+  const unsupported = { ...idleSituation, view: healthyView, support };
+  expect(statusText(unsupported, context)).toContain(
     [
       'dns        2 of 2 CoreDNS, cache on 2 of 2 nodes',
       'version    support of Kubernetes 1.33 ended 173 days ago, on 2026-06-28',
       '    fix  kubernetes_version: 1.34.4  # one minor at a time',
     ].join('\n'),
   );
-  expect(statusExitCode(old)).toBe(0);
+  expect(statusExitCode(unsupported)).toBe(0);
 });
 
 test('a blocker is shown with its fix', () => {
@@ -159,8 +162,8 @@ test('a blocker is shown with its fix', () => {
     fix: 'vault operator unseal',
   };
   const blocked = { ...report, outcome: 'blocked' as const, blockers: [blocker] };
-  const situation = { ...calm, status: { ...calm.status!, lastReport: blocked } };
-  expect(statusText(situation, look)).toContain(
+  const situation = { ...idleSituation, status: { ...idleSituation.status!, lastReport: blocked } };
+  expect(statusText(situation, context)).toContain(
     'Blockers:\n  Vault is sealed (VaultSealed)\n    fix  vault operator unseal',
   );
   expect(statusExitCode(situation)).toBe(3);
@@ -168,12 +171,12 @@ test('a blocker is shown with its fix', () => {
 
 test('the latest backup is shown, and a failed backup needs attention', () => {
   const latest = { at: '2026-01-01T00:05:00Z', clusterId: 'c', revision: '4711', bytes: 21_400_000, place: 'm:/a.db' };
-  const kept = { ...calm, view: wellView, backups: { kept: [latest] } };
-  expect(statusText(kept, look)).toContain('backup     5 min ago: revision 4711, 21.4 MB, m:/a.db');
+  const kept = { ...idleSituation, view: healthyView, backups: { kept: [latest] } };
+  expect(statusText(kept, context)).toContain('backup     5 min ago: revision 4711, 21.4 MB, m:/a.db');
   expect(statusExitCode(kept)).toBe(0);
   const failed = { at: '2026-01-01T00:09:00Z', because: 'none of its voters is in sync' };
-  const broken = { ...calm, backups: { kept: [latest], failed } };
-  expect(statusText(broken, look)).toContain(
+  const broken = { ...idleSituation, backups: { kept: [latest], failed } };
+  expect(statusText(broken, context)).toContain(
     'backup     failed 1 min ago: none of its voters is in sync; latest backup: 5 min ago',
   );
   expect(statusExitCode(broken)).toBe(3);
@@ -182,46 +185,49 @@ test('the latest backup is shown, and a failed backup needs attention', () => {
 test('the last restore drill is shown, and a failed one needs attention', () => {
   const [at, kept] = ['2026-01-01T00:05:00Z', []];
   const passed = {
-    ...calm,
-    view: wellView,
+    ...idleSituation,
+    view: healthyView,
     backups: { kept, drill: { outcome: 'passed' as const, at, place: 'm:/a', keys: 9 } },
   };
-  expect(statusText(passed, look)).toContain('drill      restore passed 5 min ago\n');
+  expect(statusText(passed, context)).toContain('drill      restore passed 5 min ago\n');
   expect(statusExitCode(passed)).toBe(0);
   const drill = { outcome: 'failed' as const, at, because: 'etcd does not start on the restored data' };
   const failed = { ...passed, backups: { kept, drill } };
-  expect(statusText(failed, look)).toContain(
+  expect(statusText(failed, context)).toContain(
     'restore failed 5 min ago: etcd does not start on the restored data; no drill is known to have passed',
   );
   expect(statusExitCode(failed)).toBe(3);
-  const before = { ...failed, backups: { kept, drill: { ...drill, passedAt: '2026-01-01T00:01:00Z' } } };
-  expect(statusText(before, look)).toContain('; last passed 9 min ago\n');
+  const passedEarlier = { ...failed, backups: { kept, drill: { ...drill, passedAt: '2026-01-01T00:01:00Z' } } };
+  expect(statusText(passedEarlier, context)).toContain('; last passed 9 min ago\n');
   const uncompared = { ...passed.backups.drill, uncompared: 'nobody had counted them' };
-  expect(statusText({ ...passed, backups: { kept, drill: uncompared } }, look)).toContain(
+  expect(statusText({ ...passed, backups: { kept, drill: uncompared } }, context)).toContain(
     'drill      restore passed 5 min ago, keys not compared: nobody had counted them\n',
   );
 });
 
 test('the last inventory read is shown, and a removal that awaits approval needs attention', () => {
-  const asked = { at: '2026-01-01T00:05:00Z', outcome: 'unchanged' as const, machines: 12, reasons: [] };
-  const well = { ...calm, view: wellView, inventory: asked };
-  expect(statusText(well, look)).toContain('inventory  12 machines, read 5 min ago');
-  expect(statusExitCode(well)).toBe(0);
+  const inventoryRun = { at: '2026-01-01T00:05:00Z', outcome: 'unchanged' as const, machines: 12, reasons: [] };
+  const healthy = { ...idleSituation, view: healthyView, inventory: inventoryRun };
+  expect(statusText(healthy, context)).toContain('inventory  12 machines, read 5 min ago');
+  expect(statusExitCode(healthy)).toBe(0);
   const withheld = { fingerprint: '3f9c2a71d04be85c6a10', nodes: ['10.0.0.1'], because: ['a limit'] };
-  const waiting = { ...well, inventory: { ...asked, withheld } };
-  expect(statusText(waiting, look)).toContain(
+  const waiting = { ...healthy, inventory: { ...inventoryRun, withheld } };
+  expect(statusText(waiting, context)).toContain(
     'inventory  the removal of 1 node needs approval: cke-client inventory show --cluster prod',
   );
   expect(statusExitCode(waiting)).toBe(3);
-  const failed = { ...well, inventory: { at: asked.at, outcome: 'failed' as const, because: 'ECONNREFUSED' } };
-  expect(statusText(failed, look)).toContain('inventory  read failed 5 min ago: ECONNREFUSED');
+  const failed = {
+    ...healthy,
+    inventory: { at: inventoryRun.at, outcome: 'failed' as const, because: 'ECONNREFUSED' },
+  };
+  expect(statusText(failed, context)).toContain('inventory  read failed 5 min ago: ECONNREFUSED');
 });
 
 test('old container runtimes are shown with their fix, and the exit code stays 0', () => {
   const old = { nodes: ['w-1'], runtime: 'containerd 1.7.24', system: 'Debian GNU/Linux 13 (trixie)' };
   const cure = commands('apt-get install containerd.io');
-  const situation = { ...calm, view: { ...wellView, oldRuntimes: [{ ...old, cure }] } };
-  expect(statusText(situation, look)).toContain(
+  const situation = { ...idleSituation, view: { ...healthyView, oldRuntimes: [{ ...old, cure }] } };
+  expect(statusText(situation, context)).toContain(
     `
 Container runtimes that Kubernetes 1.38 refuses:
   w-1 has containerd 1.7.24 on Debian GNU/Linux 13 (trixie)
@@ -248,7 +254,7 @@ test('a stuck drain is shown with its start time, the pod and its disruption bud
       unknown: [],
       view: { ...view, reboots, repairs },
     },
-    look,
+    context,
   );
   expect(text).toContain(`Reboots:\n  w-1: draining, ${because}`);
   expect(text).toContain('Repairs:\n  10.0.0.99: failed, no power');
@@ -257,33 +263,33 @@ test('a stuck drain is shown with its start time, the pod and its disruption bud
 test.each<[what: string, change: Partial<ClusterView>, code: number, next: string]>([
   [
     'a repair that failed',
-    { repairs: [{ ...ofMachine, stage: 'failed' }] },
+    { repairs: [{ ...repairEntry, stage: 'failed' }] },
     3,
     'cke-client repair delete w-1 --cluster prod (once',
   ],
   [
     'a repair whose health check can’t be run',
-    { repairs: [{ ...ofMachine, stage: 'postponed', needs: 'person' }] },
+    { repairs: [{ ...repairEntry, stage: 'postponed', needs: 'person' }] },
     3,
     'cke-client repair add w-1 --operation reset --machine-type a --cluster prod (once',
   ],
-  ['a repair in progress', { repairs: [{ ...ofMachine, stage: 'repairing' }] }, 0, 'cke-client history'],
+  ['a repair in progress', { repairs: [{ ...repairEntry, stage: 'repairing' }] }, 0, 'cke-client history'],
   [
     'a reboot whose command fails',
-    { reboots: [{ ...ofNode, stage: 'postponed', needs: 'person' }] },
+    { reboots: [{ ...rebootEntry, stage: 'postponed', needs: 'person' }] },
     3,
     'cke-client reboot w-1 --cluster prod (once',
   ],
   [
     'a drain that is blocked by a disruption budget',
-    { reboots: [{ ...ofNode, stage: 'postponed' }] },
+    { reboots: [{ ...rebootEntry, stage: 'postponed' }] },
     0,
     'cke-client history',
   ],
 ])('%s: the exit code shows whether a person must act, and the next command is suggested', (_, change, code, next) => {
-  const situation = { ...calm, view: { ...wellView, ...change } };
+  const situation = { ...idleSituation, view: { ...healthyView, ...change } };
   expect(statusExitCode(situation)).toBe(code);
-  expect(statusText(situation, look)).toContain(`Next: ${next}`);
+  expect(statusText(situation, context)).toContain(`Next: ${next}`);
 });
 
 test('paused reboot and repair queues are shown even when empty, and need no attention', () => {
@@ -292,10 +298,10 @@ test('paused reboot and repair queues are shown even when empty, and need no att
   Object.assign(facts.observation.records, { rebootPause: pause, repairPause: pause });
   const { rebootPause, repairPause } = viewCluster({ ...facts, revision: 1 });
   const situation = {
-    ...calm,
-    view: { ...wellView, ...(rebootPause && { rebootPause }), ...(repairPause && { repairPause }) },
+    ...idleSituation,
+    view: { ...healthyView, ...(rebootPause && { rebootPause }), ...(repairPause && { repairPause }) },
   };
-  const text = statusText(situation, look);
+  const text = statusText(situation, context);
   expect(text).toContain('reboots    paused by bob 5 min ago: backups run; cke-client reboot resume --cluster prod\n');
   expect(text).toContain('repairs    paused by bob 5 min ago: backups run; cke-client repair resume --cluster prod\n');
   expect(statusExitCode(situation)).toBe(0);
@@ -310,10 +316,10 @@ test.each([
     const blockers = [{ gate: 'node-unreachable', code: 'NodeUnreachable' as const, because: 'w-9 is off', fix: '' }];
     const tickets = { requestedTicket: 1, completedTicket: 1, intervalSeconds: 60 };
     const running: ClusterSituation = {
-      ...calm,
+      ...idleSituation,
       status: { cluster: 'prod', state: 'reconciling', because: '', ...tickets, lastReport: { ...report, blockers } },
       progress: { round, phase: 'prepare', running: [], done: [], blockers: [], waits: [] },
     };
-    expect(statusText(running, look).includes('w-9 is off')).toBe(isShown);
+    expect(statusText(running, context).includes('w-9 is off')).toBe(isShown);
   },
 );

@@ -69,8 +69,8 @@ function backupLine({ backups }: ClusterSituation, { paint, now }: RenderContext
   const { kept, failed } = backups ?? { kept: [] };
   const [latest] = kept;
   const latestText = latest === undefined ? 'none' : `${ago(latest.at, now)}: ${describeBackup(latest)}`;
-  const trouble = failed && paint.red(`failed ${ago(failed.at, now)}: ${failed.because}`);
-  if (trouble !== undefined) return `backup     ${trouble}; latest backup: ${latestText}`;
+  const failureText = failed && paint.red(`failed ${ago(failed.at, now)}: ${failed.because}`);
+  if (failureText !== undefined) return `backup     ${failureText}; latest backup: ${latestText}`;
   return latest === undefined ? '' : `backup     ${latestText}`;
 }
 
@@ -164,9 +164,9 @@ export function nodeRow(node: NodeView, paint: Paint): string[] {
 /** `all 7 as declared`, or the names and states of the components that need attention. */
 function componentsCell({ components, reachable }: NodeView, paint: Paint): string {
   if (reachable !== 'yes') return paint.red(reachable.because);
-  const unwell = components.filter((component) => !isHealthyAndUpToDate(component));
-  if (unwell.length === 0) return `all ${components.length} as declared`;
-  return unwell.map((component) => paint.yellow(componentProblem(component))).join(', ');
+  const needingAttention = components.filter((component) => !isHealthyAndUpToDate(component));
+  if (needingAttention.length === 0) return `all ${components.length} as declared`;
+  return needingAttention.map((component) => paint.yellow(componentProblem(component))).join(', ');
 }
 
 function componentProblem({ component, state, health, drift, restarts }: ComponentView): string {
@@ -205,14 +205,14 @@ function dnsLine(dns: DnsHealth, paint: Paint): string {
 
 function nextCommand({ status, view, paused, cluster, unknown, destruction }: ClusterSituation): string {
   if (destruction) return nextForDestruction(cluster, destruction);
-  const unwell = view?.nodes.find(
+  const problemNode = view?.nodes.find(
     (node) => node.reachable !== 'yes' || node.components.some((one) => !isHealthyAndUpToDate(one)),
   );
   if (paused) return 'Next: cke-client resume';
   if (unknown.length > 0) return 'Next: cke-client doctor';
   if (status === undefined) return 'Next: cke-client reconcile --wait';
   if (status.state === 'reconciling') return `Next: cke-client status --watch --cluster ${cluster}`;
-  if (unwell !== undefined) return `Next: cke-client why ${unwell.name}`;
+  if (problemNode !== undefined) return `Next: cke-client why ${problemNode.name}`;
   return (view && nextForFailedMachines(view)) ?? 'Next: cke-client history';
 }
 

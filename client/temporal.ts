@@ -33,8 +33,8 @@ export async function connectTemporal(
   identity?: string,
 ): Promise<Client> {
   const { address, namespace, tls } = settings.temporal;
-  const refusal = await probe(address);
-  if (refusal !== undefined) throw unreachable(address, refusal);
+  const probeError = await probe(address);
+  if (probeError !== undefined) throw unreachable(address, probeError);
   const options = {
     address,
     connectTimeout: CONNECT_MS,

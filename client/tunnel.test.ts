@@ -14,7 +14,7 @@ import { connectTemporal } from './temporal.ts';
 import { openTunnel } from './tunnel.ts';
 
 /** A fake ssh that forwards ports on the local machine. It refuses every user but alice, and never logs in to the host `hangs`. */
-const sshStandIn = `#!${execPath}
+const fakeSsh = `#!${execPath}
 const { connect, createServer } = require('node:net');
 const { pipeline } = require('node:stream');
 const words = process.argv.slice(2);
@@ -35,7 +35,7 @@ let port: number;
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'cke-ssh-'));
-  writeFileSync(join(folder, 'ssh'), sshStandIn, { mode: 0o700 });
+  writeFileSync(join(folder, 'ssh'), fakeSsh, { mode: 0o700 });
   vi.stubEnv('PATH', [folder, env['PATH']].join(delimiter));
   // A client that expects TLS may hang up at once, so socket errors are ignored.
   server = createServer((socket) => socket.on('error', () => undefined).end('the manager')).listen(0, '127.0.0.1');
@@ -85,16 +85,22 @@ test('a login that hangs without output times out', async () => {
 
 const noPem = { ca: '', certificate: '', privateKey: '' };
 
-test.each<[string, (here: Settings) => Promise<unknown>]>([
-  ['Temporal', (here) => connectTemporal(here, { payloadKeys: async () => undefined })],
+test.each<[string, (tunnelled: Settings) => Promise<unknown>]>([
+  ['Temporal', (tunnelled) => connectTemporal(tunnelled, { payloadKeys: async () => undefined })],
   ['etcd', ({ etcd: { endpoints } }) => createStore({ endpoints, credentials: noPem }).declarations.clusters()],
   ['Vault', ({ vault }) => createVaultClient(vault).read({ path: 'sys/health', shape: z.unknown() })],
-])('%s: an error names the server’s real address and the SSH host, not the temporary local port', async (_, ask) => {
-  const there = `127.0.0.1:${port}`;
-  const tunnel = await openTunnel({ ...settings('alice@manager'), vault: { addresses: [`https://${there}`] } });
-  const said = await ask(tunnel.settings).then(() => 'it has answered', explainFailure);
-  tunnel.close();
-  expect(said).toContain(there);
-  expect(said).toContain('(through alice@manager)');
-  expect(said).not.toContain(tunnel.settings.temporal.address);
-});
+])(
+  '%s: an error names the server’s real address and the SSH host, not the temporary local port',
+  async (_, request) => {
+    const remoteAddress = `127.0.0.1:${port}`;
+    const tunnel = await openTunnel({
+      ...settings('alice@manager'),
+      vault: { addresses: [`https://${remoteAddress}`] },
+    });
+    const error = await request(tunnel.settings).then(() => 'it has answered', explainFailure);
+    tunnel.close();
+    expect(error).toContain(remoteAddress);
+    expect(error).toContain('(through alice@manager)');
+    expect(error).not.toContain(tunnel.settings.temporal.address);
+  },
+);

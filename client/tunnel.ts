@@ -18,7 +18,7 @@ const forwardedPorts = new Map<string, { address: string; machine: string }>();
 
 /** Replaces forwarded local ports in `text` with the manager's addresses, e.g. `127.0.0.1:7233 (through alice@manager)`. */
 export function withManagersAddresses(text: string): string {
-  return withRemoteAddresses(text, (own, machine) => `${own} (through ${machine})`);
+  return withRemoteAddresses(text, (rewritten, machine) => `${rewritten} (through ${machine})`);
 }
 
 /**
@@ -30,16 +30,16 @@ export function untunnelComplaint({ message, got, fix, ...rest }: Complaint): Co
     ...rest,
     message: withManagersAddresses(message),
     ...(got !== undefined && { got: withManagersAddresses(got) }),
-    ...(fix !== undefined && { fix: withRemoteAddresses(fix, (own, machine) => `on ${machine}: ${own}`) }),
+    ...(fix !== undefined && { fix: withRemoteAddresses(fix, (rewritten, machine) => `on ${machine}: ${rewritten}`) }),
   };
 }
 
-function withRemoteAddresses(text: string, format: (own: string, machine: string) => string): string {
+function withRemoteAddresses(text: string, format: (rewritten: string, machine: string) => string): string {
   const found = [...forwardedPorts].filter(([local]) => text.includes(local));
   const [, first] = found[0] ?? [];
   if (first === undefined) return text;
-  const own = found.reduce((so, [local, { address }]) => so.replaceAll(local, address), text);
-  return format(own, first.machine);
+  const rewritten = found.reduce((result, [local, { address }]) => result.replaceAll(local, address), text);
+  return format(rewritten, first.machine);
 }
 
 /**
@@ -51,18 +51,20 @@ export async function openTunnel(settings: Settings, { loginSeconds = 120 } = {}
   const { ssh, temporal, etcd, vault } = settings;
   if (ssh === undefined) return { settings, close: () => undefined };
   const remote = [temporal.address, ...[...etcd.endpoints, ...vault.addresses].map(hostAndPort)];
-  const local = new Map(await Promise.all([...new Set(remote)].map(async (one) => [one, await freePort()] as const)));
-  for (const [address, port] of local) forwardedPorts.set(`127.0.0.1:${port}`, { address, machine: ssh });
-  const here = (address: string) => `127.0.0.1:${local.get(address)}`;
-  const forwards = [...local].flatMap(([there]) => ['-L', `${here(there)}:${there}`]);
+  const localPorts = new Map(
+    await Promise.all([...new Set(remote)].map(async (one) => [one, await freePort()] as const)),
+  );
+  for (const [address, port] of localPorts) forwardedPorts.set(`127.0.0.1:${port}`, { address, machine: ssh });
+  const localAddress = (address: string) => `127.0.0.1:${localPorts.get(address)}`;
+  const forwards = [...localPorts].flatMap(([address]) => ['-L', `${localAddress(address)}:${address}`]);
   const close = await startSsh(ssh, { forwards, loginSeconds });
-  const url = (address: string) => `https://${here(hostAndPort(address))}`;
+  const localUrl = (address: string) => `https://${localAddress(hostAndPort(address))}`;
   return {
     settings: {
       ...settings,
-      temporal: { ...temporal, address: here(temporal.address) },
-      etcd: { ...etcd, endpoints: etcd.endpoints.map(url) },
-      vault: { ...vault, addresses: vault.addresses.map(url) },
+      temporal: { ...temporal, address: localAddress(temporal.address) },
+      etcd: { ...etcd, endpoints: etcd.endpoints.map(localUrl) },
+      vault: { ...vault, addresses: vault.addresses.map(localUrl) },
     },
     close,
   };
@@ -77,8 +79,8 @@ async function startSsh(
   { forwards, loginSeconds }: { forwards: string[]; loginSeconds: number },
 ): Promise<() => void> {
   const options = ['-T', '-o', 'ExitOnForwardFailure=yes', '-o', 'ConnectTimeout=10', '-o', 'ServerAliveInterval=15'];
-  const words = [...options, ...forwards, machine, 'echo ready; exec cat'];
-  const child = spawn('sh', ['-c', 'trap "" INT; exec ssh "$@"', 'ssh', ...words], {
+  const args = [...options, ...forwards, machine, 'echo ready; exec cat'];
+  const child = spawn('sh', ['-c', 'trap "" INT; exec ssh "$@"', 'ssh', ...args], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const outcome = await new Promise<string>((resolve) => {

@@ -24,10 +24,10 @@ export function withUnknownHelpTopicError(program: Command): Command {
 /** @throws CommanderError always */
 function refuseCommand(group: Command, name: string): never {
   const known = group.createHelp().visibleCommands(group);
-  const near = closestName(
+  const suggestion = closestName(
     name,
     known.map((command) => command.name()),
   );
-  const hint = near === undefined ? '' : `\n(Did you mean ${near}?)`;
+  const hint = suggestion === undefined ? '' : `\n(Did you mean ${suggestion}?)`;
   return group.error(`error: unknown command '${name}'${hint}`, { code: 'commander.unknownCommand' });
 }

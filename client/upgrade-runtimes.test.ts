@@ -3,71 +3,74 @@ import { commands, type Lack } from '../cluster/node-needs/lack.ts';
 import type { PreparedNode } from './prepare-nodes.ts';
 import { upgradeRuntimes } from './upgrade-runtimes.ts';
 
-const lack: Lack = {
+const oldContainerd: Lack = {
   what: 'its containerd is 1.7.24, want 2 or newer',
   cure: { by: 'commands on a drained node', commands: ['upgrade'] },
 };
-const off: Lack = { what: 'containerd runs without its CRI plugin', cure: commands('switch on') };
-const old = (node: string): PreparedNode => ({ node, ran: [], state: 'lacking', lacks: [lack] });
+const criDisabled: Lack = { what: 'containerd runs without its CRI plugin', cure: commands('switch on') };
+const outdatedNode = (node: string): PreparedNode => ({ node, ran: [], state: 'lacking', lacks: [oldContainerd] });
 
-interface Story {
+interface Scenario {
   answer?: 'yes' | 'no';
   /** Node whose package manager fails. */
-  broken?: string;
+  failingNode?: string;
 }
 
-async function played({ answer = 'yes', broken }: Story) {
-  const did: string[] = [];
+async function runScenario({ answer = 'yes', failingNode }: Scenario) {
+  const actions: string[] = [];
   const questions: string[] = [];
   const lacks = new Map([
-    ['w-1', [lack]],
-    ['w-2', [lack]],
+    ['w-1', [oldContainerd]],
+    ['w-2', [oldContainerd]],
   ]);
-  const act = (what: string) => async (node: string) => void did.push(`${node} ${what}`);
-  const result = await upgradeRuntimes([old('w-1'), { node: 'w-0', ran: [], state: 'ready' }, old('w-2')], {
-    look: async (node) => {
-      const left = lacks.get(node) ?? [];
-      return left.length === 0 ? { state: 'ready' } : { state: 'lacking', lacks: left };
+  const recordAction = (what: string) => async (node: string) => void actions.push(`${node} ${what}`);
+  const result = await upgradeRuntimes(
+    [outdatedNode('w-1'), { node: 'w-0', ran: [], state: 'ready' }, outdatedNode('w-2')],
+    {
+      look: async (node) => {
+        const left = lacks.get(node) ?? [];
+        return left.length === 0 ? { state: 'ready' } : { state: 'lacking', lacks: left };
+      },
+      run: async (node, command) => {
+        actions.push(`${node} ${command}`);
+        if (node === failingNode) return 'exit code 100: no network';
+        // Docker's package comes with the CRI plugin switched off.
+        lacks.set(node, command === 'upgrade' ? [criDisabled] : []);
+      },
+      confirm: async (question) => (questions.push(question), answer === 'yes'),
+      tell: () => undefined,
+      pauseNode: recordAction('held'),
+      resumeNode: recordAction('given back'),
+      whyNotDrain: async () => undefined,
+      evict: async () => [],
+      observe: async () => ({ ready: 'true', runtime: 'containerd://2.1.5', pods: [] }),
+      uncordon: recordAction('uncordoned'),
+      drainSeconds: 0,
+      pauseMilliseconds: 0,
     },
-    run: async (node, command) => {
-      did.push(`${node} ${command}`);
-      if (node === broken) return 'exit code 100: no network';
-      // Docker's package comes with the CRI plugin switched off.
-      lacks.set(node, command === 'upgrade' ? [off] : []);
-    },
-    agree: async (question) => (questions.push(question), answer === 'yes'),
-    tell: () => undefined,
-    hold: act('held'),
-    giveBack: act('given back'),
-    whyNeeded: async () => undefined,
-    evict: async () => [],
-    observe: async () => ({ ready: 'true', runtime: 'containerd://2.1.5', pods: [] }),
-    uncordon: act('uncordoned'),
-    drainSeconds: 0,
-    pauseMilliseconds: 0,
-  });
-  return { did, questions, states: result.map(({ node, state }) => `${node} ${state}`) };
+  );
+  return { did: actions, questions, states: result.map(({ node, state }) => `${node} ${state}`) };
 }
 
-const whole = (node: string) =>
+const upgradeActions = (node: string) =>
   ['held', 'upgrade', 'switch on', 'docker start kubelet', 'uncordoned', 'given back'].map((one) => `${node} ${one}`);
 
 test('after one prompt, nodes are upgraded one at a time; problems that the new package causes are fixed before uncordoning', async () => {
-  const { did, questions, states } = await played({});
-  expect(did).toEqual([...whole('w-1'), ...whole('w-2')]);
+  const { did, questions, states } = await runScenario({});
+  expect(did).toEqual([...upgradeActions('w-1'), ...upgradeActions('w-2')]);
   expect(questions).toEqual(['Upgrade the container runtime of w-1, w-2? Each is drained first, one after the other.']);
   expect(states).toEqual(['w-1 ready', 'w-0 ready', 'w-2 ready']);
 });
 
 test('no node is drained without confirmation', async () => {
-  expect(await played({ answer: 'no' })).toMatchObject({
+  expect(await runScenario({ answer: 'no' })).toMatchObject({
     did: [],
     states: ['w-1 lacking', 'w-0 ready', 'w-2 lacking'],
   });
 });
 
 test('after the first failure, the remaining nodes are left untouched', async () => {
-  const { did, states } = await played({ broken: 'w-1' });
+  const { did, states } = await runScenario({ failingNode: 'w-1' });
   expect(did).toEqual(['w-1 held', 'w-1 upgrade']);
   expect(states).toEqual(['w-1 unknown', 'w-0 ready', 'w-2 lacking']);
 });

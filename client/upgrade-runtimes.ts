@@ -16,12 +16,12 @@ export async function upgradeRuntimes(
 ): Promise<PreparedNode[]> {
   const names = prepared.filter(needsDrain).map(({ node }) => node);
   const question = `Upgrade the container runtime of ${names.join(', ')}? Each is drained first, one after the other.`;
-  if (names.length === 0 || !(await ports.agree(question))) return prepared;
+  if (names.length === 0 || !(await ports.confirm(question))) return prepared;
   const results = new Map(prepared.map((one) => [one.node, one]));
-  const agree = () => Promise.resolve(true);
+  const confirm = () => Promise.resolve(true);
   for (const name of names) {
     const upgrade = async () => {
-      const [result] = await prepareNodes([name], { ...ports, agree }, fixKindsOnDrainedNode);
+      const [result] = await prepareNodes([name], { ...ports, confirm }, fixKindsOnDrainedNode);
       if (result === undefined) return;
       results.set(name, result);
       if (result.state === 'unknown' || needsDrain(result)) throw notUpgraded(name);

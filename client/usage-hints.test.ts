@@ -8,8 +8,8 @@ test.each([
   ['status prod', '--cluster prod'],
   ['get nodes', 'Did you mean nodes?'],
 ])('cke-client %s fails with the hint: %s', async (line, hint) => {
-  let said = '';
-  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((said += String(part))));
+  let stderrText = '';
+  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((stderrText += String(part))));
   await expect(program().parseAsync(line.split(' '), { from: 'user' })).rejects.toThrow('error');
-  expect(said).toContain(hint);
+  expect(stderrText).toContain(hint);
 });

@@ -27,11 +27,11 @@ export async function readGivenDeclaration(file: string): Promise<GivenDeclarati
   const text = typeof source === 'string' ? source : new TextDecoder().decode(source);
   const parsing = parseDeclarationOffline(text);
   if (parsing.outcome === 'accepted') return { file, text };
-  const told = parsing.problems.map((problem) => problemText(problem, file));
+  const problems = parsing.problems.map((problem) => problemText(problem, file));
   if (peekNameAndVersion(text).cluster === undefined || parseAcceptedDeclaration({ text }).outcome === 'refused')
-    throw fileRefusedError(`${file}: the declaration is refused`, told);
-  stderr.write(`${told.join('\n\n')}\n\n`);
-  return { file, text, told };
+    throw fileRefusedError(`${file}: the declaration is refused`, problems);
+  stderr.write(`${problems.join('\n\n')}\n\n`);
+  return { file, text, told: problems };
 }
 
 export interface ValidatedFile {

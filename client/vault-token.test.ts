@@ -41,32 +41,30 @@ test.each([
     'hvs.set',
     'depip.svh',
   ],
-  [
-    'standard input, which must not be empty',
-    '{ vaultTokenStdin: true }',
-    '',
-    'hvs.set',
-    'standard input is empty',
-  ],
+  ['standard input, which must not be empty', '{ vaultTokenStdin: true }', '', 'hvs.set', 'standard input is empty'],
   ['VAULT_TOKEN', '{}', 'hvs.piped\n', 'hvs.set', 'tes.svh'],
   ['none, which is an error without a terminal to prompt on', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
-])('token source: %s', async (_, options, input, token, said) => {
+])('token source: %s', async (_, options, input, token, expected) => {
   const { stdout } = await tryRun(execPath, program(options), { input, env: { ...env, VAULT_TOKEN: token } });
-  expect(stdout).toBe(`${said}\n`);
+  expect(stdout).toBe(`${expected}\n`);
 });
 
 test('using VAULT_TOKEN prints a warning that Docker stores environment variables on disk', async () => {
-  const said = async (options: string) => {
+  const stderrOf = async (options: string) => {
     const variables = { ...env, VAULT_TOKEN: 'hvs.set' };
     return (await tryRun(execPath, program(options), { input: 'hvs.piped', env: variables })).stderr;
   };
-  expect(await said('{}')).toContain('Docker keeps a container’s variables on disk');
-  expect(await said('{ vaultTokenStdin: true }')).toBe('');
+  expect(await stderrOf('{}')).toContain('Docker keeps a container’s variables on disk');
+  expect(await stderrOf('{ vaultTokenStdin: true }')).toBe('');
 });
 
 test('on a terminal, the user is prompted for the token, and the input is not echoed', async () => {
-  const words = [execPath, ...program('{}')].map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`).join(' ');
-  const terminal = spawn('script', ['--quiet', '--command', words, '/dev/null'], { env: { ...env, VAULT_TOKEN: '' } });
+  const commandLine = [execPath, ...program('{}')]
+    .map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`)
+    .join(' ');
+  const terminal = spawn('script', ['--quiet', '--command', commandLine, '/dev/null'], {
+    env: { ...env, VAULT_TOKEN: '' },
+  });
   terminal.stdout.once('data', () => setTimeout(() => terminal.stdin.write('hvs.typed\r'), 1000));
   const screen = await text(terminal.stdout);
   expect(screen).toContain('token for Vault');

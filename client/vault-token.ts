@@ -44,11 +44,11 @@ export function operatorToken(): string {
 
 function requireValidToken(token: string, source: 'VAULT_TOKEN' | 'standard input' | 'what was typed'): string {
   if (/^[\x20-\x7e]+$/.test(token)) return token;
-  const nothing = source === 'VAULT_TOKEN' ? 'VAULT_TOKEN is not set' : `${source} is empty`;
+  const emptyText = source === 'VAULT_TOKEN' ? 'VAULT_TOKEN is not set' : `${source} is empty`;
   throw new CkeError({
     code: 'InvalidRequest',
     message: "this command needs an operator's token for Vault",
-    got: token === '' ? nothing : `${source} contains ${strangeCharacter(token)}`,
+    got: token === '' ? emptyText : `${source} contains ${strangeCharacter(token)}`,
     want: 'a token that may manage mounts, policies and AppRoles',
     fix: 'repeat the command in a terminal, which asks for the token, or pipe the token into it with --vault-token-stdin',
     remedy: 'never',

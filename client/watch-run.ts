@@ -7,8 +7,12 @@ import { stderr } from './terminal.ts';
 
 const pollMilliseconds = 1000;
 
-/** Prints retries until the workflow has ended. Ctrl-C stops watching and prints the hint `later`; the workflow keeps running. */
-export async function watchRun(client: Client, handle: WorkflowHandle, later: string): Promise<'ended' | 'detached'> {
+/** Prints retries until the workflow has ended. Ctrl-C stops watching and prints the hint `detachHint`; the workflow keeps running. */
+export async function watchRun(
+  client: Client,
+  handle: WorkflowHandle,
+  detachHint: string,
+): Promise<'ended' | 'detached'> {
   const detached = abortOnCtrlC();
   let printedReasons = '';
   for (;;) {
@@ -22,7 +26,7 @@ export async function watchRun(client: Client, handle: WorkflowHandle, later: st
     printedReasons = reasons;
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
     if (detached.aborted) {
-      stderr.write(`detached; ${later}\n`);
+      stderr.write(`detached; ${detachHint}\n`);
       return 'detached';
     }
   }

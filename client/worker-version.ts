@@ -19,8 +19,8 @@ export async function warnOfWorkerVersion(client: Client): Promise<void> {
  * Returns a warning if no worker has the client's version. One matching worker is enough, because Temporal keeps listing replaced workers
  * for some minutes. Pure.
  */
-export function versionWarning(own: string, workers: string[]): string | undefined {
+export function versionWarning(clientVersion: string, workers: string[]): string | undefined {
   const versions = [...new Set(workers.flatMap((identity) => versionOfWorker(identity) ?? []))];
-  if (versions.length === 0 || versions.includes(own)) return undefined;
-  return `warning: this cke-client is version ${own}, but the manager's worker is version ${versions.join(' and ')}: install the same version of both`;
+  if (versions.length === 0 || versions.includes(clientVersion)) return undefined;
+  return `warning: this cke-client is version ${clientVersion}, but the manager's worker is version ${versions.join(' and ')}: install the same version of both`;
 }

@@ -9,7 +9,7 @@ import { program } from './program.ts';
 const directory = mkdtempSync(join(tmpdir(), 'cke-wrong-arguments-'));
 const missing = join(directory, 'missing');
 
-let told = '';
+let stderrText = '';
 
 /**
  * The settings point to missing certificates and closed ports.
@@ -23,7 +23,7 @@ beforeAll(() => {
   writeFileSync(join(directory, 'notes.md'), '# Notes\n\nA: b: c\n- [x\n');
   vi.stubEnv('CKE_CONFIG', join(directory, 'cke.yaml'));
   vi.stubEnv('VAULT_TOKEN', 'planted');
-  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((told += String(part))));
+  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((stderrText += String(part))));
 });
 afterAll(() => {
   vi.restoreAllMocks();
@@ -81,31 +81,31 @@ test.each<[string[], RegExp]>([
   [['resource', 'delete', '--file', missing], /missing/],
   [['resource', 'set', missing], /missing/],
   [['ssh', 'accept-host-key', 'cp-1', 'x'], /want SHA256:/],
-])('cke-client %j is refused before any server is contacted', async (words, said) => {
-  expect(await outcomeOf(words)).toMatch(said);
+])('cke-client %j is refused before any server is contacted', async (args, expected) => {
+  expect(await outcomeOf(args)).toMatch(expected);
 });
 
 describe.each(['apply', 'plan', 'images pull', 'nodes prepare'])('cke-client %s', (command) => {
-  const given = (text: string) => {
+  const runWithDeclaration = (text: string) => {
     const file = join(directory, 'cluster.yaml');
     writeFileSync(file, text);
-    told = '';
+    stderrText = '';
     return outcomeOf([...command.split(' '), file]);
   };
 
   test('refuses an invalid declaration without contacting a server', async () => {
-    expect(await given(document({ x: 'colour: red' }))).toMatch(/\/colour: unknown-field/);
+    expect(await runWithDeclaration(document({ x: 'colour: red' }))).toMatch(/\/colour: unknown-field/);
   });
 
   test('prints a rule violation first, and only then asks the management etcd whether the declaration was already accepted', async () => {
-    expect(await given(document({ service_subnet: 'service_subnet: 10.0.0.0/8' }))).toMatch(
+    expect(await runWithDeclaration(document({ service_subnet: 'service_subnet: 10.0.0.0/8' }))).toMatch(
       /file is configured in the settings/,
     );
-    expect(told).toMatch(/cluster\.yaml:\d+: \/service_subnet/);
+    expect(stderrText).toMatch(/cluster\.yaml:\d+: \/service_subnet/);
   });
 });
 
-const outcomeOf = (words: string[]): Promise<string> =>
+const outcomeOf = (args: string[]): Promise<string> =>
   program()
-    .parseAsync(words, { from: 'user' })
+    .parseAsync(args, { from: 'user' })
     .then(() => 'nothing is wrong', explainFailure);

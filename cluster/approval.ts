@@ -77,12 +77,12 @@ export function describeSubject({ kind, target, from, to }: Omit<ApprovalSubject
 }
 
 /**
- * Returns the approvals that `steps` have consumed. `undone` lists the kinds of steps that failed on some nodes. The approvals of those
+ * Returns the approvals that `steps` have consumed. `failedKinds` lists the kinds of steps that failed on some nodes. The approvals of those
  * kinds stay valid.
  */
-export function approvalsConsumedBy(steps: Step[], undone: ReadonlySet<Step['kind']>): string[] {
+export function approvalsConsumedBy(steps: Step[], failedKinds: ReadonlySet<Step['kind']>): string[] {
   return steps
-    .filter((step) => consumesApproval(step) && !undone.has(step.kind))
+    .filter((step) => consumesApproval(step) && !failedKinds.has(step.kind))
     .flatMap(({ approvals = [] }) => approvals);
 }
 

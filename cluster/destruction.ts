@@ -28,8 +28,8 @@ export interface UncleanedNode {
 }
 
 /** Returns the cluster's state: `given up` while a destruction with this epoch is running, and `wanted` otherwise. Pure. */
-export const destructionStateOf = (order: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
-  order?.epoch === epoch && order.finishedAt === undefined ? 'given up' : 'wanted';
+export const destructionStateOf = (destruction: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
+  destruction?.epoch === epoch && destruction.finishedAt === undefined ? 'given up' : 'wanted';
 
 /** The nodes to clean: workers first, then control planes. */
 export interface NodesToClean {
@@ -38,20 +38,20 @@ export interface NodesToClean {
 }
 
 /**
- * The nodes to clean: all declared nodes, and all former nodes that are on record. If `left` is given, only the nodes that an earlier
+ * The nodes to clean: all declared nodes, and all former nodes that are on record. If `uncleaned` is given, only the nodes that an earlier
  * destruction could not clean are returned. Pure.
  */
 export function nodesToClean(
   { nodes }: Pick<Declaration, 'nodes'>,
   records: Pick<ClusterRecords, 'etcd' | 'nodes'>,
-  left?: UncleanedNode[],
+  uncleaned?: UncleanedNode[],
 ): NodesToClean {
   const memberships = records.etcd.state === 'never' ? {} : records.etcd.memberships;
   const isControlPlane = new Map(nodes.map(({ name, control_plane }) => [name, control_plane]));
   for (const [name, node] of Object.entries(records.nodes ?? {}))
     if (!isControlPlane.has(name)) isControlPlane.set(name, node.control_plane);
   const names = [...isControlPlane.keys()].filter(
-    (name) => left === undefined || left.some(({ node }) => node === name),
+    (name) => uncleaned === undefined || uncleaned.some(({ node }) => node === name),
   );
   const hasEtcd = (name: string) => isControlPlane.get(name) === true || memberships[name] !== undefined;
   return { workers: names.filter((name) => !hasEtcd(name)), controlPlanes: names.filter(hasEtcd) };

@@ -34,13 +34,13 @@ export function escapedLine(text: string): string {
 export type Markdown = string & { readonly markdown: true };
 
 /** Template tag for Markdown in the Web UI, e.g. `**${cluster}** is idle`. Escapes the values, and puts each on one line. */
-export function inMarkdown(ours: TemplateStringsArray, ...values: (string | number)[]): Markdown {
-  return String.raw({ raw: ours }, ...values.map((value) => escapedMarkdown(String(value)))) as Markdown;
+export function inMarkdown(literals: TemplateStringsArray, ...values: (string | number)[]): Markdown {
+  return String.raw({ raw: literals }, ...values.map((value) => escapedMarkdown(String(value)))) as Markdown;
 }
 
 /** Joins the non-empty pieces of Markdown. */
-export function joinMarkdown(pieces: Markdown[], between: ' ' | '\n' | '\n\n'): Markdown {
-  return pieces.filter((piece) => piece !== '').join(between) as Markdown;
+export function joinMarkdown(pieces: Markdown[], separator: ' ' | '\n' | '\n\n'): Markdown {
+  return pieces.filter((piece) => piece !== '').join(separator) as Markdown;
 }
 
 /**

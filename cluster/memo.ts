@@ -2,13 +2,13 @@
  * Caches the result of a pure function by the identity of its argument, until the argument is garbage collected. Use it only for arguments
  * that are never mutated, such as declarations, specs and the facts of one decision.
  */
-export function memoByIdentity<K extends object, V>(make: (key: K) => V): (key: K) => V {
-  const known = new WeakMap<K, { made: V }>();
+export function memoByIdentity<K extends object, V>(compute: (key: K) => V): (key: K) => V {
+  const cache = new WeakMap<K, { made: V }>();
   return (key) => {
-    const found = known.get(key);
+    const found = cache.get(key);
     if (found !== undefined) return found.made;
-    const made = make(key);
-    known.set(key, { made });
+    const made = compute(key);
+    cache.set(key, { made });
     return made;
   };
 }

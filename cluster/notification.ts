@@ -33,16 +33,16 @@ const maxBodyLines = 20;
 /** All notifications of a report, including those that were already sent. Pure. */
 export function notificationsOf(cluster: string, report: OperationReport): Notification[] {
   const { outcome, blockers, failed, pending = [], expiring = [], revision } = report;
-  const loops = blockers.filter(({ code }) => code === 'CrashLoop');
-  const others = blockers.filter(({ code, gate }) => code !== 'CrashLoop' && gate !== 'step-failed');
+  const crashLoops = blockers.filter(({ code }) => code === 'CrashLoop');
+  const otherBlockers = blockers.filter(({ code, gate }) => code !== 'CrashLoop' && gate !== 'step-failed');
   const isBlocked = outcome === 'blocked' || outcome === 'failed' || outcome === 'waiting';
   return [
     buildNotification(
       'blocked',
       `${cluster}: nothing more can be done safely`,
-      isBlocked ? others.map(blockerEntry) : [],
+      isBlocked ? otherBlockers.map(blockerEntry) : [],
     ),
-    buildNotification('crash-loop', `${cluster}: a component is in a crash loop`, loops.map(blockerEntry)),
+    buildNotification('crash-loop', `${cluster}: a component is in a crash loop`, crashLoops.map(blockerEntry)),
     buildNotification(
       'approval-needed',
       `${cluster}: ${pending.length} steps need approval`,
@@ -77,14 +77,14 @@ export function notificationsOf(cluster: string, report: OperationReport): Notif
  * that is, if the keys sent so far include another event. Pure.
  */
 export function unsentNotifications(
-  stories: Notification[],
-  told: SentNotificationKeys,
+  notifications: Notification[],
+  sentKeys: SentNotificationKeys,
 ): { news: Notification[]; told: SentNotificationKeys } {
-  const inTrouble = Object.entries(told).some(([event, keys]) => event !== 'converged' && keys.length > 0);
-  const news = stories.filter(({ event, keys }) =>
-    event === 'converged' ? inTrouble : keys.some((key) => !(told[event] ?? []).includes(key)),
+  const hadProblem = Object.entries(sentKeys).some(([event, keys]) => event !== 'converged' && keys.length > 0);
+  const unsent = notifications.filter(({ event, keys }) =>
+    event === 'converged' ? hadProblem : keys.some((key) => !(sentKeys[event] ?? []).includes(key)),
   );
-  return { news, told: Object.fromEntries(stories.map(({ event, keys }) => [event, keys])) };
+  return { news: unsent, told: Object.fromEntries(notifications.map(({ event, keys }) => [event, keys])) };
 }
 
 function blockerEntry({ gate, node, component, because, fix }: OperationReport['blockers'][number]) {

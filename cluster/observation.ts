@@ -44,9 +44,9 @@ export interface UnreachableNode {
 }
 
 /** Why a node could not be observed, with the fix, as one sentence. */
-export function whyNotObserved(seen: UnreachableNode | undefined): string {
-  if (seen === undefined) return 'it was not part of the observation';
-  return seen.fix === undefined ? seen.because : `${seen.because} (${seen.fix})`;
+export function whyNotObserved(node: UnreachableNode | undefined): string {
+  if (node === undefined) return 'it was not part of the observation';
+  return node.fix === undefined ? node.because : `${node.because} (${node.fix})`;
 }
 
 export interface ObservedNode {

@@ -3,7 +3,7 @@ import type { RepairRecord } from './observation.ts';
 import { repairAfterFailedCheck, repairStage } from './repair.ts';
 
 const at = '2026-01-01T00:00:00.000Z';
-const after = (seconds: number) => new Date(Date.parse(at) + seconds * 1000).toISOString();
+const timeAfter = (seconds: number) => new Date(Date.parse(at) + seconds * 1000).toISOString();
 const step = {
   repair_command: ['/power-cycle'],
   command_timeout_seconds: 30,
@@ -20,7 +20,7 @@ const operation = {
   success_command: [],
   success_command_timeout: 30,
 };
-const wish: RepairRecord = {
+const queuedRepair: RepairRecord = {
   address: '10.0.0.21',
   machineType: 'type1',
   operation: 'unreachable',
@@ -29,7 +29,7 @@ const wish: RepairRecord = {
   at,
   step: 0,
 };
-const ended = { at, endedAt: after(10) };
+const ended = { at, endedAt: timeAfter(10) };
 
 describe('the machine is still not healthy', () => {
   test.each<[question: string, record: Partial<RepairRecord>, seconds: number, expected: Partial<RepairRecord>]>([
@@ -62,7 +62,7 @@ describe('the machine is still not healthy', () => {
         step: 1,
         over: {
           result: 'failed',
-          at: after(10),
+          at: timeAfter(10),
           because: 'the machine is not healthy after all 2 steps of unreachable',
         },
       },
@@ -77,8 +77,8 @@ describe('the machine is still not healthy', () => {
       },
     ],
   ])('%s', (_question, record, seconds, expected) => {
-    const next = repairAfterFailedCheck({ ...wish, ...record }, operation, after(seconds));
-    expect(next).toEqual({ ...wish, unhealthyAt: after(seconds), ...expected });
+    const next = repairAfterFailedCheck({ ...queuedRepair, ...record }, operation, timeAfter(seconds));
+    expect(next).toEqual({ ...queuedRepair, unhealthyAt: timeAfter(seconds), ...expected });
   });
 });
 
@@ -88,7 +88,7 @@ test.each<[stage: string, record: Partial<RepairRecord>, drained: 'drained' | 'n
   ['draining', { step: 1, unhealthyAt: at }, 'drained'],
   ['repairing', { step: 1, unhealthyAt: at }, 'not drained'],
   ['repairing', { step: 1, unhealthyAt: at, command: { at } }, 'drained'],
-  ['postponed', { postponed: { times: 1, because: 'a', until: after(60) } }, 'not drained'],
+  ['postponed', { postponed: { times: 1, because: 'a', until: timeAfter(60) } }, 'not drained'],
   ['failed', { over: { result: 'failed', at, because: 'a' } }, 'drained'],
 ])('the stage is %s for the repair record %j when the node is %s', (stage, record, drained) => {
   const procedures = [{ machine_types: ['type1'], repair_operations: [operation] }];
@@ -100,6 +100,6 @@ test.each<[stage: string, record: Partial<RepairRecord>, drained: 'drained' | 'n
     evict_interval: 0,
   };
   const drains = drained === 'drained' ? { '10.0.0.21': { since: at, at, refused: [] } } : {};
-  const known = { declaration: { repair, nodes: [] }, observation: { records: { drains }, at } };
-  expect(repairStage(known, { ...wish, ...record })).toBe(stage);
+  const input = { declaration: { repair, nodes: [] }, observation: { records: { drains }, at } };
+  expect(repairStage(input, { ...queuedRepair, ...record })).toBe(stage);
 });

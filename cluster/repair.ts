@@ -56,10 +56,10 @@ export function repairStage({ declaration, observation }: RepairInput, record: R
   if (record.over) return record.over.result;
   if (record.command) return 'repairing';
   if (record.postponed && record.postponed.until > at) return 'postponed';
-  const isDrained = records.drains?.[machineName(declaration, record.address)] !== undefined;
-  const drains =
-    currentRepairStep(declaration, record)?.need_drain === true && isDrained && records.repairPause === undefined;
-  if (hasTurn(record) && drains) return 'draining';
+  const hasDrainRecord = records.drains?.[machineName(declaration, record.address)] !== undefined;
+  const isDraining =
+    currentRepairStep(declaration, record)?.need_drain === true && hasDrainRecord && records.repairPause === undefined;
+  if (hasTurn(record) && isDraining) return 'draining';
   return record.step > 0 ? 'repairing' : 'queued';
 }
 

@@ -47,8 +47,8 @@ export interface PlannedChange extends SavedPlan {
 export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision' | 'identity'>): string[] {
   const { steps, observed, text } = saved.identity;
   const current = now.identity;
-  const known = new Set(steps.map(({ fingerprint }) => fingerprint));
-  const wanted = new Set(current.steps.map(({ fingerprint }) => fingerprint));
+  const savedFingerprints = new Set(steps.map(({ fingerprint }) => fingerprint));
+  const currentFingerprints = new Set(current.steps.map(({ fingerprint }) => fingerprint));
   const parts = [...new Set([...Object.keys(observed), ...Object.keys(current.observed)])];
   return [
     ...(saved.revision === now.revision
@@ -57,8 +57,12 @@ export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision'
           `somebody applied a declaration after this plan was saved: the plan is for revision ${saved.revision}, but the next revision is now ${now.revision}`,
         ]),
     ...(text === current.text ? [] : ['the text of the declaration is not the one that was planned']),
-    ...steps.filter(({ fingerprint }) => !wanted.has(fingerprint)).map(({ title }) => `no longer wanted: ${title}`),
-    ...current.steps.filter(({ fingerprint }) => !known.has(fingerprint)).map(({ title }) => `new: ${title}`),
+    ...steps
+      .filter(({ fingerprint }) => !currentFingerprints.has(fingerprint))
+      .map(({ title }) => `no longer wanted: ${title}`),
+    ...current.steps
+      .filter(({ fingerprint }) => !savedFingerprints.has(fingerprint))
+      .map(({ title }) => `new: ${title}`),
     ...parts
       .filter((part) => observed[part] !== current.observed[part])
       .map((part) => `${part} is not as it was when the plan was made`),

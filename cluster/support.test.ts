@@ -6,7 +6,7 @@ const versionOf = (text: string) => {
   const [major = 0, minor = 0, patch = 0] = text.split('.').map(Number);
   return { major, minor, patch };
 };
-const on = (day: string) => Date.parse(`${day}T17:00:00Z`);
+const timeOnDay = (day: string) => Date.parse(`${day}T17:00:00Z`);
 
 test.each([
   ['1.33.13', '2026-12-18', 'support of Kubernetes 1.33 ended 173 days ago, on 2026-06-28'],
@@ -21,7 +21,7 @@ test.each([
     'Kubernetes 1.38.0 is newer than the latest version that this release was tested with (1.37.3)',
   ],
 ])('the support warning for %s on %s is: %s', (version, day, because) => {
-  expect(supportOf(versionOf(version), on(day)).warning?.because).toBe(because);
+  expect(supportOf(versionOf(version), timeOnDay(day)).warning?.because).toBe(because);
 });
 
 test.each([
@@ -29,7 +29,7 @@ test.each([
   ['1.34.9', 'kubernetes_version: 1.35.12  # one minor at a time'],
   ['1.37.3', 'install a newer release of the manager: this one was tested up to Kubernetes 1.37.3'],
 ])('when %s is out of support, the suggested fix is: %s', (version, fix) => {
-  expect(supportOf(versionOf(version), on('2028-01-01')).warning?.fix).toBe(fix);
+  expect(supportOf(versionOf(version), timeOnDay('2028-01-01')).warning?.fix).toBe(fix);
 });
 
 test.each([
@@ -38,34 +38,34 @@ test.each([
   ['1.37.3', []],
   ['1.38.0', []],
 ])('which tested versions are newer than %s?', (version, newer) => {
-  expect(supportOf(versionOf(version), on('2026-12-18')).newer).toEqual(newer);
+  expect(supportOf(versionOf(version), timeOnDay('2026-12-18')).newer).toEqual(newer);
 });
 
 test('scripts get supportedUntil and daysLeft; daysLeft is absent if the end of support is unknown', () => {
-  expect(supportOf(versionOf('1.36.8'), on('2026-12-18'))).toEqual({
+  expect(supportOf(versionOf('1.36.8'), timeOnDay('2026-12-18'))).toEqual({
     version: '1.36.8',
     supportedUntil: '2027-06-28',
     daysLeft: 192,
     newer: ['1.37.3'],
   });
-  expect(supportOf(versionOf('1.38.0'), on('2026-12-18'))).not.toHaveProperty('daysLeft');
+  expect(supportOf(versionOf('1.38.0'), timeOnDay('2026-12-18'))).not.toHaveProperty('daysLeft');
 });
 
-const apiServer = (change: Partial<ComponentView>): ComponentView => ({
+const apiServer = (overrides: Partial<ComponentView>): ComponentView => ({
   component: 'kube-apiserver',
   state: 'running',
   upSeconds: 9,
   health: 'healthy',
-  ...change,
+  ...overrides,
 });
-const node = (change: Partial<NodeView>): NodeView => ({
+const node = (overrides: Partial<NodeView>): NodeView => ({
   name: 'cp-1',
   address: '10.0.0.11',
   role: 'control-plane',
   reachable: 'yes',
   ready: 'true',
   components: [],
-  ...change,
+  ...overrides,
 });
 
 test.each([

@@ -33,17 +33,17 @@ const testedVersions = Object.values(minors).flatMap(({ tested }) => parseVersio
 
 /** Returns the support status of a Kubernetes version. `now` is in milliseconds since 1970. Pure. */
 export function supportOf(version: Version, now: number): Support {
-  const later = testedVersions.filter((tested) => compareVersions(tested, version) > 0);
-  const support = { version: textOf(version), newer: later.map(textOf) };
-  const known: Readonly<Record<string, Minor>> = minors;
-  const supportedUntil = known[minorOf(version)]?.supportedUntil;
+  const newerVersions = testedVersions.filter((tested) => compareVersions(tested, version) > 0);
+  const support = { version: textOf(version), newer: newerVersions.map(textOf) };
+  const knownMinors: Readonly<Record<string, Minor>> = minors;
+  const supportedUntil = knownMinors[minorOf(version)]?.supportedUntil;
   if (supportedUntil === undefined) return { ...support, warning: { because: untestedText(version) } };
   const daysLeft = daysUntil(supportedUntil, now);
-  const dated = { ...support, supportedUntil, daysLeft };
-  if (daysLeft > WARNING_DAYS) return dated;
+  const withEndDate = { ...support, supportedUntil, daysLeft };
+  if (daysLeft > WARNING_DAYS) return withEndDate;
   const because = `support of Kubernetes ${minorOf(version)} ${endOfSupportText(daysLeft)}, on ${supportedUntil}`;
-  const next = later.find(({ minor }) => minor > version.minor);
-  return { ...dated, warning: { because, fix: next ? upgradeText(next) : newerReleaseText() } };
+  const next = newerVersions.find(({ minor }) => minor > version.minor);
+  return { ...withEndDate, warning: { because, fix: next ? upgradeText(next) : newerReleaseText() } };
 }
 
 function untestedText(version: Version): string {

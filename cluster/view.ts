@@ -100,7 +100,7 @@ export function viewCluster(input: {
   const { declaration, revision, observation } = input;
   const { kubernetes, departing = {} } = observation;
   const { rebootPause, repairPause } = observation.records;
-  const old = deprecatedRuntimes({ declaration, observation });
+  const oldRuntimes = deprecatedRuntimes({ declaration, observation });
   const reboots = viewReboots({ declaration, observation });
   const repairs = viewRepairs({ declaration, observation }).filter(isOpenOrFailed);
   const leaving = Object.values(departing).map(({ node, seen }) => viewDepartingNode({ node, seen, observation }));
@@ -114,7 +114,7 @@ export function viewCluster(input: {
     kubernetes: kubernetes.state === 'observed' ? 'observed' : { because: kubernetes.because },
     ...(kubernetes.state === 'observed' && kubernetes.dns && { dns: kubernetes.dns }),
     ...(observation.records.encryption && { encryption: observation.records.encryption }),
-    ...(old.length > 0 && { oldRuntimes: old }),
+    ...(oldRuntimes.length > 0 && { oldRuntimes: oldRuntimes }),
     ...(reboots.length > 0 && { reboots }),
     ...(repairs.length > 0 && { repairs }),
     ...(rebootPause && { rebootPause }),
@@ -177,16 +177,16 @@ function viewDepartingNode({ node, seen, observation }: ViewedNode): NodeView {
 }
 
 function viewMachine({ node, seen, observation }: ViewedNode): Omit<NodeView, 'components'> {
-  const registered = kubernetesNode(observation, node.name);
+  const nodeObject = kubernetesNode(observation, node.name);
   return {
     name: node.name,
     address: node.address,
     role: node.control_plane ? 'control-plane' : 'worker',
     reachable: seen?.state === 'observed' ? 'yes' : whyNotReachable(seen),
-    ready: registered?.ready ?? 'unknown',
-    ...(registered && { kubeletVersion: registered.kubeletVersion }),
-    ...(registered?.runtime !== undefined && { runtime: registered.runtime }),
-    ...(registered?.system !== undefined && { system: registered.system }),
+    ready: nodeObject?.ready ?? 'unknown',
+    ...(nodeObject && { kubeletVersion: nodeObject.kubeletVersion }),
+    ...(nodeObject?.runtime !== undefined && { runtime: nodeObject.runtime }),
+    ...(nodeObject?.system !== undefined && { system: nodeObject.system }),
     ...(seen?.state === 'observed' && seen.cgroupVersion !== undefined && { cgroupVersion: seen.cgroupVersion }),
   };
 }

@@ -42,10 +42,10 @@ export function tryRun(command: string, args: readonly string[], options: RunOpt
 export async function run(command: string, args: readonly string[], options: RunOptions = {}): Promise<string> {
   const result = await tryRun(command, args, options);
   if (result.code === 0) return result.stdout;
-  const last = `${result.stderr.trim()}\n${result.stdout.trim()}`.trim().split('\n').slice(-6).join('\n       ');
+  const lastLines = `${result.stderr.trim()}\n${result.stdout.trim()}`.trim().split('\n').slice(-6).join('\n       ');
   throw new LabError({
     what: `${[command, ...args].join(' ').slice(0, 200)} failed with exit code ${result.code}`,
-    why: last === '' ? 'it printed nothing' : last,
+    why: lastLines === '' ? 'it printed nothing' : lastLines,
     cure: 'see the command’s output above',
   });
 }

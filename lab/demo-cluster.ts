@@ -41,26 +41,26 @@ const attempts = 3;
 /** Applies the declaration, showing cke-client's progress on the terminal. Throws LabError unless the cluster converges. */
 export async function applyDeclaration(lab: Lab, progress: Progress, declaration: string): Promise<Operation> {
   const begun = performance.now();
-  progress.say('cke-client apply');
+  progress.log('cke-client apply');
   for (let attempt = 1; ; attempt++) {
-    const words = attempt === 1 ? ['apply', declaration, '--yes'] : ['reconcile', '--cluster', cluster, '--wait'];
-    const report = await runClientOperation(lab, words);
+    const args = attempt === 1 ? ['apply', declaration, '--yes'] : ['reconcile', '--cluster', cluster, '--wait'];
+    const report = await runClientOperation(lab, args);
     const milliseconds = performance.now() - begun;
     if (report.outcome === 'converged') {
       progress.times.push({ phase: 'cke-client apply', milliseconds });
       return { report, milliseconds };
     }
     const why = obstacles(report).join('\n       ');
-    if (attempt === attempts || report.outcome === 'paused') throw demoCommandError(lab, `cke-client ${words[0]}`, why);
-    progress.say(`${report.outcome}, trying again: ${why}`);
+    if (attempt === attempts || report.outcome === 'paused') throw demoCommandError(lab, `cke-client ${args[0]}`, why);
+    progress.log(`${report.outcome}, trying again: ${why}`);
     await sleep(2000);
   }
 }
 
-async function runClientOperation(lab: Lab, words: readonly string[]): Promise<OperationReport> {
-  const { code, stdout } = await runShowingStderr(lab, 'cke-client', ...words, '--output', 'json');
+async function runClientOperation(lab: Lab, args: readonly string[]): Promise<OperationReport> {
+  const { code, stdout } = await runShowingStderr(lab, 'cke-client', ...args, '--output', 'json');
   if (stdout.trimStart().startsWith('{')) return operationReport.parse(JSON.parse(stdout));
-  throw demoCommandError(lab, `cke-client ${words[0] ?? ''}`, `exit code ${code}; its error message is above`);
+  throw demoCommandError(lab, `cke-client ${args[0] ?? ''}`, `exit code ${code}; its error message is above`);
 }
 
 function obstacles({ outcome, failed: failures, blockers, waits }: OperationReport): string[] {
@@ -81,7 +81,7 @@ export async function saveKubeconfig(lab: Lab): Promise<void> {
 export async function waitForNodes(lab: Lab): Promise<void> {
   const names = lab.nodes().map(({ name }) => `node/${name}`);
   await runForOutput(lab, 'kubectl', 'wait', ...names, '--for=condition=Ready', '--timeout=120s');
-  await lab.routes();
+  await lab.setPodRoutes();
 }
 
 /** Reconciles a second time, which should find nothing to do. */

@@ -14,8 +14,8 @@ const nodeLines = /address: \S+\n(\s+)hostname: (\S+)/g;
 
 /** Makes the lab match the example, whatever state the lab is in: adds missing nodes, and heals network partitions. */
 export async function ensureNodes(lab: Lab, kind: NodeKindOptions): Promise<void> {
-  const there = new Set(lab.nodes().map(({ name }) => name));
-  for (const name of namesInExample()) if (!there.has(name)) await lab.addNode(name, kind);
+  const existing = new Set(lab.nodes().map(({ name }) => name));
+  for (const name of namesInExample()) if (!existing.has(name)) await lab.addNode(name, kind);
   await Promise.all(lab.nodes().map((node) => node.heal()));
 }
 

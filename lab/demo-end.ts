@@ -7,9 +7,9 @@ export function labOption(name: string): string {
 
 /** Returns the text that tells the user how to continue, inspect or remove an interrupted demo. */
 export function resumeHintText(name: string): string {
-  const again = name === 'demo' ? 'npm run demo' : `CKE_LAB_NAME=${name} npm run demo`;
+  const demoCommand = name === 'demo' ? 'npm run demo' : `CKE_LAB_NAME=${name} npm run demo`;
   return `Everything started so far keeps running, and the worker continues its current operation.
-  continue   ${again}
+  continue   ${demoCommand}
   inspect    npm run lab -- status${labOption(name)}
   remove     npm run lab -- down${labOption(name)}
 `;
@@ -23,19 +23,19 @@ const exitDelayMs = 300;
  * the process begins to exit; errors after that are not reported.
  */
 export function exitOnSignal(lab: string): AbortSignal {
-  const ending = new AbortController();
+  const exiting = new AbortController();
   for (const [signal, code] of [
     ['SIGINT', 130],
     ['SIGTERM', 143],
     ['SIGHUP', 129],
   ] as const) {
     process.once(signal, () => {
-      ending.abort();
+      exiting.abort();
       setTimeout(() => {
         stderr.write(`\nThe demo was interrupted. ${resumeHintText(lab)}`);
         process.exit(code);
       }, exitDelayMs);
     });
   }
-  return ending.signal;
+  return exiting.signal;
 }

@@ -17,10 +17,10 @@ export interface ReportInput {
 }
 
 /** The demo's final report: what is running, how long each phase took, the Web UI's address, and commands to try next. */
-export async function reportText({ lab, progress, ...found }: ReportInput): Promise<string> {
+export async function reportText({ lab, progress, ...results }: ReportInput): Promise<string> {
   const nodes = await runForOutput(lab, 'kubectl', 'get', 'nodes', '--no-headers');
   return `
-${runningServicesTable({ lab, nodes, ...found })}
+${runningServicesTable({ lab, nodes, ...results })}
 
 ${durations(progress)}
 

@@ -48,12 +48,30 @@ const wgetScript = 'for url in "$@"; do timeout 3 wget -qO- "$url" || exit 1; do
 
 /** From inside one pod, sends a request to each pod of the `echo` Deployment at its pod address, and then to the Service. */
 export async function askFromPod(lab: Lab): Promise<PodAnswers> {
-  const podsNode = 'jsonpath={.items[0].spec.nodeName}';
-  const running = '--field-selector=status.phase=Running';
-  const node = await runForOutput(lab, 'kubectl', 'get', 'pods', '-lapp=asker', running, '-o', podsNode);
-  const ready = 'jsonpath={range .items[*].endpoints[?(@.conditions.ready==true)]}{.addresses[0]} {end}';
-  const ofService = '-lkubernetes.io/service-name=echo';
-  const addresses = await runForOutput(lab, 'kubectl', 'get', 'endpointslices', ofService, '-o', ready);
+  const nodeNameJsonPath = 'jsonpath={.items[0].spec.nodeName}';
+  const runningSelector = '--field-selector=status.phase=Running';
+  const node = await runForOutput(
+    lab,
+    'kubectl',
+    'get',
+    'pods',
+    '-lapp=asker',
+    runningSelector,
+    '-o',
+    nodeNameJsonPath,
+  );
+  const readyAddressesJsonPath =
+    'jsonpath={range .items[*].endpoints[?(@.conditions.ready==true)]}{.addresses[0]} {end}';
+  const serviceSelector = '-lkubernetes.io/service-name=echo';
+  const addresses = await runForOutput(
+    lab,
+    'kubectl',
+    'get',
+    'endpointslices',
+    serviceSelector,
+    '-o',
+    readyAddressesJsonPath,
+  );
   const service = await runForOutput(lab, 'kubectl', 'get', 'service', 'echo', '-o', 'jsonpath={.spec.clusterIP}');
   const urls = [...addresses.split(' ').map((address) => `http://${address}:8080/`), `http://${service}/`];
   const answers = await runForOutput(

@@ -29,15 +29,15 @@ export async function tearDown(paths: LabPaths, progress: Progress): Promise<voi
       );
     });
   }
-  const left = await progress.phase(`removing ${lab.nodes.length} nodes`, async () => {
+  const leftovers = await progress.phase(`removing ${lab.nodes.length} nodes`, async () => {
     const perNode = await Promise.all(lab.nodes.map((node) => destroyNode({ lab, paths, node })));
     await deleteLink(lab.bridge);
     return [...perNode.flat(), ...(await removeCgroup(lab.cgroup))];
   });
-  if (left.length > 0) {
+  if (leftovers.length > 0) {
     throw new LabError({
       what: 'some parts of the lab could not be removed',
-      why: `still in use: ${left.join(', ')}`,
+      why: `still in use: ${leftovers.join(', ')}`,
       cure: 'find out which process uses them (fuser, cat cgroup.procs), then run down again',
     });
   }

@@ -42,9 +42,9 @@ export async function ensureImageStore(
   progress: Progress,
   choice: ImageChoice = 'present',
 ): Promise<string> {
-  const present = await ensureStore({ roots, progress, recipes: imageRecipes });
-  if (choice === 'present') return present;
-  return ensureStore({ roots, progress, recipes: moreImages[choice], from: present });
+  const defaultStore = await ensureStore({ roots, progress, recipes: imageRecipes });
+  if (choice === 'present') return defaultStore;
+  return ensureStore({ roots, progress, recipes: moreImages[choice], from: defaultStore });
 }
 
 interface StoreOptions {
@@ -62,8 +62,8 @@ async function ensureStore({ roots, progress, recipes, from }: StoreOptions): Pr
   if (existsSync(store)) return store;
   await withLock(join(cacheDirectory(), 'images.lock'), progress, async () => {
     if (existsSync(store)) return;
-    const what = from === undefined ? 'making the images' : 'making more images';
-    await progress.phase(what, (detail) =>
+    const phaseName = from === undefined ? 'making the images' : 'making more images';
+    await progress.phase(phaseName, (detail) =>
       build({ store, roots, toolchain, recipes, detail, ...(from !== undefined && { from }) }),
     );
   });
@@ -103,17 +103,17 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
   makeDirectories(paths);
   const directory = paths.node('builder');
   if (from !== undefined) await copyStore(from, join(directory, 'disk'));
-  const self = { name: 'builder', address: '192.0.2.2', link: '' };
-  const lab = { gateway: '192.0.2.1', prefixLength: 24, nodes: [self] };
+  const builder = { name: 'builder', address: '192.0.2.2', link: '' };
+  const lab = { gateway: '192.0.2.1', prefixLength: 24, nodes: [builder] };
   const machineId = createHash('md5').update(store).digest('hex');
-  for (const file of nodeFiles({ lab, node: self, machineId, authorizedKey: '', runtime: runtimeForNodes() })) {
+  for (const file of nodeFiles({ lab, node: builder, machineId, authorizedKey: '', runtime: runtimeForNodes() })) {
     writeAtomically(join(directory, 'files', file.path), file.text, file.mode);
   }
-  const group = `cke-lab-builder-${basename(store)}`;
+  const parentCgroup = `cke-lab-builder-${basename(store)}`;
   const machine = {
     directory,
     lower: roots.node,
-    cgroup: `${group}/builder`,
+    cgroup: `${parentCgroup}/builder`,
     record: paths.record('builder'),
     log: paths.log('builder'),
     life: 'its starter’s' as const,
@@ -138,7 +138,7 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
   } finally {
     await killMachine(machine);
     await removeMachineCgroups(machine);
-    await removeCgroup(group);
+    await removeCgroup(parentCgroup);
   }
   mkdirSync(join(store, '..'), { recursive: true });
   renameSync(join(directory, 'disk'), store);
@@ -164,9 +164,9 @@ async function makeImages(options: BuildStepOptions<'roots' | 'toolchain' | 'rec
     detail(recipe.name);
     await makeImage({ pid, recipe, roots, toolchain, context: join(work, 'context') });
   }
-  const own = recipes.flatMap((recipe) => (recipe.forPods === 'yes' ? [recipe.name] : []));
-  if (own.length === 0) return;
-  const quoted = [busyboxImage, ...own].map((name) => `'${name}'`).join(' ');
+  const podImages = recipes.flatMap((recipe) => (recipe.forPods === 'yes' ? [recipe.name] : []));
+  if (podImages.length === 0) return;
+  const quoted = [busyboxImage, ...podImages].map((name) => `'${name}'`).join(' ');
   detail('images for pods');
   await runInside(pid, [
     'sh',
@@ -185,10 +185,10 @@ async function makeBusybox(pid: number, roots: Roots, directory: string): Promis
     'hosts: files dns\nservices: files\npasswd: files\ngroup: files\n',
   );
   await run('chroot', [directory, '/bin/busybox', '--install', '-s', '/bin']);
-  const change = ['--change', 'CMD ["/bin/sh"]', '--change', 'ENV PATH=/bin'];
+  const changeFlags = ['--change', 'CMD ["/bin/sh"]', '--change', 'ENV PATH=/bin'];
   await runInside(
     pid,
-    ['docker', 'import', ...change, '-', busyboxImage],
+    ['docker', 'import', ...changeFlags, '-', busyboxImage],
     spawnOutputStream('tar', ['-C', directory, '-c', '.']),
   );
 }
@@ -222,8 +222,8 @@ async function makeImage(options: {
     join(context, 'Dockerfile'),
     dockerfile({ facts, debian: debianImage, busybox: busyboxImage, ...(arrange && { arrange }) }),
   );
-  const building = ['docker', 'build', '-q', '--network', 'none', '-t', recipe.name, '-'];
-  await runInside(pid, building, spawnOutputStream('tar', ['-C', context, '-c', '.']));
+  const buildCommand = ['docker', 'build', '-q', '--network', 'none', '-t', recipe.name, '-'];
+  await runInside(pid, buildCommand, spawnOutputStream('tar', ['-C', context, '-c', '.']));
 }
 
 /** Creates /tmp and /etc/passwd, which even distroless images have. */

@@ -10,20 +10,20 @@ const minimumLimits: Readonly<Record<string, number>> = {
 
 /** Raises kernel limits that are too low for several nodes, until the next boot. Throws LabError if a limit cannot be raised. */
 export function ensureKernelLimits(progress: Progress): void {
-  for (const [name, least] of Object.entries(minimumLimits)) {
+  for (const [name, minimum] of Object.entries(minimumLimits)) {
     const file = `/proc/sys/${name}`;
     const value = Number(readFileSync(file, 'utf8'));
-    if (value >= least) continue;
+    if (value >= minimum) continue;
     const setting = name.replaceAll('/', '.');
     try {
-      writeFileSync(file, String(least));
+      writeFileSync(file, String(minimum));
     } catch {
       throw new LabError({
         what: `${setting} is ${value}, which is too low`,
         why: 'every kubelet, kube-proxy and container engine watches files, and all nodes share this limit',
-        cure: `as root on the machine that runs the lab: sysctl -w ${setting}=${least}`,
+        cure: `as root on the machine that runs the lab: sysctl -w ${setting}=${minimum}`,
       });
     }
-    progress.say(`raised ${setting} from ${value} to ${least}, until the next boot`);
+    progress.log(`raised ${setting} from ${value} to ${minimum}, until the next boot`);
   }
 }

@@ -26,7 +26,7 @@ export interface LabNode {
   /** Runs a command as root in the node and returns its output. Throws LabError if the command fails. */
   exec(argv: readonly string[], input?: string): Promise<string>;
   /** Like `exec`, but returns the exit code instead of throwing when the command fails. */
-  attempt(argv: readonly string[], input?: string): Promise<RunResult>;
+  tryExec(argv: readonly string[], input?: string): Promise<RunResult>;
   /** Fetches `url` from this node's network. Returns undefined unless a successful response arrives within two seconds. */
   fetch(url: string): Promise<string | undefined>;
   powerOff(): Promise<void>;
@@ -52,16 +52,16 @@ export type NodeService = 'sshd' | 'dockerd' | 'containerd';
 export function openNode(context: NodeContext, progress: Progress): LabNode {
   const { lab, paths, node } = context;
   const pid = () => nodePid(context);
-  const needPid = () => pid() ?? throwNodeOff(node.name, lab.name);
-  const exec = (argv: readonly string[], input?: string) => runInside(needPid(), argv, input);
+  const pidOrThrow = () => pid() ?? throwNodeOff(node.name, lab.name);
+  const exec = (argv: readonly string[], input?: string) => runInside(pidOrThrow(), argv, input);
   return {
     ...node,
     disk: join(paths.node(node.name), 'disk'),
     pid,
-    dockerSocket: () => `/proc/${needPid()}/root/run/docker.sock`,
+    dockerSocket: () => `/proc/${pidOrThrow()}/root/run/docker.sock`,
     exec,
-    attempt: (argv, input) => attemptInside(needPid(), argv, input),
-    fetch: (url) => fetchFrom(needPid(), url),
+    tryExec: (argv, input) => attemptInside(pidOrThrow(), argv, input),
+    fetch: (url) => fetchFrom(pidOrThrow(), url),
     powerOff: () => powerOff(context),
     powerOn: async () => powerOn(context, await ensureNodeRoot(kindOf(node), progress)),
     partition: () => setLink(node.link, 'down'),
@@ -70,7 +70,7 @@ export function openNode(context: NodeContext, progress: Progress): LabNode {
     },
     heal: async () => {
       await setLink(node.link, 'up');
-      await attemptInside(needPid(), ['nft', 'delete', 'table', 'inet', 'lab_cut']);
+      await attemptInside(pidOrThrow(), ['nft', 'delete', 'table', 'inet', 'lab_cut']);
     },
     state: async () => {
       if (pid() === undefined) return 'off';

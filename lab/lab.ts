@@ -54,7 +54,7 @@ export interface Lab {
   startWorkers(options?: WorkerOptions): Promise<number[]>;
   endWorkers(how?: 'stop' | 'kill'): Promise<void>;
   /** Lets pods of different nodes reach each other; without an argument the pod CIDRs are read from Kubernetes. */
-  routes(podCidrs?: Readonly<Record<string, string>>): Promise<Record<string, string>>;
+  setPodRoutes(podCidrs?: Readonly<Record<string, string>>): Promise<Record<string, string>>;
   /** Runs a program with the lab's environment, e.g. kubectl or cke-client, and returns its exit code and output. */
   run(command: string, args: readonly string[], input?: string): ReturnType<typeof tryRun>;
 }
@@ -108,7 +108,7 @@ export function openLab({ name = 'demo', progress = silentProgress() }: OpenLabO
     unsealVault: () => unseal(record(), paths),
     startWorkers: (options) => startWorkers(record(), paths, options),
     endWorkers: (how = 'stop') => endWorkers(paths, how),
-    routes: (podCidrs) => setRoutes({ lab: record(), paths, environment: labEnvironment(), podCidrs }),
+    setPodRoutes: (podCidrs) => setRoutes({ lab: record(), paths, environment: labEnvironment(), podCidrs }),
     run: (command, args, input) =>
       tryRun(command, args, {
         env: { ...process.env, ...labEnvironment() },
@@ -133,15 +133,15 @@ async function addNode({ name, kind, lab, paths, progress }: AddNodeOptions): Pr
       cure: 'e.g. worker-3',
     });
   }
-  const wider = lab.nodes.some((node) => node.name === name) ? lab : withNode(lab, name, kind);
-  writeRecord(paths.directory, wider);
-  const node = wider.nodes.find((candidate) => candidate.name === name) ?? noSuchNode(name, wider);
-  const store = await ensureImageStore(await ensureRoots(progress), progress, wider.images);
+  const updatedLab = lab.nodes.some((node) => node.name === name) ? lab : withNode(lab, name, kind);
+  writeRecord(paths.directory, updatedLab);
+  const node = updatedLab.nodes.find((candidate) => candidate.name === name) ?? noSuchNode(name, updatedLab);
+  const store = await ensureImageStore(await ensureRoots(progress), progress, updatedLab.images);
   const lower = await ensureNodeRoot(kindOf(node), progress);
-  await ensurePackageProxy(wider, paths);
+  await ensurePackageProxy(updatedLab, paths);
   await progress.phase(`starting ${name} at ${node.address}`, async () => {
-    await prepareDisk({ lab: wider, paths, node }, { lower, store });
-    await powerOn({ lab: wider, paths, node }, lower);
+    await prepareDisk({ lab: updatedLab, paths, node }, { lower, store });
+    await powerOn({ lab: updatedLab, paths, node }, lower);
   });
 }
 

@@ -21,7 +21,7 @@ function lockOfDeadHolder(): string {
 test('two waiters that find the same dead holder take the lock one after the other', async () => {
   const file = lockOfDeadHolder();
   const events: string[] = [];
-  const wait = () =>
+  const runWaiter = () =>
     withLock(file, silentProgress(), async () => {
       events.push('begin');
       await nextTurn();
@@ -35,12 +35,12 @@ test('two waiters that find the same dead holder take the lock one after the oth
     spy.mockImplementation((pid) => {
       if (pid === deadPid) {
         spy.mockRestore();
-        resolve(wait());
+        resolve(runWaiter());
       }
       return startTimeOf(pid);
     });
   });
-  await Promise.all([wait(), second]);
+  await Promise.all([runWaiter(), second]);
   expect(events).toEqual(['begin', 'end', 'begin', 'end']);
 });
 

@@ -10,9 +10,9 @@ import type { Progress } from './progress.ts';
  */
 export async function withLock<T>(file: string, progress: Progress, work: () => Promise<T>): Promise<T> {
   mkdirSync(dirname(file), { recursive: true });
-  const me = `${process.pid}-${startTimeOf(process.pid) ?? ''}`;
-  let told = false;
-  while (!tryAcquireLock(file, me)) {
+  const holderId = `${process.pid}-${startTimeOf(process.pid) ?? ''}`;
+  let waitLogged = false;
+  while (!tryAcquireLock(file, holderId)) {
     const holder = holderOf(file);
     if (holder !== undefined && !isAlive(holder)) {
       // Another waiter may have taken the lock since `holder` was read. A second lock makes the check and the removal one step.
@@ -20,8 +20,8 @@ export async function withLock<T>(file: string, progress: Progress, work: () => 
         if (holderOf(file) === holder) rmSync(file, { force: true });
       });
     } else {
-      if (!told) progress.say(`waiting for process ${holder?.split('-')[0] ?? ''} that holds ${file}`);
-      told = true;
+      if (!waitLogged) progress.log(`waiting for process ${holder?.split('-')[0] ?? ''} that holds ${file}`);
+      waitLogged = true;
       await sleep(200);
     }
   }
@@ -32,9 +32,9 @@ export async function withLock<T>(file: string, progress: Progress, work: () => 
   }
 }
 
-function tryAcquireLock(file: string, me: string): boolean {
+function tryAcquireLock(file: string, holderId: string): boolean {
   try {
-    symlinkSync(me, file);
+    symlinkSync(holderId, file);
     return true;
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'EEXIST') return false;

@@ -72,9 +72,9 @@ program
   .command('routes [pairs...]')
   .description('route pod traffic between nodes; without NODE=CIDR pairs, the pod CIDRs are read from Kubernetes')
   .action(async (pairs: string[]) => {
-    const given = Object.fromEntries(pairs.map((pair) => [pair.split('=')[0] ?? '', pair.split('=')[1] ?? '']));
-    const set = await lab().routes(pairs.length === 0 ? undefined : given);
-    for (const [name, cidr] of Object.entries(set)) stdout.write(`${cidr} via ${name}\n`);
+    const podCidrs = Object.fromEntries(pairs.map((pair) => [pair.split('=')[0] ?? '', pair.split('=')[1] ?? '']));
+    const routes = await lab().setPodRoutes(pairs.length === 0 ? undefined : podCidrs);
+    for (const [name, cidr] of Object.entries(routes)) stdout.write(`${cidr} via ${name}\n`);
   });
 
 const node = program.command('node').description('add, remove, enter and break nodes');

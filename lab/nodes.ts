@@ -46,14 +46,14 @@ export async function prepareDisk(
   { paths, node }: NodeContext,
   { lower, store }: NodeSourceDirectories,
 ): Promise<void> {
-  const complete = join(paths.node(node.name), 'machine-id');
-  if (existsSync(complete)) return;
+  const markerFile = join(paths.node(node.name), 'machine-id');
+  if (existsSync(markerFile)) return;
   rmSync(paths.node(node.name), { recursive: true, force: true });
   const disk = join(paths.node(node.name), 'disk');
   await copyStore(await linkableStore(store, paths), disk);
   // The disk is mounted over /var/lib and would hide apt's package database, so copy the root file system's /var/lib onto the disk.
   if (kindOf(node).setup === 'as-installed') await run('cp', ['-an', `${lower}/var/lib/.`, disk]);
-  writeAtomically(complete, randomBytes(16).toString('hex'));
+  writeAtomically(markerFile, randomBytes(16).toString('hex'));
 }
 
 /** Switches a node on and returns when its Docker, containerd and sshd answer. A node that is already on is not rebooted. */
@@ -94,13 +94,13 @@ export async function destroyNode(context: NodeContext): Promise<string[]> {
   const machine = machineOf(context, '');
   await killMachine(machine);
   await deleteLink(context.node.link);
-  const left = await removeMachineCgroups(machine);
+  const busyCgroups = await removeMachineCgroups(machine);
   for (let attempts = 0; ; attempts++) {
     try {
       rmSync(machine.directory, { recursive: true, force: true });
-      return left;
+      return busyCgroups;
     } catch (error) {
-      if (attempts === 20) return [...left, `${machine.directory}: ${String(error)}`];
+      if (attempts === 20) return [...busyCgroups, `${machine.directory}: ${String(error)}`];
       await sleep(100);
     }
   }

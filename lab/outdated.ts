@@ -27,17 +27,17 @@ const moduleOfImage: Readonly<Record<string, string>> = {
 /** Modules of lab/versions.ts, without those whose sources are in this repository. */
 function modulePins(): Pin[] {
   return Object.entries(modules).flatMap(([name, { version }]) => {
-    const required = readFileSync(join(repository, 'lab/toolchain', name, 'go.mod'), 'utf8')
+    const requireLine = readFileSync(join(repository, 'lab/toolchain', name, 'go.mod'), 'utf8')
       .split('\n')
       .find((line) => line.endsWith(` v${version}`));
-    return required === undefined ? [] : [{ name, version, module: required.trim().split(' ').at(-2) }];
+    return requireLine === undefined ? [] : [{ name, version, module: requireLine.trim().split(' ').at(-2) }];
   });
 }
 
 function imagePins(): Pin[] {
   const compose = readFileSync(join(repository, 'docker-compose.yml'), 'utf8');
-  const composed = [...compose.matchAll(/image: (\S+)/gu)].map(([, image = '']) => image);
-  const images = new Set([...composed, ...imagesOfNodes()]);
+  const composeImages = [...compose.matchAll(/image: (\S+)/gu)].map(([, image = '']) => image);
+  const images = new Set([...composeImages, ...imagesOfNodes()]);
   return [...images]
     .filter((image) => !image.startsWith('cke-temporal:'))
     .map((image) => {

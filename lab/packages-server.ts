@@ -26,11 +26,11 @@ async function ownArchives(): Promise<Record<string, string>> {
 async function serve(path: string, response: ServerResponse): Promise<void> {
   const [, archive, rest] = /^\/(debian|debian-security)(\/[^?]*)$/.exec(path) ?? [];
   if (archive === undefined || rest === undefined) return void response.writeHead(404).end();
-  const answer = await fetch(`${archives[archive as keyof typeof archives]}${rest}`);
-  const length = answer.headers.get('content-length');
-  response.writeHead(answer.status, length === null ? {} : { 'content-length': length });
-  if (answer.body === null) response.end();
-  else await pipeline(Readable.fromWeb(answer.body), response);
+  const upstream = await fetch(`${archives[archive as keyof typeof archives]}${rest}`);
+  const length = upstream.headers.get('content-length');
+  response.writeHead(upstream.status, length === null ? {} : { 'content-length': length });
+  if (upstream.body === null) response.end();
+  else await pipeline(Readable.fromWeb(upstream.body), response);
 }
 
 createServer(({ url = '/' }, response) => {

@@ -133,12 +133,12 @@ export async function waitUntil<T>(
   probe: () => Promise<T | undefined>,
   { log, record, timeoutMilliseconds = 120_000 }: { log: string; record?: string; timeoutMilliseconds?: number },
 ): Promise<T> {
-  const end = Date.now() + timeoutMilliseconds;
+  const deadline = Date.now() + timeoutMilliseconds;
   for (;;) {
     const value = await probe();
     if (value !== undefined) return value;
     const ended = record !== undefined && runningProcess(record) === undefined;
-    if (ended || Date.now() > end) {
+    if (ended || Date.now() > deadline) {
       const because = ended ? 'its process ended' : `not within ${timeoutMilliseconds / 1000} s`;
       throw new LabError({ what: `${what}: ${because}`, why: lastLines(log), cure: `read ${log}` });
     }

@@ -16,7 +16,7 @@ export class Progress {
     this.#write = write;
   }
 
-  say(line: string): void {
+  log(line: string): void {
     const seconds = ((performance.now() - this.#started) / 1000).toFixed(1).padStart(6);
     this.#write(`[${seconds} s] ${line}`);
   }
@@ -25,8 +25,8 @@ export class Progress {
   async phase<T>(phase: string, work: (detail: (text: string) => void) => Promise<T>): Promise<T> {
     const begun = performance.now();
     let detail = '';
-    const ticker = setInterval(() => this.say(`${phase} … ${detail}`.trimEnd()), 15_000);
-    this.say(phase);
+    const ticker = setInterval(() => this.log(`${phase} … ${detail}`.trimEnd()), 15_000);
+    this.log(phase);
     try {
       return await work((text) => (detail = text));
     } finally {

@@ -40,8 +40,8 @@ export function ensureRoot(): void {
 
 /** Installs the missing packages that the host needs to run a lab. If that fails, throws a LabError that names the packages. */
 export async function ensureProgramsInstalled(progress: Progress): Promise<void> {
-  const isThere = (name: string) => (name.startsWith('/') ? existsSync(name) : onPath(name) !== undefined);
-  const missing = [...new Set(Object.entries(programs).flatMap(([name, pkg]) => (isThere(name) ? [] : [pkg])))];
+  const isInstalled = (name: string) => (name.startsWith('/') ? existsSync(name) : onPath(name) !== undefined);
+  const missing = [...new Set(Object.entries(programs).flatMap(([name, pkg]) => (isInstalled(name) ? [] : [pkg])))];
   if (missing.length > 0)
     await progress.phase(`installing Debian packages ${missing.join(' ')}`, () => install(missing));
 }

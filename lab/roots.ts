@@ -72,8 +72,8 @@ export async function ensureRoots(progress: Progress): Promise<Roots> {
 /** Returns the root file system for nodes of this kind. It is built when a lab first needs it. */
 export async function ensureNodeRoot({ system, setup }: MachineKind, progress: Progress): Promise<string> {
   if (system === 'bookworm' && setup === 'prepared') return (await ensureRoots(progress)).node;
-  const wanted = { system, packages: packagesOf({ system, setup }), finish: finalSetupCommands[setup] };
-  const key = createHash('sha256').update(JSON.stringify(wanted)).digest('hex').slice(0, 12);
+  const recipe = { system, packages: packagesOf({ system, setup }), finish: finalSetupCommands[setup] };
+  const key = createHash('sha256').update(JSON.stringify(recipe)).digest('hex').slice(0, 12);
   const directory = join(cacheDirectory(), 'roots');
   const root = join(directory, `${system}-${setup}-${key}`);
   if (existsSync(root)) return root;
@@ -82,8 +82,8 @@ export async function ensureNodeRoot({ system, setup }: MachineKind, progress: P
     if (existsSync(root)) return;
     await progress.phase(`making the Debian root of ${setup} nodes with ${system}`, async (detail) => {
       const partial = freshPartialPath(root);
-      await debootstrap({ ...wanted, directory: partial, detail });
-      await runInRoot(partial, wanted.finish, detail);
+      await debootstrap({ ...recipe, directory: partial, detail });
+      await runInRoot(partial, recipe.finish, detail);
       renameSync(partial, root);
     });
   });

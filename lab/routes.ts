@@ -26,16 +26,16 @@ export interface SetRoutesOptions {
  */
 export async function setRoutes({ lab, paths, environment, podCidrs }: SetRoutesOptions): Promise<PodCidrs> {
   const wanted = podCidrs ?? (await podCidrsOf(environment));
-  const known = Object.fromEntries(
+  const cidrsByNode = Object.fromEntries(
     lab.nodes.flatMap(({ name, address }) => {
       const cidr = wanted[name] ?? wanted[address];
       return cidr === undefined ? [] : [[name, cidr] as const];
     }),
   );
-  writeAtomically(fileOf(paths), JSON.stringify(known));
-  await applyHostRoutes(lab, known);
-  await Promise.all(lab.nodes.map((node) => applyRoutes({ lab, paths, node }, known)));
-  return known;
+  writeAtomically(fileOf(paths), JSON.stringify(cidrsByNode));
+  await applyHostRoutes(lab, cidrsByNode);
+  await Promise.all(lab.nodes.map((node) => applyRoutes({ lab, paths, node }, cidrsByNode)));
+  return cidrsByNode;
 }
 
 /** Sets the host's own routes to all pods, so that a person can reach them. */

@@ -22,8 +22,8 @@ export async function resolveTools<T extends ToolName>(names: readonly T[], prog
   if (missing.length === 0) return (name) => found.get(name) ?? notBuilt(name);
   await withLock(join(cacheDirectory(), 'build.lock'), progress, async () => {
     const builtMeanwhile = await findTools(missing);
-    const left = missing.filter((name) => !builtMeanwhile.has(name));
-    if (left.length > 0) await build(left, progress);
+    const stillMissing = missing.filter((name) => !builtMeanwhile.has(name));
+    if (stillMissing.length > 0) await build(stillMissing, progress);
   });
   const all = await findTools(names);
   return (name) => all.get(name) ?? notBuilt(name);
@@ -53,12 +53,12 @@ async function findTool(name: ToolName): Promise<string | undefined> {
 /** Running a 100 MB program to get its version is slow, so the output is cached, keyed by the file's size and modification time. */
 async function hasVersion(name: ToolName, path: string): Promise<boolean> {
   const { size, mtimeMs } = statSync(path);
-  const memo = join(cacheDirectory(), 'versions', `${path.replaceAll('/', '_')}.txt`);
+  const cacheFile = join(cacheDirectory(), 'versions', `${path.replaceAll('/', '_')}.txt`);
   const key = `${size} ${mtimeMs} `;
-  const known = existsSync(memo) ? readFileSync(memo, 'utf8') : '';
-  const answer = known.startsWith(key) ? known.slice(key.length) : await askVersion(name, path);
-  if (!known.startsWith(key)) writeAtomically(memo, key + answer);
-  return isPinned(name, answer);
+  const cached = existsSync(cacheFile) ? readFileSync(cacheFile, 'utf8') : '';
+  const versionOutput = cached.startsWith(key) ? cached.slice(key.length) : await askVersion(name, path);
+  if (!cached.startsWith(key)) writeAtomically(cacheFile, key + versionOutput);
+  return isPinned(name, versionOutput);
 }
 
 async function askVersion(name: ToolName, path: string): Promise<string> {
@@ -80,7 +80,7 @@ export function findGo(what: string): string {
 async function build(names: readonly ToolName[], progress: Progress): Promise<void> {
   const go = findGo(`cannot build ${names.join(', ')} (not found on PATH or in the cache)`);
   const batches = batchesOf(names);
-  progress.say(`${names.length} programs are built from Go modules, once: ${names.join(', ')}`);
+  progress.log(`${names.length} programs are built from Go modules, once: ${names.join(', ')}`);
   await progress.phase('building programs', async (detail) => {
     detail('fetching their sources');
     // `go list` downloads the sources, so listing all batches at once downloads them in parallel.
@@ -104,9 +104,9 @@ function batchesOf(names: readonly ToolName[]): Batch[] {
   for (const name of names) {
     const { module, package: path } = tools[name];
     const program = basename(path.replace(/\/v\d+$/u, ''));
-    const open = batches.find((batch) => batch.module === module && !batch.programs.has(program));
-    if (open === undefined) batches.push({ module, programs: new Map([[program, name]]) });
-    else open.programs.set(program, name);
+    const existing = batches.find((batch) => batch.module === module && !batch.programs.has(program));
+    if (existing === undefined) batches.push({ module, programs: new Map([[program, name]]) });
+    else existing.programs.set(program, name);
   }
   return batches;
 }

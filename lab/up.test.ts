@@ -7,10 +7,10 @@ import { pathsOf } from './state.ts';
 import { linkPrograms, withNode } from './up.ts';
 
 test('an added node is recorded with the requested system and setup', () => {
-  const place = { ...addressesOf({ slot: 7 }), name: 'mixed', slot: 7, bridge: 'ckbabc', cgroup: 'cke-lab-abc' };
-  const lab = withNode({ ...place, nodes: [] }, 'cp-1');
-  const wider = withNode(lab, 'cp-2', { system: 'forky', setup: 'as-installed' });
-  expect(wider.nodes).toEqual([
+  const labBase = { ...addressesOf({ slot: 7 }), name: 'mixed', slot: 7, bridge: 'ckbabc', cgroup: 'cke-lab-abc' };
+  const lab = withNode({ ...labBase, nodes: [] }, 'cp-1');
+  const updatedLab = withNode(lab, 'cp-2', { system: 'forky', setup: 'as-installed' });
+  expect(updatedLab.nodes).toEqual([
     { name: 'cp-1', address: expect.any(String), link: expect.any(String) },
     { name: 'cp-2', address: expect.any(String), link: expect.any(String), system: 'forky', setup: 'as-installed' },
   ]);

@@ -105,11 +105,15 @@ async function planLab(name: string, paths: LabPaths, options: UpOptions): Promi
       );
     if (taken && network === undefined && options.portBase === undefined) continue;
     const { controlPlanes = 3, workers = 2, spares = 0, images, systems = [], setup } = options;
-    const place = { ...addresses, name, slot, bridge: `ckb${id}`, cgroup: `cke-lab-${id}` };
-    const plan: LabRecord = { ...place, ...(images !== undefined && images !== 'present' && { images }), nodes: [] };
+    const labBase = { ...addresses, name, slot, bridge: `ckb${id}`, cgroup: `cke-lab-${id}` };
+    const emptyLab: LabRecord = {
+      ...labBase,
+      ...(images !== undefined && images !== 'present' && { images }),
+      nodes: [],
+    };
     return nodeNames({ controlPlanes, workers, spares }).reduce(
-      (wider, node, index) => withNode(wider, node, { system: systems[index % systems.length], setup }),
-      plan,
+      (lab, node, index) => withNode(lab, node, { system: systems[index % systems.length], setup }),
+      emptyLab,
     );
   }
   throw new LabError({
@@ -184,7 +188,7 @@ async function startNodes({ lab, paths, store, lowers, progress }: StartNodesOpt
       const lower = lowers.get(node.name) ?? '';
       await prepareDisk({ lab, paths, node }, { lower, store });
       await powerOn({ lab, paths, node }, lower);
-      progress.say(`${node.name} is ready at ${node.address}`);
+      progress.log(`${node.name} is ready at ${node.address}`);
     }),
   );
 }

@@ -24,10 +24,10 @@ interface Module {
 /** Kubernetes programs get their version from linker flags. */
 function kubernetesModule(version: string): Module {
   const [major, minor] = version.split('.');
-  const stamp = ['k8s.io/component-base/version', 'k8s.io/client-go/pkg/version'].flatMap((at) => [
-    `-X ${at}.gitVersion=v${version}`,
-    `-X ${at}.gitMajor=${major}`,
-    `-X ${at}.gitMinor=${minor}`,
+  const stamp = ['k8s.io/component-base/version', 'k8s.io/client-go/pkg/version'].flatMap((goPackage) => [
+    `-X ${goPackage}.gitVersion=v${version}`,
+    `-X ${goPackage}.gitMajor=${major}`,
+    `-X ${goPackage}.gitMinor=${minor}`,
   ]);
   return { version, tags: '', stamp };
 }
@@ -167,8 +167,8 @@ export const tools = Object.fromEntries<Tool>([
   ...atVersion(previousVersions.etcd, etcdPrograms),
 ]) as Readonly<Record<ToolName, Tool>>;
 
-/** Whether `answer`, the program's output when run with `askVersion`, shows the pinned version. */
-export function isPinned(name: ToolName, answer: string): boolean {
+/** Whether `versionOutput`, the program's output when run with `askVersion`, shows the pinned version. */
+export function isPinned(name: ToolName, versionOutput: string): boolean {
   const { module, knownBy = modules[module].version } = tools[name];
-  return answer.includes(knownBy);
+  return versionOutput.includes(knownBy);
 }

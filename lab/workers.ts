@@ -43,8 +43,8 @@ export async function startWorkers(lab: LabRecord, paths: LabPaths, options: Wor
         cwd: checkout,
       }));
     pids.push(pid);
-    const health = `http://127.0.0.1:${lab.ports.workerMetrics + worker - 1}/healthz`;
-    await waitUntil(`worker ${worker}`, async () => (await answersOk(health)) || undefined, {
+    const healthUrl = `http://127.0.0.1:${lab.ports.workerMetrics + worker - 1}/healthz`;
+    await waitUntil(`worker ${worker}`, async () => (await answersOk(healthUrl)) || undefined, {
       log: paths.log(`worker-${worker}`),
       record,
       timeoutMilliseconds: 180_000,

@@ -14,15 +14,15 @@ export interface Import {
   use: 'type' | 'value' | 'later';
 }
 
-/** Every import and re-export of the TypeScript files under the directories `rooms`. */
-export function importsOf(rooms: readonly string[]): Import[] {
-  return rooms.flatMap(filesBelow).flatMap((from) => importsIn(from, readFileSync(join(root, from), 'utf8')));
+/** Every import and re-export of the TypeScript files under the directories `directories`. */
+export function importsOf(directories: readonly string[]): Import[] {
+  return directories.flatMap(filesBelow).flatMap((from) => importsIn(from, readFileSync(join(root, from), 'utf8')));
 }
 
-function filesBelow(room: string): string[] {
-  return readdirSync(join(root, room), { recursive: true, encoding: 'utf8' })
+function filesBelow(directory: string): string[] {
+  return readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts'))
-    .map((file) => `${room}/${file}`);
+    .map((file) => `${directory}/${file}`);
 }
 
 const statement =

@@ -17,16 +17,16 @@ const wholeMinutes = 84;
 /** `npm test`: runs lint and all five test layers, even if some of them fail. Leaves no process running. */
 async function runAll(signal: AbortSignal): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
-  const place = await createTestRunDirectory();
+  const runDirectory = await createTestRunDirectory();
   try {
-    await runEach(outcomes, { place, signal, end: Date.now() + wholeMinutes * 60_000 });
+    await runEach(outcomes, { runDirectory, signal, deadline: Date.now() + wholeMinutes * 60_000 });
     if (signal.aborted)
       outcomes.push(failedSuiteOutcome('everything else', `not run: ended by ${String(signal.reason)}`));
   } catch (error) {
     outcomes.push(failedSuiteOutcome('npm test', error instanceof Error ? error.message : String(error)));
   } finally {
-    const left = await place.close();
-    if (left.length > 0) outcomes.push(failedSuiteOutcome('cleaning up', left.join('; ')));
+    const leftoverLabs = await runDirectory.close();
+    if (leftoverLabs.length > 0) outcomes.push(failedSuiteOutcome('cleaning up', leftoverLabs.join('; ')));
   }
   return outcomes;
 }

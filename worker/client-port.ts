@@ -22,9 +22,9 @@ export async function openClientPort(
   { address, shown }: { address: string; shown: Certificate },
 ): Promise<ClientPort> {
   const keys = { cert_chain: Buffer.from(shown.certificate), private_key: Buffer.from(shown.privateKey) };
-  const secured = ServerCredentials.createSsl(Buffer.from(shown.ca), [keys], true);
+  const serverCredentials = ServerCredentials.createSsl(Buffer.from(shown.ca), [keys], true);
   const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync(address, secured, (error, bound) => (error ? reject(error) : resolve(bound)));
+    server.bindAsync(address, serverCredentials, (error, bound) => (error ? reject(error) : resolve(bound)));
   });
   return { port, close: () => server.forceShutdown() };
 }

@@ -5,7 +5,7 @@ import { drainGauges } from './drain-gauges.ts';
 
 test('gauges show a drain’s start and refused pods and a reboot’s postponements, and disappear afterwards', async () => {
   const registry = new Registry();
-  const show = drainGauges(registry);
+  const updateGauges = drainGauges(registry);
   const facts = converged(declare());
   const { records } = facts.observation;
   const [since, because] = [
@@ -14,13 +14,13 @@ test('gauges show a drain’s start and refused pods and a reboot’s postponeme
   ];
   records.drains = { 'cp-1': { since, at: since, refused: [{ pod: 'default/db-0', because }] } };
   records.reboots = { 'cp-2': { by: 'a', at: since, postponed: { times: 3, because, until: since } } };
-  show(facts);
+  updateGauges(facts);
   const text = await registry.metrics();
   expect(text).toContain(`cke_drain_start_timestamp_seconds{cluster="test",node="cp-1"} ${Date.parse(since) / 1000}`);
   expect(text).toContain('cke_drain_refused_pods{cluster="test",node="cp-1"} 1');
   expect(text).toContain('cke_drain_refused_pod_info{cluster="test",node="cp-1",pod="default/db-0"} 1');
   expect(text).toContain('cke_drain_postponements{cluster="test",node="cp-2"} 3');
   Object.assign(records, { drains: {}, reboots: {} });
-  show(facts);
+  updateGauges(facts);
   expect(await registry.metrics()).not.toContain('node=');
 });

@@ -13,8 +13,8 @@ interface ObservedCluster {
  * gauges show three signs of a stuck drain: it began long ago, pod evictions were refused, or earlier attempts were abandoned.
  */
 export function drainGauges(registry: Registry) {
-  const gauge = (name: string, help: string, ...more: string[]) =>
-    new Gauge({ name, help, labelNames: ['cluster', 'node', ...more], registers: [registry] });
+  const gauge = (name: string, help: string, ...extraLabels: string[]) =>
+    new Gauge({ name, help, labelNames: ['cluster', 'node', ...extraLabels], registers: [registry] });
   const start = gauge('cke_drain_start_timestamp_seconds', 'When the drain of a node began');
   const refused = gauge('cke_drain_refused_pods', 'Number of pods that the last attempt could not evict from a node');
   const firstRefused = gauge(

@@ -30,16 +30,16 @@ export interface EtcdGatewayOptions {
  */
 export function serveEtcdGateway({ address, shown, etcd, rightsOf }: EtcdGatewayOptions): Promise<ClientPort> {
   const authorizedHandler =
-    <Request, Answer>(usesOf: (request: Request) => KeyAccess[], pass: (request: Request) => Promise<Answer>) =>
-    (call: ServerUnaryCall<Request, Answer>, answer: sendUnaryData<Answer>): void => {
+    <Request, Answer>(accessesOf: (request: Request) => KeyAccess[], forward: (request: Request) => Promise<Answer>) =>
+    (call: ServerUnaryCall<Request, Answer>, callback: sendUnaryData<Answer>): void => {
       rightsOf(callerOf(call))
         .then(async (rights) => {
-          const mayPass = usesOf(call.request).every((use) => rights.some((right) => covers(right, use)));
-          if (mayPass) answer(null, await pass(call.request));
-          else answer({ code: status.PERMISSION_DENIED, details: 'etcdserver: permission denied' });
+          const isAllowed = accessesOf(call.request).every((access) => rights.some((right) => covers(right, access)));
+          if (isAllowed) callback(null, await forward(call.request));
+          else callback({ code: status.PERMISSION_DENIED, details: 'etcdserver: permission denied' });
         })
         // The management etcd does not answer.
-        .catch((error: unknown) => answer({ code: status.UNAVAILABLE, details: String(error) }));
+        .catch((error: unknown) => callback({ code: status.UNAVAILABLE, details: String(error) }));
     };
 
   const server = new Server({ 'grpc.max_receive_message_length': -1 });
@@ -69,8 +69,8 @@ interface KeyAccess extends Range {
 
 const none = Buffer.alloc(0);
 
-const keyAccess = (may: KeyAccess['may'], { key = none, range_end = none }: Partial<Range>): KeyAccess => ({
-  may,
+const keyAccess = (permission: KeyAccess['may'], { key = none, range_end = none }: Partial<Range>): KeyAccess => ({
+  may: permission,
   key,
   range_end,
 });

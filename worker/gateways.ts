@@ -17,24 +17,24 @@ import { serveTemporalGateway } from './temporal-gateway.ts';
 
 async function main(): Promise<void> {
   const { etcd, temporal } = loadSettings();
-  const own = etcdCredentials(etcd);
-  const shown = { ...own, ca: await readFile('/tls/people.crt', 'utf8') };
+  const managerCredentials = etcdCredentials(etcd);
+  const serverCredentials = { ...managerCredentials, ca: await readFile('/tls/people.crt', 'utf8') };
   onRenewal([etcd.cert_file], (file) => {
     console.error(renewedText(file));
     process.exit(1);
   });
-  const etcdOptions = { endpoints: etcd.endpoints, files: etcd, credentials: own };
+  const etcdOptions = { endpoints: etcd.endpoints, files: etcd, credentials: managerCredentials };
   const { access } = createStore(etcdOptions);
-  await access.setUp(commonNameOf(own.certificate));
+  await access.setUp(commonNameOf(managerCredentials.certificate));
   await serveTemporalGateway({
     address: '127.0.0.1:7232',
-    shown,
-    temporal: { address: temporal.address, ...own },
+    shown: serverCredentials,
+    temporal: { address: temporal.address, ...managerCredentials },
     roleOf: (person) => access.roleOf(person),
   });
   await serveEtcdGateway({
     address: '127.0.0.1:7231',
-    shown,
+    shown: serverCredentials,
     etcd: connectStore(etcdOptions),
     rightsOf: (person) => access.rightsOf(person),
   });

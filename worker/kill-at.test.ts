@@ -20,9 +20,9 @@ describe('killing a worker before or after an activity, for tests', () => {
       happened.push('died');
       throw new Error('dead');
     };
-    const deadly = withKillAt(activities, readKillAt(text), die);
-    await deadly.promoteLearner();
-    for (let call = 0; call < 2; call++) await deadly.addLearner().catch(() => undefined);
+    const wrapped = withKillAt(activities, readKillAt(text), die);
+    await wrapped.promoteLearner();
+    for (let call = 0; call < 2; call++) await wrapped.addLearner().catch(() => undefined);
     expect(happened.slice(0, wanted.length)).toEqual(wanted);
     expect(happened.includes('died')).toBe(wanted.includes('died'));
   });
@@ -34,9 +34,9 @@ describe('killing a worker before or after an activity, for tests', () => {
       if (happened.length === 1) throw new Error('not yet');
     };
     const die = async () => void happened.push('died');
-    const deadly = withKillAt({ addLearner }, readKillAt('addLearner:after:1'), die);
-    await expect(deadly.addLearner()).rejects.toThrow('not yet');
-    await deadly.addLearner();
+    const wrapped = withKillAt({ addLearner }, readKillAt('addLearner:after:1'), die);
+    await expect(wrapped.addLearner()).rejects.toThrow('not yet');
+    await wrapped.addLearner();
     expect(happened).toEqual(['called', 'called', 'died']);
   });
 
@@ -53,10 +53,10 @@ describe('killing a worker before or after an activity, for tests', () => {
       throw new Error('dead');
     };
     for (let worker = 0; worker < 5; worker++) {
-      const deadly = withKillAt(activities, readKillAt(`each:${file}`), die);
-      await deadly
+      const wrapped = withKillAt(activities, readKillAt(`each:${file}`), die);
+      await wrapped
         .addLearner()
-        .then(deadly.promoteLearner)
+        .then(wrapped.promoteLearner)
         .catch(() => happened.push('died'));
     }
     expect(readFileSync(file, 'utf8').trim().split('\n')).toEqual([

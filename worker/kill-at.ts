@@ -53,7 +53,7 @@ function withKillAtOneCall<T extends object>(activities: T, killAt: KillAtOne, d
 
 function withKillAtEachBoundary<T extends object>(activities: T, file: string, die: typeof signalOwnProcess): T {
   const tried = new Set(readFileSync(file, 'utf8').split('\n'));
-  const reach = async (boundary: string): Promise<void> => {
+  const dieIfNewBoundary = async (boundary: string): Promise<void> => {
     if (tried.has(boundary)) return;
     tried.add(boundary);
     appendFileSync(file, `${boundary}\n`);
@@ -63,9 +63,9 @@ function withKillAtEachBoundary<T extends object>(activities: T, file: string, d
     ([name, call]): [string, AnyActivity] => [
       name,
       async (input) => {
-        await reach(`before ${name}`);
+        await dieIfNewBoundary(`before ${name}`);
         const result = await call(input);
-        await reach(`after ${name}`);
+        await dieIfNewBoundary(`after ${name}`);
         return result;
       },
     ],

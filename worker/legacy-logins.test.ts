@@ -9,11 +9,11 @@ import { expect, test } from 'vitest';
 import { createAuthority } from '../test/fixtures/etcd-certificates.ts';
 import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './legacy-logins.ts';
 
-const begun = new Date('2026-01-01T00:00:00Z');
+const caCreatedAt = new Date('2026-01-01T00:00:00Z');
 
 test('a new manager accepts no pre-upgrade logins, and an upgraded manager accepts them for 31 days', () => {
-  expect(legacyLoginsExpireAt({ begun, renewed: new Date('2026-01-01T00:00:30Z') })).toBe(0);
-  const end = legacyLoginsExpireAt({ begun, renewed: new Date('2026-02-01T00:00:00Z') });
+  expect(legacyLoginsExpireAt({ begun: caCreatedAt, renewed: new Date('2026-01-01T00:00:30Z') })).toBe(0);
+  const end = legacyLoginsExpireAt({ begun: caCreatedAt, renewed: new Date('2026-02-01T00:00:00Z') });
   expect(new Date(end).toISOString()).toBe('2026-03-04T00:00:00.000Z');
 });
 
@@ -24,20 +24,20 @@ test('a client without TLS reaches Temporal, which sees the certificate of the m
   await authority.issue({ name: 'client', commonName: 'client', addresses: [] });
   const { ca, certificate: cert, privateKey: key } = authority.credentials('temporal');
   const temporal = createServer({ ca, cert, key, requestCert: true, ALPNProtocols: ['h2'] }, (socket) => {
-    socket.once('data', (asked: Buffer) => {
-      socket.end([asked.toString(), socket.getPeerCertificate().subject.CN, socket.alpnProtocol].join(', '));
+    socket.once('data', (request: Buffer) => {
+      socket.end([request.toString(), socket.getPeerCertificate().subject.CN, socket.alpnProtocol].join(', '));
     });
   }).listen(0, '127.0.0.1');
   await once(temporal, 'listening');
   const [ca_file, cert_file, key_file] = ['ca.crt', 'client.crt', 'client.key'].map((name) => authority.file(name));
   const tls = { ca_file, cert_file, key_file };
   const { port } = temporal.address() as AddressInfo;
-  const door = serveLegacyLoginProxy({ address: `127.0.0.1:${port}`, namespace: 'cke', tls }, 0);
-  await once(door, 'listening');
-  const client = connect((door.address() as AddressInfo).port, '127.0.0.1');
+  const proxy = serveLegacyLoginProxy({ address: `127.0.0.1:${port}`, namespace: 'cke', tls }, 0);
+  await once(proxy, 'listening');
+  const client = connect((proxy.address() as AddressInfo).port, '127.0.0.1');
   client.write('hello');
   expect(await text(client)).toBe('hello, client, h2');
-  door.close();
+  proxy.close();
   temporal.close();
   rmSync(directory, { recursive: true });
 });

@@ -25,7 +25,7 @@ export function legacyLoginsExpireAt({ begun, renewed }: { begun: Date; renewed:
 export function serveLegacyLoginProxy({ address, tls }: TemporalSettings, port: number): Server {
   const [host = '', temporalPort] = address.split(/:(?=\d+$)/u);
   const read = (file: string | undefined) => (file === undefined ? undefined : readFileSync(file));
-  const secured = {
+  const tlsOptions = {
     host,
     port: Number(temporalPort),
     ca: read(tls?.ca_file),
@@ -36,6 +36,6 @@ export function serveLegacyLoginProxy({ address, tls }: TemporalSettings, port: 
   };
   return createServer((client) => {
     // Either side may disconnect at any time. The pipeline then closes the other side.
-    pipeline(client, connect(secured), client, () => undefined);
+    pipeline(client, connect(tlsOptions), client, () => undefined);
   }).listen(port);
 }

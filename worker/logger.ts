@@ -11,7 +11,7 @@ export function createLogger(level: LogLevel): DefaultLogger {
   return new DefaultLogger(level, ({ level: severity, timestampNanos, message, meta }) => {
     if (message.startsWith(noWorkflowsWarning)) return;
     const at = new Date(Number(timestampNanos / 1_000_000n)).toISOString();
-    const more = meta === undefined ? '' : ` ${inspect(meta)}`;
-    stderr.write(`${escapeControlCharacters(`${at} [${severity}] ${message}${more}`)}\n`);
+    const metaText = meta === undefined ? '' : ` ${inspect(meta)}`;
+    stderr.write(`${escapeControlCharacters(`${at} [${severity}] ${message}${metaText}`)}\n`);
   });
 }

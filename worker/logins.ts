@@ -25,34 +25,34 @@ async function main(): Promise<void> {
   const { etcd, temporal } = loadSettings();
   const credentials = etcdCredentials(etcd);
   const store = createStore({ endpoints: etcd.endpoints, files: etcd, credentials });
-  const own = new X509Certificate(credentials.certificate);
+  const managerCertificate = new X509Certificate(credentials.certificate);
   await store.access.setUp(commonNameOf(credentials.certificate));
   const address = `0.0.0.0:${gatewayPort}`;
-  const shownFiles = { ...etcd, cert_file: '/tls/gateway.crt', key_file: '/tls/gateway.key' };
-  const shown = etcdCredentials(shownFiles);
-  onRenewal([etcd.cert_file, shownFiles.cert_file], (file) => {
+  const serverFiles = { ...etcd, cert_file: '/tls/gateway.crt', key_file: '/tls/gateway.key' };
+  const serverCredentials = etcdCredentials(serverFiles);
+  onRenewal([etcd.cert_file, serverFiles.cert_file], (file) => {
     console.error(renewedText(file));
     process.exit(1);
   });
   await serveTemporalGateway({
     address,
-    shown,
+    shown: serverCredentials,
     temporal: { address: temporal.address, ...credentials },
     roleOf: (person) => store.access.roleOf(person),
   });
-  const { validFromDate: begun } = new X509Certificate(credentials.ca);
-  const end = legacyLoginsExpireAt({ begun, renewed: own.validFromDate });
-  const isOff = async () => (await store.access.state()) === 'off';
-  const isForFormerLogins = Date.now() < end && (await isOff());
-  if (isForFormerLogins) {
+  const { validFromDate: caCreatedAt } = new X509Certificate(credentials.ca);
+  const legacyExpiry = legacyLoginsExpireAt({ begun: caCreatedAt, renewed: managerCertificate.validFromDate });
+  const isAuthOff = async () => (await store.access.state()) === 'off';
+  const servesLegacyLogins = Date.now() < legacyExpiry && (await isAuthOff());
+  if (servesLegacyLogins) {
     serveLegacyLoginProxy(temporal, legacyTemporalPort);
-    console.log(legacyLoginsNotice(new Date(end)));
-    while (Date.now() < end && (await isOff())) await sleep(10_000);
+    console.log(legacyLoginsNotice(new Date(legacyExpiry)));
+    while (Date.now() < legacyExpiry && (await isAuthOff())) await sleep(10_000);
   }
-  if (await isOff()) await store.access.switchOn();
+  if (await isAuthOff()) await store.access.enableAuth();
   console.log('each login is limited to the rights of its role');
   // Exiting closes the connections that use login files of release 0.1.0. Docker then restarts the process.
-  if (isForFormerLogins) process.exit();
+  if (servesLegacyLogins) process.exit();
 }
 
 const legacyLoginsNotice = (end: Date): string =>

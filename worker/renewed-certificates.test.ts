@@ -18,15 +18,15 @@ afterEach(() => {
 });
 
 test('a renewed certificate is reported once, and not while its file is still being written', () => {
-  const end = vi.fn<(renewed: string) => void>();
-  onRenewal([file('etcd.crt'), file('gateway.crt')], end);
+  const onRenewed = vi.fn<(renewed: string) => void>();
+  onRenewal([file('etcd.crt'), file('gateway.crt')], onRenewed);
   writeFileSync(file('etcd.crt'), 'old');
   rmSync(file('gateway.crt'));
   vi.advanceTimersByTime(60_000);
   writeFileSync(file('gateway.crt'), '');
   vi.advanceTimersByTime(60_000);
-  expect(end).not.toHaveBeenCalled();
+  expect(onRenewed).not.toHaveBeenCalled();
   writeFileSync(file('gateway.crt'), 'new');
   vi.advanceTimersByTime(60_000);
-  expect(end).toHaveBeenCalledExactlyOnceWith(file('gateway.crt'));
+  expect(onRenewed).toHaveBeenCalledExactlyOnceWith(file('gateway.crt'));
 });

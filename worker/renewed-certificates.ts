@@ -10,16 +10,16 @@ export function ownCertificates({ etcd, temporal, vault }: Settings): string[] {
 }
 
 /**
- * Calls `end` once, when any of the certificate files changes. The process must then be restarted, because its connections keep using the
+ * Calls `onRenewed` once, when any of the certificate files changes. The process must then be restarted, because its connections keep using the
  * old certificate and would fail when that certificate expires. The polling timer does not keep the process alive.
  */
-export function onRenewal(files: readonly string[], end: (file: string) => void): void {
+export function onRenewal(files: readonly string[], onRenewed: (file: string) => void): void {
   const before = new Map(files.map((file) => [file, readFileSync(file, 'utf8')]));
   const timer = setInterval(() => {
     const renewed = files.find((file) => hasChanged(file, before.get(file)));
     if (renewed === undefined) return;
     clearInterval(timer);
-    end(renewed);
+    onRenewed(renewed);
   }, tenSeconds);
   timer.unref();
 }

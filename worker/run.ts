@@ -50,35 +50,35 @@ async function main(): Promise<void> {
   const dataConverter = { payloadCodecs: [codec], failureConverterPath };
   const client = new Client({ connection, namespace, dataConverter });
   const registry = createRegistry();
-  const [showCertificates, showDrains] = [certificateGauges(registry), drainGauges(registry)];
+  const [updateCertificateGauges, updateDrainGauges] = [certificateGauges(registry), drainGauges(registry)];
   const stopping = new AbortController();
-  const real = createActivities({
+  const realActivities = createActivities({
     ...ports,
-    seen: (look) => {
-      showCertificates(look);
-      showDrains(look);
+    seen: (observed) => {
+      updateCertificateGauges(observed);
+      updateDrainGauges(observed);
     },
     wake: (cluster, because) => client.workflow.getHandle(clusterWorkflowId(cluster)).signal(wake, { because }),
-    takeLooks: (cluster, signal) => serveQueue({ ...parts, taskQueue: watchQueue(cluster) }, signal),
+    takeLooks: (cluster, signal) => serveQueue({ ...workerOptions, taskQueue: watchQueue(cluster) }, signal),
     stopping: stopping.signal,
     endUpkeep: (cluster) => deleteSchedules(client, cluster),
   });
   const killAt = process.env['CKE_TEST_KILL_AT'];
-  const activities = killAt === undefined ? real : withKillAt(real, readKillAt(killAt));
-  const parts: Omit<WorkerParts, 'taskQueue' | 'bundle'> = {
+  const activities = killAt === undefined ? realActivities : withKillAt(realActivities, readKillAt(killAt));
+  const workerOptions: Omit<WorkerParts, 'taskQueue' | 'bundle'> = {
     connection,
     namespace,
     activities,
     dataConverter: { ...dataConverter, payloadCodecs: [markUnencrypted(codec)] },
   };
-  const worker = await createWorker({ ...parts, taskQueue, bundle: await loadWorkflowBundle() });
+  const worker = await createWorker({ ...workerOptions, taskQueue, bundle: await loadWorkflowBundle() });
   const health = await serveHealth({
     registry,
     address: settings.metrics?.address,
     isPolling: () => worker.getState() === 'RUNNING',
   });
-  const callers = address === undefined ? undefined : { address, ui, token, login };
-  const codecServer = callers && (await serveCodec({ keyring, callers }));
+  const codecAccess = address === undefined ? undefined : { address, ui, token, login };
+  const codecServer = codecAccess && (await serveCodec({ keyring, callers: codecAccess }));
   managerCertificateGauge(registry, settings);
   const stop = () => {
     if (worker.getState() === 'RUNNING') worker.shutdown();

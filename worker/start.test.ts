@@ -20,15 +20,15 @@ test.each(['main.ts', 'logins.ts', 'gateways.ts'])(
     const settings = join(directory, 'cke.yaml');
     const etcd = { endpoints: ['https://127.0.0.1:1'], ca_file: 'missing.crt', cert_file: 'c', key_file: 'k' };
     const vault = { address: 'https://127.0.0.1:1' };
-    const written = { temporal: { address: temporal.address }, etcd, vault, credentials_directory: 'd' };
-    writeFileSync(settings, JSON.stringify(written));
+    const config = { temporal: { address: temporal.address }, etcd, vault, credentials_directory: 'd' };
+    writeFileSync(settings, JSON.stringify(config));
     const worker = spawn(execPath, [fileURLToPath(new URL(program, import.meta.url))], {
       env: { ...env, CKE_CONFIG: settings },
       stdio: ['ignore', 'ignore', 'pipe'],
     });
-    const [said, [code]] = await Promise.all([text(worker.stderr), once(worker, 'exit')]);
+    const [stderr, [code]] = await Promise.all([text(worker.stderr), once(worker, 'exit')]);
     temporal.stop();
-    expect(said).toContain('missing.crt');
+    expect(stderr).toContain('missing.crt');
     expect(code).toBe(1);
   },
   300_000,

@@ -30,34 +30,34 @@ type Call = ServerUnaryCall<Buffer, Buffer>;
  * from the client certificate. Temporal itself grants all rights to every client with a certificate.
  */
 export async function serveTemporalGateway({ address, shown, temporal, roleOf }: GatewayOptions): Promise<ClientPort> {
-  const own = [temporal.ca, temporal.privateKey, temporal.certificate].map((text) => Buffer.from(text));
-  const upstream = new Client(temporal.address, credentials.createSsl(...own));
-  const manager = commonNameOf(temporal.certificate);
+  const managerPems = [temporal.ca, temporal.privateKey, temporal.certificate].map((text) => Buffer.from(text));
+  const upstream = new Client(temporal.address, credentials.createSsl(...managerPems));
+  const managerName = commonNameOf(temporal.certificate);
   const server = new Server({ 'grpc.max_receive_message_length': -1 });
 
-  for (const [service, ofService] of Object.entries(methods)) {
+  for (const [service, decoders] of Object.entries(methods)) {
     const definitions: Record<string, MethodDefinition<Buffer, Buffer>> = {};
-    const handlers: Record<string, (call: Call, answer: sendUnaryData<Buffer>) => void> = {};
-    for (const [name, read] of Object.entries(ofService)) {
+    const handlers: Record<string, (call: Call, callback: sendUnaryData<Buffer>) => void> = {};
+    for (const [name, decode] of Object.entries(decoders)) {
       definitions[name] = definitionOf(`/${service}/${name}`);
-      handlers[name] = (call, answer) => {
+      handlers[name] = (call, callback) => {
         const user = callerOf(call);
         const person = personOf(user);
         roleOf(user)
           .then((role) => {
             if (role === undefined)
-              return answer(refused(`the manager does not know ${person}: the login was revoked`));
-            const decoded = read(call.request);
+              return callback(refused(`the manager does not know ${person}: the login was revoked`));
+            const decoded = decode(call.request);
             if (!roleAllowsRequest(role, decoded))
-              return answer(refused(`${person} has the role ${role}, which does not allow this`));
+              return callback(refused(`${person} has the role ${role}, which does not allow this`));
             // The manager's own certificate names no person, so the request keeps the name that the client took from CKE_OPERATOR.
             forward(
-              { upstream, call, request: user === manager ? call.request : encodeWithSender(person, decoded) },
-              answer,
+              { upstream, call, request: user === managerName ? call.request : encodeWithSender(person, decoded) },
+              callback,
             );
           })
           // The management etcd does not answer, or the request can't be read.
-          .catch((error: unknown) => answer({ code: status.UNAVAILABLE, details: String(error) }));
+          .catch((error: unknown) => callback({ code: status.UNAVAILABLE, details: String(error) }));
       };
     }
     server.addService(definitions, handlers);
@@ -78,9 +78,9 @@ const refused = (details: string) => ({ code: status.PERMISSION_DENIED, details 
 const unchanged = (bytes: Buffer): Buffer => bytes;
 
 function definitionOf(path: string): MethodDefinition<Buffer, Buffer> {
-  const conversions = { requestSerialize: unchanged, requestDeserialize: unchanged };
-  const back = { responseSerialize: unchanged, responseDeserialize: unchanged };
-  return { path, requestStream: false, responseStream: false, ...conversions, ...back };
+  const requestCodec = { requestSerialize: unchanged, requestDeserialize: unchanged };
+  const responseCodec = { responseSerialize: unchanged, responseDeserialize: unchanged };
+  return { path, requestStream: false, responseStream: false, ...requestCodec, ...responseCodec };
 }
 
 interface ForwardedCall {
@@ -90,7 +90,7 @@ interface ForwardedCall {
 }
 
 /** Forwards a request to Temporal with the client's deadline, and cancels it when the client cancels. */
-function forward({ upstream, call, request }: ForwardedCall, answer: sendUnaryData<Buffer>): void {
+function forward({ upstream, call, request }: ForwardedCall, callback: sendUnaryData<Buffer>): void {
   const options = { deadline: call.getDeadline() };
   const forwarded = upstream.makeUnaryRequest(
     call.getPath(),
@@ -99,7 +99,7 @@ function forward({ upstream, call, request }: ForwardedCall, answer: sendUnaryDa
     request,
     call.metadata,
     options,
-    (error, bytes) => answer(error, bytes),
+    (error, bytes) => callback(error, bytes),
   );
   call.on('cancelled', () => forwarded.cancel());
 }

@@ -66,24 +66,26 @@ const operatorWorkflows = [
 ];
 
 /** Whether the role allows the action. A request that only reads has no actions, so it needs no permission. */
-function roleAllowsAction(role: PersonRole, act: TemporalAction): boolean {
+function roleAllowsAction(role: PersonRole, action: TemporalAction): boolean {
   switch (role) {
     case 'viewer':
-      return isReadOnly(act);
+      return isReadOnly(action);
     case 'approver':
-      return isReadOnly(act) || (act.kind === 'update' && ['approve', 'reject'].includes(act.update));
+      return isReadOnly(action) || (action.kind === 'update' && ['approve', 'reject'].includes(action.update));
     case 'operator':
       return (
-        act.kind !== 'start' || readOnlyWorkflows.includes(act.workflow) || operatorWorkflows.includes(act.workflow)
+        action.kind !== 'start' ||
+        readOnlyWorkflows.includes(action.workflow) ||
+        operatorWorkflows.includes(action.workflow)
       );
     case 'administrator':
       return true;
   }
 }
 
-function isReadOnly(act: TemporalAction): boolean {
-  if (act.kind === 'start') return readOnlyWorkflows.includes(act.workflow) && readOnlyWorkflowId.test(act.id);
-  return act.kind === 'end' && readOnlyWorkflowId.test(act.id);
+function isReadOnly(action: TemporalAction): boolean {
+  if (action.kind === 'start') return readOnlyWorkflows.includes(action.workflow) && readOnlyWorkflowId.test(action.id);
+  return action.kind === 'end' && readOnlyWorkflowId.test(action.id);
 }
 
 /** The Temporal API methods that users may call, each with a function that decodes its requests. All other methods are refused. */
@@ -128,13 +130,14 @@ export const methods: Record<string, Record<string, (request: Buffer) => Decoded
 
 /** Whether a role allows this request. */
 export function roleAllowsRequest(role: PersonRole, { acts }: DecodedRequest): boolean {
-  return acts.every((act) => roleAllowsAction(role, act));
+  return acts.every((action) => roleAllowsAction(role, action));
 }
 
 /** Encodes the request for Temporal, after adding to each workflow input a header that names `person` as the sender. */
 export function encodeWithSender(person: string, { acts, encode }: DecodedRequest): Buffer {
-  for (const act of acts)
-    if ('carrier' in act) act.carrier.header = { fields: headersWithSender(act.carrier.header?.fields ?? {}, person) };
+  for (const action of acts)
+    if ('carrier' in action)
+      action.carrier.header = { fields: headersWithSender(action.carrier.header?.fields ?? {}, person) };
   return encode();
 }
 
@@ -145,11 +148,11 @@ interface Message<T> {
 
 function decodedAs<T>(
   message: Message<T>,
-  actsOf: (request: T) => TemporalAction[],
+  actionsOf: (request: T) => TemporalAction[],
 ): (request: Buffer) => DecodedRequest {
   return (bytes) => {
     const request = message.decode(bytes);
-    return { acts: actsOf(request), encode: () => Buffer.from(message.encode(request).finish()) };
+    return { acts: actionsOf(request), encode: () => Buffer.from(message.encode(request).finish()) };
   };
 }
 

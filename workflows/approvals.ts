@@ -31,8 +31,8 @@ export function validateApprovalAnswer(
   const question = pending.find((one) => one.fingerprint === fingerprint);
   if (question === undefined && state === 'reconciling') return;
   if (question === undefined) {
-    const others = pending.length === 0 ? 'none' : pending.map((one) => one.fingerprint).join(', ');
-    throw refused(cluster, `${fingerprint} does not wait for an answer`, `pending approvals: ${others}`);
+    const fingerprints = pending.length === 0 ? 'none' : pending.map((one) => one.fingerprint).join(', ');
+    throw refused(cluster, `${fingerprint} does not wait for an answer`, `pending approvals: ${fingerprints}`);
   }
   if (question.expiresAt !== undefined && Date.parse(question.expiresAt) <= Date.now())
     throw refused(
@@ -48,8 +48,8 @@ export async function recordApprovalAnswer(
   { fingerprint, by, reason }: ApprovalAnswerInput,
 ): Promise<PendingApproval> {
   const { cluster } = state;
-  const given = { cluster, fingerprint, answer, by, ...(reason !== undefined && { reason }) };
-  const question = await generalActivities.answerApproval(given);
+  const input = { cluster, fingerprint, answer, by, ...(reason !== undefined && { reason }) };
+  const question = await generalActivities.answerApproval(input);
   if (state.lastReport?.pending)
     state.lastReport.pending = state.lastReport.pending.filter((one) => one.fingerprint !== fingerprint);
   state.woken = { at: Date.now(), because: `${by} ${answer} ${describeSubject(question)}`, by };

@@ -11,10 +11,10 @@ import { sendNotifications } from './send-notifications.ts';
  */
 export async function backUpEtcd({ cluster }: { cluster: string }): Promise<BackupOutcome> {
   try {
-    const taken = await backupActivities.backUpEtcd({ cluster });
-    if (taken.outcome !== 'kept' || taken.copy === undefined) return taken;
+    const result = await backupActivities.backUpEtcd({ cluster });
+    if (result.outcome !== 'kept' || result.copy === undefined) return result;
     // Copying is a separate activity, so that a failed copy is retried with the same snapshot.
-    return { outcome: 'kept', backup: await backupActivities.copyBackup({ cluster, backup: taken.backup }) };
+    return { outcome: 'kept', backup: await backupActivities.copyBackup({ cluster, backup: result.backup }) };
   } catch (error) {
     if (wf.isCancellation(error)) throw error;
     const { message, got } = complaintOfFailure(error);

@@ -1,18 +1,18 @@
 import { isCancellation } from '@temporalio/workflow';
 
 /**
- * Calls `visit` for every item, with at most `lanes` calls running at the same time, and waits for all calls. After a cancellation, no new
+ * Calls `visit` for every item, with at most `concurrency` calls running at the same time, and waits for all calls. After a cancellation, no new
  * call starts, and the cancellation is thrown once the running calls have ended. All other failures are returned with the results.
  */
 export async function mapBounded<T, R>(
   items: readonly T[],
-  lanes: number,
+  concurrency: number,
   visit: (item: T) => Promise<R>,
 ): Promise<PromiseSettledResult<R>[]> {
   const results: PromiseSettledResult<R>[] = [];
   const queue = [...items.entries()];
   let cancellation: { reason: unknown } | undefined;
-  const lane = async (): Promise<void> => {
+  const processQueue = async (): Promise<void> => {
     for (let next = queue.shift(); next !== undefined && cancellation === undefined; next = queue.shift()) {
       const [index, item] = next;
       try {
@@ -23,7 +23,7 @@ export async function mapBounded<T, R>(
       }
     }
   };
-  await Promise.all(Array.from({ length: Math.min(lanes, items.length) }, lane));
+  await Promise.all(Array.from({ length: Math.min(concurrency, items.length) }, processQueue));
   if (cancellation !== undefined) throw cancellation.reason;
   return results;
 }

@@ -79,11 +79,11 @@ export async function clusterWorkflow({ cluster, carried }: ClusterInput): Promi
     state.woken = { at: Date.now(), because, by: 'event' };
   });
 
-  wf.setHandler(approve, (judgement) => recordApprovalAnswer(state, 'approved', judgement), {
-    validator: (judgement) => validateApprovalAnswer(state, judgement),
+  wf.setHandler(approve, (answer) => recordApprovalAnswer(state, 'approved', answer), {
+    validator: (answer) => validateApprovalAnswer(state, answer),
   });
-  wf.setHandler(reject, (judgement) => recordApprovalAnswer(state, 'rejected', judgement), {
-    validator: (judgement) => validateApprovalAnswer(state, judgement),
+  wf.setHandler(reject, (answer) => recordApprovalAnswer(state, 'rejected', answer), {
+    validator: (answer) => validateApprovalAnswer(state, answer),
   });
 
   await startWatch(cluster);
@@ -205,9 +205,9 @@ function statusOf({
   webhooks: _webhooks,
   told: _told,
   shares: _shares,
-  ...shown
+  ...publicStatus
 }: ClusterState): ClusterStatus {
-  return shown;
+  return publicStatus;
 }
 
 async function endWatch(cluster: string): Promise<void> {

@@ -33,12 +33,12 @@ export async function destroyCluster({ carried, ...input }: DestroyClusterInput)
   const { cluster, by, data } = input;
   const state: DestructionProgress = { stage: 'beginning', data, waiting: [], cleaned: [], left: [], ...carried };
   wf.setHandler(destructionProgress, () => state);
-  const order = await generalActivities.beginDestruction({ cluster, by, data });
-  const mandate: Mandate = { cluster, epoch: order.epoch, revision: order.revision };
-  const seen = new Set([...state.cleaned, ...state.left.map(({ node }) => node)]);
-  const isPending = (node: string) => !seen.has(node);
-  const [workers, controlPlanes] = [order.workers.filter(isPending), order.controlPlanes.filter(isPending)];
-  Object.assign(state, { data: order.data, waiting: [...workers, ...controlPlanes] });
+  const destruction = await generalActivities.beginDestruction({ cluster, by, data });
+  const mandate: Mandate = { cluster, epoch: destruction.epoch, revision: destruction.revision };
+  const attempted = new Set([...state.cleaned, ...state.left.map(({ node }) => node)]);
+  const isPending = (node: string) => !attempted.has(node);
+  const [workers, controlPlanes] = [destruction.workers.filter(isPending), destruction.controlPlanes.filter(isPending)];
+  Object.assign(state, { data: destruction.data, waiting: [...workers, ...controlPlanes] });
   await cancelWorkflows(cluster);
   await cleanNodes(state, mandate, { stage: 'workers', nodes: workers, input });
   await cleanNodes(state, mandate, { stage: 'control planes', nodes: controlPlanes, input });
@@ -89,9 +89,9 @@ async function cleanNode(state: DestructionProgress, mandate: Mandate, node: str
  * activity that they have already started can no longer change the cluster.
  */
 async function cancelWorkflows(cluster: string): Promise<void> {
-  for (const id of [clusterWorkflowId, operationWorkflowId, watchWorkflowId])
+  for (const idOf of [clusterWorkflowId, operationWorkflowId, watchWorkflowId])
     await wf
-      .getExternalWorkflowHandle(id(cluster))
+      .getExternalWorkflowHandle(idOf(cluster))
       .cancel()
       .catch((error: unknown) => {
         if (wf.CancellationScope.current().consideredCancelled) throw error;
@@ -99,7 +99,7 @@ async function cancelWorkflows(cluster: string): Promise<void> {
 }
 
 function showProgress({ cluster }: Mandate, { stage, waiting, cleaned, left }: DestructionProgress): void {
-  const state = inMarkdown`**${cluster}** is being destroyed · ${stage}: ${cleaned.length} nodes are clean, ${waiting.length} to go`;
+  const headline = inMarkdown`**${cluster}** is being destroyed · ${stage}: ${cleaned.length} nodes are clean, ${waiting.length} to go`;
   const lines = left.map(({ node, because }) => inMarkdown`- ${node} was not cleaned: ${because}`);
-  showDetails(joinMarkdown([state, ...lines], '\n'));
+  showDetails(joinMarkdown([headline, ...lines], '\n'));
 }

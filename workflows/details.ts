@@ -27,14 +27,14 @@ export function describeProgress(
 /** Returns Markdown for the Web UI page of the cluster's main workflow: the state of the cluster in a few lines. */
 export function describeCluster(status: ClusterStatus): Markdown {
   const { cluster, state, because, lastReport, lastFinishedAt, intervalSeconds } = status;
-  const now =
+  const headline =
     state === 'reconciling'
       ? inMarkdown`**${cluster}** is being reconciled: ${because}.`
       : inMarkdown`**${cluster}** is idle.`;
   const last = lastReport ? describeLastOperation(lastReport, lastFinishedAt) : inMarkdown`Nothing was done yet.`;
   const next = inMarkdown`The cluster is checked every ${intervalSeconds} s, and immediately when a container dies or a record changes.`;
   const parts = [
-    joinMarkdown([now, last, next], ' '),
+    joinMarkdown([headline, last, next], ' '),
     section('Blockers', (lastReport?.blockers ?? []).map(describeBlocker)),
     section('Needs approval', (lastReport?.pending ?? []).map(describePending)),
     section('Waiting for', (lastReport?.waits ?? []).map(describeWait)),
@@ -54,8 +54,8 @@ export function describeRotation(
 ): Markdown {
   const issuers = from === undefined ? '' : ` · from ${from} to ${to}${direction === 'back' ? ' (rolled back)' : ''}`;
   const rest = more > 0 ? [`… and ${more} more`] : [];
-  const state = inMarkdown`**${cluster}** · ${of} · **${stage}**${issuers}`;
-  return joinMarkdown([state, section('Waiting for', [...missing, ...rest])], '\n\n');
+  const headline = inMarkdown`**${cluster}** · ${of} · **${stage}**${issuers}`;
+  return joinMarkdown([headline, section('Waiting for', [...missing, ...rest])], '\n\n');
 }
 
 /** The outcome comes first, since the Web UI shows only about three lines without scrolling. */

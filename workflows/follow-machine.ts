@@ -21,7 +21,7 @@ interface MachineRequest<P extends Progress> {
   /** `run` records the request. The cluster's main workflow is then woken, with `because` as the reason. */
   ask: { run: () => Promise<void>; because: string };
   /** Reads the progress. `isNext` is true if the request may proceed, but the cluster's main workflow has not noticed yet. */
-  look: () => Promise<P & { isNext: boolean }>;
+  checkProgress: () => Promise<P & { isNext: boolean }>;
   isOver: (stage: P['stage']) => boolean;
   /** Withdraws the request when a person cancels the workflow. */
   cancel: () => Promise<void>;
@@ -42,14 +42,14 @@ export async function trackMachineRequest<P extends Progress>(
       await ask.run();
       await wakeEntity(cluster, ask.because);
     }
-    for (let look = 0; look < checksPerRun; look += 1) {
-      const { isNext, ...seen } = await request.look();
-      Object.assign(state, seen);
+    for (let checks = 0; checks < checksPerRun; checks += 1) {
+      const { isNext, ...progress } = await request.checkProgress();
+      Object.assign(state, progress);
       showDetails(inMarkdown`**${cluster}**: ${what} · ${state.stage}: ${state.because}`);
       if (request.isOver(state.stage)) return 'over';
       if (isNext) await wakeEntity(cluster, `${what} is next`);
-      const waits = state.stage === 'queued' || state.stage === 'postponed';
-      await wf.sleep((waits ? pauseSeconds.waiting : pauseSeconds.working) * 1000, {
+      const isWaiting = state.stage === 'queued' || state.stage === 'postponed';
+      await wf.sleep((isWaiting ? pauseSeconds.waiting : pauseSeconds.working) * 1000, {
         summary: 'waiting for reconciliation',
       });
     }

@@ -10,15 +10,15 @@ import { argsOfSender } from './sender.ts';
  * certificate.
  */
 export function interceptors(): WorkflowInterceptors {
-  let refusable = 0;
+  let unencryptedCount = 0;
   /**
    * A run that is older than this check may have accepted unencrypted inputs, and must accept them again on replay. `patched` caches its
    * result per id, so each unencrypted input gets its own id. With a shared id, such a run would also accept all later unencrypted inputs.
    */
   const isRefused = (args: unknown[]): boolean => {
     if (args.length > 0 && args.every(isFromManager)) return false;
-    refusable += 1;
-    return patched(`only encrypted inputs, ${refusable}`);
+    unencryptedCount += 1;
+    return patched(`only encrypted inputs, ${unencryptedCount}`);
   };
   return {
     inbound: [

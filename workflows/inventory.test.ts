@@ -12,8 +12,13 @@ const repairs = ['worker-1', '10.0.0.99'].map((machine) => ({
   by: 'inventory',
 }));
 const startChild = vi.fn();
-const follow = vi.fn(async (..._args: unknown[]): Promise<object> => ({ run, stories: [], webhooks: [], repairs }));
-const record = vi.fn(async (..._args: unknown[]) => ({ run, stories: [], webhooks: [] }));
+const applyInventoryActivity = vi.fn(async (..._args: unknown[]): Promise<object> => ({
+  run,
+  stories: [],
+  webhooks: [],
+  repairs,
+}));
+const recordFailedInventory = vi.fn(async (..._args: unknown[]) => ({ run, stories: [], webhooks: [] }));
 
 vi.mock('@temporalio/workflow', async (original) => ({
   ...(await original<typeof Workflow>()),
@@ -22,8 +27,8 @@ vi.mock('@temporalio/workflow', async (original) => ({
 }));
 vi.mock('./proxies.ts', () => ({
   inventoryActivities: {
-    applyInventory: (...args: unknown[]): unknown => follow(...args),
-    recordFailedInventory: (...args: unknown[]): unknown => record(...args),
+    applyInventory: (...args: unknown[]): unknown => applyInventoryActivity(...args),
+    recordFailedInventory: (...args: unknown[]): unknown => recordFailedInventory(...args),
   },
   generalActivities: {},
 }));
@@ -39,8 +44,10 @@ test('each repair that an inventory requests gets its own workflow, unless the m
 
 test('when an inventory can’t be read, the recorded failure includes the reason', async () => {
   const details = [{ code: 'InventoryFailed', remedy: 'retry', got: 'machine a1: address: want an IP address' }];
-  follow.mockRejectedValueOnce(ApplicationFailure.create({ message: 'the answer can’t be used', details }));
+  applyInventoryActivity.mockRejectedValueOnce(
+    ApplicationFailure.create({ message: 'the answer can’t be used', details }),
+  );
   await expect(applyInventory({ cluster: 'prod' })).rejects.toThrow();
   const because = 'the answer can’t be used: machine a1: address: want an IP address';
-  expect(record).toHaveBeenCalledWith({ cluster: 'prod', because });
+  expect(recordFailedInventory).toHaveBeenCalledWith({ cluster: 'prod', because });
 });

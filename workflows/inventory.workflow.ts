@@ -14,9 +14,9 @@ import { sendNotifications } from './send-notifications.ts';
  * Generates the next declaration of a cluster from its inventory. Started by the Temporal Schedule `cluster/<name>/inventory` and by
  * `cke-client inventory run`. The cluster's main workflow detects the new revision, so no signal is sent.
  */
-export async function applyInventory(given: InventoryOrder): Promise<InventoryRun> {
-  const { cluster } = given;
-  const order = isStartedByPerson(cluster) ? given : { cluster };
+export async function applyInventory(input: InventoryOrder): Promise<InventoryRun> {
+  const { cluster } = input;
+  const order = isStartedByPerson(cluster) ? input : { cluster };
   try {
     const { run, repairs = [], ...notification } = await inventoryActivities.applyInventory(order);
     await sendNotifications({ cluster, ...notification });

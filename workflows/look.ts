@@ -38,8 +38,8 @@ export function createRoundPlanner(): (round: Round, shares: number | undefined)
  * itself.
  */
 async function observeShares({ cluster, requestedBy = 'nobody' }: Round, shares: number): Promise<string[]> {
-  const all = Array.from({ length: shares }, (_, share) => ({ cluster, requestedBy, share, shares }));
-  const results = await mapBounded(all, parallelShares, (one) => shareActivities.lookAtShare(one));
+  const inputs = Array.from({ length: shares }, (_, share) => ({ cluster, requestedBy, share, shares }));
+  const results = await mapBounded(inputs, parallelShares, (one) => shareActivities.lookAtShare(one));
   return results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
 }
 

@@ -4,15 +4,15 @@ import { pauseAfterCheck, secondsUntilNextRound } from './patience.ts';
 
 const approval: Wait = { on: 'cp-1', because: 'a person is asked', until: 'approval' };
 const starting: Wait = { on: 'kube-apiserver on cp-1', because: 'its post-start hooks run', until: 'started' };
-const other: Wait = { on: 'worker-1', because: 'pods are leaving' };
+const eviction: Wait = { on: 'worker-1', because: 'pods are leaving' };
 
 test.each<[question: string, waits: Wait[], waited: number, pause: number | undefined]>([
   ['there is nothing to wait for', [], 0, undefined],
   ['only an approval is pending', [approval], 0, undefined],
-  ['a wait for pods to leave has just begun', [other, approval], 3, 1],
-  ['a wait for pods to leave takes long', [other, approval], 25, undefined],
+  ['a wait for pods to leave has just begun', [eviction, approval], 3, 1],
+  ['a wait for pods to leave takes long', [eviction, approval], 25, undefined],
   ['an API server has just started', [starting], 3, 1],
-  ['an API server needs minutes on a busy machine', [other, starting], 120, 5],
+  ['an API server needs minutes on a busy machine', [eviction, starting], 120, 5],
   ['a component keeps restarting', [starting], 600, undefined],
 ])('the pause before an operation observes again: %s', (_, waits, waited, pause) => {
   expect(secondsUntilNextRound(waits, waited)).toBe(pause);

@@ -106,9 +106,9 @@ type Proxied = Record<string, ActivityFunction & { executeWithOptions(options: o
 /**
  * Returns activity proxies that add a summary to each call. The Web UI's timeline shows the summary: what the activity does, and where.
  */
-function withSummaries<T extends object>(choose: (name: string) => object, options: ActivityOptions = {}): T {
+function withSummaries<T extends object>(proxyFor: (name: string) => object, options: ActivityOptions = {}): T {
   const call = (name: string) => (input: ActivitySummaryInput) => {
-    const activity = (choose(name) as Proxied)[name];
+    const activity = (proxyFor(name) as Proxied)[name];
     if (activity === undefined) throw new TypeError(`there is no activity ${name}`);
     return activity.executeWithOptions({ ...options, summary: summaryOf(name, input) }, [input]);
   };

@@ -14,13 +14,13 @@ export async function rebootNode({ carried, ...order }: RebootNodeInput): Promis
   const { cluster, node, by } = order;
   const state: RebootProgress = carried ?? { stage: 'asking', because: `${by} asked` };
   wf.setHandler(rebootProgress, () => state);
-  const end = await trackMachineRequest(state, {
+  const outcome = await trackMachineRequest(state, {
     cluster,
     what: `reboot of ${node}`,
     ask: { run: () => generalActivities.askForReboot(order), because: `${by} wants ${node} rebooted` },
-    look: () => generalActivities.lookAtReboot({ cluster, node }),
+    checkProgress: () => generalActivities.lookAtReboot({ cluster, node }),
     isOver: (stage) => stage === 'done',
     cancel: () => generalActivities.cancelReboot({ cluster, node }),
   });
-  return end === 'over' ? state : wf.continueAsNew<typeof rebootNode>({ ...order, carried: state });
+  return outcome === 'over' ? state : wf.continueAsNew<typeof rebootNode>({ ...order, carried: state });
 }

@@ -41,7 +41,7 @@ export interface ReconcileResult {
 export async function reconcile(input: ReconcileInput): Promise<ReconcileResult> {
   const { cluster } = input;
   const state = { round: 0, done: [] as string[], failed: [] as UnitFailure[], ...input.carried };
-  const seen: OperationProgress = {
+  const currentProgress: OperationProgress = {
     round: state.round,
     phase: 'prepare',
     running: [],
@@ -49,25 +49,29 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     blockers: [],
     waits: [],
   };
-  wf.setHandler(progress, () => ({ ...seen, done: seen.done.slice(-1000), doneCount: seen.done.length }));
+  wf.setHandler(progress, () => ({
+    ...currentProgress,
+    done: currentProgress.done.slice(-1000),
+    doneCount: currentProgress.done.length,
+  }));
 
   let epoch = input.carried?.epoch;
   let { shares } = input;
-  const look = createRoundPlanner();
+  const planRound = createRoundPlanner();
   let decision: Decision;
-  let spent = input.carried?.spent ?? [];
+  let usedApprovals = input.carried?.spent ?? [];
   for (let waited = 0, rounds = 0; ; rounds += 1) {
     const setAside = state.failed.flatMap(({ aside }) => aside);
     const { requestedBy, planned } = input;
-    const known = epoch === undefined ? { ...(planned && { planned }) } : { epoch };
-    decision = await look({ cluster, ...known, setAside, requestedBy, spent }, shares);
+    const epochOrPlan = epoch === undefined ? { ...(planned && { planned }) } : { epoch };
+    decision = await planRound({ cluster, ...epochOrPlan, setAside, requestedBy, spent: usedApprovals }, shares);
     const { plan } = decision;
     ({ epoch, shares } = decision);
-    spent = [];
+    usedApprovals = [];
     state.round += 1;
     const { phase, blockers, waits, pending = [] } = plan;
-    Object.assign(seen, { round: state.round, phase, blockers, waits, pending });
-    showOperationProgress(cluster, seen);
+    Object.assign(currentProgress, { round: state.round, phase, blockers, waits, pending });
+    showOperationProgress(cluster, currentProgress);
     if (decision.paused) break;
     if (plan.steps.length === 0) {
       const pause = secondsUntilNextRound(waits, waited);
@@ -82,13 +86,13 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     const { done, failed } = await runRound({
       cluster,
       decision,
-      seen,
-      show: () => showOperationProgress(cluster, seen),
+      seen: currentProgress,
+      showProgress: () => showOperationProgress(cluster, currentProgress),
     });
-    spent = approvalsConsumedBy(plan.steps, stepKindsOf(failed));
+    usedApprovals = approvalsConsumedBy(plan.steps, stepKindsOf(failed));
     state.failed.push(...failed, ...unitsRepeatedTooOften(done, state.done).map(repetitionFailure));
     if (shouldContinueAsNew(rounds))
-      await continueInNewRun({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent });
+      await continueInNewRun({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent: usedApprovals });
   }
   return concludeOperation({ input, decision, state });
 }
@@ -108,11 +112,11 @@ const shouldContinueAsNew = (rounds: number): boolean =>
   rounds >= roundsPerRun ||
   (rounds > maxRepeats && wf.workflowInfo().continueAsNewSuggested && wf.patched('long histories end a run'));
 
-function unitsRepeatedTooOften(units: UnitDone[], all: string[]): UnitDone[] {
-  const times = new Map<string, number>();
-  for (const title of all) times.set(title, (times.get(title) ?? 0) + 1);
+function unitsRepeatedTooOften(units: UnitDone[], doneTitles: string[]): UnitDone[] {
+  const counts = new Map<string, number>();
+  for (const title of doneTitles) counts.set(title, (counts.get(title) ?? 0) + 1);
   return units.filter(
-    ({ title, aside }) => !recurringStepKinds.has(aside.step) && (times.get(title) ?? 0) > maxRepeats,
+    ({ title, aside }) => !recurringStepKinds.has(aside.step) && (counts.get(title) ?? 0) > maxRepeats,
   );
 }
 
@@ -182,6 +186,6 @@ function outcomeOf({ paused, plan }: Decision, failed: UnitFailure[]): Operation
   return plan.waits.length > 0 || plan.pending !== undefined ? 'waiting' : 'converged';
 }
 
-function showOperationProgress(cluster: string, seen: OperationProgress): void {
-  showDetails(describeProgress(cluster, seen));
+function showOperationProgress(cluster: string, currentProgress: OperationProgress): void {
+  showDetails(describeProgress(cluster, currentProgress));
 }

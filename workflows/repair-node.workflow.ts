@@ -18,16 +18,16 @@ export async function repairNode({ carried, ...order }: RepairNodeInput): Promis
   const { cluster, machine, by, operation } = order;
   const state: RepairProgress = carried ?? { stage: 'asking', because: `${by} asked` };
   wf.setHandler(repairProgress, () => state);
-  const end = await trackMachineRequest(state, {
+  const outcome = await trackMachineRequest(state, {
     cluster,
     what: `repair of ${machine}`,
     ask: {
       run: () => generalActivities.askForRepair(order),
       because: `${by} wants ${machine} repaired: ${operation}`,
     },
-    look: () => generalActivities.lookAtRepair({ cluster, machine }),
+    checkProgress: () => generalActivities.lookAtRepair({ cluster, machine }),
     isOver: (stage) => finalStages.includes(stage),
     cancel: () => generalActivities.cancelRepair({ cluster, machine, by }),
   });
-  return end === 'over' ? state : wf.continueAsNew<typeof repairNode>({ ...order, carried: state });
+  return outcome === 'over' ? state : wf.continueAsNew<typeof repairNode>({ ...order, carried: state });
 }

@@ -37,10 +37,10 @@ export async function replaceNode({ carried, ...input }: ReplaceNodeInput): Prom
     reportProgress({ stage: 'reconciling', because: 'the declaration is accepted', revision });
     await wakeEntity(cluster, `${by} replaces ${old} with ${replacement}`);
   }
-  for (let look = 0; look < checksPerRun; look += 1) {
-    const seen = await generalActivities.lookAtReplacement({ cluster, old, replacement });
-    reportProgress({ ...state, stage: seen.state === 'done' ? 'done' : 'reconciling', because: seen.because });
-    if (seen.state === 'done') return state;
+  for (let checks = 0; checks < checksPerRun; checks += 1) {
+    const result = await generalActivities.lookAtReplacement({ cluster, old, replacement });
+    reportProgress({ ...state, stage: result.state === 'done' ? 'done' : 'reconciling', because: result.because });
+    if (result.state === 'done') return state;
     await wf.sleep(pauseSeconds * 1000, { summary: 'waiting for reconciliation' });
   }
   return wf.continueAsNew<typeof replaceNode>({ ...input, carried: state });

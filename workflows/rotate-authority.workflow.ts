@@ -26,7 +26,7 @@ export type RotateAuthorityInput = RotateAuthority & { carried?: { to: string; p
  */
 export async function rotateAuthority({ carried, ...input }: RotateAuthorityInput): Promise<RotationProgress> {
   const { cluster, of, wish } = input;
-  const place = { cluster, of };
+  const ref = { cluster, of };
   const wake = (because: string) => wakeEntity(cluster, because);
   const state: RotationProgress = carried?.progress ?? { stage: 'beginning', missing: [], more: 0 };
   // Each rotation gives its issuer a new name, because specs refer to issuers by name and would not change if a name were reused.
@@ -34,11 +34,11 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
   let updateCount = 0;
   const reportProgress = (next: Partial<RotationProgress>) => {
     Object.assign(state, next);
-    showDetails(describeRotation(place, state));
+    showDetails(describeRotation(ref, state));
   };
   wf.setHandler(rotationProgress, () => state);
   wf.setHandler(directRotation, async (instructions) => {
-    reportProgress(fromRotation(await rotationActivities.directRotation({ ...place, ...instructions })));
+    reportProgress(fromRotation(await rotationActivities.directRotation({ ...ref, ...instructions })));
     updateCount += 1;
     return state;
   });
@@ -46,31 +46,35 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
   if (state.stage === 'beginning') {
     if (
       wf.patched('another person approves rotations') &&
-      !(await waitForApproval({ ...place, to, by: wish.by }, reportProgress))
+      !(await waitForApproval({ ...ref, to, by: wish.by }, reportProgress))
     )
       return wf.continueAsNew<typeof rotateAuthority>({ ...input, carried: { to, progress: state } });
-    const begin = () => rotationActivities.beginRotation({ ...place, ...wish, to });
+    const begin = () => rotationActivities.beginRotation({ ...ref, ...wish, to });
     reportProgress(
       fromRotation(await retryUntilDone(begin, (because) => reportProgress({ missing: [because], more: 0 }))),
     );
     await wakeEntity(cluster, `${wish.by} rotates ${of}`);
   }
   for (let checks = 0; checks < checksPerRun; checks += 1) {
-    const began = Date.now();
-    const seen = await tryOrReport(
-      () => lookAtRotation(place, { activities: rotationActivities, wake }),
+    const startedAt = Date.now();
+    const result = await tryOrReport(
+      () => lookAtRotation(ref, { activities: rotationActivities, wake }),
       (because) => reportProgress({ missing: [because], more: 0 }),
     );
-    if (seen?.state === 'over') {
+    if (result?.state === 'over') {
       reportProgress({ stage: 'done', missing: [], more: 0 });
       return state;
     }
-    if (seen)
-      reportProgress({ ...(seen.rotation && fromRotation(seen.rotation)), missing: seen.missing, more: seen.more });
+    if (result)
+      reportProgress({
+        ...(result.rotation && fromRotation(result.rotation)),
+        missing: result.missing,
+        more: result.more,
+      });
     const updatesBeforePause = updateCount;
     // The pause grows with the check's duration, which reflects the cluster's size. After a failed check, the pause is fixed.
-    const pause = seen ? pauseAfterCheck(Date.now() - began) : pauseSeconds;
-    if (seen?.state !== 'complete')
+    const pause = result ? pauseAfterCheck(Date.now() - startedAt) : pauseSeconds;
+    if (result?.state !== 'complete')
       await wf.condition(() => updateCount > updatesBeforePause, pause * 1000, {
         summary: 'waiting for reconciliation',
       });
@@ -84,14 +88,14 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
  * become long; the caller must then continue as new.
  */
 async function waitForApproval(
-  wanted: RotationRef & { to: string; by: string },
+  request: RotationRef & { to: string; by: string },
   reportProgress: (next: Partial<RotationProgress>) => void,
 ): Promise<boolean> {
   for (let checks = 0; checks < checksPerRun; checks += 1) {
-    const missing = await generalActivities.missingForRotation(wanted);
+    const missing = await generalActivities.missingForRotation(request);
     if (missing === undefined) return true;
     reportProgress({ missing: [missing], more: 0 });
-    if (checks === 0) await wakeEntity(wanted.cluster, `${wanted.by} wants to rotate ${wanted.of}`);
+    if (checks === 0) await wakeEntity(request.cluster, `${request.by} wants to rotate ${request.of}`);
     await wf.sleep(pauseSeconds * 1000, { summary: 'waiting for approval by another person' });
   }
   return false;

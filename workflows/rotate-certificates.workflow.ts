@@ -35,12 +35,12 @@ export async function rotateCertificates({ carried, ...input }: RotateCertificat
     await wakeEntity(cluster, `${by} rotates ${what}`);
   }
   const { generation = 1 } = state;
-  for (let look = 0; look < checksPerRun; look += 1) {
-    const began = Date.now();
-    const seen = await generalActivities.lookAtRenewal({ cluster, generation, ...scope });
-    reportProgress({ ...state, stage: seen.state === 'done' ? 'done' : 'reconciling', because: seen.because });
-    if (seen.state === 'done') return state;
-    await wf.sleep(pauseAfterCheck(Date.now() - began) * 1000, { summary: 'waiting for reconciliation' });
+  for (let checks = 0; checks < checksPerRun; checks += 1) {
+    const startedAt = Date.now();
+    const result = await generalActivities.lookAtRenewal({ cluster, generation, ...scope });
+    reportProgress({ ...state, stage: result.state === 'done' ? 'done' : 'reconciling', because: result.because });
+    if (result.state === 'done') return state;
+    await wf.sleep(pauseAfterCheck(Date.now() - startedAt) * 1000, { summary: 'waiting for reconciliation' });
   }
   return wf.continueAsNew<typeof rotateCertificates>({ ...input, carried: state });
 }

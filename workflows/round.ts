@@ -41,18 +41,18 @@ interface RoundInput {
   decision: Decision;
   /** The operation's progress, which the round updates in place. */
   seen: OperationProgress;
-  show: () => void;
+  showProgress: () => void;
 }
 
 /**
  * Runs the steps of a plan in parallel, and waits for all of them. If a unit (one step's work on one node) fails, the other units
  * continue.
  */
-export async function runRound({ cluster, decision, seen, show }: RoundInput): Promise<RoundResult> {
+export async function runRound({ cluster, decision, seen, showProgress }: RoundInput): Promise<RoundResult> {
   const mandate: Mandate = { cluster, epoch: decision.epoch, revision: decision.revision };
   const { steps } = decision.plan;
   seen.running = steps.map((step) => ({ step: describeStep(step), done: 0, of: Math.max(1, nodesOf(step).length) }));
-  show();
+  showProgress();
   const results = await Promise.all(
     steps.map(async (step, index) => {
       const result = await runStep({
@@ -61,10 +61,10 @@ export async function runRound({ cluster, decision, seen, show }: RoundInput): P
         lanes: decision.lanes,
         round: seen.round,
         index,
-        advance: (finished) => {
+        onProgress: (finished) => {
           const entry = seen.running[index];
           if (entry) entry.done = finished;
-          show();
+          showProgress();
         },
       });
       seen.done.push(...result.done.filter((unit) => shouldReport(unit, seen.done)).map(({ title }) => title));
@@ -86,7 +86,7 @@ interface StepInput {
   lanes: number;
   round: number;
   index: number;
-  advance: (finished: number) => void;
+  onProgress: (finished: number) => void;
 }
 
 async function runStep(input: StepInput): Promise<RoundResult> {
@@ -99,8 +99,8 @@ export async function runUnits({
   step,
   mandate,
   lanes,
-  advance,
-}: Pick<StepInput, 'step' | 'mandate' | 'lanes'> & { advance?: (finished: number) => void }): Promise<RoundResult> {
+  onProgress,
+}: Pick<StepInput, 'step' | 'mandate' | 'lanes'> & { onProgress?: (finished: number) => void }): Promise<RoundResult> {
   const units = unitsOf(step, mandate);
   let finished = 0;
   const results = await mapBounded(units, lanes, async (unit) => {
@@ -108,7 +108,7 @@ export async function runUnits({
       await unit.run(stepActivities);
     } finally {
       finished += 1;
-      advance?.(finished);
+      onProgress?.(finished);
     }
   });
   const done: UnitDone[] = [];
@@ -131,24 +131,24 @@ function failureOf(step: Step, unit: Unit, complaint: Complaint): UnitFailure {
   return { title: unit.title, complaint, aside: [aside] };
 }
 
-async function runBatches({ step, mandate, lanes, round, index, advance }: StepInput): Promise<RoundResult> {
+async function runBatches({ step, mandate, lanes, round, index, onProgress }: StepInput): Promise<RoundResult> {
   if (!('targets' in step)) return { done: [], failed: [] };
-  const parts = chunks(step.targets as never[], maxInlineNodes).map((targets) => ({ ...step, targets }));
-  const atOnce = Math.min(parts.length, lanes);
+  const batches = chunks(step.targets as never[], maxInlineNodes).map((targets) => ({ ...step, targets }));
+  const parallelBatches = Math.min(batches.length, lanes);
   let finished = 0;
-  const results = await mapBounded(parts, atOnce, async (part) => {
-    const number = parts.indexOf(part);
+  const results = await mapBounded(batches, parallelBatches, async (batchStep) => {
+    const number = batches.indexOf(batchStep);
     const result = await wf.executeChild<typeof batch>('batch', {
       workflowId: batchWorkflowId({ cluster: mandate.cluster, epoch: mandate.epoch, round, step: index, number }),
-      args: [{ step: part, mandate, lanes: Math.max(1, Math.floor(lanes / atOnce)) }],
-      staticSummary: inMarkdown`${describeStep(part)}`,
+      args: [{ step: batchStep, mandate, lanes: Math.max(1, Math.floor(lanes / parallelBatches)) }],
+      staticSummary: inMarkdown`${describeStep(batchStep)}`,
       parentClosePolicy: 'REQUEST_CANCEL',
     });
-    finished += nodesOf(part).length;
-    advance(finished);
+    finished += nodesOf(batchStep).length;
+    onProgress(finished);
     return result;
   });
-  return mergeBatchResults(parts, results);
+  return mergeBatchResults(batches, results);
 }
 
 function setAsideAllNodes(step: Step, { code, message }: Complaint): SetAside[] {
@@ -156,11 +156,15 @@ function setAsideAllNodes(step: Step, { code, message }: Complaint): SetAside[] 
 }
 
 /** Merges the results of the batches. If a whole batch fails, the operation skips the step only on the nodes of that batch. */
-function mergeBatchResults(parts: Step[], results: PromiseSettledResult<RoundResult>[]): RoundResult {
+function mergeBatchResults(batches: Step[], results: PromiseSettledResult<RoundResult>[]): RoundResult {
   const all = results.map((result, index): RoundResult => {
     if (result.status === 'fulfilled') return result.value;
-    const [part, complaint] = [parts[index], complaintOfFailure(result.reason)];
-    const failed = part && { title: describeStep(part), complaint, aside: setAsideAllNodes(part, complaint) };
+    const [batchStep, complaint] = [batches[index], complaintOfFailure(result.reason)];
+    const failed = batchStep && {
+      title: describeStep(batchStep),
+      complaint,
+      aside: setAsideAllNodes(batchStep, complaint),
+    };
     return { done: [], failed: failed ? [failed] : [] };
   });
   return { done: all.flatMap(({ done }) => done), failed: all.flatMap(({ failed }) => failed) };

@@ -35,7 +35,7 @@ export async function changeSecretsKey({ cluster, by, carried }: ChangeSecretsKe
     showDetails(inMarkdown`**${cluster}**: ${state.change ?? 'key of Secrets'} · ${state.stage}: ${state.because}`);
   };
   while (state.stage === 'beginning') await begin({ cluster, by }, reportProgress);
-  for (let look = 0; look < checksPerRun; look += 1) {
+  for (let checks = 0; checks < checksPerRun; checks += 1) {
     const seconds = await checkAndAdvance(cluster, reportProgress);
     if (state.stage === 'done') return state;
     await wf.sleep(seconds * 1000);
@@ -63,7 +63,11 @@ async function begin({ cluster, by }: ChangeSecretsKey, reportProgress: ReportPr
 async function checkAndAdvance(cluster: string, reportProgress: ReportProgress): Promise<number> {
   const wake = (because: string) => wakeEntity(cluster, because);
   try {
-    const pace = await checkKeyChange(cluster, { activities: rotationActivities, tell: reportProgress, wake });
+    const pace = await checkKeyChange(cluster, {
+      activities: rotationActivities,
+      reportProgress: reportProgress,
+      wake,
+    });
     return pace === 'busy' ? busySeconds : idleSeconds;
   } catch (error) {
     if (wf.isCancellation(error)) throw error;

@@ -19,8 +19,8 @@ test.each([
     { cluster: 'a', carried: { planned: { by: 'bob' } } },
     { cluster: 'a', by: 'alice' },
   ],
-])('an input with %s is attributed to its sender', (_, input, taken) => {
-  expect(argsOfSender(headersWithSender({}, 'alice'), [input])).toEqual([taken]);
+])('an input with %s is attributed to its sender', (_, input, expected) => {
+  expect(argsOfSender(headersWithSender({}, 'alice'), [input])).toEqual([expected]);
 });
 
 test('a sender header set by the client is overwritten', () => {

@@ -20,7 +20,7 @@ export interface ActivitySummaryInput {
   readonly shares?: number;
 }
 
-type Phrase = (place: ActivitySummaryInput) => string;
+type Phrase = (input: ActivitySummaryInput) => string;
 
 const component = ({ component: name = 'the component', node }: ActivitySummaryInput): string => `${name} on ${node}`;
 
@@ -72,12 +72,12 @@ const phrases: Readonly<Record<string, Phrase>> = {
   pullImages: ({ node }) => `pull images on ${node}`,
   bringImages: ({ node }) => `pull images on ${node} ahead of time`,
   createFileContainer: ({ node }) => `create the file transfer container on ${node}`,
-  installFiles: (place) => `install certificates and configuration of ${component(place)}`,
-  replaceContainer: (place) => `${place.containerId === undefined ? 'start' : 'replace'} ${component(place)}`,
-  startContainer: (place) => `start ${component(place)} again`,
-  stopContainer: (place) => `stop and remove ${component(place)}`,
-  awaitHealthy: (place) => `wait until ${component(place)} is healthy`,
-  awaitCertificates: (place) => `wait until ${component(place)} uses its new certificates`,
+  installFiles: (input) => `install certificates and configuration of ${component(input)}`,
+  replaceContainer: (input) => `${input.containerId === undefined ? 'start' : 'replace'} ${component(input)}`,
+  startContainer: (input) => `start ${component(input)} again`,
+  stopContainer: (input) => `stop and remove ${component(input)}`,
+  awaitHealthy: (input) => `wait until ${component(input)} is healthy`,
+  awaitCertificates: (input) => `wait until ${component(input)} uses its new certificates`,
   installCniConfiguration: ({ node }) => `install the CNI configuration on ${node}`,
   enrolNode: ({ node }) => `record how to connect to ${node}`,
 
@@ -122,7 +122,7 @@ const phrases: Readonly<Record<string, Phrase>> = {
   repairMachine: ({ node }) => `run the next repair command for ${node}`,
   postponeRepair: ({ node }) => `postpone the repair of ${node}`,
   evictPods: ({ node }) => `cordon ${node} and evict its pods`,
-  removeContainer: (place) => `remove ${component(place)}`,
+  removeContainer: (input) => `remove ${component(input)}`,
   deleteNodeObject: ({ node }) => `delete Node ${node} from Kubernetes`,
   removeFiles: ({ node }) => `remove our files from ${node}`,
   removeFileContainer: ({ node }) => `remove the file transfer container from ${node}`,
@@ -143,8 +143,8 @@ const phrases: Readonly<Record<string, Phrase>> = {
 };
 
 /** Returns an activity's summary for the Web UI's timeline: what the activity does, and where. */
-export function summaryOf(activity: string, place: ActivitySummaryInput): string {
-  return escapedLine((phrases[activity] ?? phraseFromName(activity))(place));
+export function summaryOf(activity: string, input: ActivitySummaryInput): string {
+  return escapedLine((phrases[activity] ?? phraseFromName(activity))(input));
 }
 
 /** Builds a summary from the activity's name, for activities that are not listed in `phrases`. */

@@ -20,16 +20,16 @@ export interface DownloadPorts {
   snapshots: string;
 }
 
-export function isInBucket(place: string): boolean {
-  return place.startsWith('s3://');
+export function isInBucket(location: string): boolean {
+  return location.startsWith('s3://');
 }
 
 /**
  * Returns the local path that `s3://bucket/key` is downloaded to. The file is in the snapshot directory, but its suffix excludes it from
  * the retention count.
  */
-export function pathOfDownload({ snapshots }: DownloadPorts, declaration: Declaration, place: string): string {
-  return join(snapshotDirectory(declaration, snapshots), `${basename(place)}${downloadSuffix}`);
+export function pathOfDownload({ snapshots }: DownloadPorts, declaration: Declaration, location: string): string {
+  return join(snapshotDirectory(declaration, snapshots), `${basename(location)}${downloadSuffix}`);
 }
 
 /**
@@ -40,20 +40,20 @@ export function pathOfDownload({ snapshots }: DownloadPorts, declaration: Declar
 export async function downloadSnapshot(
   ports: DownloadPorts,
   declaration: Declaration,
-  place: string,
+  location: string,
 ): Promise<SnapshotFile> {
-  const path = pathOfDownload(ports, declaration, place);
-  if (await stat(path).catch(() => undefined)) return verifySnapshotFile(place, path);
-  const wanted = await objectAccessOf(ports, declaration, place);
+  const path = pathOfDownload(ports, declaration, location);
+  if (await stat(path).catch(() => undefined)) return verifySnapshotFile(location, path);
+  const access = await objectAccessOf(ports, declaration, location);
   const { copyFromS3, sizeInS3 } = await import('./s3.ts');
-  const home = snapshotDirectory(declaration, ports.snapshots);
-  await mkdir(home, { recursive: true, mode: 0o700 });
-  await requireDiskSpace({ place, home, bytes: await sizeInS3(wanted) });
+  const directory = snapshotDirectory(declaration, ports.snapshots);
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  await requireDiskSpace({ place: location, home: directory, bytes: await sizeInS3(access) });
   // Each attempt writes its own file: an earlier attempt whose heartbeat timed out may still be writing.
   const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;
   try {
-    await copyFromS3({ ...wanted, path: partial });
-    const snapshot = await verifySnapshotFile(place, partial);
+    await copyFromS3({ ...access, path: partial });
+    const snapshot = await verifySnapshotFile(location, partial);
     await rename(partial, path);
     return { ...snapshot, path };
   } finally {
@@ -62,14 +62,14 @@ export async function downloadSnapshot(
 }
 
 /**
- * Checks that a snapshot exists at `place` (a file or an S3 object), without reading the snapshot.
+ * Checks that a snapshot exists at `location` (a file or an S3 object), without reading the snapshot.
  * @throws CkeError BackupFailed, InvalidRequest if no bucket is declared, NotInitialised
  */
-export async function requireSnapshot(ports: DownloadPorts, declaration: Declaration, place: string): Promise<void> {
-  if (!isInBucket(place)) return requireSnapshotFile(place);
-  if (await stat(pathOfDownload(ports, declaration, place)).catch(() => undefined)) return;
+export async function requireSnapshot(ports: DownloadPorts, declaration: Declaration, location: string): Promise<void> {
+  if (!isInBucket(location)) return requireSnapshotFile(location);
+  if (await stat(pathOfDownload(ports, declaration, location)).catch(() => undefined)) return;
   const { sizeInS3 } = await import('./s3.ts');
-  await sizeInS3(await objectAccessOf(ports, declaration, place));
+  await sizeInS3(await objectAccessOf(ports, declaration, location));
 }
 
 /** Returns the S3 settings and the credentials that are needed to read the object at `place`. */
@@ -93,10 +93,10 @@ async function requireDiskSpace({ place, home, bytes }: { place: string; home: s
   });
 }
 
-function noBucket({ name }: Declaration, place: string): CkeError {
+function noBucket({ name }: Declaration, location: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: `the snapshot ${place} can't be read: ${name} declares no bucket`,
+    message: `the snapshot ${location} can't be read: ${name} declares no bucket`,
     fix: 'declare etcd_backup.s3 with the address and the credentials of this bucket, and apply',
     remedy: 'never',
   });

@@ -8,8 +8,8 @@ import { drillActivities } from './drill.ts';
 import { localPlaceOf } from './snapshot-file.ts';
 
 /** The number of keys in the restored etcd, by prefix. */
-const found = { '/registry/pods/': 2 };
-vi.mock('./throw-away-etcd.ts', () => ({ inThrowAwayEtcd: async () => found }));
+const restoredKeyCounts = { '/registry/pods/': 2 };
+vi.mock('./throw-away-etcd.ts', () => ({ inThrowAwayEtcd: async () => restoredKeyCounts }));
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-drill-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -44,11 +44,11 @@ async function drillOn(before: BackupRecord) {
 }
 
 test('a restore drill reports when it had no key counts from the cluster to compare with', async () => {
-  expect(await drillOn({ kept, counted: { place, keys: found } })).not.toHaveProperty('uncompared');
+  expect(await drillOn({ kept, counted: { place, keys: restoredKeyCounts } })).not.toHaveProperty('uncompared');
   const nothingCounted = { outcome: 'passed', keys: 2, uncompared: expect.stringContaining('were not counted') };
   expect(await drillOn({ kept })).toMatchObject(nothingCounted);
-  const ofAnother = { place: localPlaceOf('/b.db'), keys: found };
-  expect(await drillOn({ kept, counted: ofAnother })).toMatchObject(nothingCounted);
+  const otherSnapshotCounts = { place: localPlaceOf('/b.db'), keys: restoredKeyCounts };
+  expect(await drillOn({ kept, counted: otherSnapshotCounts })).toMatchObject(nothingCounted);
 });
 
 test('a skipped restore drill keeps the time of the last passed drill on record', async () => {

@@ -72,19 +72,22 @@ async function drillNewestSnapshot(ports: DrillPorts, declaration: Declaration):
   const at = new Date().toISOString();
   if (newest === undefined) return { outcome: 'skipped', at, because: `${hostname()} has no snapshot of this cluster` };
   const { backup, path } = newest;
-  const obstacle = (await missingPrograms()) ?? (await resourceShortage(path, backup));
-  if (obstacle !== undefined) return { outcome: 'skipped', at, because: obstacle };
+  const skipReason = (await missingPrograms()) ?? (await resourceShortage(path, backup));
+  if (skipReason !== undefined) return { outcome: 'skipped', at, because: skipReason };
   const credentials = await ports.credentials.etcd(declaration);
-  const found = await inThrowAwayEtcd({ path, server: await serverCertificate(ports, declaration) }, (endpoint) => {
-    const client = openEtcdClient({ endpoint, credentials, timeoutMs: callMs });
-    return countKeys(client, backup.revision).finally(() => client.close());
-  });
-  const keys = Object.values(found).reduce((sum, count) => sum + count, 0);
+  const restoredCounts = await inThrowAwayEtcd(
+    { path, server: await serverCertificate(ports, declaration) },
+    (endpoint) => {
+      const client = openEtcdClient({ endpoint, credentials, timeoutMs: callMs });
+      return countKeys(client, backup.revision).finally(() => client.close());
+    },
+  );
+  const keys = Object.values(restoredCounts).reduce((sum, count) => sum + count, 0);
   const passed = { outcome: 'passed', at, place: backup.place, keys } as const;
   if (counted?.place !== backup.place)
     return { ...passed, uncompared: 'the keys of the cluster were not counted when the snapshot was taken' };
-  const wrong = keyCountDifferences(counted.keys, found);
-  if (wrong.length > 0) throw keyCountMismatch(backup, wrong);
+  const differences = keyCountDifferences(counted.keys, restoredCounts);
+  if (differences.length > 0) throw keyCountMismatch(backup, differences);
   return passed;
 }
 
@@ -103,12 +106,14 @@ async function missingPrograms(): Promise<string | undefined> {
  */
 async function resourceShortage(path: string, { bytes }: Backup): Promise<string | undefined> {
   const { bavail, bsize } = await statfs(dirname(path));
-  const room = [
+  const resources = [
     { what: `${dirname(path)} on ${hostname()}`, free: bavail * bsize, needed: 2 * bytes + walBytes },
     { what: `the memory of ${hostname()}`, free: availableMemory(), needed: bytes },
   ];
-  const short = room.find(({ free, needed }) => free < needed);
-  return short && `${short.what} has ${megabytes(short.free)} free, and a drill needs ${megabytes(short.needed)}`;
+  const shortage = resources.find(({ free, needed }) => free < needed);
+  return (
+    shortage && `${shortage.what} has ${megabytes(shortage.free)} free, and a drill needs ${megabytes(shortage.needed)}`
+  );
 }
 
 /** The address that the drill's etcd listens on. It is also the name in the server certificate, which therefore names no real node. */
@@ -134,12 +139,12 @@ async function serverCertificate({ vault }: DrillPorts, declaration: Declaration
   return { ca, ...(await vault.issue({ cluster, request })) };
 }
 
-function keyCountMismatch({ place, revision }: Backup, wrong: string[]): CkeError {
-  const more = wrong.length > 5 ? ` and ${wrong.length - 5} more` : '';
+function keyCountMismatch({ place, revision }: Backup, differences: string[]): CkeError {
+  const suffix = differences.length > 5 ? ` and ${differences.length - 5} more` : '';
   return new CkeError({
     code: 'BackupFailed',
     message: `the snapshot ${place} has different key counts than the cluster had at revision ${revision}`,
-    got: `${wrong.slice(0, 5).join(', ')}${more}`,
+    got: `${differences.slice(0, 5).join(', ')}${suffix}`,
     remedy: 'never',
   });
 }

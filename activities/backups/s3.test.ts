@@ -14,8 +14,8 @@ afterEach(() => service?.stop());
 const credentials = { accessKeyId: 'id', secretAccessKey: 'key' };
 
 /** Copies one snapshot per day into a bucket with a retention of two snapshots. */
-async function copyDays(days: number, habits: BucketQuirks) {
-  service = await startBucketService(habits);
+async function uploadDailySnapshots(days: number, quirks: BucketQuirks) {
+  service = await startBucketService(quirks);
   const { endpoint, objects } = service;
   const target = { endpoint, bucket: 'b', region: 'us-east-1', prefix: 'etcd', credentials_secret: 's' };
   const results = [];
@@ -29,8 +29,8 @@ async function copyDays(days: number, habits: BucketQuirks) {
 
 test.each<BucketQuirks>([{ checksums: 'refused' }, { checksums: 'required' }])(
   'a snapshot is copied and old copies are deleted when checksum headers are $checksums',
-  async (habits) => {
-    const { results, stored } = await copyDays(3, habits);
+  async (quirks) => {
+    const { results, stored } = await uploadDailySnapshots(3, quirks);
     expect(results.at(-1)).toEqual({
       place: 's3://b/etcd/demo/2026-01-03.db',
       dropped: ['s3://b/etcd/demo/2026-01-01.db'],
@@ -43,13 +43,13 @@ test.each<BucketQuirks>([{ checksums: 'refused' }, { checksums: 'required' }])(
 );
 
 test('an upload succeeds even if deleting the old copies is denied', async () => {
-  const { results, stored } = await copyDays(3, { mayDelete: 'no' });
+  const { results, stored } = await uploadDailySnapshots(3, { mayDelete: 'no' });
   expect(results.at(-1)).toMatchObject({ dropped: [], undeleted: 'AccessDenied: Access Denied' });
   expect(stored).toHaveLength(3);
 });
 
 test('the error for a refused upload names the bucket and quotes the S3 service', async () => {
-  await expect(copyDays(1, { uploads: 'refused' })).rejects.toMatchObject({
+  await expect(uploadDailySnapshots(1, { uploads: 'refused' })).rejects.toMatchObject({
     complaint: { message: expect.stringContaining('the bucket b at http'), got: 'QuotaExceeded: the bucket is full' },
   });
 });

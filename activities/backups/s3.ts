@@ -45,14 +45,14 @@ const partBytes = 16 * 1024 * 1024;
  * fail the backup; its reason is returned in `undeleted`.
  * @throws CkeError BackupFailed
  */
-export async function copyToS3(copy: S3Upload): Promise<S3UploadResult> {
-  const key = `${keyPrefixOf(copy)}${basename(copy.path)}`;
-  const client = clientOf(copy, 'WHEN_REQUIRED');
+export async function copyToS3(input: S3Upload): Promise<S3UploadResult> {
+  const key = `${keyPrefixOf(input)}${basename(input.path)}`;
+  const client = clientOf(input, 'WHEN_REQUIRED');
   try {
-    await uploadWithChecksumFallback(client, copy, key);
-    return { place: s3UrlOf(copy.target, key), ...(await pruneBucketSnapshots(client, copy)) };
+    await uploadWithChecksumFallback(client, input, key);
+    return { place: s3UrlOf(input.target, key), ...(await pruneBucketSnapshots(client, input)) };
   } catch (error) {
-    throw error instanceof CkeError ? error : uploadFailedError(copy, error);
+    throw error instanceof CkeError ? error : uploadFailedError(input, error);
   } finally {
     client.destroy();
   }
@@ -64,31 +64,31 @@ interface ObjectAccess extends Access {
 }
 
 /** Size in bytes of an object. @throws CkeError BackupFailed */
-export async function sizeInS3(wanted: ObjectAccess): Promise<number> {
-  const { ContentLength: bytes = 0 } = await readFromBucket(wanted, (client) =>
-    client.send(new HeadObjectCommand(parseS3Url(wanted.place))),
+export async function sizeInS3(access: ObjectAccess): Promise<number> {
+  const { ContentLength: bytes = 0 } = await readFromBucket(access, (client) =>
+    client.send(new HeadObjectCommand(parseS3Url(access.place))),
   );
   return bytes;
 }
 
 /** Downloads an object to a new file with mode 0600. When this throws, the file may be incomplete. @throws CkeError BackupFailed */
-export async function copyFromS3({ path, ...wanted }: ObjectAccess & { path: string }): Promise<void> {
-  await readFromBucket(wanted, async (client) => {
-    const { Body } = await client.send(new GetObjectCommand(parseS3Url(wanted.place)));
+export async function copyFromS3({ path, ...access }: ObjectAccess & { path: string }): Promise<void> {
+  await readFromBucket(access, async (client) => {
+    const { Body } = await client.send(new GetObjectCommand(parseS3Url(access.place)));
     if (!(Body instanceof Readable)) throw new TypeError('the body of the S3 response is not a stream');
     await pipeline(Body, createWriteStream(path, { mode: 0o600 }));
   });
 }
 
-async function readFromBucket<T>(wanted: ObjectAccess, read: (client: S3Client) => Promise<T>): Promise<T> {
-  const client = clientOf(wanted, 'WHEN_REQUIRED');
+async function readFromBucket<T>(access: ObjectAccess, read: (client: S3Client) => Promise<T>): Promise<T> {
+  const client = clientOf(access, 'WHEN_REQUIRED');
   try {
     return await read(client);
   } catch (error) {
     const isAbsent = error instanceof S3ServiceException && error.$metadata.httpStatusCode === 404;
     throw new CkeError({
       code: 'BackupFailed',
-      message: `the snapshot ${wanted.place} can't be read from the bucket at ${wanted.target.endpoint}`,
+      message: `the snapshot ${access.place} can't be read from the bucket at ${access.target.endpoint}`,
       got: isAbsent ? 'no such bucket or object' : reasonOf(error),
       fix: 'cke-client etcd backups lists the snapshots; check etcd_backup.s3, and that its credentials may read the bucket',
       remedy: isAbsent ? 'never' : 'retry',
@@ -98,8 +98,8 @@ async function readFromBucket<T>(wanted: ObjectAccess, read: (client: S3Client) 
   }
 }
 
-function parseS3Url(place: string): { Bucket: string; Key: string } {
-  const [, Bucket = '', Key = ''] = /^s3:\/\/([^/]+)\/(.+)$/u.exec(place) ?? [];
+function parseS3Url(url: string): { Bucket: string; Key: string } {
+  const [, Bucket = '', Key = ''] = /^s3:\/\/([^/]+)\/(.+)$/u.exec(url) ?? [];
   return { Bucket, Key };
 }
 
@@ -119,13 +119,13 @@ function clientOf({ target: { endpoint, region }, credentials }: Access, checksu
  * Uploads without checksum headers first, and retries with the headers if the service demands them. Backblaze B2 refuses uploads that have
  * checksum headers, whereas buckets with Object Lock require the headers.
  */
-async function uploadWithChecksumFallback(client: S3Client, copy: S3Upload, key: string): Promise<void> {
+async function uploadWithChecksumFallback(client: S3Client, input: S3Upload, key: string): Promise<void> {
   try {
-    await upload(client, copy, key);
+    await upload(client, input, key);
   } catch (error) {
     if (!(error instanceof S3ServiceException && /content-md5|checksum/iu.test(error.message))) throw error;
-    const withChecksums = clientOf(copy, 'WHEN_SUPPORTED');
-    await upload(withChecksums, copy, key).finally(() => withChecksums.destroy());
+    const withChecksums = clientOf(input, 'WHEN_SUPPORTED');
+    await upload(withChecksums, input, key).finally(() => withChecksums.destroy());
   }
 }
 
@@ -148,12 +148,12 @@ async function upload(client: S3Client, { target, path, bytes, cluster }: S3Uplo
 /** Deletes one object per request, because services that require a Content-MD5 header refuse the SDK's bulk deletion. */
 async function pruneBucketSnapshots(
   client: S3Client,
-  copy: S3Upload,
+  input: S3Upload,
 ): Promise<Pick<S3UploadResult, 'dropped' | 'undeleted'>> {
-  const { target, keep } = copy;
+  const { target, keep } = input;
   const dropped: string[] = [];
   try {
-    for (const Key of (await listSnapshotKeys(client, copy)).slice(0, -keep)) {
+    for (const Key of (await listSnapshotKeys(client, input)).slice(0, -keep)) {
       await client.send(new DeleteObjectCommand({ Bucket: target.bucket, Key }));
       dropped.push(s3UrlOf(target, Key));
     }
@@ -164,9 +164,9 @@ async function pruneBucketSnapshots(
 }
 
 /** Returns the keys of this cluster's snapshots, oldest first. Sorting by name suffices, because each name begins with a timestamp. */
-async function listSnapshotKeys(client: S3Client, copy: S3Upload): Promise<string[]> {
+async function listSnapshotKeys(client: S3Client, input: S3Upload): Promise<string[]> {
   const keys: string[] = [];
-  const pages = paginateListObjectsV2({ client }, { Bucket: copy.target.bucket, Prefix: keyPrefixOf(copy) });
+  const pages = paginateListObjectsV2({ client }, { Bucket: input.target.bucket, Prefix: keyPrefixOf(input) });
   for await (const { Contents: found = [] } of pages)
     keys.push(...found.flatMap(({ Key }) => (Key?.endsWith('.db') ? [Key] : [])));
   return keys.toSorted();

@@ -24,48 +24,48 @@ export interface SnapshotFile {
  * Verifies the file at `machine:/path` (or `/path`) against the SHA-256 that etcd appended to it (W-10).
  * @throws CkeError BackupFailed when the file is on another machine, is missing, or is not a snapshot
  */
-export async function openSnapshotFile(place: string): Promise<SnapshotFile> {
-  return verifySnapshotFile(place, requireLocalPath(place));
+export async function openSnapshotFile(location: string): Promise<SnapshotFile> {
+  return verifySnapshotFile(location, requireLocalPath(location));
 }
 
 /**
  * Checks that the snapshot file is on this machine and has a plausible size. Does not read the file, which may be gigabytes.
  * @throws CkeError BackupFailed
  */
-export async function requireSnapshotFile(place: string): Promise<void> {
-  requireUsable(place, endsInChecksum(await sizeOf(place, requireLocalPath(place))));
+export async function requireSnapshotFile(location: string): Promise<void> {
+  requireUsable(location, endsInChecksum(await sizeOf(location, requireLocalPath(location))));
 }
 
-function requireLocalPath(place: string): string {
-  const path = pathOnThisMachine(place);
-  if (path === undefined) throw snapshotNotLocalError(place);
+function requireLocalPath(location: string): string {
+  const path = pathOnThisMachine(location);
+  if (path === undefined) throw snapshotNotLocalError(location);
   return path;
 }
 
 /**
- * Verifies the checksum of the snapshot at `path`. `place` is where the snapshot came from, and is used in error messages.
+ * Verifies the checksum of the snapshot at `path`. `location` is where the snapshot came from, and is used in error messages.
  * @throws CkeError BackupFailed
  */
-export async function verifySnapshotFile(place: string, path: string): Promise<SnapshotFile> {
-  const bytes = await sizeOf(place, path);
-  requireUsable(place, endsInChecksum(bytes));
-  const [whole, body] = [createHash('sha256'), createHash('sha256')];
-  let read = 0;
+export async function verifySnapshotFile(location: string, path: string): Promise<SnapshotFile> {
+  const bytes = await sizeOf(location, path);
+  requireUsable(location, endsInChecksum(bytes));
+  const [fileHash, bodyHash] = [createHash('sha256'), createHash('sha256')];
+  let bytesRead = 0;
   for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
-    whole.update(chunk);
-    body.update(chunk.subarray(0, Math.max(0, bytes - checksumBytes - read)));
-    read += chunk.length;
+    fileHash.update(chunk);
+    bodyHash.update(chunk.subarray(0, Math.max(0, bytes - checksumBytes - bytesRead)));
+    bytesRead += chunk.length;
   }
   requireUsable(
-    place,
-    checksumMatches(body.digest().equals(await readTrailingChecksum(path, bytes)) ? 'matches' : 'differs'),
+    location,
+    checksumMatches(bodyHash.digest().equals(await readTrailingChecksum(path, bytes)) ? 'matches' : 'differs'),
   );
-  return { path, bytes, digest: whole.digest('hex') };
+  return { path, bytes, digest: fileHash.digest('hex') };
 }
 
 /** Returns the local directory for a cluster's snapshots. `snapshots` is the base directory unless the declaration sets its own. */
-export function snapshotDirectory({ name, etcd_backup: wanted }: Declaration, snapshots: string): string {
-  return join(wanted?.directory ?? snapshots, name);
+export function snapshotDirectory({ name, etcd_backup: backupSettings }: Declaration, snapshots: string): string {
+  return join(backupSettings?.directory ?? snapshots, name);
 }
 
 /** Formats a local path as `machine:/path`. */
@@ -74,32 +74,32 @@ export function localPlaceOf(path: string): string {
 }
 
 /** Returns the path part of `machine:/path` if `machine` is this machine. Returns undefined for another machine or a bucket. */
-export function pathOnThisMachine(place: string): string | undefined {
-  const here = localPlaceOf('');
-  const path = place.startsWith(here) ? place.slice(here.length) : place;
+export function pathOnThisMachine(location: string): string | undefined {
+  const hostPrefix = localPlaceOf('');
+  const path = location.startsWith(hostPrefix) ? location.slice(hostPrefix.length) : location;
   return path.startsWith('/') ? path : undefined;
 }
 
 /** Removes the file at `machine:/path` if it was downloaded to this machine for a restore. */
-export async function dropDownload(place: string): Promise<void> {
-  const path = pathOnThisMachine(place);
+export async function dropDownload(location: string): Promise<void> {
+  const path = pathOnThisMachine(location);
   if (path?.endsWith(downloadSuffix)) await rm(path, { force: true });
 }
 
-function snapshotNotLocalError(place: string): CkeError {
+function snapshotNotLocalError(location: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',
-    message: `the snapshot ${place} is not on this worker's machine, ${hostname()}`,
+    message: `the snapshot ${location} is not on this worker's machine, ${hostname()}`,
     fix: `copy the snapshot to that machine, and pass its path: cke-client etcd restore ${hostname()}:/PATH`,
     remedy: 'never',
   });
 }
 
-async function sizeOf(place: string, path: string): Promise<number> {
+async function sizeOf(location: string, path: string): Promise<number> {
   try {
     return (await stat(path)).size;
   } catch (error) {
-    throw unusableSnapshotError(place, describeFileError(error, 'read'));
+    throw unusableSnapshotError(location, describeFileError(error, 'read'));
   }
 }
 
@@ -113,14 +113,14 @@ async function readTrailingChecksum(path: string, bytes: number): Promise<Buffer
   }
 }
 
-function requireUsable(place: string, verdict: Verdict): void {
-  if (verdict.kind !== 'allowed') throw unusableSnapshotError(place, verdict.because);
+function requireUsable(location: string, verdict: Verdict): void {
+  if (verdict.kind !== 'allowed') throw unusableSnapshotError(location, verdict.because);
 }
 
-function unusableSnapshotError(place: string, because: string): CkeError {
+function unusableSnapshotError(location: string, because: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',
-    message: `${place} can't be restored: ${because}`,
+    message: `${location} can't be restored: ${because}`,
     fix: 'cke-client etcd backups lists the snapshots',
     remedy: 'never',
   });

@@ -13,13 +13,13 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const path = join(directory, '2026-01-01.db');
 writeFileSync(path, 'a snapshot');
 const at = '2026-01-01T00:00:00.000Z';
-const taken: Backup = { at, clusterId: 'c', revision: '10', bytes: 10, place: localPlaceOf(path) };
+const localBackup: Backup = { at, clusterId: 'c', revision: '10', bytes: 10, place: localPlaceOf(path) };
 
 test('a failed upload of a snapshot is recorded, with a note about the retry, until an upload succeeds', async () => {
   const service = await startBucketService({ uploads: 'refused' });
   const s3 = { endpoint: service.endpoint, bucket: 'b', region: 'r', prefix: '', credentials_secret: 's' };
   const declaration = { name: 'demo', etcd_backup: { schedule: '0 * * * *', retention: 2, s3 } };
-  let record: BackupRecord = { kept: [taken] };
+  let record: BackupRecord = { kept: [localBackup] };
   const ports = {
     store: {
       backups: {
@@ -30,13 +30,13 @@ test('a failed upload of a snapshot is recorded, with a note about the retry, un
     },
     vault: { bucketCredentials: async () => ({ accessKeyId: 'id', secretAccessKey: 'key' }) },
   };
-  const copy = () => copyToBucket(ports, declaration as unknown as Declaration, taken);
+  const copy = () => copyToBucket(ports, declaration as unknown as Declaration, localBackup);
   await expect(copy()).rejects.toThrow('was not copied to the bucket b');
-  expect(record.kept).toEqual([taken]);
+  expect(record.kept).toEqual([localBackup]);
   expect(record.failed?.because).toMatch(/QuotaExceeded: the bucket is full; the copy is tried again$/u);
   delete service.habits.uploads;
   const copied = await copy();
   service.stop();
   expect(copied.place).toBe('s3://b/demo/2026-01-01.db');
-  expect(record).toEqual({ kept: [copied, taken] });
+  expect(record).toEqual({ kept: [copied, localBackup] });
 });

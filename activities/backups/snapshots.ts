@@ -45,8 +45,12 @@ export async function snapshotBeforeChange(ports: BackupPorts, declaration: Decl
  */
 export async function backUp(ports: BackupPorts, declaration: Declaration): Promise<Backup> {
   const [previous] = (await ports.store.backups.get(declaration.name)).kept;
-  const order = { withinMs: backupMs, otherwise: 'the current state is not backed up', ...(previous && { previous }) };
-  return takeLocalSnapshot(ports, declaration, order);
+  const options = {
+    withinMs: backupMs,
+    otherwise: 'the current state is not backed up',
+    ...(previous && { previous }),
+  };
+  return takeLocalSnapshot(ports, declaration, options);
 }
 
 interface CopyPorts {
@@ -59,10 +63,10 @@ interface CopyPorts {
  * @throws CkeError BackupFailed, NotInitialised
  */
 export async function copyToBucket(ports: CopyPorts, declaration: Declaration, backup: Backup): Promise<Backup> {
-  const { name: cluster, etcd_backup: wanted } = declaration;
+  const { name: cluster, etcd_backup: backupSettings } = declaration;
   // The bucket was removed from the declaration after the snapshot was taken.
-  if (wanted?.s3 === undefined) return backup;
-  const { s3: target, retention: keep } = wanted;
+  if (backupSettings?.s3 === undefined) return backup;
+  const { s3: target, retention: keep } = backupSettings;
   const { backups } = ports.store;
   try {
     const path = pathOnThisMachine(backup.place);
@@ -96,17 +100,17 @@ function snapshotOnOtherMachine({ place }: Backup): CkeError {
 async function takeLocalSnapshot(
   { store, etcd, credentials, snapshots }: BackupPorts,
   declaration: Declaration,
-  order: Omit<SnapshotOrder, 'directory' | 'keep'>,
+  options: Omit<SnapshotOrder, 'directory' | 'keep'>,
 ): Promise<Backup> {
   const { directory = snapshots, retention = defaultSnapshotRetention, s3 } = declaration.etcd_backup ?? {};
-  const reach = await etcdAccessOf({ store, credentials }, declaration);
-  const taken = await etcd.snapshot({ ...reach, ...order, directory, keep: retention });
-  const { clusterId, revision, keys, bytes } = taken;
-  const place = localPlaceOf(taken.path);
+  const access = await etcdAccessOf({ store, credentials }, declaration);
+  const snapshot = await etcd.snapshot({ ...access, ...options, directory, keep: retention });
+  const { clusterId, revision, keys, bytes } = snapshot;
+  const place = localPlaceOf(snapshot.path);
   const backup = { at: new Date().toISOString(), clusterId, revision, bytes, place };
   const change: TakenBackup = {
     backup,
-    dropped: taken.dropped.map(localPlaceOf),
+    dropped: snapshot.dropped.map(localPlaceOf),
     ...(s3 && { copy: 'to come' }),
     ...(keys && { counted: { place, keys } }),
   };

@@ -39,16 +39,16 @@ const killOnStdinClose = ['-c', '"$0" "$@" & cat; kill -KILL $!'];
  * @throws CkeError BackupFailed
  */
 export async function inThrowAwayEtcd<T>(
-  given: ThrowAwayEtcdInput,
+  input: ThrowAwayEtcdInput,
   read: (endpoint: string) => Promise<T>,
 ): Promise<T> {
-  const home = dirname(given.path);
-  for (const left of await readdir(home))
-    if (left.startsWith(directoryPrefix)) await rm(join(home, left), { recursive: true, force: true });
-  const directory = await mkdtemp(join(home, directoryPrefix));
+  const parentDirectory = dirname(input.path);
+  for (const entry of await readdir(parentDirectory))
+    if (entry.startsWith(directoryPrefix)) await rm(join(parentDirectory, entry), { recursive: true, force: true });
+  const directory = await mkdtemp(join(parentDirectory, directoryPrefix));
   try {
-    await restoreDataDirectory(given.path, directory);
-    return await withRunningEtcd(directory, given.server, read);
+    await restoreDataDirectory(input.path, directory);
+    return await withRunningEtcd(directory, input.server, read);
   } finally {
     await rm(directory, { recursive: true, force: true });
   }

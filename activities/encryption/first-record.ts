@@ -34,8 +34,8 @@ async function initialLocalCiphers(
   provider: LocalProvider | 'none' | undefined,
 ): Promise<Cipher[]> {
   const first = await vault.firstCiphers({ cluster });
-  const fits = first.filter((cipher) => provider === undefined || providerOf(cipher) === provider);
-  return fits.length > 0 ? fits : first.slice(0, 1).map((cipher) => withDeclaredProvider(cipher, provider));
+  const matching = first.filter((cipher) => provider === undefined || providerOf(cipher) === provider);
+  return matching.length > 0 ? matching : first.slice(0, 1).map((cipher) => withDeclaredProvider(cipher, provider));
 }
 
 /**

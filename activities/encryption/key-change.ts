@@ -84,7 +84,7 @@ async function advanceKeyChange(
   if (stored === undefined || change === undefined)
     return { state: 'done', servers: 'complete', because: `Secrets are written ${describeWritingKey(stored?.value)}` };
   const { declaration, revision } = await declarations.get(cluster, 'latest');
-  const [observation, paused, answers] = await Promise.all([
+  const [observation, paused, approvalRecords] = await Promise.all([
     look(declaration),
     store.pauses.get(cluster),
     store.approvals.list(cluster),
@@ -92,12 +92,17 @@ async function advanceKeyChange(
   const { stage } = change;
   if (paused !== undefined)
     return { state: 'waiting', stage, servers: 'open', because: `the cluster is paused by ${paused.by}` };
-  const seen = { ...observation, records: { ...observation.records, encryption: stored.value } };
-  const approvals = approvalFacts(answers, revision, ports.now());
-  const without = excludedNodes({ declaration, observation: seen, approvals });
-  const serving = await checkApiServers(ports, { declaration, observation: seen, record: stored.value, without });
-  const because = whyNotComplete(stage, serving, secrets);
-  const servers = serving.state === 'complete' && without.length === 0 ? 'complete' : 'open';
+  const withLatestRecord = { ...observation, records: { ...observation.records, encryption: stored.value } };
+  const approvals = approvalFacts(approvalRecords, revision, ports.now());
+  const without = excludedNodes({ declaration, observation: withLatestRecord, approvals });
+  const rollout = await checkApiServers(ports, {
+    declaration,
+    observation: withLatestRecord,
+    record: stored.value,
+    without,
+  });
+  const because = whyNotComplete(stage, rollout, secrets);
+  const servers = rollout.state === 'complete' && without.length === 0 ? 'complete' : 'open';
   if (because !== undefined) return { state: 'waiting', stage, servers, because };
   const oldest = oldestKeyVersionToKeep(stored.value);
   if (oldest !== undefined) await vault.dropTransitVersionsBefore({ cluster, version: oldest });
@@ -124,15 +129,15 @@ async function checkApiServers(
   input: ApiServerKeysCheck,
 ): Promise<CipherRolloutState> {
   const { record, declaration, without } = input;
-  const serving = cipherRolloutState({ ...input, ciphers: ciphersOf(record) });
+  const rollout = cipherRolloutState({ ...input, ciphers: ciphersOf(record) });
   const version = requiredKeyVersion(record);
-  if (serving.state === 'open' || version === undefined) return serving;
+  if (rollout.state === 'open' || version === undefined) return rollout;
   const because = await whyKmsVersionNotInUse({ declaration, version, without, kubernetes, credentials });
-  return because === undefined ? serving : { state: 'open', because };
+  return because === undefined ? rollout : { state: 'open', because };
 }
 
-function whyNotComplete(stage: string, serving: CipherRolloutState, secrets: 'clean' | 'unknown'): string | undefined {
-  if (serving.state === 'open') return serving.because;
+function whyNotComplete(stage: string, rollout: CipherRolloutState, secrets: 'clean' | 'unknown'): string | undefined {
+  if (rollout.state === 'open') return rollout.because;
   return stage === 'rewriting' && secrets === 'unknown' ? 'Secrets are being rewritten' : undefined;
 }
 

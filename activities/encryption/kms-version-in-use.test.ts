@@ -8,7 +8,7 @@ const hashOf = (version: string): KmsKeyId => ({
   state: 'known',
   hash: `sha256:${createHash('sha256').update(version).digest('hex')}`,
 });
-const silent: KmsKeyId = { state: 'unknown', because: 'no answer' };
+const noAnswer: KmsKeyId = { state: 'unknown', because: 'no answer' };
 
 const notYet = 'the API server on cp-2 does not know of kms v2 yet: it polls its KMS plugin once a minute';
 const notSeen = "can't check whether the API server on cp-3 knows kms v2: no answer";
@@ -17,15 +17,20 @@ test.each<[question: string, known: KmsKeyId[], without: string[], expected: str
   ['all know the new version', ['2', '2', '2'].map(hashOf), [], undefined],
   ['one API server knows only the previous version', ['2', '1', '2'].map(hashOf), [], notYet],
   ['one API server knows no version', [hashOf('2'), { state: 'known', hash: '' }, hashOf('2')], [], notYet],
-  ['one API server does not answer', [hashOf('2'), hashOf('2'), silent], [], notSeen],
-  ['an API server that a person has excluded does not answer', [hashOf('2'), hashOf('2'), silent], ['cp-3'], undefined],
-])('checking that all API servers write with the new key version: %s', async (_, known, without, expected) => {
+  ['one API server does not answer', [hashOf('2'), hashOf('2'), noAnswer], [], notSeen],
+  [
+    'an API server that a person has excluded does not answer',
+    [hashOf('2'), hashOf('2'), noAnswer],
+    ['cp-3'],
+    undefined,
+  ],
+])('checking that all API servers write with the new key version: %s', async (_, keyIds, without, expected) => {
   const declaration = declare({ encryption: vaultKmsEncryption });
-  const own = { ca: '', certificate: '', privateKey: '' };
-  const credentials = { etcd: async () => own, kubernetes: async () => own };
+  const emptyCredentials = { ca: '', certificate: '', privateKey: '' };
+  const credentials = { etcd: async () => emptyCredentials, kubernetes: async () => emptyCredentials };
   const kubernetes = {
     kmsKeyId: async ({ address }: { address: string }) =>
-      known[declaration.nodes.findIndex((node) => node.address === address)] ?? silent,
+      keyIds[declaration.nodes.findIndex((node) => node.address === address)] ?? noAnswer,
   };
   expect(await whyKmsVersionNotInUse({ declaration, version: 2, without, kubernetes, credentials })).toBe(expected);
 });

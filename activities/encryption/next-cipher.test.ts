@@ -7,15 +7,15 @@ import { ensureNextCipher } from './next-cipher.ts';
 
 /** A fake Vault whose transit key has `latest` versions. It records the requests to create a key or a version. */
 function vaultWith(latest: number) {
-  const asked: string[] = [];
+  const requests: string[] = [];
   return {
-    asked,
+    asked: requests,
     transitKey: async () => ({ latest, oldest: 1 }),
     ensureTransitVersionAfter: async ({ than }: { than: number }) => {
-      asked.push(`a version after ${than}`);
+      requests.push(`a version after ${than}`);
       return Math.max(latest, than + 1);
     },
-    ensureEncryptionKey: async ({ key }: { key: string }) => void asked.push(key),
+    ensureEncryptionKey: async ({ key }: { key: string }) => void requests.push(key),
   };
 }
 
@@ -52,7 +52,7 @@ test.each<
   ['no provider is declared, so the current provider stays', '', ['kms v1'], 1, 'kms v2', ['a version after 1']],
   ['from KMS back to secretbox', secretbox, ['kms v2'], 2, 'secretbox key-4', ['key-4']],
   ['from KMS to no encryption', '{provider: none}', ['kms v2'], 2, 'identity', []],
-])('the next cipher for Secrets: %s', async (_, encryption, settled, latest, to, asked) => {
+])('the next cipher for Secrets: %s', async (_, encryption, settled, latest, to, expectedRequests) => {
   const vault = vaultWith(latest);
   const next = await ensureNextCipher({
     declaration: declare({ encryption }),
@@ -60,7 +60,7 @@ test.each<
     vault,
   });
   expect(next).toEqual({ to, generation: to.startsWith('secretbox') ? 4 : 3 });
-  expect(vault.asked).toEqual(asked);
+  expect(vault.asked).toEqual(expectedRequests);
 });
 
 test('the transit key is rotated again if the old version wrapped a data key that carries the new key id', async () => {

@@ -33,8 +33,8 @@ async function ensureNextTransitVersion({
   record,
   vault,
 }: NextCipherInput): Promise<number> {
-  const present = kmsVersion(writingCipher(record));
-  return present === undefined
+  const currentVersion = kmsVersion(writingCipher(record));
+  return currentVersion === undefined
     ? (await vault.transitKey({ cluster })).latest
-    : vault.ensureTransitVersionAfter({ cluster, than: present });
+    : vault.ensureTransitVersionAfter({ cluster, than: currentVersion });
 }

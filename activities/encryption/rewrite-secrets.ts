@@ -29,9 +29,9 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
   const change = (await store.encryption.get(cluster))?.value.change;
   if (change?.stage !== 'rewriting') return { cluster, looked: 0, rewritten: 0 };
   const { declaration } = await declarations.get(cluster, 'latest');
-  const reach = await etcdAccessOf(ports, declaration);
+  const access = await etcdAccessOf(ports, declaration);
   const rewrite = await rewriter(ports, declaration);
-  const end = Date.now() + timeBudgetMilliseconds;
+  const deadline = Date.now() + timeBudgetMilliseconds;
   let { after, looked, rewritten } = input;
   for (;;) {
     const query = {
@@ -40,18 +40,18 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
       mark: encryptionClassifierFor(change.to),
       ...(after !== undefined && { after }),
     };
-    const { entries, left, more } = await etcd.page({ ...reach, query });
+    const { entries, left, more } = await etcd.page({ ...access, query });
     if (entries.some(({ mark }) => mark === 'torn')) {
       await rotateTransitKeyAgain(ports, cluster);
       return { cluster, looked, rewritten };
     }
     const stale = entries.filter(({ mark }) => mark === 'old');
     await rewrite(stale.map(({ key }) => key));
-    const of = looked + left;
+    const total = looked + left;
     [looked, rewritten, after] = [looked + entries.length, rewritten + stale.length, entries.at(-1)?.key];
     const isLast = more === 'no' || after === undefined;
-    if (!isLast && Date.now() < end) continue;
-    await noteProgress(ports, cluster, { done: looked, of });
+    if (!isLast && Date.now() < deadline) continue;
+    await noteProgress(ports, cluster, { done: looked, of: total });
     return { cluster, looked, rewritten, ...(!isLast && after !== undefined && { after }) };
   }
 }
@@ -68,13 +68,13 @@ async function rewriter({ kubernetes, credentials }: KeyChangePorts, declaration
   const servers = await serversOf(credentials, declaration);
   return async (keys: string[]): Promise<void> => {
     const queue = keys.map((key) => key.slice(secretsKeyPrefix.length).split('/'));
-    const lane = async () => {
+    const runWorker = async () => {
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
         const [namespace = '', name = ''] = next;
         await kubernetes.rewriteSecret({ ...servers, namespace, name });
       }
     };
-    await Promise.all(Array.from({ length: Math.min(lanes, queue.length) }, lane));
+    await Promise.all(Array.from({ length: Math.min(lanes, queue.length) }, runWorker));
   };
 }
 

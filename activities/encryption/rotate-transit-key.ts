@@ -20,6 +20,6 @@ export async function rotateTransitKeyAgain({ store, vault }: VersionPorts, clus
   if (stored === undefined || change === undefined || version === undefined) return;
   const next = await vault.ensureTransitVersionAfter({ cluster, than: version });
   const { progress: _counted, ...rest } = change;
-  const again = { ...rest, to: kmsCipher(next), stage: 'leading' as const };
-  await store.encryption.put(cluster, { ...stored.value, change: again }, { version: stored.version });
+  const restartedChange = { ...rest, to: kmsCipher(next), stage: 'leading' as const };
+  await store.encryption.put(cluster, { ...stored.value, change: restartedChange }, { version: stored.version });
 }

@@ -31,7 +31,7 @@ export function assessMember({ member, node, probe, clusterId, leaderId, probes 
   const alarms = statuses(probes)
     .flatMap((each) => (each.clusterId === clusterId ? each.alarms : []))
     .flatMap((each) => (each.memberId === id ? each.alarm : []));
-  const seen: EtcdMember = {
+  const observed: EtcdMember = {
     id,
     name,
     peerUrls,
@@ -42,7 +42,7 @@ export function assessMember({ member, node, probe, clusterId, leaderId, probes 
     ...(status && { version: status.version, appliedIndex: status.appliedIndex }),
     alarms: [...new Set(alarms)],
   };
-  return { ...seen, ...syncOf(seen, probe, { clusterId, leaderId, probes }) };
+  return { ...observed, ...syncOf(observed, probe, { clusterId, leaderId, probes }) };
 }
 
 type Sync = Pick<EtcdMember, 'sync' | 'because'>;
@@ -73,10 +73,10 @@ function syncOf(
 
 function learnerSync(member: EtcdMember, leaderId: string | undefined, probes: ReadonlyMap<string, Probe>): Sync {
   const leader = statuses(probes).find(({ memberId }) => memberId === leaderId);
-  const ahead: EtcdMember[] = leader
+  const leaderMembers: EtcdMember[] = leader
     ? [{ ...member, id: leader.memberId, role: 'voter', leader: 'leader', appliedIndex: leader.appliedIndex }]
     : [];
-  const verdict = isCaughtUp({ members: ahead }, member);
+  const verdict = isCaughtUp({ members: leaderMembers }, member);
   if (verdict.kind === 'allowed') return { sync: 'synced' };
   return { sync: verdict.kind === 'unknown' ? 'unknown' : 'unsynced', because: verdict.because };
 }

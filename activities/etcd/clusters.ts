@@ -23,15 +23,15 @@ import type { ObserveEtcd } from './observe.ts';
 /** Calls to the etcd of each Kubernetes cluster. Connections stay open between calls. */
 export interface EtcdClusters extends MembershipClient {
   /** Observes the members, normally with two calls per member. If the cluster is down, returns `unobservable` instead of throwing. */
-  observe(reach: ObserveEtcd): Promise<EtcdObservation>;
+  observe(target: ObserveEtcd): Promise<EtcdObservation>;
   /** Returns each member's own status, even without a quorum. `status` is absent if the member does not answer. */
-  statuses(reach: EtcdTarget): Promise<{ node: string; status?: MemberStatus }[]>;
+  statuses(target: EtcdTarget): Promise<{ node: string; status?: MemberStatus }[]>;
   /** Adds each member's storage version to the observation, if the member reports one. */
-  withDataVersions(reach: EtcdTarget, seen: EtcdObservation): Promise<EtcdObservation>;
+  withDataVersions(target: EtcdTarget, observation: EtcdObservation): Promise<EtcdObservation>;
   /** Idempotent: a retry completes an interrupted attempt. @throws CkeError EtcdUnavailable, EtcdRefused */
-  enableAuthentication(reach: EtcdTarget): Promise<void>;
+  enableAuthentication(target: EtcdTarget): Promise<void>;
   /** Idempotent: a retry completes an interrupted attempt. @throws CkeError EtcdUnavailable, EtcdRefused, InvalidRequest */
-  ensureUser(asked: EtcdTarget & { wanted: EtcdUser }): Promise<void>;
+  ensureUser(input: EtcdTarget & { wanted: EtcdUser }): Promise<void>;
   /** Moves leadership to the member with this id, unless it leads already. @throws CkeError QuorumAtRisk, EtcdUnavailable, EtcdRefused */
   moveLeader(move: EtcdTarget & { to: string }): Promise<void>;
   /** Streams a snapshot from an in-sync voter into a file under `order.directory`, and verifies the file (W-10). */
@@ -58,85 +58,88 @@ const authStatusCacheMs = 300_000;
 export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = {}): EtcdClusters {
   const gateways = createEtcdGateways({ timeoutMs });
   const observer = { gateways, prober: createProber() };
-  const seenEnabled = new Map<string, number>();
-  const steadiness = createSyncTracker();
+  const authEnabledAt = new Map<string, number>();
+  const syncTracker = createSyncTracker();
 
-  const authenticationOf = async (reach: EtcdTarget, etcd: ObservedEtcd) => {
-    const key = `${reach.cluster} ${etcd.clusterId}`;
-    if (Date.now() - (seenEnabled.get(key) ?? 0) < authStatusCacheMs) return 'enabled';
-    const state = await authenticationState(syncedGateway(reach, etcd));
-    if (state === 'enabled') seenEnabled.set(key, Date.now());
+  const authenticationOf = async (target: EtcdTarget, etcd: ObservedEtcd) => {
+    const key = `${target.cluster} ${etcd.clusterId}`;
+    if (Date.now() - (authEnabledAt.get(key) ?? 0) < authStatusCacheMs) return 'enabled';
+    const state = await authenticationState(syncedGateway(target, etcd));
+    if (state === 'enabled') authEnabledAt.set(key, Date.now());
     return state;
   };
-  const syncedGateway = (reach: EtcdTarget, etcd: ObservedEtcd): EtcdGateway => {
-    const synced = etcd.members.find(
+  const syncedGateway = (target: EtcdTarget, etcd: ObservedEtcd): EtcdGateway => {
+    const syncedLeader = etcd.members.find(
       ({ role, sync, leader }) => role === 'voter' && sync === 'synced' && leader === 'leader',
     );
-    const member = synced ?? etcd.members.find(({ role, sync }) => role === 'voter' && sync === 'synced');
+    const member = syncedLeader ?? etcd.members.find(({ role, sync }) => role === 'voter' && sync === 'synced');
     const endpoint = member && clientUrlOf(member);
-    if (endpoint === undefined) throw etcdUnavailableError(reach.cluster, 'none of its voters is in sync');
-    return gateways.at(reach, endpoint);
+    if (endpoint === undefined) throw etcdUnavailableError(target.cluster, 'none of its voters is in sync');
+    return gateways.at(target, endpoint);
   };
-  const observe = async (reach: ObserveEtcd): Promise<EtcdObservation> => {
-    const etcd = await observeMembers(observer, reach);
-    const noted = steadiness.note(reach.cluster, etcd);
+  const observe = async (target: ObserveEtcd): Promise<EtcdObservation> => {
+    const etcd = await observeMembers(observer, target);
+    const tracked = syncTracker.note(target.cluster, etcd);
     if (
-      noted.state === 'unobservable' ||
-      !noted.members.some(({ role, sync }) => role === 'voter' && sync === 'synced')
+      tracked.state === 'unobservable' ||
+      !tracked.members.some(({ role, sync }) => role === 'voter' && sync === 'synced')
     )
-      return noted;
-    return { ...noted, authentication: await authenticationOf(reach, noted) };
+      return tracked;
+    return { ...tracked, authentication: await authenticationOf(target, tracked) };
   };
   /** Observes the members afresh, before or after a call. Throws EtcdUnavailable if etcd is unobservable. */
-  const facts = async (reach: ObserveEtcd): Promise<ObservedEtcd> => {
-    const etcd = await observeMembers(observer, reach);
-    if (etcd.state === 'unobservable') throw etcdUnavailableError(reach.cluster, etcd.because);
+  const facts = async (target: ObserveEtcd): Promise<ObservedEtcd> => {
+    const etcd = await observeMembers(observer, target);
+    if (etcd.state === 'unobservable') throw etcdUnavailableError(target.cluster, etcd.because);
     return etcd;
   };
 
   return {
     observe,
-    statuses: (reach) =>
+    statuses: (target) =>
       Promise.all(
-        reach.nodes.map(async ({ name: node, address }) => {
-          const gateway = gateways.at(reach, clientUrl(address));
+        target.nodes.map(async ({ name: node, address }) => {
+          const gateway = gateways.at(target, clientUrl(address));
           const status = await gateway.status().catch(() => undefined);
           return { node, ...(status && { status }) };
         }),
       ),
-    async withDataVersions({ credentials }, seen) {
-      if (seen.state === 'unobservable') return seen;
-      const members = seen.members.map(async (member) => {
+    async withDataVersions({ credentials }, observation) {
+      if (observation.state === 'unobservable') return observation;
+      const members = observation.members.map(async (member) => {
         const endpoint = clientUrlOf(member);
         const dataVersion = endpoint && (await dataVersionOf({ endpoint, credentials, timeoutMs }));
         return { ...member, ...(dataVersion !== undefined && { dataVersion }) };
       });
-      return { ...seen, members: await Promise.all(members) };
+      return { ...observation, members: await Promise.all(members) };
     },
-    async enableAuthentication(reach) {
+    async enableAuthentication(target) {
       await asCkeError(
-        reach.cluster,
+        target.cluster,
         'set up authentication',
-        setUpAuthentication(syncedGateway(reach, await facts(reach))),
+        setUpAuthentication(syncedGateway(target, await facts(target))),
       );
     },
-    async ensureUser({ wanted, ...reach }) {
-      const gateway = syncedGateway(reach, await facts(reach));
-      await asCkeError(reach.cluster, `create the user ${wanted.user}`, ensureEtcdUser(gateway, wanted));
+    async ensureUser({ wanted, ...target }) {
+      const gateway = syncedGateway(target, await facts(target));
+      await asCkeError(target.cluster, `create the user ${wanted.user}`, ensureEtcdUser(gateway, wanted));
     },
-    async moveLeader({ to, ...reach }) {
-      const before = await facts(reach);
+    async moveLeader({ to, ...target }) {
+      const before = await facts(target);
       const leader = leaderOf(before);
       if (leader?.id === to) return;
-      requireAllowed(mayMoveLeader({ etcd: before, to }), `move the leadership of etcd of ${reach.cluster}`);
+      requireAllowed(mayMoveLeader({ etcd: before, to }), `move the leadership of etcd of ${target.cluster}`);
       const endpoint = leader && clientUrlOf(leader);
-      if (endpoint === undefined) throw etcdUnavailableError(reach.cluster, 'it has no reachable leader');
-      await asCkeError(reach.cluster, 'move its leadership', gateways.at(reach, endpoint).moveLeader(to));
+      if (endpoint === undefined) throw etcdUnavailableError(target.cluster, 'it has no reachable leader');
+      await asCkeError(target.cluster, 'move its leadership', gateways.at(target, endpoint).moveLeader(to));
       for (let check = 0; check < leaderChecks; check++) {
-        if (leaderOf(await facts(reach))?.id === to) return;
+        if (leaderOf(await facts(target))?.id === to) return;
         await sleep(pauseMs);
       }
-      throw etcdUnavailableError(reach.cluster, `member ${to} did not become the leader after the leadership transfer`);
+      throw etcdUnavailableError(
+        target.cluster,
+        `member ${to} did not become the leader after the leadership transfer`,
+      );
     },
     async snapshot(input) {
       const etcd = await facts(input);
@@ -153,13 +156,13 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       const { clusterId } = etcd;
       return takeSnapshot({ ...input, endpoint, clusterId, revision, ...(keys && { keys }), alarms });
     },
-    async page({ query, ...reach }) {
-      const gateway = syncedGateway(reach, await facts(reach));
-      return asCkeError(reach.cluster, 'read its keys', gateway.page(query));
+    async page({ query, ...target }) {
+      const gateway = syncedGateway(target, await facts(target));
+      return asCkeError(target.cluster, 'read its keys', gateway.page(query));
     },
     ...createMembershipClient({
       facts,
-      gatewayOf: (reach, member) => gateways.at(reach, clientUrlOf(member) ?? ''),
+      gatewayOf: (target, member) => gateways.at(target, clientUrlOf(member) ?? ''),
       syncedGateway,
     }),
     close: () => gateways.close(),

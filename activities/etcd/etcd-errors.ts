@@ -2,22 +2,22 @@ import { CkeError } from '../../cluster/errors.ts';
 import { EtcdCallError } from './gateway.ts';
 
 /** Awaits a call to a cluster's etcd, and turns its error into a CkeError. @param act the action, e.g. `add a learner` */
-export async function asCkeError<T>(cluster: string, act: string, call: Promise<T>): Promise<T> {
+export async function asCkeError<T>(cluster: string, action: string, call: Promise<T>): Promise<T> {
   try {
     return await call;
   } catch (error) {
     if (!(error instanceof EtcdCallError)) throw error;
-    throw etcdError(cluster, act, error);
+    throw etcdError(cluster, action, error);
   }
 }
 
 const permanentFailureKinds: readonly string[] = ['refused', 'stop'];
 
-export function etcdError(cluster: string, act: string, { endpoint, failure }: EtcdCallError): CkeError {
+export function etcdError(cluster: string, action: string, { endpoint, failure }: EtcdCallError): CkeError {
   const refused = failure.kind === 'refused' || failure.kind === 'wait' || failure.kind === 'stop';
   return new CkeError({
     code: refused ? 'EtcdRefused' : 'EtcdUnavailable',
-    message: `etcd of ${cluster} (${endpoint}) did not ${act}`,
+    message: `etcd of ${cluster} (${endpoint}) did not ${action}`,
     got: failure.because,
     ...(fixes[failure.kind] !== undefined && { fix: fixes[failure.kind] }),
     remedy: permanentFailureKinds.includes(failure.kind) ? 'never' : 'retry',

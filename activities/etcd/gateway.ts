@@ -84,7 +84,7 @@ export interface Page {
 export function openEtcdGateway(options: EtcdClientOptions): EtcdGateway {
   const { endpoint } = options;
   const client = openEtcdClient(options);
-  const calling = async <T>(call: Promise<T>): Promise<T> => {
+  const withCallError = async <T>(call: Promise<T>): Promise<T> => {
     try {
       return await call;
     } catch (error) {
@@ -93,19 +93,19 @@ export function openEtcdGateway(options: EtcdClientOptions): EtcdGateway {
   };
   return {
     endpoint,
-    status: async () => statusOf(await calling(client.maintenance.status())),
+    status: async () => statusOf(await withCallError(client.maintenance.status())),
     members: async () => {
-      const { header, members } = await calling(client.cluster.memberList({ linearizable: true }));
+      const { header, members } = await withCallError(client.cluster.memberList({ linearizable: true }));
       return { clusterId: header.cluster_id, members: members.map(listedMember) };
     },
     addLearner: async (peerUrl) =>
-      listedMember((await calling(client.cluster.memberAdd({ peerURLs: [peerUrl], isLearner: true }))).member),
-    promote: async (id) => void (await calling(client.cluster.memberPromote({ ID: id }))),
-    remove: async (id) => void (await calling(client.cluster.memberRemove({ ID: id }))),
-    moveLeader: async (to) => void (await calling(client.maintenance.moveLeader({ targetID: to }))),
-    auth: (call) => calling(call(client.auth)),
-    page: async (query) => pageOf(query, await calling(rangeOf(client, query))),
-    countKeys: (revision) => calling(countKeys(client, revision)),
+      listedMember((await withCallError(client.cluster.memberAdd({ peerURLs: [peerUrl], isLearner: true }))).member),
+    promote: async (id) => void (await withCallError(client.cluster.memberPromote({ ID: id }))),
+    remove: async (id) => void (await withCallError(client.cluster.memberRemove({ ID: id }))),
+    moveLeader: async (to) => void (await withCallError(client.maintenance.moveLeader({ targetID: to }))),
+    auth: (call) => withCallError(call(client.auth)),
+    page: async (query) => pageOf(query, await withCallError(rangeOf(client, query))),
+    countKeys: (revision) => withCallError(countKeys(client, revision)),
     close: () => client.close(),
   };
 }

@@ -14,7 +14,7 @@ export interface EtcdTarget {
 
 /** Connections to etcd members. They stay open, because a TLS handshake costs more than the rest of an observation. */
 export interface EtcdGateways {
-  at(reach: Pick<EtcdTarget, 'cluster' | 'credentials'>, endpoint: string): EtcdGateway;
+  at(target: Pick<EtcdTarget, 'cluster' | 'credentials'>, endpoint: string): EtcdGateway;
   /** Closes all connections to a cluster's members, except the connections to `endpoints`. */
   keepOnly(cluster: string, endpoints: readonly string[]): void;
   close(): void;
@@ -35,9 +35,9 @@ export function createEtcdGateways({ timeoutMs }: { timeoutMs: number }): EtcdGa
   return {
     at({ cluster, credentials }, url) {
       const key = `${cluster} ${url}`;
-      const known = open.get(key);
-      if (known && sameCredentials(known.credentials, credentials)) return known.gateway;
-      if (known) drop(key, known);
+      const cached = open.get(key);
+      if (cached && sameCredentials(cached.credentials, credentials)) return cached.gateway;
+      if (cached) drop(key, cached);
       const gateway = openEtcdGateway({ endpoint: url, credentials, timeoutMs });
       open.set(key, { cluster, credentials, gateway });
       return gateway;

@@ -22,13 +22,13 @@ export async function ensureRole({ auth }: Authentication, name: string, grants:
     key: Buffer.from(prefix),
     range_end: prefixRangeEnd(prefix),
   }));
-  const lacking = wanted.filter(
+  const missing = wanted.filter(
     (one) => !perm.some((present) => present.permType === one.permType && isSameRange(present, one)),
   );
   const surplus = perm.filter(
     (present) => wanted.some((one) => isWithin(present, one)) && !wanted.some((one) => isSameRange(present, one)),
   );
-  for (const one of lacking) await auth((client) => client.roleGrantPermission({ name, perm: one }));
+  for (const one of missing) await auth((client) => client.roleGrantPermission({ name, perm: one }));
   for (const { key, range_end } of surplus)
     await auth((client) => client.roleRevokePermission({ role: name, key, range_end }));
 }
@@ -44,10 +44,10 @@ const isSameRange = (one: Range, other: Range): boolean =>
 
 /** Whether a range lies entirely within `outer`, which must have a `range_end`. */
 export function isWithin({ key, range_end }: Range, outer: Range): boolean {
-  const begins = key.compare(outer.key) >= 0 && key.compare(outer.range_end) < 0;
+  const startsInside = key.compare(outer.key) >= 0 && key.compare(outer.range_end) < 0;
   // In etcd, a `range_end` of one zero byte means that the range has no upper limit.
-  const ends = range_end.length === 0 || (range_end.compare(key) > 0 && range_end.compare(outer.range_end) <= 0);
-  return begins && ends;
+  const endsInside = range_end.length === 0 || (range_end.compare(key) > 0 && range_end.compare(outer.range_end) <= 0);
+  return startsInside && endsInside;
 }
 
 /**

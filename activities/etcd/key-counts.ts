@@ -13,17 +13,17 @@ const everyKey = Buffer.from([0]);
 export async function countKeys({ kv }: Pick<Etcd3, 'kv'>, revision: string): Promise<KeyCounts> {
   const counts: KeyCounts = {};
   let key = everyKey;
-  let before: { prefix: string; left: number } | undefined;
+  let previous: { prefix: string; left: number } | undefined;
   for (;;) {
     const request = { key, range_end: everyKey, revision, limit: 1, keys_only: true, serializable: true };
     const { kvs, count } = await kv.range(request);
     const [first] = kvs;
     const left = Number(count);
-    if (before !== undefined) counts[before.prefix] = before.left - left;
+    if (previous !== undefined) counts[previous.prefix] = previous.left - left;
     if (first === undefined) return counts;
     if (Object.keys(counts).length === mostPrefixes) return { ...counts, [otherKeysLabel]: left };
     const prefix = prefixOf(first.key.toString('latin1'));
-    before = { prefix, left };
+    previous = { prefix, left };
     key = Buffer.from(firstAfter(prefix), 'latin1');
   }
 }

@@ -32,10 +32,10 @@ export interface MembershipClient {
 
 interface MembershipPorts {
   /** Observes the members afresh. @throws CkeError EtcdUnavailable */
-  facts(reach: ObserveEtcd): Promise<ObservedEtcd>;
-  gatewayOf(reach: EtcdTarget, member: EtcdMember): EtcdGateway;
+  facts(target: ObserveEtcd): Promise<ObservedEtcd>;
+  gatewayOf(target: EtcdTarget, member: EtcdMember): EtcdGateway;
   /** A connection to a voter in sync, preferably the leader. */
-  syncedGateway(reach: EtcdTarget, etcd: ObservedEtcd): EtcdGateway;
+  syncedGateway(target: EtcdTarget, etcd: ObservedEtcd): EtcdGateway;
 }
 
 export function createMembershipClient(ports: MembershipPorts): MembershipClient {
@@ -48,18 +48,21 @@ export function createMembershipClient(ports: MembershipPorts): MembershipClient
   };
 }
 
-async function addLearner(ports: MembershipPorts, add: ObserveEtcd & Omit<AddLearner, 'etcd'>): Promise<string> {
-  const act = `add a learner with the peer URL ${add.peerUrl}`;
-  const withUrl = (etcd: ObservedEtcd) => etcd.members.find(({ peerUrls }) => peerUrls.includes(add.peerUrl));
-  const before = await ports.facts(add);
-  const present = withUrl(before);
-  if (present) return adoptUnstartedLearner(add.cluster, present);
-  requireAllowed(mayAddLearner({ ...add, etcd: before }), `${act} to etcd of ${add.cluster}`);
-  await awaitMembershipCall(add.cluster, act, ports.syncedGateway(add, before).addLearner(add.peerUrl));
-  const added = withUrl(await ports.facts(add));
+async function addLearner(ports: MembershipPorts, input: ObserveEtcd & Omit<AddLearner, 'etcd'>): Promise<string> {
+  const action = `add a learner with the peer URL ${input.peerUrl}`;
+  const findByPeerUrl = (etcd: ObservedEtcd) => etcd.members.find(({ peerUrls }) => peerUrls.includes(input.peerUrl));
+  const before = await ports.facts(input);
+  const existing = findByPeerUrl(before);
+  if (existing) return adoptUnstartedLearner(input.cluster, existing);
+  requireAllowed(mayAddLearner({ ...input, etcd: before }), `${action} to etcd of ${input.cluster}`);
+  await awaitMembershipCall(input.cluster, action, ports.syncedGateway(input, before).addLearner(input.peerUrl));
+  const added = findByPeerUrl(await ports.facts(input));
   if (added === undefined)
-    throw etcdUnavailableError(add.cluster, `the learner with the peer URL ${add.peerUrl} is not in the member list`);
-  return adoptUnstartedLearner(add.cluster, added);
+    throw etcdUnavailableError(
+      input.cluster,
+      `the learner with the peer URL ${input.peerUrl} is not in the member list`,
+    );
+  return adoptUnstartedLearner(input.cluster, added);
 }
 
 /** Returns the id of an unstarted learner, which an interrupted attempt may have added. Throws for any other member. */
@@ -76,13 +79,13 @@ function adoptUnstartedLearner(cluster: string, member: EtcdMember): string {
 }
 
 async function promote(ports: MembershipPorts, promotion: ObserveEtcd & Omit<PromoteLearner, 'etcd'>): Promise<void> {
-  const act = `promote learner ${promotion.memberId}`;
+  const action = `promote learner ${promotion.memberId}`;
   const before = await ports.facts(promotion);
   if (memberById(before, promotion.memberId)?.role === 'voter') return;
-  requireAllowed(mayPromote({ ...promotion, etcd: before }), `${act} of etcd of ${promotion.cluster}`);
+  requireAllowed(mayPromote({ ...promotion, etcd: before }), `${action} of etcd of ${promotion.cluster}`);
   const leader = leaderOf(before);
   if (leader === undefined) throw etcdUnavailableError(promotion.cluster, 'it has no leader');
-  await awaitMembershipCall(promotion.cluster, act, ports.gatewayOf(promotion, leader).promote(promotion.memberId));
+  await awaitMembershipCall(promotion.cluster, action, ports.gatewayOf(promotion, leader).promote(promotion.memberId));
   const after = memberById(await ports.facts(promotion), promotion.memberId);
   if (after?.role !== 'voter')
     throw etcdUnavailableError(
@@ -97,12 +100,12 @@ async function remove(
   mayRemove: (etcd: ObservedEtcd) => Verdict,
 ): Promise<void> {
   const { cluster, memberId } = removal;
-  const act = `remove member ${memberId}`;
+  const action = `remove member ${memberId}`;
   const before = await ports.facts(removal);
   if (memberById(before, memberId) === undefined) return;
-  requireAllowed(mayRemove(before), `${act} of etcd of ${cluster}`);
-  const others = { ...before, members: before.members.filter(({ id }) => id !== memberId) };
-  await awaitMembershipCall(cluster, act, ports.syncedGateway(removal, others).remove(memberId));
+  requireAllowed(mayRemove(before), `${action} of etcd of ${cluster}`);
+  const withoutMember = { ...before, members: before.members.filter(({ id }) => id !== memberId) };
+  await awaitMembershipCall(cluster, action, ports.syncedGateway(removal, withoutMember).remove(memberId));
   if (memberById(await ports.facts(removal), memberId))
     throw etcdUnavailableError(cluster, `member ${memberId} is still listed after its removal`);
 }
@@ -111,12 +114,12 @@ async function remove(
  * Awaits a membership call, and never repeats it. Ignores a lost response, and an error that says the change was already made: the
  * caller reads the member list afterwards to learn the outcome.
  */
-async function awaitMembershipCall(cluster: string, act: string, call: Promise<unknown>): Promise<void> {
+async function awaitMembershipCall(cluster: string, action: string, call: Promise<unknown>): Promise<void> {
   try {
     await call;
   } catch (error) {
     if (!(error instanceof EtcdCallError)) throw error;
     const { kind } = error.failure;
-    if (kind !== 'unknown' && kind !== 'maybe-applied') throw etcdError(cluster, act, error);
+    if (kind !== 'unknown' && kind !== 'maybe-applied') throw etcdError(cluster, action, error);
   }
 }

@@ -5,10 +5,10 @@ import { observeMembers } from './observe.ts';
 import { createProber } from './probe.ts';
 
 /** The answer of the member on 10.0.0.N, whose id is N. */
-interface Told {
+interface MemberResponse {
   clusterId?: string;
   /** The ids in the member list that this member returns. */
-  lists: number[];
+  memberIds: number[];
 }
 
 const member = (number: number): MemberList['members'][number] => ({
@@ -32,27 +32,27 @@ const status = (number: number, clusterId: string) => ({
 });
 
 /** Observes three control planes that give these answers. */
-function look(told: [Told, Told, Told], knownMembers?: string[]) {
+function observeWith(responses: [MemberResponse, MemberResponse, MemberResponse], knownMembers?: string[]) {
   const gatewayOf = (endpoint: string): Partial<EtcdGateway> => {
     const number = Number(/10\.0\.0\.(\d+)/u.exec(endpoint)?.[1]);
-    const { clusterId = '77', lists } = told[number - 1] ?? { lists: [] };
+    const { clusterId = '77', memberIds } = responses[number - 1] ?? { memberIds: [] };
     return {
       endpoint,
       status: async () => status(number, clusterId),
-      members: async () => ({ clusterId, members: lists.map(member) }),
+      members: async () => ({ clusterId, members: memberIds.map(member) }),
     };
   };
-  const gateways = { at: (_reach: unknown, endpoint: string) => gatewayOf(endpoint), keepOnly: () => undefined };
+  const gateways = { at: (_target: unknown, endpoint: string) => gatewayOf(endpoint), keepOnly: () => undefined };
   const nodes = [1, 2, 3].map((number) => ({ name: `cp-${number}`, address: `10.0.0.${number}` }));
-  const reach = { cluster: 'demo', nodes, credentials: { ca: '', certificate: '', privateKey: '' }, knownMembers };
-  return observeMembers({ gateways: gateways as unknown as EtcdGateways, prober: createProber() }, reach);
+  const target = { cluster: 'demo', nodes, credentials: { ca: '', certificate: '', privateKey: '' }, knownMembers };
+  return observeMembers({ gateways: gateways as unknown as EtcdGateways, prober: createProber() }, target);
 }
 
-const all = { lists: [1, 2, 3] };
+const fullList = { memberIds: [1, 2, 3] };
 
 describe('etcd counts as observed only if the members agree on one cluster (I-14)', () => {
   test('all members are in sync when they report the same cluster and member list', async () => {
-    const seen = await look([all, all, all]);
+    const seen = await observeWith([fullList, fullList, fullList]);
     expect(seen).toMatchObject({
       state: 'observed',
       members: [{ sync: 'synced' }, { sync: 'synced' }, { sync: 'synced' }],
@@ -60,19 +60,19 @@ describe('etcd counts as observed only if the members agree on one cluster (I-14
   });
 
   test('etcd is unobservable when one member reports a different member list', async () => {
-    const seen = await look([all, all, { lists: [1, 2, 3, 4] }]);
+    const seen = await observeWith([fullList, fullList, { memberIds: [1, 2, 3, 4] }]);
     expect(seen).toMatchObject({ state: 'unobservable', because: expect.stringContaining('and cp-3 lists') as string });
   });
 
   test('a member that forms its own cluster is out of sync, and the other two count as our cluster', async () => {
-    const seen = await look([all, all, { clusterId: '5', lists: [3] }]);
+    const seen = await observeWith([fullList, fullList, { clusterId: '5', memberIds: [3] }]);
     expect(seen).toMatchObject({ state: 'observed', clusterId: '77' });
     expect(seen.state === 'observed' && seen.members[2]).toMatchObject({ sync: 'unsynced' });
   });
 
   test('etcd is unobservable when the only cluster that answers has none of our members', async () => {
-    const foreign = { clusterId: '5', lists: [3] };
-    const seen = await look([foreign, foreign, foreign], ['1', '2']);
+    const foreign = { clusterId: '5', memberIds: [3] };
+    const seen = await observeWith([foreign, foreign, foreign], ['1', '2']);
     expect(seen).toMatchObject({
       state: 'unobservable',
       because: expect.stringContaining('none of our members') as string,
@@ -80,8 +80,8 @@ describe('etcd counts as observed only if the members agree on one cluster (I-14
   });
 
   test('etcd is unobservable when two clusters have the same number of answering members', async () => {
-    const own = (number: number) => ({ clusterId: String(number), lists: [number] });
-    const seen = await look([own(1), own(2), own(3)]);
+    const ownCluster = (number: number) => ({ clusterId: String(number), memberIds: [number] });
+    const seen = await observeWith([ownCluster(1), ownCluster(2), ownCluster(3)]);
     expect(seen).toMatchObject({ state: 'unobservable', because: expect.stringContaining('two clusters') as string });
   });
 });

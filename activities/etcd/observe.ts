@@ -37,10 +37,10 @@ interface Observer {
  * Probes all members in parallel and combines their answers. Never throws for an unhealthy cluster. The result is `unobservable` if no
  * member can read through a quorum, or if the members disagree (I-14).
  */
-export async function observeMembers(observer: Observer, reach: ObserveEtcd): Promise<EtcdObservation> {
-  const first = await observeOnce(observer, reach);
+export async function observeMembers(observer: Observer, target: ObserveEtcd): Promise<EtcdObservation> {
+  const first = await observeOnce(observer, target);
   // Retry once: member lists that were read a moment apart differ when a change was committed in between.
-  return (first.lists === 'differ' ? await observeOnce(observer, reach) : first).etcd;
+  return (first.lists === 'differ' ? await observeOnce(observer, target) : first).etcd;
 }
 
 interface ObservationAttempt {
@@ -48,28 +48,28 @@ interface ObservationAttempt {
   lists: 'agree' | 'differ' | 'none';
 }
 
-async function observeOnce({ gateways, prober }: Observer, reach: ObserveEtcd): Promise<ObservationAttempt> {
-  const probe = async (endpoint: string) => [endpoint, await prober.probe(gateways.at(reach, endpoint))] as const;
-  const declared = reach.nodes.map(({ address }) => clientUrl(address));
+async function observeOnce({ gateways, prober }: Observer, target: ObserveEtcd): Promise<ObservationAttempt> {
+  const probe = async (endpoint: string) => [endpoint, await prober.probe(gateways.at(target, endpoint))] as const;
+  const declared = target.nodes.map(({ address }) => clientUrl(address));
   const probes = new Map(await Promise.all(declared.map(probe)));
-  const view = chooseMemberList(reach, probes);
-  if (view.state === 'none') return { etcd: { state: 'unobservable', because: view.because }, lists: 'none' };
-  const strays = view.list.members
-    .flatMap((member) => endpointOf(reach, member) ?? [])
+  const choice = chooseMemberList(target, probes);
+  if (choice.state === 'none') return { etcd: { state: 'unobservable', because: choice.because }, lists: 'none' };
+  const undeclaredEndpoints = choice.list.members
+    .flatMap((member) => endpointOf(target, member) ?? [])
     .filter((one) => !probes.has(one));
-  for (const [endpoint, answer] of await Promise.all(strays.map(probe))) probes.set(endpoint, answer);
-  gateways.keepOnly(reach.cluster, [...probes.keys()]);
-  const agreement = compareMemberLists(reportedMemberLists(reach, probes, view.list.clusterId));
+  for (const [endpoint, answer] of await Promise.all(undeclaredEndpoints.map(probe))) probes.set(endpoint, answer);
+  gateways.keepOnly(target.cluster, [...probes.keys()]);
+  const agreement = compareMemberLists(reportedMemberLists(target, probes, choice.list.clusterId));
   if (agreement.kind === 'disagreed')
     return { etcd: { state: 'unobservable', because: agreement.because }, lists: 'differ' };
-  const leaderId = leaderAmong(probes, view.list.clusterId);
-  const members = view.list.members.map((member): EtcdMember => {
-    const endpoint = endpointOf(reach, member);
-    const node = nodeOf(reach, member);
+  const leaderId = leaderAmong(probes, choice.list.clusterId);
+  const members = choice.list.members.map((member): EtcdMember => {
+    const endpoint = endpointOf(target, member);
+    const node = nodeOf(target, member);
     const answer = endpoint === undefined ? undefined : probes.get(endpoint);
-    return assessMember({ member, node, probe: answer, clusterId: view.list.clusterId, leaderId, probes });
+    return assessMember({ member, node, probe: answer, clusterId: choice.list.clusterId, leaderId, probes });
   });
-  const { clusterId } = view.list;
+  const { clusterId } = choice.list;
   return { etcd: { state: 'observed', clusterId, members, authentication: 'unknown' }, lists: 'agree' };
 }
 
@@ -97,10 +97,13 @@ function chooseMemberList({ nodes, knownMembers }: ObserveEtcd, probes: Probes):
   };
 }
 
-function whyNoMemberList(nodes: EtcdTarget['nodes'], probes: Probes, foreign: number): string {
-  const each = nodes.map(({ name, address }) => `${name}: ${describeProbe(probes.get(clientUrl(address)))}`).join('; ');
-  const what = foreign > 0 ? 'only a cluster with none of our members answers' : 'no member can read through a quorum';
-  return `${what} (a quorum is ${quorum(nodes.length)} of ${nodes.length} control planes): ${each}`;
+function whyNoMemberList(nodes: EtcdTarget['nodes'], probes: Probes, foreignListCount: number): string {
+  const perNode = nodes
+    .map(({ name, address }) => `${name}: ${describeProbe(probes.get(clientUrl(address)))}`)
+    .join('; ');
+  const summary =
+    foreignListCount > 0 ? 'only a cluster with none of our members answers' : 'no member can read through a quorum';
+  return `${summary} (a quorum is ${quorum(nodes.length)} of ${nodes.length} control planes): ${perNode}`;
 }
 
 function describeProbe(probe: Probe | undefined): string {

@@ -3,42 +3,42 @@ import { EtcdCallError, type EtcdGateway } from './gateway.ts';
 import { createProber } from './probe.ts';
 
 const endpoint = 'https://10.0.0.1:2379';
-const silence = new EtcdCallError(endpoint, { kind: 'unknown', because: 'Deadline exceeded' });
+const timeoutError = new EtcdCallError(endpoint, { kind: 'unknown', because: 'Deadline exceeded' });
 const refusal = new EtcdCallError(endpoint, { kind: 'unavailable', because: 'connect ECONNREFUSED' });
 
 /** Probes a member once for each entry of `moments`. Returns the state from each probe, and the total number of calls to the member. */
-async function looks(...moments: { calls: Error | 'answers'; connects: boolean }[]) {
-  let [now] = moments;
+async function probeInSequence(...moments: { calls: Error | 'answers'; connects: boolean }[]) {
+  let [current] = moments;
   let calls = 0;
   const status = async () => {
     calls += 1;
-    if (now?.calls instanceof Error) throw now.calls;
+    if (current?.calls instanceof Error) throw current.calls;
     return {};
   };
   const gateway = { endpoint, status, members: status } as unknown as EtcdGateway;
-  const prober = createProber(async () => now?.connects ?? false);
-  const said: string[] = [];
+  const prober = createProber(async () => current?.connects ?? false);
+  const states: string[] = [];
   for (const moment of moments) {
-    now = moment;
-    said.push((await prober.probe(gateway)).state);
+    current = moment;
+    states.push((await prober.probe(gateway)).state);
   }
-  return { said, calls };
+  return { said: states, calls };
 }
 
-const off = { calls: silence, connects: false };
-const frozen = { calls: silence, connects: true };
+const off = { calls: timeoutError, connects: false };
+const frozen = { calls: timeoutError, connects: true };
 const on = { calls: 'answers' as const, connects: true };
 
 test('a member that timed out is not called again while its machine accepts no connection', async () => {
-  expect(await looks(off, off, off)).toEqual({ said: ['silent', 'silent', 'silent'], calls: 2 });
+  expect(await probeInSequence(off, off, off)).toEqual({ said: ['silent', 'silent', 'silent'], calls: 2 });
 });
 
 test('a member that times out but accepts connections is called every time, with the full deadline', async () => {
-  expect(await looks(frozen, frozen, off)).toEqual({ said: ['silent', 'silent', 'silent'], calls: 4 });
+  expect(await probeInSequence(frozen, frozen, off)).toEqual({ said: ['silent', 'silent', 'silent'], calls: 4 });
 });
 
 test('once a member answers again, it is called without a connection check', async () => {
-  expect(await looks(off, on, { calls: 'answers', connects: false })).toEqual({
+  expect(await probeInSequence(off, on, { calls: 'answers', connects: false })).toEqual({
     said: ['silent', 'answered', 'answered'],
     calls: 6,
   });
@@ -46,5 +46,5 @@ test('once a member answers again, it is called without a connection check', asy
 
 test('a refused connection does not count as a timeout, so the member is called every time', async () => {
   const down = { calls: refusal, connects: false };
-  expect(await looks(down, down)).toEqual({ said: ['refused', 'refused'], calls: 4 });
+  expect(await probeInSequence(down, down)).toEqual({ said: ['refused', 'refused'], calls: 4 });
 });

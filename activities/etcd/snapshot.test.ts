@@ -23,13 +23,13 @@ afterEach(() => rm(directory, { recursive: true }));
 const content = randomBytes(512 * 40);
 const checksum = createHash('sha256').update(content).digest();
 
-interface Taking {
+interface SnapshotCase {
   blobs: Buffer[];
   revision?: string;
   alarms?: string[];
 }
 
-const reach = {
+const target = {
   cluster: 'demo',
   clusterId: '77',
   endpoint: 'https://10.0.0.1:2379',
@@ -37,10 +37,14 @@ const reach = {
 };
 
 /** Takes a snapshot. Returns its size or the error, and the files in the snapshot directory afterwards. */
-async function take({ blobs, revision = '100', alarms = [] }: Taking): Promise<{ said: string; files: string[] }> {
+async function take({
+  blobs,
+  revision = '100',
+  alarms = [],
+}: SnapshotCase): Promise<{ outcome: string; files: string[] }> {
   stream.blobs = blobs;
-  const order = {
-    ...reach,
+  const options = {
+    ...target,
     revision,
     alarms,
     directory,
@@ -49,23 +53,23 @@ async function take({ blobs, revision = '100', alarms = [] }: Taking): Promise<{
     otherwise: 'nothing is changed',
     previous: { clusterId: '77', revision: '90' },
   };
-  const said = await takeSnapshot(order).then(({ bytes }) => `${bytes} bytes`, String);
-  return { said, files: await readdir(join(directory, 'demo')) };
+  const outcome = await takeSnapshot(options).then(({ bytes }) => `${bytes} bytes`, String);
+  return { outcome, files: await readdir(join(directory, 'demo')) };
 }
 
 test('a complete snapshot is kept', async () => {
-  const { said, files } = await take({ blobs: [content.subarray(0, 1000), content.subarray(1000), checksum] });
-  expect(said).toBe(`${512 * 40 + 32} bytes`);
+  const { outcome, files } = await take({ blobs: [content.subarray(0, 1000), content.subarray(1000), checksum] });
+  expect(outcome).toBe(`${512 * 40 + 32} bytes`);
   expect(files).toEqual([expect.stringMatching(/revision-100\.db$/u)]);
 });
 
-test.each<[string, Taking, RegExp]>([
+test.each<[string, SnapshotCase, RegExp]>([
   ['whose transfer was cut off', { blobs: [content.subarray(0, 9_000)] }, /there is no checksum at its end/],
   ['with a wrong checksum', { blobs: [content, randomBytes(32)] }, /its checksum does not match its content/],
   ['with a lower revision than the previous snapshot', { blobs: [content, checksum], revision: '89' }, /is below 90/],
   ['taken during a NOSPACE alarm', { blobs: [content, checksum], alarms: ['NOSPACE'] }, /NOSPACE/],
-])('a snapshot %s is rejected and not kept (W-10)', async (_, taking, says) => {
-  const { said, files } = await take(taking);
-  expect(said).toMatch(says);
+])('a snapshot %s is rejected and not kept (W-10)', async (_, snapshotCase, expectedError) => {
+  const { outcome, files } = await take(snapshotCase);
+  expect(outcome).toMatch(expectedError);
   expect(files).toEqual([]);
 });

@@ -57,14 +57,14 @@ const leftoverFileAgeMs = 86_400_000;
  */
 export async function takeSnapshot(input: TakeSnapshot): Promise<Snapshot> {
   const { cluster, directory, revision, keys, keep, clusterId, previous } = input;
-  const home = join(directory, cluster);
-  const taken = new Date().toISOString().replaceAll(/[:.]/g, '-');
-  const path = join(home, `${taken}-revision-${revision}.db`);
+  const clusterDirectory = join(directory, cluster);
+  const timestamp = new Date().toISOString().replaceAll(/[:.]/g, '-');
+  const path = join(clusterDirectory, `${timestamp}-revision-${revision}.db`);
   const partial = `${path}.partial`;
   try {
-    await mkdir(home, { recursive: true, mode: 0o700 });
+    await mkdir(clusterDirectory, { recursive: true, mode: 0o700 });
   } catch (error) {
-    throw unwritableDirectoryError(input, home, error);
+    throw unwritableDirectoryError(input, clusterDirectory, error);
   }
   try {
     const checksum = await download(input, partial);
@@ -86,7 +86,7 @@ export async function takeSnapshot(input: TakeSnapshot): Promise<Snapshot> {
       revision,
       ...(keys && { keys }),
       bytes: size,
-      dropped: await pruneLocalSnapshots(home, keep),
+      dropped: await pruneLocalSnapshots(clusterDirectory, keep),
     };
   } finally {
     await rm(partial, { force: true });
@@ -94,14 +94,14 @@ export async function takeSnapshot(input: TakeSnapshot): Promise<Snapshot> {
 }
 
 /** Deletes the oldest snapshots beyond `keep`, and returns their paths. Also deletes files that crashed workers left behind. */
-async function pruneLocalSnapshots(home: string, keep: number): Promise<string[]> {
-  const names = (await readdir(home)).toSorted();
-  const whole = names.filter((name) => name.endsWith('.db'));
-  const old = whole.slice(0, -keep).map((name) => join(home, name));
+async function pruneLocalSnapshots(clusterDirectory: string, keep: number): Promise<string[]> {
+  const names = (await readdir(clusterDirectory)).toSorted();
+  const snapshotNames = names.filter((name) => name.endsWith('.db'));
+  const old = snapshotNames.slice(0, -keep).map((name) => join(clusterDirectory, name));
   for (const path of old) await rm(path, { force: true });
   for (const name of names.filter((one) => one.endsWith('.partial') || one.endsWith(downloadSuffix))) {
-    const { mtimeMs } = await stat(join(home, name));
-    if (Date.now() - mtimeMs > leftoverFileAgeMs) await rm(join(home, name), { force: true });
+    const { mtimeMs } = await stat(join(clusterDirectory, name));
+    if (Date.now() - mtimeMs > leftoverFileAgeMs) await rm(join(clusterDirectory, name), { force: true });
   }
   return old;
 }
@@ -152,10 +152,10 @@ function unreliableSnapshotError({ cluster, otherwise }: TakeSnapshot, because: 
   });
 }
 
-function unwritableDirectoryError({ otherwise }: TakeSnapshot, home: string, error: unknown): CkeError {
+function unwritableDirectoryError({ otherwise }: TakeSnapshot, clusterDirectory: string, error: unknown): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
-    message: `${home}: snapshots of etcd can't be written there, and without a snapshot ${otherwise}`,
+    message: `${clusterDirectory}: snapshots of etcd can't be written there, and without a snapshot ${otherwise}`,
     got: error instanceof Error ? error.message.slice(0, 200) : 'unknown error',
     fix: 'let the worker write there, or declare etcd_backup.directory',
     remedy: 'retry',

@@ -25,28 +25,29 @@ export interface SyncTracker {
  * The timers live in this worker's memory. After a restart, or on another worker, they start at 0. That is safe: it only delays changes.
  */
 export function createSyncTracker(now: () => number = Date.now): SyncTracker {
-  const known = new Map<string, SyncHistory>();
+  const histories = new Map<string, SyncHistory>();
   return {
     note(cluster, etcd) {
-      const before = known.get(cluster);
+      const before = histories.get(cluster);
       if (etcd.state === 'unobservable') {
         // The next observation resets the timers of in-sync members. The timers of out-of-sync members keep running.
-        if (before) known.set(cluster, { ...before, list: 'not observed' });
+        if (before) histories.set(cluster, { ...before, list: 'not observed' });
         return etcd;
       }
       const at = now();
       const list = memberListSignature(etcd);
-      const steady = before && before.list === list && at - before.at <= longestGapMilliseconds ? before : undefined;
+      const unbrokenHistory =
+        before && before.list === list && at - before.at <= longestGapMilliseconds ? before : undefined;
       const members: SyncHistory['members'] = new Map();
-      const noted = etcd.members.map((member) => {
+      const timedMembers = etcd.members.map((member) => {
         const sync = member.sync === 'synced' ? ('synced' as const) : ('not' as const);
-        const last = (steady ?? (sync === 'not' ? before : undefined))?.members.get(member.id);
+        const last = (unbrokenHistory ?? (sync === 'not' ? before : undefined))?.members.get(member.id);
         const since = last?.sync === sync ? last.since : at;
         members.set(member.id, { sync, since });
         return { ...member, sinceSeconds: (at - since) / 1000 };
       });
-      known.set(cluster, { list, at, members });
-      return { ...etcd, members: noted };
+      histories.set(cluster, { list, at, members });
+      return { ...etcd, members: timedMembers };
     },
   };
 }

@@ -6,36 +6,36 @@ import { queueRepairs } from './ask-for-repairs.ts';
 
 const operation = '{operation: unreachable, repair_steps: [{repair_command: [reset]}], health_check_command: [check]}';
 const repair = `repair: {repair_procedures: [{machine_types: [r640], repair_operations: [${operation}]}]}`;
-const wish = { by: 'alice', at: '2026-01-01T00:00:00Z' };
+const rebootRequest = { by: 'alice', at: '2026-01-01T00:00:00Z' };
 const begun = { at: '2026-01-01T00:01:00Z', bootId: 'b-1' };
 
 /** Two nodes have been unreachable for a minute. The first has begun its reboot; the second is still queued for a reboot. */
-async function asked(most: number) {
+async function queueWithLimit(maxEntries: number) {
   const machines = [1, 2].map((number) => machine(number, { type: 'r640', state: 'unreachable', secondsInState: 60 }));
   const [first = '', second = ''] = machines.map(({ address }) => address);
   const records = {
     nodes: { 'worker-1': { address: first }, 'worker-2': { address: second } },
-    reboots: { 'worker-1': { ...wish, begun }, 'worker-2': wish },
+    reboots: { 'worker-1': { ...rebootRequest, begun }, 'worker-2': rebootRequest },
   };
-  const wishes: string[] = [];
+  const requestedAddresses: string[] = [];
   const askForInventory = async (_cluster: string, wanted: RepairRequest[]) => {
-    wishes.push(...wanted.map(({ address }) => address));
-    return { added: wishes, tooMany: 0 };
+    requestedAddresses.push(...wanted.map(({ address }) => address));
+    return { added: requestedAddresses, tooMany: 0 };
   };
-  const constraints = `constraints: {wait_seconds_to_repair_rebooting: 600, maximum_repair_queue_entries: ${most}}`;
+  const constraints = `constraints: {wait_seconds_to_repair_rebooting: 600, maximum_repair_queue_entries: ${maxEntries}}`;
   const declaration = accepted(document({ constraints, repair }));
   const store = { records: { all: async () => records }, repairs: { askForInventory } } as never;
   const { orders } = (await queueRepairs(store, 'prod', { machines, declaration })) ?? {};
-  return { wishes, second, orders };
+  return { wishes: requestedAddresses, second, orders };
 }
 
 test('a rebooting node gets a grace period before a repair; a node that is only queued for a reboot does not', async () => {
-  const { wishes, second, orders } = await asked(5);
+  const { wishes, second, orders } = await queueWithLimit(5);
   expect(wishes).toEqual([second]);
   const order = { machine: 'worker-2', operation: 'unreachable', machineType: 'r640', by: 'inventory' };
   expect(orders).toEqual([{ cluster: 'prod', ...order }]);
 });
 
 test('with maximum_repair_queue_entries 0, no repair is ever requested', async () => {
-  expect((await asked(0)).wishes).toEqual([]);
+  expect((await queueWithLimit(0)).wishes).toEqual([]);
 });

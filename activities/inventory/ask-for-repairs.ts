@@ -13,8 +13,8 @@ export async function queueRepairs(
   cluster: string,
   { machines, declaration }: { machines: Machine[]; declaration: Declaration },
 ): Promise<{ asked: { added: string[]; tooMany: number }; orders: RepairOrder[] } | undefined> {
-  const most = declaration.constraints.maximum_repair_queue_entries;
-  if (most === 0) return undefined;
+  const maxEntries = declaration.constraints.maximum_repair_queue_entries;
+  if (maxEntries === 0) return undefined;
   const { nodes = {}, reboots = {} } = await store.records.all(cluster);
   const names = new Map(Object.entries(nodes).map(([name, { address }]) => [address, name]));
   const wanted = wantedRepairs({
@@ -25,13 +25,13 @@ export async function queueRepairs(
       Object.entries(reboots).flatMap(([node, { begun }]) => (begun ? (nodes[node]?.address ?? []) : [])),
     ),
   });
-  const asked = await store.repairs.askForInventory(cluster, wanted, { most });
-  if (asked.added.length + asked.tooMany === 0) return undefined;
+  const queued = await store.repairs.askForInventory(cluster, wanted, { most: maxEntries });
+  if (queued.added.length + queued.tooMany === 0) return undefined;
   const orders = wanted
-    .filter(({ address }) => asked.added.includes(address))
+    .filter(({ address }) => queued.added.includes(address))
     .map(({ address, operation, machineType, by }) => {
       const machine = names.get(address) ?? address;
       return { cluster, machine, operation, machineType, by };
     });
-  return { asked, orders };
+  return { asked: queued, orders };
 }

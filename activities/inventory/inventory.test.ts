@@ -20,10 +20,10 @@ nodes:
   - {user: cke}
 `;
 const cluster = 'prod';
-const person = { cluster, by: 'alice' };
+const manualRun = { cluster, by: 'alice' };
 
 /** Sets up the activities with in-memory records, an inventory that tests can change, and an always converged cluster. */
-function world() {
+function setUp() {
   const revisions: StoredDeclaration[] = [];
   const state = {
     machines: machines(10) as ListedMachine[],
@@ -34,11 +34,11 @@ function world() {
   };
   const put = async (
     _cluster: string,
-    wished: string,
+    nextText: string,
     { by, expectedRevision }: { by: string; expectedRevision?: number },
   ) => {
     expect(expectedRevision).toBe(revisions.length);
-    return revisions.push({ revision: revisions.length + 1, text: wished, by, at: '2026-01-01T00:00:00Z' });
+    return revisions.push({ revision: revisions.length + 1, text: nextText, by, at: '2026-01-01T00:00:00Z' });
   };
   const store = {
     declarations: {
@@ -68,12 +68,12 @@ function world() {
 }
 
 test('only a person can start the first build of a cluster; a scheduled run cannot', async () => {
-  const { activities, revisions } = world();
+  const { activities, revisions } = setUp();
   const { run } = await activities.applyInventory({ cluster });
   expect(run).toMatchObject({ outcome: 'refused', refusal: { message: 'prod is not built yet' } });
-  expect(await activities.planFromInventory(person)).toMatchObject({ outcome: 'changed', machines: 10 });
+  expect(await activities.planFromInventory(manualRun)).toMatchObject({ outcome: 'changed', machines: 10 });
   expect(revisions).toEqual([]);
-  const built = await activities.applyInventory(person);
+  const built = await activities.applyInventory(manualRun);
   expect(built.run).toMatchObject({ outcome: 'changed', revision: 1 });
   expect(built.run).toHaveProperty('reasons.length', 10);
   expect(revisions[0]).toMatchObject({ by: 'inventory', text: expect.stringContaining('"address":"10.0.0.10"') });
@@ -81,8 +81,8 @@ test('only a person can start the first build of a cluster; a scheduled run cann
 });
 
 test('removals beyond the limit wait for a person, who is notified once', async () => {
-  const { activities, revisions, state } = world();
-  await activities.applyInventory(person);
+  const { activities, revisions, state } = setUp();
+  await activities.applyInventory(manualRun);
   state.machines = machines(8);
   const first = await activities.applyInventory({ cluster });
   if (first.run.outcome !== 'unchanged') throw new Error(JSON.stringify(first.run));
@@ -94,21 +94,21 @@ test('removals beyond the limit wait for a person, who is notified once', async 
     ],
   });
   expect((await activities.applyInventory({ cluster })).stories).toEqual([]);
-  await expect(activities.applyInventory({ ...person, approved: '3f9c2a71d04be85c6a10' })).rejects.toThrow(
+  await expect(activities.applyInventory({ ...manualRun, approved: '3f9c2a71d04be85c6a10' })).rejects.toThrow(
     'no removal with the fingerprint 3f9c2a71d04be85c6a10 is waiting',
   );
-  const done = await activities.applyInventory({ ...person, approved });
+  const done = await activities.applyInventory({ ...manualRun, approved });
   expect(done.run).toMatchObject({ outcome: 'changed', revision: 2 });
   expect(revisions.at(-1)?.by).toBe('inventory, approved by alice');
 });
 
 test('a retry succeeds if the approved removals were carried out but recording the run failed', async () => {
-  const { activities, revisions, state } = world();
-  await activities.applyInventory(person);
+  const { activities, revisions, state } = setUp();
+  await activities.applyInventory(manualRun);
   state.machines = machines(8);
   const { run } = await activities.applyInventory({ cluster });
   const approved = run.outcome === 'unchanged' ? run.withheld?.fingerprint : undefined;
-  const order = { ...person, ...(approved !== undefined && { approved: approved.slice(0, 8) }) };
+  const order = { ...manualRun, ...(approved !== undefined && { approved: approved.slice(0, 8) }) };
   state.recording = 'fails';
   await expect(activities.applyInventory(order)).rejects.toThrow('the management etcd does not answer');
   state.recording = 'works';
@@ -118,10 +118,10 @@ test('a retry succeeds if the approved removals were carried out but recording t
 });
 
 test('a lost control plane is replaced if etcd’s safety rules allow the change', async () => {
-  const { activities, state } = world();
-  await activities.applyInventory(person);
+  const { activities, state } = setUp();
+  await activities.applyInventory(manualRun);
   state.machines = machines(10).slice(1);
-  expect(await activities.planFromInventory(person)).toMatchObject({
+  expect(await activities.planFromInventory(manualRun)).toMatchObject({
     outcome: 'changed',
     reasons: [
       expect.stringMatching(/^update 10\.0\.0\.\d+: add labels node-role\.kubernetes\.io\/master=true, /u),
@@ -132,16 +132,16 @@ test('a lost control plane is replaced if etcd’s safety rules allow the change
 });
 
 test('a plan lists the changed node fields and settings, not only additions and removals', async () => {
-  const { activities, revisions, state } = world();
+  const { activities, revisions, state } = setUp();
   const nodes = [1, 2, 3, 4, 5].map((last) => {
     const role = last <= 3 ? ', control_plane: true' : '';
     return `  - {address: 10.0.0.${last}, hostname: n-${last}, user: cke${role}, labels: {old: "1"}}\n`;
   });
   const byHand = `name: prod\nservice_subnet: 10.96.0.0/16\nnodes:\n${nodes.join('')}`;
   revisions.push({ revision: 1, text: byHand, by: 'bob', at: '2026-01-01T00:00:00Z' });
-  const { notifications: _none, ...wished } = parse(text) as Record<string, unknown>;
+  const { notifications: _none, ...template } = parse(text) as Record<string, unknown>;
   const constraints = { control_plane_count: 3, minimum_workers_rate: 0 };
-  state.template = { text: stringify({ ...wished, constraints }), replaces: 1 };
+  state.template = { text: stringify({ ...template, constraints }), replaces: 1 };
   state.machines = machines(4).map((one, index) => ({
     ...one,
     hostname: `n-${index + 1}`,
@@ -149,7 +149,7 @@ test('a plan lists the changed node fields and settings, not only additions and 
     state: index === 1 ? 'retiring' : 'healthy',
   }));
   const common = 'add labels cke.cybozu.com/role=cs, node-role.kubernetes.io/cs=true, cke.cybozu.com/rack';
-  expect(await activities.planFromInventory(person)).toMatchObject({
+  expect(await activities.planFromInventory(manualRun)).toMatchObject({
     outcome: 'changed',
     reasons: [
       expect.stringMatching(
@@ -164,12 +164,12 @@ test('a plan lists the changed node fields and settings, not only additions and 
 });
 
 test('a template can be previewed before it is set', async () => {
-  const { activities, revisions, state } = world();
-  await activities.applyInventory(person);
+  const { activities, revisions, state } = setUp();
+  await activities.applyInventory(manualRun);
   revisions.push({ revision: 2, text: revisions[0]!.text.replace('Generated', 'Edited'), by: 'bob', at: '' });
   const before = structuredClone({ ...state, kubernetes: undefined });
-  const wished = text.replace('{user: cke}', '{user: cke, labels: {tier: gold}}');
-  expect(await activities.planFromTemplate({ ...person, text: wished })).toMatchObject({
+  const editedTemplate = text.replace('{user: cke}', '{user: cke, labels: {tier: gold}}');
+  expect(await activities.planFromTemplate({ ...manualRun, text: editedTemplate })).toMatchObject({
     outcome: 'changed',
     reasons: [expect.stringMatching(/^update 10\.0\.0\.4, .* and 4 more: add label tier=gold$/u)],
   });
@@ -178,11 +178,11 @@ test('a template can be previewed before it is set', async () => {
 });
 
 test('a worker with a third-party taint is not promoted to control plane, nor is any worker while taints can’t be read', async () => {
-  const { activities, state } = world();
-  await activities.applyInventory(person);
+  const { activities, state } = setUp();
+  await activities.applyInventory(manualRun);
   state.machines = machines(10).slice(1);
   const promoted = async () => {
-    const run = await activities.planFromInventory(person);
+    const run = await activities.planFromInventory(manualRun);
     return 'reasons' in run ? run.reasons.find((reason) => reason.startsWith('promote worker')) : run;
   };
   expect(await promoted()).toContain('10.0.0.4 ');
@@ -197,17 +197,17 @@ test('a worker with a third-party taint is not promoted to control plane, nor is
 });
 
 test('when host keys are required, only machines with a host key become control planes', async () => {
-  const { activities, revisions, state } = world();
+  const { activities, revisions, state } = setUp();
   state.template = { text: `${text}ssh: {require_host_keys: true}\n`, replaces: 0 };
   const withKeys = (count: number) =>
     machines(10).map((one, index) => (index < count ? { ...one, hostKey: `SHA256:${String(index).repeat(43)}` } : one));
   state.machines = withKeys(2);
-  expect((await activities.applyInventory(person)).run).toMatchObject({
+  expect((await activities.applyInventory(manualRun)).run).toMatchObject({
     outcome: 'refused',
     refusal: { got: 'no host_key for 10.0.0.3', fix: expect.stringContaining('"host_key": "SHA256:…"') },
   });
   state.machines = withKeys(3);
-  expect((await activities.applyInventory(person)).run).toMatchObject({ outcome: 'changed', revision: 1 });
+  expect((await activities.applyInventory(manualRun)).run).toMatchObject({ outcome: 'changed', revision: 1 });
   expect(revisions[0]?.text.match(/"host_key":"SHA256:/g)).toHaveLength(3);
   state.machines = machines(10);
   expect((await activities.applyInventory({ cluster })).run, 'a known key stays').toMatchObject({
@@ -216,8 +216,8 @@ test('when host keys are required, only machines with a host key become control 
 });
 
 test('the inventory does not overwrite a declaration that a person has applied in the meantime', async () => {
-  const { activities, revisions, state } = world();
-  await activities.applyInventory(person);
+  const { activities, revisions, state } = setUp();
+  await activities.applyInventory(manualRun);
   const [{ text: generated } = { text: '' }] = revisions;
   revisions.push({ revision: 2, text: generated.replace('10.96', '10.97'), by: 'bob', at: '' });
   expect((await activities.applyInventory({ cluster })).run).toMatchObject({
@@ -232,19 +232,19 @@ test('the inventory does not overwrite a declaration that a person has applied i
 });
 
 test('the error names the machine that makes the declaration invalid', async () => {
-  const { activities, state } = world();
+  const { activities, state } = setUp();
   state.machines = [...machines(9), machine(9, { labels: { 'not a key': '' } })];
-  expect(await activities.planFromInventory(person)).toMatchObject({
+  expect(await activities.planFromInventory(manualRun)).toMatchObject({
     outcome: 'refused',
     refusal: { message: 'the generated declaration is refused', got: expect.stringContaining('machine 10.0.0.10') },
   });
 });
 
 test('an unreadable inventory is reported once, and again only after a successful run in between', async () => {
-  const { activities } = world();
+  const { activities } = setUp();
   const failed = () => activities.recordFailedInventory({ cluster, because: 'ECONNREFUSED' });
   expect((await failed()).stories).toMatchObject([{ event: 'failed', lines: ['ECONNREFUSED'] }]);
   expect((await failed()).stories).toEqual([]);
-  await activities.applyInventory(person);
+  await activities.applyInventory(manualRun);
   expect((await failed()).stories).toHaveLength(1);
 });

@@ -9,7 +9,7 @@ import { proposeDeclaration, type InventoryPorts } from './propose.ts';
 export function inventoryActivities(ports: InventoryPorts): InventoryActivities {
   const { declarations, inventory } = ports.store;
 
-  const recorded = async (cluster: string, run: InventoryRun): Promise<InventoryRunResult> => {
+  const recordRunResult = async (cluster: string, run: InventoryRun): Promise<InventoryRunResult> => {
     const [before, stored, latest] = await Promise.all([
       inventory.lastRun(cluster),
       inventory.template(cluster),
@@ -34,14 +34,14 @@ export function inventoryActivities(ports: InventoryPorts): InventoryActivities 
       const repairs = fleet && (await queueRepairs(ports.store, cluster, fleet));
       const by = approved === undefined ? 'inventory' : `inventory, approved by ${person}`;
       const revision = accept && (await declarations.put(cluster, accept.text, { by, ...accept.judged }));
-      const done = { ...(revision !== undefined && { revision }), ...(repairs && { repairs: repairs.asked }) };
-      const isChange = run.outcome === 'changed' || run.outcome === 'unchanged';
-      const news = await recorded(cluster, isChange ? { ...run, ...done } : run);
-      return { ...news, ...(repairs && { repairs: repairs.orders }) };
+      const effects = { ...(revision !== undefined && { revision }), ...(repairs && { repairs: repairs.asked }) };
+      const succeeded = run.outcome === 'changed' || run.outcome === 'unchanged';
+      const result = await recordRunResult(cluster, succeeded ? { ...run, ...effects } : run);
+      return { ...result, ...(repairs && { repairs: repairs.orders }) };
     },
 
     recordFailedInventory: ({ cluster, because }) =>
-      recorded(cluster, { at: new Date().toISOString(), outcome: 'failed', because }),
+      recordRunResult(cluster, { at: new Date().toISOString(), outcome: 'failed', because }),
   };
 }
 

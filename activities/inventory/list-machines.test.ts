@@ -26,19 +26,21 @@ interface Answer {
 
 /** Starts a local HTTP server that responds with `answer`, and records the requests. */
 async function serve(answer: (path: string, origin: string) => Answer) {
-  const asked: { path: string; body: string; authorization: string | undefined }[] = [];
+  const requests: { path: string; body: string; authorization: string | undefined }[] = [];
   const server = createServer((request, response) => {
     void text(request).then((body) => {
       const path = request.url ?? '';
-      asked.push({ path, body, authorization: request.headers.authorization });
-      const { status = 200, headers, body: given } = answer(path, origin);
-      response.writeHead(status, headers).end(typeof given === 'string' ? given : JSON.stringify(given));
+      requests.push({ path, body, authorization: request.headers.authorization });
+      const { status = 200, headers, body: responseBody } = answer(path, origin);
+      response
+        .writeHead(status, headers)
+        .end(typeof responseBody === 'string' ? responseBody : JSON.stringify(responseBody));
     });
   });
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { origin, asked };
+  return { origin, asked: requests };
 }
 
 const complaintOf = (call: Promise<unknown>) =>
@@ -47,7 +49,7 @@ const complaintOf = (call: Promise<unknown>) =>
     (error: unknown) => (error instanceof CkeError ? `${error.message}: ${error.complaint.got}` : String(error)),
   );
 
-const printed = (machines: unknown) => ({
+const commandPrinting = (machines: unknown) => ({
   ...limits,
   command: [execPath, '-e', `console.log(${JSON.stringify(JSON.stringify(machines))})`],
 });
@@ -109,8 +111,8 @@ describe('sabakan', () => {
   test('GraphQL errors and invalid machines are reported', async () => {
     const { machines } = await sabakan({ errors: [{ message: 'unknown argument "rakcs"' }], data: null });
     expect(await complaintOf(machines)).toBe('the answer of the inventory can’t be used: unknown argument "rakcs"');
-    const unplaced = { spec: { ...spec, rack: null }, status: { state: 'HEALTHY', duration: 1 } };
-    const { machines: listed } = await sabakan({ data: { searchMachines: [unplaced] } });
+    const withoutRack = { spec: { ...spec, rack: null }, status: { state: 'HEALTHY', duration: 1 } };
+    const { machines: listed } = await sabakan({ data: { searchMachines: [withoutRack] } });
     expect(await complaintOf(listed)).toContain('machine a1: spec.rack: ');
   });
 });
@@ -129,7 +131,7 @@ describe('a list of machines', () => {
       },
       { serial: 'a2', address: 'FD00:0::2', hostname: 'w-2', role: 'db', state: 'retired', labels: { a: 'b' } },
     ];
-    expect(await listMachines(printed(machines))).toEqual([
+    expect(await listMachines(commandPrinting(machines))).toEqual([
       {
         serial: 'a1',
         address: '10.0.0.1',
@@ -219,12 +221,12 @@ describe('examples/inventory/netbox.mjs', () => {
   });
 
   test('turns all pages of devices into machines', async () => {
-    const { origin, asked } = await serve((path, own) =>
+    const { origin, asked } = await serve((path, serverOrigin) =>
       path.endsWith('offset=2')
         ? { body: { next: null, results: [device(3, 'planned', { rack: null, position: null, serial: '' })] } }
         : {
             body: {
-              next: `${own}/api/dcim/devices/?offset=2`,
+              next: `${serverOrigin}/api/dcim/devices/?offset=2`,
               results: [
                 device(1, 'active', { custom_fields: { ssh_host_key: 'SHA256:a' } }),
                 device(2, 'offline', { custom_fields: { ssh_host_key: null } }),

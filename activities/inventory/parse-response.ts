@@ -18,12 +18,12 @@ export function parseInventoryResponse<T>(text: string, schema: z.ZodType<T>): T
 
 /** Names the invalid field, as in `machine R7F2K1: address`. A serial number is easier to find than a position in a list. */
 function describeField(answer: unknown, steps: readonly PathStep[]): string {
-  const at = steps.findIndex((step) => typeof step === 'number');
-  if (at < 0) return steps.join('.') || 'the answer';
-  const ofMachine = steps.slice(0, at + 1);
-  const serial = valueAt(answer, [...ofMachine, 'serial']) ?? valueAt(answer, [...ofMachine, 'spec', 'serial']);
-  const name = typeof serial === 'string' && serial !== '' ? serial : `${Number(steps[at]) + 1} of the list`;
-  return [`machine ${name}`, steps.slice(at + 1).join('.')].filter((part) => part !== '').join(': ');
+  const indexPosition = steps.findIndex((step) => typeof step === 'number');
+  if (indexPosition < 0) return steps.join('.') || 'the answer';
+  const machinePath = steps.slice(0, indexPosition + 1);
+  const serial = valueAt(answer, [...machinePath, 'serial']) ?? valueAt(answer, [...machinePath, 'spec', 'serial']);
+  const name = typeof serial === 'string' && serial !== '' ? serial : `${Number(steps[indexPosition]) + 1} of the list`;
+  return [`machine ${name}`, steps.slice(indexPosition + 1).join('.')].filter((part) => part !== '').join(': ');
 }
 
 function jsonOf(text: string): unknown {

@@ -61,34 +61,34 @@ export async function proposeDeclaration(ports: InventoryPorts, order: Inventory
   ]);
   const template = stored && parseAcceptedTemplate({ ...latest, text: stored.text });
   if (stored === undefined || template === undefined) throw noInventoryError(cluster);
-  const obstacle = latest === undefined ? refuseScheduledCreation(order) : refuseIfEditedByHand(stored, latest);
-  if (obstacle !== undefined) return { run: { at, outcome: 'refused', refusal: obstacle } };
+  const earlyRefusal = latest === undefined ? refuseScheduledCreation(order) : refuseIfEditedByHand(stored, latest);
+  if (earlyRefusal !== undefined) return { run: { at, outcome: 'refused', refusal: earlyRefusal } };
 
-  const look = observeLazily(ports.look, cluster, latest);
+  const observe = observeLazily(ports.look, cluster, latest);
   const machines = await machinesOf(template.inventory);
   const fleet = { machines, declaration: template.declaration };
   const refuse = (refusal: InventoryRefusal): Proposal => ({ run: { at, outcome: 'refused', refusal }, fleet });
-  const facts = await withNodeTaints(factsOf(template, machines, latest), look);
-  const carriedOut = await alreadyAppliedRemovals(store, order, latest);
-  const next = nextNodesWithApproval(facts, carriedOut ? undefined : approved);
+  const facts = await withNodeTaints(factsOf(template, machines, latest), observe);
+  const appliedRemovals = await alreadyAppliedRemovals(store, order, latest);
+  const next = nextNodesWithApproval(facts, appliedRemovals ? undefined : approved);
   if (next.outcome === 'refused') return refuse(next.refusal);
 
   const { nodes, reasons, withheld } = next;
-  const found = {
+  const runSummary = {
     at,
     machines: machines.length,
     ...(withheld && { withheld: { ...withheld, fingerprint: shortHashOf(withheld.nodes.join()) } }),
   };
   const text = generatedDeclaration(stored.text, withHostKeys(nodes, { machines, nodes: facts.nodes }));
-  if (text === latest?.text && carriedOut)
-    return { run: { ...found, outcome: 'changed', reasons: carriedOut, revision: latest.revision }, fleet };
-  if (text === latest?.text) return { run: { ...found, outcome: 'unchanged', reasons: [] }, fleet };
-  const judged = await judgeCandidate(store, { cluster, latest, text, look, inventory: template.inventory });
+  if (text === latest?.text && appliedRemovals)
+    return { run: { ...runSummary, outcome: 'changed', reasons: appliedRemovals, revision: latest.revision }, fleet };
+  if (text === latest?.text) return { run: { ...runSummary, outcome: 'unchanged', reasons: [] }, fleet };
+  const judged = await judgeCandidate(store, { cluster, latest, text, look: observe, inventory: template.inventory });
   if ('refusal' in judged) return refuse(judged.refusal);
   // List added nodes last: there may be hundreds of them, and only the first 30 changes are displayed.
   const changes = [...judged.updates, ...reasons];
   return {
-    run: { ...found, outcome: 'changed', reasons: changes.length > 0 ? changes : [textOnlyChangeReason] },
+    run: { ...runSummary, outcome: 'changed', reasons: changes.length > 0 ? changes : [textOnlyChangeReason] },
     accept: {
       text,
       judged: {
@@ -160,25 +160,25 @@ interface ObservedCluster {
 
 /** Observes the cluster when first needed, and only once: with many nodes an observation is expensive. */
 function observeLazily(
-  look: ClusterObserver,
+  observer: ClusterObserver,
   cluster: string,
   latest: StoredDeclaration | undefined,
 ): () => Promise<ObservedCluster> {
-  let seen: Promise<ObservedCluster> | undefined;
-  const first = async (): Promise<ObservedCluster> => {
+  let cached: Promise<ObservedCluster> | undefined;
+  const observe = async (): Promise<ObservedCluster> => {
     if (latest === undefined) throw new TypeError(`${cluster} has no declaration to look at`);
     const declaration = declarationOf(cluster, latest);
-    return { declaration, revision: latest.revision, observation: withUnrecordedMembers(await look(declaration)) };
+    return { declaration, revision: latest.revision, observation: withUnrecordedMembers(await observer(declaration)) };
   };
-  return () => (seen ??= first());
+  return () => (cached ??= observe());
 }
 
 /** Adds the taints of the live Node objects to `facts`, but only if the control planes would change. No other decision uses the taints. */
-async function withNodeTaints(facts: FleetFacts, look: () => Promise<ObservedCluster>): Promise<FleetFacts> {
+async function withNodeTaints(facts: FleetFacts, observe: () => Promise<ObservedCluster>): Promise<FleetFacts> {
   const next = nextNodes(facts);
   const before = controlPlanesIn(facts.nodes);
   if (facts.nodes.length === 0 || next.outcome === 'refused' || controlPlanesIn(next.nodes) === before) return facts;
-  const { declaration, observation } = await look();
+  const { declaration, observation } = await observe();
   const { kubernetes } = observation;
   if (kubernetes.state === 'unobservable')
     throw new CkeError({
@@ -214,9 +214,9 @@ async function alreadyAppliedRemovals(
 ): Promise<string[] | undefined> {
   if (approved === undefined || latest === undefined) return undefined;
   const before = await declarations.get(cluster, latest.revision - 1);
-  const left = new Set(nodeEntries(latest.text).map(({ address }) => address));
+  const remaining = new Set(nodeEntries(latest.text).map(({ address }) => address));
   const removed = nodeEntries(before?.text ?? '')
-    .filter(({ address, control_plane }) => control_plane !== true && !left.has(address))
+    .filter(({ address, control_plane }) => control_plane !== true && !remaining.has(address))
     .map(({ address }) => address)
     .toSorted();
   if (!shortHashOf(removed.join()).startsWith(approved.toLowerCase())) return undefined;
@@ -227,12 +227,16 @@ async function alreadyAppliedRemovals(
 function nextNodesWithApproval(facts: FleetFacts, approved: string | undefined): NextNodes {
   const next = nextNodes(facts);
   if (approved === undefined || next.outcome === 'refused') return next;
-  const waiting = next.withheld && shortHashOf(next.withheld.nodes.join());
-  if (next.withheld && waiting?.startsWith(approved.toLowerCase())) return nextNodes(facts, next.withheld.nodes);
+  const pendingFingerprint = next.withheld && shortHashOf(next.withheld.nodes.join());
+  if (next.withheld && pendingFingerprint?.startsWith(approved.toLowerCase()))
+    return nextNodes(facts, next.withheld.nodes);
   throw new CkeError({
     code: 'ApprovalRefused',
     message: `no removal with the fingerprint ${approved} is waiting for approval`,
-    got: waiting === undefined ? 'no pending removal' : `a pending removal with the fingerprint ${waiting}`,
+    got:
+      pendingFingerprint === undefined
+        ? 'no pending removal'
+        : `a pending removal with the fingerprint ${pendingFingerprint}`,
     fix: 'cke-client inventory plan shows the pending removals',
     remedy: 'never',
   });

@@ -44,8 +44,8 @@ interface Page<T> {
   metadata?: { continue?: string };
 }
 
-export const corePath = (plural: keyof CoreResourceTypes, place: Partial<ObjectName> = {}): string =>
-  pathOf({ apiVersion: 'v1', plural, ...place });
+export const corePath = (plural: keyof CoreResourceTypes, objectName: Partial<ObjectName> = {}): string =>
+  pathOf({ apiVersion: 'v1', plural, ...objectName });
 
 export async function listCore<K extends keyof CoreResourceTypes>(
   { send }: Server,
@@ -59,20 +59,20 @@ export async function listCore<K extends keyof CoreResourceTypes>(
 export async function readCore<K extends keyof CoreResourceTypes>(
   { send }: Server,
   plural: K,
-  place: ObjectName,
+  objectName: ObjectName,
 ): Promise<CoreResourceTypes[K]> {
-  return (await send({ method: 'GET', path: corePath(plural, place) })) as CoreResourceTypes[K];
+  return (await send({ method: 'GET', path: corePath(plural, objectName) })) as CoreResourceTypes[K];
 }
 
 /** Sends a JSON merge patch: `null` removes a field, and a list replaces the existing list. */
 export async function patchCore(
   { send }: Server,
   plural: keyof CoreResourceTypes,
-  place: ObjectName,
+  objectName: ObjectName,
   body: object,
 ): Promise<void> {
   const query = { fieldManager };
-  await send({ method: 'PATCH', path: corePath(plural, place), query, contentType: mergePatch, body });
+  await send({ method: 'PATCH', path: corePath(plural, objectName), query, contentType: mergePatch, body });
 }
 
 export const mergePatch = 'application/merge-patch+json';

@@ -18,12 +18,12 @@ const listSchema = z.object({
 export type Discovery = (apiVersion: string, kind: string) => Promise<KindPath | undefined>;
 
 export function discoveryOf(send: ApiServer['send']): Discovery {
-  const known = new Map<string, Map<string, KindPath>>();
+  const cache = new Map<string, Map<string, KindPath>>();
   return async (apiVersion, kind) => {
-    const found = known.get(apiVersion)?.get(kind);
+    const found = cache.get(apiVersion)?.get(kind);
     if (found !== undefined) return found;
     const kinds = await kindsOf(send, apiVersion);
-    known.set(apiVersion, kinds);
+    cache.set(apiVersion, kinds);
     return kinds.get(kind);
   };
 }
@@ -54,9 +54,9 @@ interface PathParts {
 
 /** The path of an object or of a list, e.g. `/apis/apps/v1/namespaces/default/deployments/web`. */
 export function pathOf({ apiVersion, plural, namespace, name }: PathParts): string {
-  const within = namespace === undefined ? [] : ['namespaces', namespace];
-  const words = [...within, plural, ...(name === undefined ? [] : [name])];
-  return [versionPath(apiVersion), ...words.map(encodeURIComponent)].join('/');
+  const namespaceSegments = namespace === undefined ? [] : ['namespaces', namespace];
+  const segments = [...namespaceSegments, plural, ...(name === undefined ? [] : [name])];
+  return [versionPath(apiVersion), ...segments.map(encodeURIComponent)].join('/');
 }
 
 /** The fields that identify an object. */
@@ -69,8 +69,11 @@ export async function resolveObjectPath(
 ): Promise<{ path: string; namespace?: string } | undefined> {
   const found = await discover(apiVersion, kind);
   if (found === undefined) return undefined;
-  const within = found.scope === 'namespaced' ? { namespace: metadata.namespace ?? 'default' } : {};
-  return { path: pathOf({ apiVersion, plural: found.plural, ...within, name: metadata.name }), ...within };
+  const namespaceField = found.scope === 'namespaced' ? { namespace: metadata.namespace ?? 'default' } : {};
+  return {
+    path: pathOf({ apiVersion, plural: found.plural, ...namespaceField, name: metadata.name }),
+    ...namespaceField,
+  };
 }
 
 async function kindsOf(send: ApiServer['send'], apiVersion: string): Promise<Map<string, KindPath>> {

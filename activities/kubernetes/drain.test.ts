@@ -11,7 +11,7 @@ interface TestPod {
 }
 
 /** A fake API server whose PodDisruptionBudgets refuse every eviction. It records which pods were deleted. */
-function refusing(pods: TestPod[], lists: Record<string, unknown[]> = {}) {
+function serverRefusingEvictions(pods: TestPod[], lists: Record<string, unknown[]> = {}) {
   const deleted: string[] = [];
   const items = pods.map(({ name, namespace, owner = 'ReplicaSet' }) => ({
     metadata: { name, namespace, ownerReferences: [{ kind: owner, controller: true, uid: `${owner}-1` }] },
@@ -29,50 +29,55 @@ function refusing(pods: TestPod[], lists: Record<string, unknown[]> = {}) {
   return { server: { send } as never, deleted };
 }
 
-const system = { protected_namespaces: { matchLabels: { tier: 'system' } } };
-const kept = { protected_job_pods: { matchLabels: { keep: 'yes' } } };
+const protectSystemNamespaces = { protected_namespaces: { matchLabels: { tier: 'system' } } };
+const protectKeptJobs = { protected_job_pods: { matchLabels: { keep: 'yes' } } };
 
 test.each([
   ['stays if no protection is declared', {}, { name: 'a', namespace: 'default' }, 'stays'],
-  ['stays if its namespace is protected', system, { name: 'a', namespace: 'kube-system' }, 'stays'],
-  ['is deleted if its namespace is not protected', system, { name: 'a', namespace: 'default' }, 'deleted'],
+  ['stays if its namespace is protected', protectSystemNamespaces, { name: 'a', namespace: 'kube-system' }, 'stays'],
+  [
+    'is deleted if its namespace is not protected',
+    protectSystemNamespaces,
+    { name: 'a', namespace: 'default' },
+    'deleted',
+  ],
   [
     'stays if it belongs to a Job and protected_job_pods is not declared',
-    system,
+    protectSystemNamespaces,
     { name: 'a', namespace: 'default', owner: 'Job' },
     'stays',
   ],
   [
     'stays if it belongs to an unprotected Job and protected_namespaces is not declared',
-    kept,
+    protectKeptJobs,
     { name: 'a', namespace: 'default', owner: 'Job' },
     'stays',
   ],
   [
     'stays if it belongs to an unprotected Job in a protected namespace',
-    { ...system, ...kept },
+    { ...protectSystemNamespaces, ...protectKeptJobs },
     { name: 'a', namespace: 'kube-system', owner: 'Job' },
     'stays',
   ],
   [
     'is deleted if it belongs to an unprotected Job in an unprotected namespace',
-    { ...system, ...kept },
+    { ...protectSystemNamespaces, ...protectKeptJobs },
     { name: 'a', namespace: 'default', owner: 'Job' },
     'deleted',
   ],
 ])('a pod whose eviction is refused by a PodDisruptionBudget %s', async (_case, protection, pod, outcome) => {
-  const { server, deleted } = refusing([pod]);
+  const { server, deleted } = serverRefusingEvictions([pod]);
   const refused = await evictPodsAt(server, 'node-1', protection);
   expect(deleted.length === 0 ? 'stays' : 'deleted').toBe(outcome);
   expect(refused).toHaveLength(outcome === 'stays' ? 1 : 0);
 });
 
 test('a Job’s pod that matches protected_job_pods stays', async () => {
-  const { server, deleted } = refusing([
+  const { server, deleted } = serverRefusingEvictions([
     { name: 'a', namespace: 'default', owner: 'Job', labels: { keep: 'yes' } },
     { name: 'b', namespace: 'default' },
   ]);
-  const refused = await evictPodsAt(server, 'node-1', { ...system, ...kept });
+  const refused = await evictPodsAt(server, 'node-1', { ...protectSystemNamespaces, ...protectKeptJobs });
   expect(refused).toEqual([{ pod: 'default/a', because: 'a protected Job runs in it' }]);
   expect(deleted).toEqual([]);
 });
@@ -105,7 +110,7 @@ test('only pods of DaemonSets with the strategy OnDelete are deleted before a re
     { metadata: { uid: 'DaemonSet-1' }, spec: { updateStrategy: { type: 'OnDelete' } } },
     { metadata: { uid: 'ReplicaSet-1' }, spec: { updateStrategy: { type: 'RollingUpdate' } } },
   ];
-  const { server, deleted } = refusing(
+  const { server, deleted } = serverRefusingEvictions(
     [
       { name: 'storage', namespace: 'default', owner: 'DaemonSet' },
       { name: 'web', namespace: 'default' },

@@ -60,15 +60,15 @@ export async function evictPodsAt(
   const pods = (await podsToEvictAt(server, node)).filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
   if (protection === undefined) return evictEach(server, pods, 'now');
   const guarded = await protectedPods(server, { node, pods, protection });
-  const staying = [
+  const blocking = [
     ...guarded.jobs.map((pod) => ({ pod: podKey(pod), because: 'a protected Job runs in it' })),
     ...(await evictEach(server, guarded.others, 'as a trial')),
   ];
-  if (staying.length > 0) return staying;
+  if (blocking.length > 0) return blocking;
   const refused = await evictEach(server, pods, 'now');
-  const isGuarded = ({ pod }: RefusedEviction) => guarded.others.some((one) => podKey(one) === pod);
-  for (const { pod } of refused.filter((one) => !isGuarded(one))) await deletePod(server, pod);
-  return refused.filter(isGuarded);
+  const isProtected = ({ pod }: RefusedEviction) => guarded.others.some((one) => podKey(one) === pod);
+  for (const { pod } of refused.filter((one) => !isProtected(one))) await deletePod(server, pod);
+  return refused.filter(isProtected);
 }
 
 /**
@@ -80,30 +80,30 @@ async function protectedPods(
   { node, pods, protection }: { node: string; pods: Pod[]; protection: Protection },
 ): Promise<{ jobs: Pod[]; others: Pod[] }> {
   const { protected_namespaces: namespaces, protected_job_pods: jobPods } = protection;
-  const guarded =
+  const matchedNamespaces =
     namespaces && (await listCore(server, 'namespaces', { labelSelector: selectorText(namespaces) })).items;
-  const names = guarded && new Set(guarded.map(({ metadata }) => metadata?.name));
+  const namespaceNames = matchedNamespaces && new Set(matchedNamespaces.map(({ metadata }) => metadata?.name));
   const fieldSelector = `spec.nodeName=${node}`;
-  const selected =
+  const matchedPods =
     jobPods && (await listCore(server, 'pods', { fieldSelector, labelSelector: selectorText(jobPods) })).items;
-  const keys = selected && new Set(selected.map(podKey));
+  const jobPodKeys = matchedPods && new Set(matchedPods.map(podKey));
   const isOfJob = ({ metadata }: Pod) =>
     metadata?.ownerReferences?.some(({ controller, kind }) => controller === true && kind === 'Job') === true;
   const jobs = pods.filter(
-    (pod) => isOfJob(pod) && pod.status?.phase === 'Running' && keys?.has(podKey(pod)) !== false,
+    (pod) => isOfJob(pod) && pod.status?.phase === 'Running' && jobPodKeys?.has(podKey(pod)) !== false,
   );
-  const others = pods.filter((pod) => !jobs.includes(pod) && names?.has(pod.metadata?.namespace) !== false);
+  const others = pods.filter((pod) => !jobs.includes(pod) && namespaceNames?.has(pod.metadata?.namespace) !== false);
   return { jobs, others };
 }
 
-async function evictEach(server: ApiServer, pods: Pod[], how: 'now' | 'as a trial'): Promise<RefusedEviction[]> {
-  const deadline = Date.now() + (how === 'now' ? evictionPassMilliseconds : dryRunMilliseconds);
+async function evictEach(server: ApiServer, pods: Pod[], mode: 'now' | 'as a trial'): Promise<RefusedEviction[]> {
+  const deadline = Date.now() + (mode === 'now' ? evictionPassMilliseconds : dryRunMilliseconds);
   const refused: RefusedEviction[] = [];
   for (const pod of pods) {
     const isLate = Date.now() > deadline;
-    if (isLate && how === 'now') break;
+    if (isLate && mode === 'now') break;
     // A protected pod that the dry run does not reach counts as refused, so that no eviction begins.
-    const because = isLate ? 'the API server was too slow to test its eviction' : await evict(server, pod, how);
+    const because = isLate ? 'the API server was too slow to test its eviction' : await evict(server, pod, mode);
     if (because !== undefined) refused.push({ pod: podKey(pod), because });
   }
   return refused;
@@ -135,13 +135,13 @@ async function setUnschedulable(server: ApiServer, node: string, unschedulable: 
  * Evicts a pod. Returns the reason if the eviction is refused, and undefined otherwise. Status 429 means that a PodDisruptionBudget
  * forbids the eviction. Status 500 means that more than one budget matches the pod.
  */
-async function evict({ send }: ApiServer, { metadata }: Pod, how: 'now' | 'as a trial'): Promise<string | undefined> {
+async function evict({ send }: ApiServer, { metadata }: Pod, mode: 'now' | 'as a trial'): Promise<string | undefined> {
   const { name = '', namespace = '' } = metadata ?? {};
   try {
     await send({
       method: 'POST',
       path: `${corePath('pods', { name, namespace })}/eviction`,
-      query: how === 'as a trial' ? { dryRun: 'All' } : {},
+      query: mode === 'as a trial' ? { dryRun: 'All' } : {},
       body: { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } },
     });
     return undefined;

@@ -41,9 +41,9 @@ async function sliceAt(server: ApiServer, sliceOf: typeof etcdEndpointSlice): Pr
   return slice ? fromEndpointSlice(slice as AsJson<V1EndpointSlice>) : noEndpoints;
 }
 
-function mergeEndpoints(slice: Endpoints, older: Endpoints): Endpoints {
-  const ready = slice.ready.filter((address) => older.ready.includes(address)).sort();
-  const all = new Set([...slice.ready, ...slice.notReady, ...older.ready, ...older.notReady]);
+function mergeEndpoints(slice: Endpoints, legacyEndpoints: Endpoints): Endpoints {
+  const ready = slice.ready.filter((address) => legacyEndpoints.ready.includes(address)).sort();
+  const all = new Set([...slice.ready, ...slice.notReady, ...legacyEndpoints.ready, ...legacyEndpoints.notReady]);
   const notReady = [...all].filter((address) => !ready.includes(address)).sort();
   // `draining` comes from the slice alone, because an Endpoints object can't mark an address as terminating.
   return endpointsIn({ ready, notReady, draining: slice.draining ?? [] });

@@ -2,17 +2,17 @@ import { expect, test } from 'vitest';
 import { classifyKubernetesError, kubernetesError } from './failure.ts';
 import { ApiRefusal } from './request.ts';
 
-const answer = (code: number, body: string) => new ApiRefusal(code, body);
-const status = (message: string) => JSON.stringify({ kind: 'Status', message });
+const refusal = (code: number, body: string) => new ApiRefusal(code, body);
+const statusBody = (message: string) => JSON.stringify({ kind: 'Status', message });
 
 test.each([
-  ['too many requests (try another server)', answer(429, status('slow down')), 'unavailable', 'retry'],
-  ['a server that is shutting down (try another server)', answer(503, 'shutting down'), 'unavailable', 'retry'],
-  ['a missing object', answer(404, status('nodes "a" not found')), 'missing', 'retry'],
-  ['a conflicting update', answer(409, status('the object has been modified')), 'conflict', 'retry'],
-  ['an invalid object', answer(422, status('invalid')), 'refused', 'never'],
-  ['a certificate that is not accepted', answer(401, status('Unauthorized')), 'refused', 'never'],
-  ['a denial by an admission webhook', answer(403, status('denied')), 'refused', 'retry'],
+  ['too many requests (try another server)', refusal(429, statusBody('slow down')), 'unavailable', 'retry'],
+  ['a server that is shutting down (try another server)', refusal(503, 'shutting down'), 'unavailable', 'retry'],
+  ['a missing object', refusal(404, statusBody('nodes "a" not found')), 'missing', 'retry'],
+  ['a conflicting update', refusal(409, statusBody('the object has been modified')), 'conflict', 'retry'],
+  ['an invalid object', refusal(422, statusBody('invalid')), 'refused', 'never'],
+  ['a certificate that is not accepted', refusal(401, statusBody('Unauthorized')), 'refused', 'never'],
+  ['a denial by an admission webhook', refusal(403, statusBody('denied')), 'refused', 'retry'],
   ['a closed port', Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' }), 'unavailable', 'retry'],
   ['a timeout', Object.assign(new Error('aborted'), { name: 'AbortError' }), 'unavailable', 'retry'],
   ['a thrown value that is not an Error', 'text', 'unavailable', 'retry'],
@@ -21,7 +21,7 @@ test.each([
 });
 
 test('the error shown to people is one short line', () => {
-  const failure = classifyKubernetesError(answer(422, status(`first\nsecond ${'x'.repeat(1000)}`)));
+  const failure = classifyKubernetesError(refusal(422, statusBody(`first\nsecond ${'x'.repeat(1000)}`)));
   const { complaint } = kubernetesError('applying ClusterRole/a', failure);
   expect(complaint.message).toBe('applying ClusterRole/a: the API server refuses');
   expect(complaint.got).toMatch(/^422 first second x+…$/);
@@ -35,5 +35,5 @@ test('the error for an eviction refused by a PodDisruptionBudget names the budge
     message: "Cannot evict pod as it would violate the pod's disruption budget.",
     details: { causes },
   });
-  expect(classifyKubernetesError(answer(429, body)).because).toBe(`429 ${message}`);
+  expect(classifyKubernetesError(refusal(429, body)).because).toBe(`429 ${message}`);
 });

@@ -38,10 +38,10 @@ export async function followSigningRequests({ servers, alarms, signal }: FollowS
     alarms.raise({ key: because, because });
   };
   let pause = firstPause;
-  for (let turn = 0; !signal.aborted; turn += 1) {
+  for (let attempt = 0; !signal.aborted; attempt += 1) {
     try {
       const { addresses, credentials } = await servers();
-      const address = addresses[turn % addresses.length];
+      const address = addresses[attempt % addresses.length];
       if (address !== undefined) {
         const stream = await openWatch({ address, credentials, signal });
         pause = firstPause;
@@ -66,7 +66,7 @@ interface WatchTarget {
 function openWatch({ address, credentials, signal }: WatchTarget): Promise<IncomingMessage> {
   const { ca, certificate, privateKey } = credentials;
   return new Promise((resolve, reject) => {
-    const outgoing = httpsRequest(
+    const request = httpsRequest(
       `https://${endpoint(address, ports.apiServer)}${requestsPath}?watch=true&allowWatchBookmarks=true`,
       { ca, cert: certificate, key: privateKey, agent: false, signal, headers: { 'User-Agent': 'cke' } },
       (response) => {
@@ -76,9 +76,9 @@ function openWatch({ address, credentials, signal }: WatchTarget): Promise<Incom
         reject(new Error(`the API server answers with ${response.statusCode}`));
       },
     );
-    const deadline = setTimeout(() => outgoing.destroy(new Error('no answer in time')), openMilliseconds);
-    outgoing.on('error', reject);
-    outgoing.on('close', () => clearTimeout(deadline));
-    outgoing.end();
+    const deadline = setTimeout(() => request.destroy(new Error('no answer in time')), openMilliseconds);
+    request.on('error', reject);
+    request.on('close', () => clearTimeout(deadline));
+    request.end();
   });
 }

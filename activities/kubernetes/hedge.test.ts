@@ -7,18 +7,18 @@ type Behaviour = 'answers' | 'fails' | 'refuses' | 'silent';
 class Refusal extends Error {}
 
 /** Runs a hedged read. Returns its result, and the servers that were queried. */
-async function outcome(servers: Behaviour[]): Promise<{ result: string; asked: string[] }> {
-  const asked: string[] = [];
-  const ask = async (behaviour: Behaviour) => {
-    asked.push(behaviour);
+async function runHedgedRead(servers: Behaviour[]): Promise<{ result: string; queried: string[] }> {
+  const queried: string[] = [];
+  const query = async (behaviour: Behaviour) => {
+    queried.push(behaviour);
     if (behaviour === 'silent') await sleep(200);
     if (behaviour === 'refuses') throw new Refusal('refused');
-    if (behaviour !== 'answers') throw new Error(`${behaviour} ${asked.length}`);
+    if (behaviour !== 'answers') throw new Error(`${behaviour} ${queried.length}`);
     return 'answer';
   };
-  const isAnswer = (failure: unknown) => failure instanceof Refusal;
-  const result = await hedge({ servers, patience: 10, ask, isAnswer }).catch((failure: Error) => failure.message);
-  return { result, asked };
+  const isFinalError = (failure: unknown) => failure instanceof Refusal;
+  const result = await hedge({ servers, patience: 10, query, isFinalError }).catch((failure: Error) => failure.message);
+  return { result, queried };
 }
 
 describe('a read that may go to several servers', () => {
@@ -31,25 +31,26 @@ describe('a read that may go to several servers', () => {
     [['silent', 'refuses', 'answers'], 'refused', ['silent', 'refuses']],
     [['fails', 'fails'], 'fails 2', ['fails', 'fails']],
     [['silent'], 'silent 1', ['silent']],
-  ])('with the servers %j, the result is: %s', async (servers, result, asked) => {
-    expect(await outcome(servers)).toEqual({ result, asked });
+  ])('with the servers %j, the result is: %s', async (servers, result, queried) => {
+    expect(await runHedgedRead(servers)).toEqual({ result, queried });
   });
 });
 
 test.each([
   ['no second server is queried while the pages keep coming', [8, 8, 8, 8], ['first']],
   ['a second server is queried when a page is late', [8, 30], ['first', 'second']],
-])('during a paginated list, %s', async (_what, pages, wanted) => {
+])('during a paginated list, %s', async (_what, pageDelays, expected) => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const asked: string[] = [];
-  const ask = async (server: string, progress: () => void) => {
-    asked.push(server);
-    for (const milliseconds of pages) await new Promise((resolve) => setTimeout(resolve, milliseconds)).then(progress);
+  const queried: string[] = [];
+  const query = async (server: string, progress: () => void) => {
+    queried.push(server);
+    for (const milliseconds of pageDelays)
+      await new Promise((resolve) => setTimeout(resolve, milliseconds)).then(progress);
   };
   await Promise.all([
-    hedge({ servers: ['first', 'second'], patience: 10, ask, isAnswer: () => false }),
+    hedge({ servers: ['first', 'second'], patience: 10, query, isFinalError: () => false }),
     vi.runAllTimersAsync(),
   ]);
-  expect(asked).toEqual(wanted);
+  expect(queried).toEqual(expected);
 });

@@ -4,45 +4,45 @@ interface HedgeInput<S, T> {
   /** If no answer arrives within this many milliseconds, the next server is queried in parallel. */
   patience: number;
   /** Reads from one server. A read with several requests calls `progress` after each response, to restart the `patience` timer. */
-  ask: (server: S, progress: () => void) => Promise<T>;
+  query: (server: S, progress: () => void) => Promise<T>;
   /** Whether a failure is a final answer, which every server would give. */
-  isAnswer: (failure: unknown) => boolean;
+  isFinalError: (failure: unknown) => boolean;
 }
 
 /**
  * Performs a hedged read. Queries the next server as soon as a server fails or is slow, and returns the first successful result. If
- * `isAnswer` accepts a failure, throws that failure at once. If all servers fail, throws the last failure.
+ * `isFinalError` accepts a failure, throws that failure at once. If all servers fail, throws the last failure.
  */
-export function hedge<S, T>({ servers, patience, ask, isAnswer }: HedgeInput<S, T>): Promise<T> {
+export function hedge<S, T>({ servers, patience, query, isFinalError }: HedgeInput<S, T>): Promise<T> {
   return new Promise((resolve, reject) => {
-    let asked = 0;
+    let nextIndex = 0;
     let failures = 0;
     let timer: NodeJS.Timeout | undefined;
 
-    const settle = (conclude: () => void) => {
+    const finish = (resolveOrReject: () => void) => {
       clearTimeout(timer);
-      asked = servers.length;
-      conclude();
+      nextIndex = servers.length;
+      resolveOrReject();
     };
     const progress = () => {
       clearTimeout(timer);
-      if (asked < servers.length) timer = setTimeout(askNext, patience);
+      if (nextIndex < servers.length) timer = setTimeout(queryNext, patience);
     };
-    const askNext = () => {
+    const queryNext = () => {
       clearTimeout(timer);
-      const server = servers[asked];
+      const server = servers[nextIndex];
       if (server === undefined) return;
-      asked += 1;
+      nextIndex += 1;
       progress();
-      ask(server, progress).then(
-        (result) => settle(() => resolve(result)),
+      query(server, progress).then(
+        (result) => finish(() => resolve(result)),
         (failure: Error) => {
           failures += 1;
-          if (isAnswer(failure) || failures === servers.length) settle(() => reject(failure));
-          else askNext();
+          if (isFinalError(failure) || failures === servers.length) finish(() => reject(failure));
+          else queryNext();
         },
       );
     };
-    askNext();
+    queryNext();
   });
 }

@@ -12,7 +12,7 @@ import { sendIdempotentRequest, createKeepAliveAgent } from './keep-alive.ts';
 const directory = mkdtempSync(join(tmpdir(), 'cke-kept-'));
 const agent = createKeepAliveAgent({ rejectUnauthorized: false });
 /** How many requests came over each connection. */
-const heard = new Map<unknown, number>();
+const requestCounts = new Map<unknown, number>();
 let server: Server;
 
 /** The server answers the first request on a connection and closes it on the second, like a server that ends idle connections. */
@@ -21,8 +21,8 @@ beforeAll(async () => {
   await authority.issue({ name: 'server', commonName: 'kube-apiserver', addresses: ['127.0.0.1'] });
   const { certificate: cert, privateKey: key } = authority.credentials('server');
   server = createServer({ cert, key }, ({ socket, url }, response) => {
-    heard.set(socket, (heard.get(socket) ?? 0) + 1);
-    if (url === '/never' || heard.get(socket) === 2) socket.destroy();
+    requestCounts.set(socket, (requestCounts.get(socket) ?? 0) + 1);
+    if (url === '/never' || requestCounts.get(socket) === 2) socket.destroy();
     else response.end('ok');
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -42,7 +42,7 @@ async function send(path: string): Promise<string> {
 
 test('a request still succeeds if the server closes the connection just as it is reused', async () => {
   expect([await send('/'), await send('/'), await send('/')]).toEqual(['ok', 'ok', 'ok']);
-  expect([...heard.values()]).toEqual([2, 2, 1]);
+  expect([...requestCounts.values()]).toEqual([2, 2, 1]);
 });
 
 test('a request is not retried forever if the server also closes new connections', async () => {

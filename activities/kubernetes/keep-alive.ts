@@ -18,20 +18,20 @@ export const createKeepAliveAgent = (options: AgentOptions): Agent =>
 export function sendIdempotentRequest(
   url: URL | string,
   options: RequestOptions,
-  content?: Buffer,
+  body?: Buffer,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    let answer: IncomingMessage | undefined;
+    let receivedResponse: IncomingMessage | undefined;
     const outgoing = request(url, options, (response) => {
-      answer = response;
+      receivedResponse = response;
       resolve(response);
     });
     outgoing.on('error', (error) => {
-      if (answer !== undefined) answer.destroy(error);
-      else if (isStaleSocketError(outgoing, error)) resolve(sendIdempotentRequest(url, options, content));
+      if (receivedResponse !== undefined) receivedResponse.destroy(error);
+      else if (isStaleSocketError(outgoing, error)) resolve(sendIdempotentRequest(url, options, body));
       else reject(error);
     });
-    outgoing.end(content);
+    outgoing.end(body);
   });
 }
 

@@ -24,32 +24,32 @@ export function kmsKeyIdAt({ address, credentials, agent }: MetricsTarget): Prom
   const { ca, certificate: cert, privateKey: key } = credentials;
   const url = `https://${endpoint(address, ports.apiServer)}/metrics`;
   return new Promise((resolve) => {
-    const failed = ({ message: because }: Pick<Error, 'message'>) => resolve({ state: 'unknown', because });
+    const resolveUnknown = ({ message: because }: Pick<Error, 'message'>) => resolve({ state: 'unknown', because });
     const signal = AbortSignal.timeout(deadlineMilliseconds);
     sendIdempotentRequest(url, { agent, ca, cert, key, signal }).then((response) => {
       if (response.statusCode !== 200) {
         response.resume();
-        failed({ message: `/metrics answers ${response.statusCode}` });
+        resolveUnknown({ message: `/metrics answers ${response.statusCode}` });
         return;
       }
       const lines: string[] = [];
-      response.on('error', failed);
+      response.on('error', resolveUnknown);
       // readline emits the response's errors again, and an error without a listener would end the process.
       createInterface({ input: response })
-        .on('error', failed)
+        .on('error', resolveUnknown)
         .on('line', (line) => void (line.startsWith(metric) && lines.push(line)))
         .on('close', () => resolve({ state: 'known', hash: newestHash(lines) }));
-    }, failed);
+    }, resolveUnknown);
   });
 }
 
 /** Parses metric lines in Prometheus text format, and returns the key id hash that our KMS plugin reported most recently. */
 export function newestHash(lines: readonly string[]): string {
-  const answers = lines.flatMap((line) => {
+  const samples = lines.flatMap((line) => {
     const [, labels = '', time] = /^\w+\{(.*)\} (\S+)$/.exec(line) ?? [];
     const hash = /key_id_hash="([^"]*)"/.exec(labels)?.[1];
-    const ours = labels.includes(`provider_name="${kmsPluginName}"`);
-    return hash === undefined || !ours ? [] : [{ hash, time: Number(time) }];
+    const isOurPlugin = labels.includes(`provider_name="${kmsPluginName}"`);
+    return hash === undefined || !isOurPlugin ? [] : [{ hash, time: Number(time) }];
   });
-  return answers.toSorted((a, b) => b.time - a.time)[0]?.hash ?? '';
+  return samples.toSorted((a, b) => b.time - a.time)[0]?.hash ?? '';
 }

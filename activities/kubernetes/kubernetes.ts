@@ -118,24 +118,24 @@ export interface Kubernetes {
 /** Creates the adapter, which keeps its connections to API servers open. */
 export function createKubernetes(): Kubernetes {
   const pool = createServerPool();
-  const probes = createKeepAliveAgent({ maxFreeSockets: 64 });
+  const probeAgent = createKeepAliveAgent({ maxFreeSockets: 64 });
   return {
-    probe: ({ address, credentials }) => probeApiServer({ address, credentials, agent: probes }),
-    kmsKeyId: (asked) => kmsKeyIdAt({ ...asked, agent: probes }),
+    probe: ({ address, credentials }) => probeApiServer({ address, credentials, agent: probeAgent }),
+    kmsKeyId: (input) => kmsKeyIdAt({ ...input, agent: probeAgent }),
     async observe({ declaration, podsOn = [], ...servers }) {
       const target = { ...servers, cluster: declaration.name };
       try {
         return await pool.read(target, 'looking at the cluster', async (server): Promise<KubernetesObservation> => {
-          const lookAtNodes = nodesAt(server);
+          const nodesPromise = nodesAt(server);
           const [nodes, apiEndpoints, etcdEndpoints, builtIns, approvedRequests, pods] = await Promise.all([
-            lookAtNodes,
+            nodesPromise,
             apiEndpointsAt(server),
             etcdEndpointsAt(server),
-            observeBuiltIns(server, declaration, lookAtNodes),
+            observeBuiltIns(server, declaration, nodesPromise),
             approvedRequestsAt(server),
             Promise.all(podsOn.map(async (node) => [node, await podsToEvictAt(server, node)] as const)),
           ]);
-          const podsToEvict = Object.fromEntries(pods.map(([node, here]) => [node, here.map(podKey)]));
+          const podsToEvict = Object.fromEntries(pods.map(([node, nodePods]) => [node, nodePods.map(podKey)]));
           return {
             state: 'observed',
             nodes,

@@ -11,8 +11,8 @@ import { classifyKubernetesError, isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
 /** Returns an Accept header that requests only the metadata of objects, so that the data of a Secret is never read. */
-export const metadataOnlyAccept = (what: 'PartialObjectMetadata' | 'PartialObjectMetadataList') =>
-  `application/json;as=${what};g=meta.k8s.io;v=v1`;
+export const metadataOnlyAccept = (kind: 'PartialObjectMetadata' | 'PartialObjectMetadataList') =>
+  `application/json;as=${kind};g=meta.k8s.io;v=v1`;
 
 const pageSize = '1000';
 
@@ -47,11 +47,13 @@ type Metadata = z.infer<typeof objectSchema>['metadata'];
  * becomes that field's manager, so the field drops out of our set.
  */
 export function ownershipOf({ managedFields = [] }: Pick<Metadata, 'managedFields'>): LiveResource {
-  const ours = managedFields.find(isOurApplyEntry);
-  const others = managedFields.filter((one) => one !== ours && one.subresource === undefined && one.time !== undefined);
-  const [last] = others.toSorted((a, b) => ((a.time ?? '') > (b.time ?? '') ? -1 : 1));
+  const ourEntry = managedFields.find(isOurApplyEntry);
+  const otherEntries = managedFields.filter(
+    (one) => one !== ourEntry && one.subresource === undefined && one.time !== undefined,
+  );
+  const [last] = otherEntries.toSorted((a, b) => ((a.time ?? '') > (b.time ?? '') ? -1 : 1));
   const fields = createHash('sha256')
-    .update(canonicalJson(ours?.fieldsV1 ?? null))
+    .update(canonicalJson(ourEntry?.fieldsV1 ?? null))
     .digest('hex')
     .slice(0, 16);
   return { fields, ...(last?.manager !== undefined && { lastWriter: last.manager }) };
@@ -88,17 +90,17 @@ async function listAt(
   { apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' | 'kind'>,
 ): Promise<Map<ResourceKey, LiveResource>> {
   const found = new Map<ResourceKey, LiveResource>();
-  const place = await locate(apiVersion, kind);
-  if (place === undefined) return found;
-  const path = pathOf({ apiVersion, plural: place.plural });
+  const resource = await locate(apiVersion, kind);
+  if (resource === undefined) return found;
+  const path = pathOf({ apiVersion, plural: resource.plural });
   const selection = { labelSelector: `${resourceLabel}=${resourceLabelValue}`, limit: pageSize };
-  let next: string | undefined;
+  let continueToken: string | undefined;
   do {
     const page = pageSchema.parse(
       await send({
         method: 'GET',
         path,
-        query: { ...selection, ...(next && { continue: next }) },
+        query: { ...selection, ...(continueToken && { continue: continueToken }) },
         accept: metadataOnlyAccept('PartialObjectMetadataList'),
       }).catch(emptyListIfNotFound),
     );
@@ -107,8 +109,8 @@ async function listAt(
       const key = keyOf({ group: groupOf(apiVersion), kind, name, ...(namespace !== undefined && { namespace }) });
       found.set(key, ownershipOf(metadata));
     }
-    next = page.metadata?.continue;
-  } while (next);
+    continueToken = page.metadata?.continue;
+  } while (continueToken);
   return found;
 }
 

@@ -16,7 +16,7 @@ export interface NodeUpdate {
   /** The labels, annotations and taints that we have set on this node, according to our records. */
   owned: OwnedAttributes;
   /** Called before the patch, to record both the old and the new attributes as ours. */
-  claim: (owned: OwnedAttributes) => Promise<void>;
+  recordOwned: (owned: OwnedAttributes) => Promise<void>;
 }
 
 /**
@@ -25,13 +25,13 @@ export interface NodeUpdate {
  */
 export async function updateNodeAt(
   server: ApiServer,
-  { declaration, node, owned, claim }: NodeUpdate,
+  { declaration, node, owned, recordOwned }: NodeUpdate,
 ): Promise<OwnedAttributes> {
   for (let attempt = 1; ; attempt++) {
     const live = await readCore(server, 'nodes', { name: node.name });
     const changes = attributeChanges({ declaration, node, live: nodeOf(live), owned });
     if (changes === undefined) return owned;
-    await claim(mergeOwnedAttributes(owned, changes.owned));
+    await recordOwned(mergeOwnedAttributes(owned, changes.owned));
     try {
       await patchCore(server, 'nodes', { name: node.name }, patchOf(changes, live.metadata?.resourceVersion));
       return changes.owned;

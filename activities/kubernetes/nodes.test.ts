@@ -40,21 +40,21 @@ test('a taint without a value gets an empty value; a cordoned node is not schedu
 
 test('the container runtime and OS image are read from a node once its kubelet has reported them', () => {
   const nodeInfo = { containerRuntimeVersion: 'containerd://1.7.24', osImage: 'Debian GNU/Linux 13 (trixie)' };
-  const told = nodeOf({ status: { nodeInfo: nodeInfo as V1NodeSystemInfo } });
-  expect(told).toMatchObject({ runtime: 'containerd://1.7.24', system: 'Debian GNU/Linux 13 (trixie)' });
+  const reported = nodeOf({ status: { nodeInfo: nodeInfo as V1NodeSystemInfo } });
+  expect(reported).toMatchObject({ runtime: 'containerd://1.7.24', system: 'Debian GNU/Linux 13 (trixie)' });
   expect(nodeOf({})).not.toHaveProperty('runtime');
 });
 
 test('nodes are listed in pages', async () => {
   const all = Array.from({ length: 450 }, (_, index) => ({ metadata: { name: `worker-${index}` } }));
-  const asked: number[] = [];
+  const offsets: number[] = [];
   const send = async ({ query = {} }: ApiRequest) => {
     const { limit, continue: next = 0 } = query;
     const [from, to] = [Number(next), Number(next) + Number(limit)];
-    asked.push(from);
+    offsets.push(from);
     return { items: all.slice(from, to), metadata: { continue: to < all.length ? String(to) : '' } };
   };
   const nodes = await nodesAt({ send });
   expect(nodes.map(({ name }) => name)).toEqual(all.map(({ metadata: { name } }) => name));
-  expect(asked).toEqual([0, 200, 400]);
+  expect(offsets).toEqual([0, 200, 400]);
 });

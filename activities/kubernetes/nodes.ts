@@ -9,12 +9,15 @@ const pageSize = '200';
 /** All Node objects. */
 export async function nodesAt(server: Pick<ApiServer, 'send'>): Promise<KubernetesNode[]> {
   const nodes: KubernetesNode[] = [];
-  let next: string | undefined;
+  let continueToken: string | undefined;
   do {
-    const page = await listCore(server, 'nodes', { limit: pageSize, ...(next && { continue: next }) });
+    const page = await listCore(server, 'nodes', {
+      limit: pageSize,
+      ...(continueToken && { continue: continueToken }),
+    });
     nodes.push(...page.items.map(nodeOf));
-    next = page.metadata?.continue;
-  } while (next);
+    continueToken = page.metadata?.continue;
+  } while (continueToken);
   return nodes;
 }
 

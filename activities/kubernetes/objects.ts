@@ -30,8 +30,8 @@ export async function readAt(server: ApiServer, object: ObjectIdentity): Promise
 
 /** If the API server does not know the kind, throws a plain Error. The server pool then tries another API server, which may know it. */
 async function pathAt({ discover }: ApiServer, object: ObjectIdentity): Promise<string> {
-  const place = await resolveObjectPath(discover, object);
-  return place?.path ?? unknownKind(object);
+  const resolved = await resolveObjectPath(discover, object);
+  return resolved?.path ?? unknownKind(object);
 }
 
 function unknownKind({ apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' | 'kind'>): never {

@@ -22,9 +22,9 @@ export async function probeApiServer(probe: ProbeInput): Promise<Health> {
   const answer = await probePath(probe, readyPath);
   if (answer.state === 'silent') return answer.health;
   const hasPlugin = answer.status !== 200 && answer.body.includes('kms-providers excluded');
-  const waiting = hasPlugin ? whyKmsPluginNotReady(await probePath(probe, '/readyz/kms-providers')) : undefined;
-  if (waiting === undefined) return healthOfAnswer(answer.status, answer.body);
-  return { state: 'unhealthy', because: `it waits for its KMS plugin: ${waiting}` };
+  const kmsProblem = hasPlugin ? whyKmsPluginNotReady(await probePath(probe, '/readyz/kms-providers')) : undefined;
+  if (kmsProblem === undefined) return healthOfAnswer(answer.status, answer.body);
+  return { state: 'unhealthy', because: `it waits for its KMS plugin: ${kmsProblem}` };
 }
 
 type ProbeResult = { state: 'answered'; status: number; body: string } | { state: 'silent'; health: Health };
@@ -32,7 +32,7 @@ type ProbeResult = { state: 'answered'; status: number; body: string } | { state
 function probePath({ address, credentials, agent }: ProbeInput, path: string): Promise<ProbeResult> {
   const url = `https://${endpoint(address, ports.apiServer)}${path}`;
   return new Promise((resolve) => {
-    const silent = (error: Error) => resolve({ state: 'silent', health: healthOfError(error) });
+    const onError = (error: Error) => resolve({ state: 'silent', health: healthOfError(error) });
     const signal = AbortSignal.timeout(deadlineMilliseconds);
     const { ca, certificate: cert, privateKey: key } = credentials;
     sendIdempotentRequest(url, { agent, ca, cert, key, signal }).then((response) => {
@@ -41,9 +41,9 @@ function probePath({ address, credentials, agent }: ProbeInput, path: string): P
       response.on('data', (chunk: string) => {
         if (body.length < 10_000) body += chunk;
       });
-      response.on('error', silent);
+      response.on('error', onError);
       response.on('end', () => resolve({ state: 'answered', status: response.statusCode ?? 0, body }));
-    }, silent);
+    }, onError);
   });
 }
 

@@ -33,14 +33,14 @@ interface Element {
 
 function elementsIn(der: Buffer): Element[] {
   const found: Element[] = [];
-  for (let at = 0; at < der.length;) {
-    const short = der.readUInt8(at + 1);
-    const lengthBytes = short < 0x80 ? 0 : short - 0x80;
-    const start = at + 2 + lengthBytes;
-    const end = start + (lengthBytes === 0 ? short : der.readUIntBE(at + 2, lengthBytes));
+  for (let offset = 0; offset < der.length;) {
+    const firstLengthByte = der.readUInt8(offset + 1);
+    const lengthBytes = firstLengthByte < 0x80 ? 0 : firstLengthByte - 0x80;
+    const start = offset + 2 + lengthBytes;
+    const end = start + (lengthBytes === 0 ? firstLengthByte : der.readUIntBE(offset + 2, lengthBytes));
     if (end > der.length) throw new Error('the request is cut off');
-    found.push({ tag: der.readUInt8(at), content: der.subarray(start, end), whole: der.subarray(at, end) });
-    at = end;
+    found.push({ tag: der.readUInt8(offset), content: der.subarray(start, end), whole: der.subarray(offset, end) });
+    offset = end;
   }
   return found;
 }
@@ -93,21 +93,23 @@ const altNameTags = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 };
 
 function namesIn(attributes: Buffer): Names {
   const extensions = valuesIn(elementsIn(attributes), requestedExtensions).flatMap((set) => elementsIn(set.content));
-  const all = valuesIn(
+  const altNames = valuesIn(
     extensions.flatMap((sequence) => elementsIn(sequence.content)),
     subjectAltName,
   )
     .flatMap((text) => elementsIn(text.content))
     .flatMap((names) => elementsIn(names.content));
-  const of = (kind: number) => all.filter(({ tag }) => tag === kind).map(({ content }) => content);
-  const textsOf = (kind: number) => [...new Set(of(kind).map((content) => content.toString('latin1')))];
+  const contentsWithTag = (kind: number) => altNames.filter(({ tag }) => tag === kind).map(({ content }) => content);
+  const textsWithTag = (kind: number) => [
+    ...new Set(contentsWithTag(kind).map((content) => content.toString('latin1'))),
+  ];
   return {
-    dnsNames: textsOf(altNameTags.dns),
-    ipAddresses: of(altNameTags.ip).map((content) =>
+    dnsNames: textsWithTag(altNameTags.dns),
+    ipAddresses: contentsWithTag(altNameTags.ip).map((content) =>
       addressText(content.length === 4 ? 4 : 6, BigInt(`0x${content.toString('hex')}`)),
     ),
-    emailAddresses: textsOf(altNameTags.email),
-    uris: textsOf(altNameTags.uri),
+    emailAddresses: textsWithTag(altNameTags.email),
+    uris: textsWithTag(altNameTags.uri),
   };
 }
 

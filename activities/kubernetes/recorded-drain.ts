@@ -21,18 +21,18 @@ interface EvictionInput extends Drain {
 }
 
 /** Runs one pass of a drain: records the drain, cordons the node, and tries once to evict each pod. Returns the refused evictions. */
-export async function runRecordedDrainPass(round: EvictionInput): Promise<RefusedEviction[]> {
-  const { servers, node, purpose, records, kubernetes, protection } = round;
+export async function runRecordedDrainPass(input: EvictionInput): Promise<RefusedEviction[]> {
+  const { servers, node, purpose, records, kubernetes, protection } = input;
   const { cluster } = servers;
   const { drain: known } = await records.ofNode(cluster, node);
   const at = new Date().toISOString();
   const { since = at, before = await kubernetes.schedulability({ ...servers, node }) } = known ?? {};
-  await round.mayAct();
+  await input.mayAct();
   // Record the drain first. Otherwise, after a crash, it would look as if a person had cordoned the node.
-  await records.putDrain(cluster, node, { purpose, before, since, at, refused: known?.refused ?? [] }, round);
+  await records.putDrain(cluster, node, { purpose, before, since, at, refused: known?.refused ?? [] }, input);
   const refused = await kubernetes.evictPods({ ...servers, node, ...(protection && { protection }) });
-  const asked = (known?.asked ?? 0) + 1;
-  await records.putDrain(cluster, node, { purpose, before, since, at, refused, asked }, round);
+  const passCount = (known?.asked ?? 0) + 1;
+  await records.putDrain(cluster, node, { purpose, before, since, at, refused, asked: passCount }, input);
   return refused;
 }
 

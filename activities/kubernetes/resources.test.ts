@@ -4,15 +4,19 @@ import { ApiRefusal, type ApiRequest } from './request.ts';
 import { applyResourceAt, deleteResourceAt } from './resources.ts';
 import type { ApiServer } from './servers.ts';
 
-const probe = { apiVersion: 'monitoring.example/v1', kind: 'Probe', metadata: { name: 'web', namespace: 'default' } };
+const customResource = {
+  apiVersion: 'monitoring.example/v1',
+  kind: 'Probe',
+  metadata: { name: 'web', namespace: 'default' },
+};
 const mapping = { group: 'monitoring.example', version: 'v1', kind: 'Probe', resource: 'probes', namespaced: true };
 
-/** A fake API server whose discovery lists no kinds. It serves an object only at the path `served`. */
-function server(mappings: (typeof mapping)[], served?: string) {
+/** A fake API server whose discovery lists no kinds. It serves an object only at the path `servedPath`. */
+function fakeApiServer(mappings: (typeof mapping)[], servedPath?: string) {
   const requests: string[] = [];
   const send = async ({ method, path }: ApiRequest) => {
-    if (path === served) requests.push(`${method} ${path}`);
-    if (path !== served) throw new ApiRefusal(404, '404 page not found\n');
+    if (path === servedPath) requests.push(`${method} ${path}`);
+    if (path !== servedPath) throw new ApiRefusal(404, '404 page not found\n');
     return { metadata: { name: 'web', uid: '1', managedFields: [{ manager: 'cke', operation: 'Apply' }] } };
   };
   const discover = discoveryOf(send);
@@ -23,9 +27,9 @@ const path = '/apis/monitoring.example/v1/namespaces/default/probes/web';
 const refused = { outcome: 'refused', because: 'the cluster does not know Probe of monitoring.example/v1' };
 
 test('a kind that is missing from API discovery is located through trusted_rest_mappings', async () => {
-  const { at, requests } = server([mapping], path);
-  expect(await applyResourceAt(at, probe)).toMatchObject({ outcome: 'applied', namespace: 'default' });
-  await deleteResourceAt(at, { key: 'monitoring.example/Probe/default/web', apiVersion: probe.apiVersion });
+  const { at, requests } = fakeApiServer([mapping], path);
+  expect(await applyResourceAt(at, customResource)).toMatchObject({ outcome: 'applied', namespace: 'default' });
+  await deleteResourceAt(at, { key: 'monitoring.example/Probe/default/web', apiVersion: customResource.apiVersion });
   expect(requests).toEqual([`PATCH ${path}`, `GET ${path}`, `DELETE ${path}`]);
 });
 
@@ -34,5 +38,5 @@ test.each([
   ['a mapping for another version', [{ ...mapping, version: 'v2' }]],
   ['a mapping, but no CRD in the cluster', [mapping]],
 ])('with %s, the kind is reported as unknown', async (_what, mappings) => {
-  expect(await applyResourceAt(server(mappings).at, probe)).toEqual(refused);
+  expect(await applyResourceAt(fakeApiServer(mappings).at, customResource)).toEqual(refused);
 });

@@ -19,11 +19,11 @@ export type ResourceOutcome =
 /** Applies one object, and for a CRD waits until it is established. Throws only when the API server does not answer. */
 export async function applyResourceAt(server: ApiServer, object: KubernetesObject): Promise<ResourceOutcome> {
   const { apiVersion, kind } = object;
-  const unknown = { outcome: 'refused', because: `the cluster does not know ${kind} of ${apiVersion}` } as const;
+  const unknownKind = { outcome: 'refused', because: `the cluster does not know ${kind} of ${apiVersion}` } as const;
   try {
-    const place = await resolveObjectPath(server.locate, object);
-    if (place === undefined) return unknown;
-    const { path, ...within } = place;
+    const resolved = await resolveObjectPath(server.locate, object);
+    if (resolved === undefined) return unknownKind;
+    const { path, ...within } = resolved;
     const { metadata: live } = objectSchema.parse(
       await server.send({
         method: 'PATCH',
@@ -37,7 +37,7 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
     if (kind === 'CustomResourceDefinition') await untilEstablished(server, object);
     return { outcome: 'applied', fields: ownershipOf(live).fields, ...within };
   } catch (error) {
-    return isPathNotServed(error) ? unknown : refusalOf(error);
+    return isPathNotServed(error) ? unknownKind : refusalOf(error);
   }
 }
 
@@ -87,12 +87,16 @@ export async function deleteResourceAt(
   const deleted: ResourceOutcome = { outcome: 'applied', fields: '' };
   try {
     // If no apply was ever confirmed, the object has no recorded namespace, so use the namespace in its key.
-    const within = namespace ?? nameOf(key).namespace;
-    const object = { apiVersion, kind, metadata: { name, ...(within !== undefined && { namespace: within }) } };
-    const at = (await resolveObjectPath(server.locate, object))?.path;
-    if (at === undefined) return deleted;
+    const objectNamespace = namespace ?? nameOf(key).namespace;
+    const object = {
+      apiVersion,
+      kind,
+      metadata: { name, ...(objectNamespace !== undefined && { namespace: objectNamespace }) },
+    };
+    const path = (await resolveObjectPath(server.locate, object))?.path;
+    if (path === undefined) return deleted;
     const { metadata } = objectSchema.parse(
-      await server.send({ method: 'GET', path: at, accept: metadataOnlyAccept('PartialObjectMetadata') }),
+      await server.send({ method: 'GET', path: path, accept: metadataOnlyAccept('PartialObjectMetadata') }),
     );
     const isOurs = metadata.managedFields?.some(isOurApplyEntry);
     if (!isOurs || metadata.deletionTimestamp !== undefined) return deleted;
@@ -102,7 +106,7 @@ export async function deleteResourceAt(
       propagationPolicy: 'Background',
       preconditions: { uid: metadata.uid },
     };
-    await server.send({ method: 'DELETE', path: at, body });
+    await server.send({ method: 'DELETE', path: path, body });
     return deleted;
   } catch (error) {
     return isMissing(error) ? deleted : refusalOf(error);

@@ -2,8 +2,8 @@ import type { LabelSelector, LabelSelectorRequirement } from '../../cluster/decl
 
 /** Formats a label selector for an API query, e.g. `app=web,tier in (a,b),!batch`. An empty selector matches everything. */
 export function selectorText({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
-  const equal = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
-  return [...equal, ...matchExpressions.map(requirementText)].join(',');
+  const equalities = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
+  return [...equalities, ...matchExpressions.map(requirementText)].join(',');
 }
 
 function requirementText({ key, operator, values = [] }: LabelSelectorRequirement): string {

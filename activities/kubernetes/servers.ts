@@ -42,50 +42,50 @@ const hedgeDelayMilliseconds = 700;
 
 /** Creates a pool that keeps one client per API server. A client is replaced when the client certificate changes. */
 export function createServerPool(): ServerPool {
-  const known = new Map<string, { certificate: string; server: ApiClient }>();
-  const preferred = new Map<string, string>();
+  const clients = new Map<string, { certificate: string; server: ApiClient }>();
+  const preferredAddresses = new Map<string, string>();
 
   function serverAt({ cluster, credentials, mappings = [] }: ApiServers, address: string): ApiServer {
     const key = `${cluster} ${address}`;
-    const entry = known.get(key);
+    const entry = clients.get(key);
     const server = entry?.certificate === credentials.certificate ? entry.server : connect(address, credentials);
-    known.set(key, { certificate: credentials.certificate, server });
+    clients.set(key, { certificate: credentials.certificate, server });
     return { ...server, locate: withMappings(server.discover, mappings) };
   }
 
   /** Sorts the addresses so that the server that answered most recently comes first. */
-  function inOrder({ cluster, addresses }: ApiServers): string[] {
-    const first = preferred.get(cluster);
+  function preferredFirst({ cluster, addresses }: ApiServers): string[] {
+    const first = preferredAddresses.get(cluster);
     return [...addresses].sort((a, b) => Number(b === first) - Number(a === first));
   }
 
   return {
     async read(servers, what, read) {
-      const ask = async (address: string, progress: () => void) => {
+      const query = async (address: string, progress: () => void) => {
         const server = serverAt(servers, address);
         const result = await read({ ...server, send: (request) => server.send(request).finally(progress) });
-        preferred.set(servers.cluster, address);
+        preferredAddresses.set(servers.cluster, address);
         return result;
       };
       if (servers.addresses.length === 0) throw kubernetesError(what, noServerKnown);
-      const isAnswer = (error: unknown) => classifyKubernetesError(error).kind !== 'unavailable';
+      const isFinalError = (error: unknown) => classifyKubernetesError(error).kind !== 'unavailable';
       try {
-        return await hedge({ servers: inOrder(servers), patience: hedgeDelayMilliseconds, ask, isAnswer });
+        return await hedge({ servers: preferredFirst(servers), patience: hedgeDelayMilliseconds, query, isFinalError });
       } catch (error) {
         throw kubernetesError(what, classifyKubernetesError(error));
       }
     },
     async call(servers, what, call) {
       let failure = noServerKnown;
-      for (const address of inOrder(servers)) {
+      for (const address of preferredFirst(servers)) {
         try {
           const result = await call(serverAt(servers, address));
-          preferred.set(servers.cluster, address);
+          preferredAddresses.set(servers.cluster, address);
           return result;
         } catch (error) {
-          const seen = classifyKubernetesError(error);
-          failure = { ...seen, because: `${address}: ${seen.because}` };
-          if (seen.kind !== 'unavailable') break;
+          const classified = classifyKubernetesError(error);
+          failure = { ...classified, because: `${address}: ${classified.because}` };
+          if (classified.kind !== 'unavailable') break;
         }
       }
       throw kubernetesError(what, failure);

@@ -58,9 +58,9 @@ const tableSchema = z.object({
  */
 export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedRequest[]> {
   const found: ApprovedRequest[] = [];
-  let next: string | undefined;
+  let continueToken: string | undefined;
   do {
-    const query = { includeObject: 'None', limit: pageSize, ...(next && { continue: next }) };
+    const query = { includeObject: 'None', limit: pageSize, ...(continueToken && { continue: continueToken }) };
     // A 404 means that the API server does not serve certificates.k8s.io, so there is nothing to sign.
     const answer = await send({ method: 'GET', path: requestsPath, query, accept: tableAccept }).catch(ignoreNotFound);
     const page = tableSchema.parse(answer ?? {});
@@ -70,8 +70,8 @@ export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedR
       const signer = cell('SignerName');
       if (cell('Condition') === 'Approved' && isBuiltInSigner(signer)) found.push({ name: cell('Name'), signer });
     }
-    next = page.metadata?.continue;
-  } while (next);
+    continueToken = page.metadata?.continue;
+  } while (continueToken);
   return found;
 }
 

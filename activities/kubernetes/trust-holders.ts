@@ -22,11 +22,11 @@ export function certificatesIn(pem: string): string[] {
 /** Lists the namespaces whose kube-root-ca.crt does not yet hold exactly the CAs of `bundle`. */
 export async function namespacesWithout(server: ApiServer, bundle: string): Promise<string[]> {
   const wanted = certificatesIn(bundle).join();
-  const maps = await listRootCaConfigMaps(server);
+  const configMaps = await listRootCaConfigMaps(server);
   const { items } = await listCore(server, 'namespaces');
   const terminating = new Set(items.filter(({ status }) => status?.phase === 'Terminating').map(nameOf));
   const upToDate = new Set(
-    maps.filter(({ data }) => certificatesIn(data?.['ca.crt'] ?? '').join() === wanted).map(namespaceOf),
+    configMaps.filter(({ data }) => certificatesIn(data?.['ca.crt'] ?? '').join() === wanted).map(namespaceOf),
   );
   return items.map(nameOf).filter((name) => !upToDate.has(name) && !terminating.has(name));
 }
@@ -57,16 +57,16 @@ export interface Workload {
 export async function stalePods(server: ApiServer): Promise<StalePod[]> {
   const published = new Map((await listRootCaConfigMaps(server)).map((map) => [namespaceOf(map), publishedAt(map)]));
   const stale: StalePod[] = [];
-  let next: string | undefined;
+  let continueToken: string | undefined;
   do {
-    const page = await listCore(server, 'pods', { limit: pageSize, ...(next && { continue: next }) });
+    const page = await listCore(server, 'pods', { limit: pageSize, ...(continueToken && { continue: continueToken }) });
     for (const pod of page.items) {
       if (!isStale(pod, published.get(namespaceOf(pod)) ?? 0)) continue;
       const owner = await ownerOf(server, pod);
       stale.push({ pod: podKey(pod), ...(owner && { owner }) });
     }
-    next = page.metadata?.continue;
-  } while (next);
+    continueToken = page.metadata?.continue;
+  } while (continueToken);
   return stale;
 }
 
@@ -77,15 +77,15 @@ function publishedAt({ metadata }: ConfigMap): number {
 }
 
 function isStale({ metadata, spec, status }: Pod, published: number): boolean {
-  const mounts = (spec?.volumes ?? []).some(({ projected }) =>
+  const mountsRootCa = (spec?.volumes ?? []).some(({ projected }) =>
     projected?.sources?.some(({ configMap }) => configMap?.name === rootCaConfigMapName),
   );
   const ended = status?.phase === 'Succeeded' || status?.phase === 'Failed';
   const created = new Date(metadata?.creationTimestamp ?? 0).getTime();
-  if (!mounts || ended || created > published) return false;
+  if (!mountsRootCa || ended || created > published) return false;
   return (status?.containerStatuses ?? []).some(({ state }) => {
-    const began = state?.running?.startedAt;
-    return began !== undefined && new Date(began).getTime() < published + configMapSyncSeconds * 1000;
+    const startedAt = state?.running?.startedAt;
+    return startedAt !== undefined && new Date(startedAt).getTime() < published + configMapSyncSeconds * 1000;
   });
 }
 
@@ -95,8 +95,8 @@ async function ownerOf(server: ApiServer, { metadata }: Pod): Promise<Workload |
   if (owner?.kind === 'DaemonSet' || owner?.kind === 'StatefulSet')
     return { kind: owner.kind, namespace, name: owner.name };
   if (owner?.kind !== 'ReplicaSet') return undefined;
-  const set = { apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata: { name: owner.name, namespace } };
-  const replicaSet = (await readAt(server, set)) as AsJson<V1ReplicaSet> | undefined;
+  const replicaSetRef = { apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata: { name: owner.name, namespace } };
+  const replicaSet = (await readAt(server, replicaSetRef)) as AsJson<V1ReplicaSet> | undefined;
   const deployment = replicaSet?.metadata?.ownerReferences?.find(({ kind }) => kind === 'Deployment');
   return deployment && { kind: 'Deployment', namespace, name: deployment.name };
 }
@@ -147,11 +147,11 @@ export async function unpublishClientCa(
   return 'was there';
 }
 
-/** Lists, as `namespace/name`, the Secrets with non-expiring service account tokens that were created before `at` (RFC 3339). */
-export async function lastingTokens(server: ApiServer, at: string): Promise<string[]> {
+/** Lists, as `namespace/name`, the Secrets with non-expiring service account tokens that were created before `createdBefore` (RFC 3339). */
+export async function lastingTokens(server: ApiServer, createdBefore: string): Promise<string[]> {
   const fieldSelector = 'type=kubernetes.io/service-account-token';
   const { items } = await listCore(server, 'secrets', { fieldSelector });
   return items
-    .filter(({ metadata }) => new Date(metadata?.creationTimestamp ?? 0).getTime() < Date.parse(at))
+    .filter(({ metadata }) => new Date(metadata?.creationTimestamp ?? 0).getTime() < Date.parse(createdBefore))
     .map((secret) => `${namespaceOf(secret)}/${nameOf(secret)}`);
 }

@@ -40,16 +40,19 @@ test.each<[string, AsJson<V1ContainerState>, AsJson<V1ContainerState>, string, s
   ],
   ['can’t be created', { waiting: { reason: 'CreateContainerError', message: 'no x' } }, {}, 'crashing', 'no x'],
   ['is not ready', { running: {} }, {}, 'running', 'its container runs and is not ready'],
-])('an unready pod reports the state and reason of a container that %s', (_, now, before, state, because) => {
-  const since = new Date(stopped).toISOString();
-  expect(explainUnreadyPod(podWith(now, before))).toEqual({
-    name: 'cluster-dns-1',
-    node: 'worker-1',
-    since,
-    state,
-    because,
-  });
-});
+])(
+  'an unready pod reports the state and reason of a container that %s',
+  (_, currentState, lastState, state, because) => {
+    const since = new Date(stopped).toISOString();
+    expect(explainUnreadyPod(podWith(currentState, lastState))).toEqual({
+      name: 'cluster-dns-1',
+      node: 'worker-1',
+      since,
+      state,
+      because,
+    });
+  },
+);
 
 test('an unscheduled pod reports the scheduler’s reason', () => {
   const message = '0/3 nodes are available: 3 Insufficient cpu.';
@@ -79,25 +82,26 @@ test('among several unready pods, the reason is taken from the newest scheduled 
 });
 
 describe('finding DNS cache pods that should be ready but are not', () => {
-  const cache = (name: string, nodeName: string | undefined, status: 'True' | 'False'): Pod => ({
+  const cachePod = (name: string, nodeName: string | undefined, status: 'True' | 'False'): Pod => ({
     metadata: { name },
     spec: { ...(nodeName !== undefined && { nodeName }), containers: [] },
     status: { conditions: [{ type: 'Ready', status }] },
   });
-  const namesOf = (pods: Pod[], readyNodes: string[]) =>
+  const unreadyNames = (pods: Pod[], readyNodes: string[]) =>
     unreadyCachePods(pods, readyNodes)?.map(({ metadata }) => metadata?.name);
-  const serving = cache('a', 'cp-1', 'True');
-  const idle = cache('b', 'worker-1', 'False');
+  const readyPod = cachePod('a', 'cp-1', 'True');
+  const unreadyPod = cachePod('b', 'worker-1', 'False');
 
   test('an unready pod on a Ready node counts', () =>
-    expect(namesOf([serving, idle], ['cp-1', 'worker-1'])).toEqual(['b']));
-  test('a pod on a node that is down does not count', () => expect(namesOf([serving, idle], ['cp-1'])).toBeUndefined());
+    expect(unreadyNames([readyPod, unreadyPod], ['cp-1', 'worker-1'])).toEqual(['b']));
+  test('a pod on a node that is down does not count', () =>
+    expect(unreadyNames([readyPod, unreadyPod], ['cp-1'])).toBeUndefined());
   test('a new pod does not count while its node has a ready pod', () =>
-    expect(namesOf([serving, cache('next', 'cp-1', 'False')], ['cp-1'])).toBeUndefined());
+    expect(unreadyNames([readyPod, cachePod('next', 'cp-1', 'False')], ['cp-1'])).toBeUndefined());
   test('a pod that can’t be scheduled counts', () =>
-    expect(namesOf([serving, cache('c', undefined, 'False')], ['cp-1', 'worker-1'])).toEqual(['c']));
+    expect(unreadyNames([readyPod, cachePod('c', undefined, 'False')], ['cp-1', 'worker-1'])).toEqual(['c']));
   test('a Ready node without a cache pod counts as a problem, with no pod to list', () =>
-    expect(namesOf([serving], ['cp-1', 'worker-1'])).toEqual([]));
+    expect(unreadyNames([readyPod], ['cp-1', 'worker-1'])).toEqual([]));
 });
 
 test('a pod that can’t be created is reported as missing, with the time of the first refusal and the reason of the last', () => {

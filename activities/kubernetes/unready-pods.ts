@@ -16,33 +16,33 @@ interface DnsState {
 /** If DNS pods are not ready, adds the reason to `health`. Sends no requests if DNS is healthy. */
 export async function explainDnsHealth(server: ApiServer, { health, readyNodes }: DnsState): Promise<DnsHealth> {
   const { cluster, nodes } = health;
-  const areCached = nodes.ready >= Math.max(nodes.wanted, readyNodes.length);
-  const [ofCluster, ofNodes] = await Promise.all([
+  const allCachesReady = nodes.ready >= Math.max(nodes.wanted, readyNodes.length);
+  const [unreadyClusterPod, unreadyCachePod] = await Promise.all([
     cluster.ready > 0 ? undefined : findUnreadyPod(server, dnsNames.app, (pods) => pods),
-    areCached ? undefined : findUnreadyPod(server, dnsNames.cache, (pods) => unreadyCachePods(pods, readyNodes)),
+    allCachesReady ? undefined : findUnreadyPod(server, dnsNames.cache, (pods) => unreadyCachePods(pods, readyNodes)),
   ]);
   return {
-    cluster: { ...cluster, ...(ofCluster && { idle: ofCluster }) },
-    nodes: { ...nodes, ...(ofNodes && { idle: ofNodes }) },
+    cluster: { ...cluster, ...(unreadyClusterPod && { idle: unreadyClusterPod }) },
+    nodes: { ...nodes, ...(unreadyCachePod && { idle: unreadyCachePod }) },
   };
 }
 
 /**
- * Returns the pod that best explains why `app` is not ready. `idle` selects the candidates, or returns undefined if there is no problem.
+ * Returns the pod that best explains why `app` is not ready. `selectUnready` selects the candidates, or returns undefined if there is no problem.
  */
 async function findUnreadyPod(
   server: ApiServer,
   app: string,
-  idle: (pods: Pod[]) => Pod[] | undefined,
+  selectUnready: (pods: Pod[]) => Pod[] | undefined,
 ): Promise<UnreadyPod | undefined> {
   const labelSelector = `cke.cybozu.com/appname=${app}`;
   const { items } = await listCore(server, 'pods', { namespace, labelSelector });
-  const found = idle(items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined));
-  if (found === undefined) return undefined;
-  const telling = mostRelevantPod(found.map(explainUnreadyPod));
-  if (telling === undefined) return missingPod(server, app);
-  if (telling.state !== 'creating') return telling;
-  return { ...telling, because: (await lastWarning(server, telling.name)) ?? telling.because };
+  const candidates = selectUnready(items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined));
+  if (candidates === undefined) return undefined;
+  const mostRelevant = mostRelevantPod(candidates.map(explainUnreadyPod));
+  if (mostRelevant === undefined) return missingPod(server, app);
+  if (mostRelevant.state !== 'creating') return mostRelevant;
+  return { ...mostRelevant, because: (await lastWarning(server, mostRelevant.name)) ?? mostRelevant.because };
 }
 
 /**
@@ -50,10 +50,10 @@ async function findUnreadyPod(
  * node has a ready cache pod. During a rolling update a node has two cache pods, and one ready pod is enough.
  */
 export function unreadyCachePods(pods: readonly Pod[], readyNodes: readonly string[]): Pod[] | undefined {
-  const served = new Set(pods.filter(isReady).map(({ spec }) => spec?.nodeName));
-  const without = new Set(readyNodes.filter((node) => !served.has(node)));
-  if (without.size === 0) return undefined;
-  return pods.filter(({ spec }) => spec?.nodeName === undefined || without.has(spec.nodeName));
+  const nodesWithCache = new Set(pods.filter(isReady).map(({ spec }) => spec?.nodeName));
+  const nodesWithoutCache = new Set(readyNodes.filter((node) => !nodesWithCache.has(node)));
+  if (nodesWithoutCache.size === 0) return undefined;
+  return pods.filter(({ spec }) => spec?.nodeName === undefined || nodesWithoutCache.has(spec.nodeName));
 }
 
 const isReady = ({ status }: Pod): boolean =>
@@ -69,20 +69,20 @@ async function missingPod(server: ApiServer, app: string): Promise<UnreadyPod> {
 }
 
 export function missingPodFromEvents(app: string, events: readonly Event[], now: Date): UnreadyPod {
-  const ofApp = events.filter(({ involvedObject: { name = '' } }) => name === app || name.startsWith(`${app}-`));
-  const [first] = ofApp.flatMap(({ metadata }) => metadata.creationTimestamp ?? []).toSorted();
+  const appEvents = events.filter(({ involvedObject: { name = '' } }) => name === app || name.startsWith(`${app}-`));
+  const [first] = appEvents.flatMap(({ metadata }) => metadata.creationTimestamp ?? []).toSorted();
   return {
     name: app,
     since: (first === undefined ? now : new Date(first)).toISOString(),
     state: 'missing',
-    because: latest(ofApp)?.message ?? 'it does not exist yet',
+    because: latest(appEvents)?.message ?? 'it does not exist yet',
   };
 }
 
 /** Returns the pod that most recently became unready. Prefers scheduled pods, because an unscheduled pod may just lack a free node. */
 export function mostRelevantPod(pods: readonly UnreadyPod[]): UnreadyPod | undefined {
-  const placed = pods.filter(({ state }) => state !== 'unscheduled');
-  return (placed.length > 0 ? placed : pods).toSorted((a, b) => b.since.localeCompare(a.since))[0];
+  const scheduled = pods.filter(({ state }) => state !== 'unscheduled');
+  return (scheduled.length > 0 ? scheduled : pods).toSorted((a, b) => b.since.localeCompare(a.since))[0];
 }
 
 /** Returns the pod's latest Warning event message. Only events show why a container was not created. */
@@ -93,8 +93,8 @@ async function lastWarning(server: ApiServer, pod: string): Promise<string | und
 }
 
 function latest(events: readonly Event[]): Event | undefined {
-  const at = ({ lastTimestamp, metadata }: Event) => lastTimestamp ?? metadata.creationTimestamp ?? '';
-  return events.toSorted((a, b) => at(a).localeCompare(at(b))).at(-1);
+  const timestampOf = ({ lastTimestamp, metadata }: Event) => lastTimestamp ?? metadata.creationTimestamp ?? '';
+  return events.toSorted((a, b) => timestampOf(a).localeCompare(timestampOf(b))).at(-1);
 }
 
 /** Reads from a pod's status why the pod is not ready. */

@@ -52,8 +52,11 @@ export async function writeLargeFile(engine: Engine, { from, bytes, to, millisec
     use: async (docker, abortSignal) => {
       const archive = pack();
       const entry = archive.entry({ name: to.replace(/^\/+/, ''), size: bytes, mode: 0o600, uid: 0, gid: 0 });
-      const filled = pipeline(createReadStream(from), entry, { signal: abortSignal }).then(() => archive.finalize());
-      await Promise.all([filled, fileContainer(docker).putArchive(Readable.from(archive), { path: '/', abortSignal })]);
+      const packing = pipeline(createReadStream(from), entry, { signal: abortSignal }).then(() => archive.finalize());
+      await Promise.all([
+        packing,
+        fileContainer(docker).putArchive(Readable.from(archive), { path: '/', abortSignal }),
+      ]);
     },
   });
 }
@@ -97,11 +100,15 @@ export async function readArchive(engine: Engine, path: string): Promise<Buffer 
   });
 }
 
-/** Whether `fits` accepts the relative path of any entry in a directory. Stops the transfer at the first match. */
-export async function directoryHas(engine: Engine, path: string, fits: (entry: string) => boolean): Promise<boolean> {
+/** Whether `matches` accepts the relative path of any entry in a directory. Stops the transfer at the first match. */
+export async function directoryHas(
+  engine: Engine,
+  path: string,
+  matches: (entry: string) => boolean,
+): Promise<boolean> {
   const found = await withArchive(engine, path, async (stream) => {
     for await (const entry of stream.pipe(extract())) {
-      if (fits(entry.header.name)) return true;
+      if (matches(entry.header.name)) return true;
       entry.resume();
     }
     return false;
@@ -158,11 +165,11 @@ export function readStat(header: string): PathState {
   const { mode, size, mtime, linkTarget } = statSchema.parse(
     JSON.parse(Buffer.from(header, 'base64').toString('utf8')),
   );
-  const has = (bit: number) => Math.floor(mode / 2 ** bit) % 2 === 1;
+  const hasBit = (bit: number) => Math.floor(mode / 2 ** bit) % 2 === 1;
   const permissions = mode % 0o1000;
-  if (has(31)) return { state: 'directory', mode: permissions };
-  if (has(27)) return { state: 'link', target: linkTarget };
-  const special = [26, 25, 24, 21, 19].some(has);
+  if (hasBit(31)) return { state: 'directory', mode: permissions };
+  if (hasBit(27)) return { state: 'link', target: linkTarget };
+  const special = [26, 25, 24, 21, 19].some(hasBit);
   return special ? { state: 'other' } : { state: 'file', bytes: size, mode: permissions, modifiedAt: mtime };
 }
 

@@ -52,14 +52,19 @@ export function authorizedKeysCommand(verb: 'add' | 'remove', { file, line }: { 
 interface AuthorizedKeysOptions {
   connection: NodeConnection;
   /** Logs in with another private key, on a separate connection. */
-  withKey: (privateKey: string) => NodeConnection;
+  connectWithKey: (privateKey: string) => NodeConnection;
   /** Path of the authorized_keys file, either absolute or relative to the user's home directory. */
   file: string;
   /** Called when a key was added, since a login that was refused before may now work. */
-  added: () => void;
+  onKeyAdded: () => void;
 }
 
-export function authorizedKeys({ connection, withKey, file, added }: AuthorizedKeysOptions): AuthorizedKeys {
+export function authorizedKeys({
+  connection,
+  connectWithKey,
+  file,
+  onKeyAdded,
+}: AuthorizedKeysOptions): AuthorizedKeys {
   const change = async (verb: 'add' | 'remove', line: string) => {
     const output = await connection.run(authorizedKeysCommand(verb, { file, line }));
     if (output.trim() === 'done') return;
@@ -76,19 +81,19 @@ export function authorizedKeys({ connection, withKey, file, added }: AuthorizedK
   return {
     async add(publicKey) {
       await change('add', publicKey);
-      added();
+      onKeyAdded();
     },
     remove: (publicKey) => change('remove', publicKey),
     async tryKey(privateKey) {
-      const trial = withKey(privateKey);
+      const testConnection = connectWithKey(privateKey);
       try {
-        await trial.run('true');
+        await testConnection.run('true');
         return 'opens';
       } catch (error) {
         if (error instanceof Error && error.name === 'NodeAuthentication') return 'is refused';
         throw error;
       } finally {
-        trial.close();
+        testConnection.close();
       }
     },
   };

@@ -4,10 +4,10 @@ import { createCallQueue } from './call-queue.ts';
 const tick = () => new Promise((resolve) => setTimeout(resolve, 1));
 
 test('calls run one at a time and in order, even after a failure', async () => {
-  const turns = createCallQueue();
+  const queue = createCallQueue();
   const seen: string[] = [];
   const call = (name: string) => () =>
-    turns.inTurn(async () => {
+    queue.enqueue(async () => {
       seen.push(`${name} begins`);
       await tick();
       seen.push(`${name} ends`);
@@ -19,17 +19,17 @@ test('calls run one at a time and in order, even after a failure', async () => {
 });
 
 test('callers share a queued call until it begins; a later caller gets a new call', async () => {
-  const turns = createCallQueue();
+  const queue = createCallQueue();
   let runs = 0;
   const run = async () => {
     runs += 1;
     await tick();
   };
-  const busy = turns.inTurn(tick);
-  const first = Promise.all([turns.shared(run), turns.shared(run), turns.shared(run)]);
+  const busy = queue.enqueue(tick);
+  const first = Promise.all([queue.enqueueShared(run), queue.enqueueShared(run), queue.enqueueShared(run)]);
   await busy;
   await tick();
-  const late = turns.shared(run);
+  const late = queue.enqueueShared(run);
   await first;
   await late;
   expect(runs).toBe(2);

@@ -29,12 +29,12 @@ export class ChannelAgent extends Agent {
 
   override createConnection(
     _options: ClientRequestArgs,
-    opened?: (error: Error | null, stream: Duplex) => void,
+    callback?: (error: Error | null, stream: Duplex) => void,
   ): undefined {
     this.#open().then(
-      (stream) => opened?.(null, stream),
+      (stream) => callback?.(null, stream),
       // Node.js's types require a stream even with an error, but Node.js itself passes none.
-      (error: unknown) => opened?.(asError(error), undefined as unknown as Duplex),
+      (error: unknown) => callback?.(asError(error), undefined as unknown as Duplex),
     );
   }
 }

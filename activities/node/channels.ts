@@ -27,11 +27,11 @@ export const livenessProbeRequest: ChannelRequest = (client, done) => client.ope
 /** Opens a channel within `milliseconds`. Never throws. */
 export async function openChannel(
   client: Client,
-  ask: ChannelRequest,
+  request: ChannelRequest,
   milliseconds: number,
 ): Promise<OpenChannelResult> {
   const answer = new Promise<OpenChannelResult>((resolve) => {
-    ask(client, (error, channel) => {
+    request(client, (error, channel) => {
       if (error === undefined) resolve({ outcome: 'open', client, channel });
       else if ('reason' in error) {
         const by = error.reason === connectFailed ? 'the port' : 'sshd';

@@ -16,37 +16,37 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { cniProgramScript } from './cni-programs.ts';
 
 let root: string;
-let image: string;
-let node: string;
+let imageDirectory: string;
+let nodeDirectory: string;
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'cke-cni-'));
-  [image, node] = [join(root, 'image'), join(root, 'node')];
-  for (const directory of [image, node]) mkdirSync(directory);
+  [imageDirectory, nodeDirectory] = [join(root, 'image'), join(root, 'node')];
+  for (const directory of [imageDirectory, nodeDirectory]) mkdirSync(directory);
   for (const program of ['bridge', 'loopback', 'portmap'])
-    writeFileSync(join(image, program), 'of the image', { mode: 0o755 });
+    writeFileSync(join(imageDirectory, program), 'of the image', { mode: 0o755 });
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
 const install = () =>
   promisify(execFile)('sh', [
     '-c',
-    cniProgramScript.replaceAll('/host/opt/cni/bin', node).replaceAll('/opt/cni/bin', image),
+    cniProgramScript.replaceAll('/host/opt/cni/bin', nodeDirectory).replaceAll('/opt/cni/bin', imageDirectory),
   ]);
 
 test('missing CNI programs are installed as executables; programs installed by a network plug-in are kept', async () => {
-  writeFileSync(join(node, 'bridge'), 'of a plug-in');
-  symlinkSync('/nowhere', join(node, 'portmap'));
+  writeFileSync(join(nodeDirectory, 'bridge'), 'of a plug-in');
+  symlinkSync('/nowhere', join(nodeDirectory, 'portmap'));
   await install();
   await install();
-  expect(readdirSync(node).toSorted()).toEqual(['bridge', 'loopback', 'portmap']);
-  expect(readFileSync(join(node, 'bridge'), 'utf8')).toBe('of a plug-in');
-  expect(readFileSync(join(node, 'loopback'), 'utf8')).toBe('of the image');
-  expect(lstatSync(join(node, 'loopback')).mode & 0o777).toBe(0o755);
+  expect(readdirSync(nodeDirectory).toSorted()).toEqual(['bridge', 'loopback', 'portmap']);
+  expect(readFileSync(join(nodeDirectory, 'bridge'), 'utf8')).toBe('of a plug-in');
+  expect(readFileSync(join(nodeDirectory, 'loopback'), 'utf8')).toBe('of the image');
+  expect(lstatSync(join(nodeDirectory, 'loopback')).mode & 0o777).toBe(0o755);
 });
 
 test('an incomplete file left by an interrupted attempt is replaced', async () => {
-  writeFileSync(join(node, '.loopback.next~'), 'half');
+  writeFileSync(join(nodeDirectory, '.loopback.next~'), 'half');
   await install();
-  expect(readFileSync(join(node, 'loopback'), 'utf8')).toBe('of the image');
-  expect(readdirSync(node)).toHaveLength(3);
+  expect(readFileSync(join(nodeDirectory, 'loopback'), 'utf8')).toBe('of the image');
+  expect(readdirSync(nodeDirectory)).toHaveLength(3);
 });

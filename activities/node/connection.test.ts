@@ -15,8 +15,8 @@ let nodes: Nodes;
 let key: string;
 const privateKey = vi.fn(() => Promise.resolve(key));
 
-async function begin(manner: LoginBehaviour, deadlines = defaultDeadlines): Promise<void> {
-  sshd = await startSshd(manner);
+async function setUp(behaviour: LoginBehaviour, deadlines = defaultDeadlines): Promise<void> {
+  sshd = await startSshd(behaviour);
   key = newKey();
   const pinned = new Map<string, string>();
   nodes = createNodes({
@@ -42,21 +42,21 @@ afterEach(async () => {
   vi.useRealTimers();
 });
 
-const target = (more: Partial<NodeTarget> = {}): NodeTarget => ({
+const target = (overrides: Partial<NodeTarget> = {}): NodeTarget => ({
   cluster: 'demo',
   name: 'cp-1',
   address: '127.0.0.1',
   port: sshd.port,
   user: 'cke',
-  ...more,
+  ...overrides,
 });
 
-const pass = (seconds: number) => vi.setSystemTime(Date.now() + seconds * 1000);
+const advanceClock = (seconds: number) => vi.setSystemTime(Date.now() + seconds * 1000);
 
 /** Lists the node's containers. Returns `answers` on success, otherwise the error code. */
-const look = (at = target()): Promise<string> =>
+const tryList = (node = target()): Promise<string> =>
   nodes
-    .docker(at)
+    .docker(node)
     .list()
     .then(
       () => 'answers',
@@ -64,88 +64,90 @@ const look = (at = target()): Promise<string> =>
     );
 
 test('if a node keeps refusing the key, all callers together try one login per minute, and get the same error', async () => {
-  await begin('refuses');
+  await setUp('refuses');
   const bastion = { address: '127.0.0.1', port: sshd.port, user: 'cke' };
-  const said = new Set<string>();
+  const outcomes = new Set<string>();
   for (let second = 0; second < 600; second += 10) {
-    said.add(await look());
-    said.add(await look(target({ name: 'behind-it', address: '10.255.255.1', bastion })));
-    pass(10);
+    outcomes.add(await tryList());
+    outcomes.add(await tryList(target({ name: 'behind-it', address: '10.255.255.1', bastion })));
+    advanceClock(10);
   }
-  expect([...said]).toEqual(['NodeAuthentication']);
-  const pauses = sshd.logins.slice(1).map((at, index) => at - (sshd.logins[index] ?? 0));
+  expect([...outcomes]).toEqual(['NodeAuthentication']);
+  const pauses = sshd.refusedLogins.slice(1).map((at, index) => at - (sshd.refusedLogins[index] ?? 0));
   expect(Math.min(...pauses)).toBeGreaterThanOrEqual(60_000);
-  expect(sshd.logins.length).toBeGreaterThanOrEqual(9);
-  expect(sshd.connections(), 'every connection attempts a login').toBe(sshd.logins.length);
+  expect(sshd.refusedLogins.length).toBeGreaterThanOrEqual(9);
+  expect(sshd.connections(), 'every connection attempts a login').toBe(sshd.refusedLogins.length);
 });
 
 test('a key that was added to the node is noticed within a minute', async () => {
-  await begin('refuses');
-  expect(await look()).toBe('NodeAuthentication');
-  sshd.manner = 'accepts';
-  expect(await look(), 'the refusal is cached').toBe('NodeAuthentication');
-  pass(61);
-  expect(await look()).toBe('answers');
+  await setUp('refuses');
+  expect(await tryList()).toBe('NodeAuthentication');
+  sshd.behaviour = 'accepts';
+  expect(await tryList(), 'the refusal is cached').toBe('NodeAuthentication');
+  advanceClock(61);
+  expect(await tryList()).toBe('answers');
 });
 
 test('when a person requests an operation, a refused login is retried at once, but repeated requests are rate-limited', async () => {
-  await begin('refuses');
-  await look();
-  for (let again = 0; again < 5; again += 1) {
-    nodes.mayBeCured('demo');
-    expect(await look()).toBe('NodeAuthentication');
+  await setUp('refuses');
+  await tryList();
+  for (let attempt = 0; attempt < 5; attempt += 1) {
+    nodes.shortenLoginBackoff('demo');
+    expect(await tryList()).toBe('NodeAuthentication');
   }
-  expect(sshd.logins).toHaveLength(2);
-  sshd.manner = 'accepts';
-  pass(6);
-  expect(await look()).toBe('answers');
+  expect(sshd.refusedLogins).toHaveLength(2);
+  sshd.behaviour = 'accepts';
+  advanceClock(6);
+  expect(await tryList()).toBe('answers');
 });
 
 test('a new key in Vault is tried at once', async () => {
-  await begin('refuses');
-  await look();
+  await setUp('refuses');
+  await tryList();
   key = newKey();
-  sshd.manner = 'accepts';
-  expect(await look()).toBe('answers');
+  sshd.behaviour = 'accepts';
+  expect(await tryList()).toBe('answers');
 });
 
 test('adding the user to the docker group is noticed, although an SSH session keeps the groups from its login', async () => {
-  await begin('accepts, without Docker');
-  expect(await look()).toBe('DockerDenied');
-  sshd.manner = 'accepts';
-  expect(await look()).toBe('answers');
+  await setUp('accepts, without Docker');
+  expect(await tryList()).toBe('DockerDenied');
+  sshd.behaviour = 'accepts';
+  expect(await tryList()).toBe('answers');
 });
 
 test('while a node is unreachable, the SSH key is read only once; the login resumes when the node answers', async () => {
-  await begin('accepts');
-  const at = target();
+  await setUp('accepts');
+  const node = target();
   await sshd.close();
-  for (let times = 0; times < 5; times += 1) expect(await look(at)).toBe('NodeUnreachable');
+  for (let times = 0; times < 5; times += 1) expect(await tryList(node)).toBe('NodeUnreachable');
   expect(privateKey).toHaveBeenCalledOnce();
-  const waiting = nodes.nextLogin(at, AbortSignal.timeout(30_000));
-  sshd = await startSshd('accepts', at.port);
-  await expect.poll(() => look(at)).not.toBe('NodeUnreachable');
+  const waiting = nodes.nextLogin(node, AbortSignal.timeout(30_000));
+  sshd = await startSshd('accepts', node.port);
+  await expect.poll(() => tryList(node)).not.toBe('NodeUnreachable');
   await waiting;
 });
 
 test('when sshd blocks our address after refused logins, the error is still the authentication failure', async () => {
-  await begin('refuses');
-  const at = target();
-  expect(await look(at)).toBe('NodeAuthentication');
+  await setUp('refuses');
+  const node = target();
+  expect(await tryList(node)).toBe('NodeAuthentication');
   await sshd.close();
-  const shut = createServer((socket) => socket.on('error', () => undefined).end('Not allowed at this time\r\n'));
-  await once(shut.listen(at.port, '127.0.0.1'), 'listening');
-  pass(61);
-  expect(await look(at)).toBe('NodeAuthentication');
-  expect(await look({ ...at, cluster: 'another' })).toBe('NodeUnreachable');
-  shut.close();
+  const blockingServer = createServer((socket) =>
+    socket.on('error', () => undefined).end('Not allowed at this time\r\n'),
+  );
+  await once(blockingServer.listen(node.port, '127.0.0.1'), 'listening');
+  advanceClock(61);
+  expect(await tryList(node)).toBe('NodeAuthentication');
+  expect(await tryList({ ...node, cluster: 'another' })).toBe('NodeUnreachable');
+  blockingServer.close();
   sshd = await startSshd('accepts');
 });
 
 test('secrets are not reread while a machine is frozen; afterwards login works, even if the server waits for our banner', async () => {
-  await begin('accepts', { ...defaultDeadlines, handshake: 1_000 });
+  await setUp('accepts', { ...defaultDeadlines, handshake: 1_000 });
   const machine = { state: 'frozen', connections: 0 };
-  const front = createServer((socket) => {
+  const proxy = createServer((socket) => {
     machine.connections += 1;
     socket.on('error', () => undefined);
     if (machine.state === 'frozen') return void socket.resume();
@@ -153,11 +155,11 @@ test('secrets are not reread while a machine is frozen; afterwards login works, 
       socket.pipe(connect(sshd.port, '127.0.0.1').on('error', () => undefined)).pipe(socket),
     );
   });
-  onTestFinished(() => void front.close());
-  await once(front.listen(0, '127.0.0.1'), 'listening');
-  const at = target({ port: (front.address() as AddressInfo).port });
-  while (machine.connections < 3) expect(await look(at)).toBe('NodeUnreachable');
+  onTestFinished(() => void proxy.close());
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  const node = target({ port: (proxy.address() as AddressInfo).port });
+  while (machine.connections < 3) expect(await tryList(node)).toBe('NodeUnreachable');
   expect(privateKey).toHaveBeenCalledOnce();
   machine.state = 'thawed';
-  await expect.poll(() => look(at), { timeout: 60_000 }).toBe('answers');
+  await expect.poll(() => tryList(node), { timeout: 60_000 }).toBe('answers');
 });

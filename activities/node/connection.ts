@@ -55,16 +55,16 @@ export interface NodeConnection {
 export function createConnection(options: NodeConnectionOptions): NodeConnection {
   const { target, deadlines, bastion } = options;
   const ticket: LoginTicket = { wantedBy: 'a stream', state: 'not queued' };
-  const stream = () => (bastion ? bastion.openPort(target.address, target.port) : openTcp(target, deadlines));
+  const openStream = () => (bastion ? bastion.openPort(target.address, target.port) : openTcp(target, deadlines));
   let dialling: Promise<Login> | undefined;
-  let live: Login | undefined;
+  let currentLogin: Login | undefined;
   let failure: Failure | undefined;
   const loginListeners = new Set<() => void>();
 
   const drop = (dead: Login) => {
     dead.client.destroy();
-    if (live !== dead) return;
-    live = undefined;
+    if (currentLogin !== dead) return;
+    currentLogin = undefined;
     dialling = undefined;
   };
 
@@ -73,27 +73,27 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
    * management etcd at every attempt while the server is down.
    */
   const logIn = async (): Promise<Login> => {
-    if (!wasUnreachable(failure)) return sshLogin({ ...options, ticket }, stream);
-    const first = await openAndAwaitBanner(stream, options);
+    if (!wasUnreachable(failure)) return sshLogin({ ...options, ticket }, openStream);
+    const first = await openAndAwaitBanner(openStream, options);
     const streams = [first];
-    return sshLogin({ ...options, ticket }, async () => streams.pop() ?? stream()).catch((error: unknown) => {
+    return sshLogin({ ...options, ticket }, async () => streams.pop() ?? openStream()).catch((error: unknown) => {
       first.destroy();
       throw error;
     });
   };
 
-  const dialOnce = async (): Promise<Login> => {
-    const fresh = await logIn().finally(() => (ticket.wantedBy = 'a stream'));
-    const lost = () => drop(fresh);
-    fresh.client.on('close', lost).on('error', lost).on('end', lost);
-    live = fresh;
+  const logInAndTrack = async (): Promise<Login> => {
+    const login = await logIn().finally(() => (ticket.wantedBy = 'a stream'));
+    const onLost = () => drop(login);
+    login.client.on('close', onLost).on('error', onLost).on('end', onLost);
+    currentLogin = login;
     for (const notify of loginListeners) notify();
-    return fresh;
+    return login;
   };
 
-  const connected = async (wantedBy: LoginTicket['wantedBy'] = 'a call'): Promise<Login> => {
-    if (wantedBy === 'a call' && live === undefined) ticket.wantedBy = wantedBy;
-    dialling ??= dialOnce();
+  const ensureLogin = async (wantedBy: LoginTicket['wantedBy'] = 'a call'): Promise<Login> => {
+    if (wantedBy === 'a call' && currentLogin === undefined) ticket.wantedBy = wantedBy;
+    dialling ??= logInAndTrack();
     const pendingLogin = dialling;
     pendingLogin.then(
       () => (failure = undefined),
@@ -104,30 +104,33 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
     );
     // After a recent failure, fail fast. But if the server refused the login, wait for the new attempt: such a server answers quickly, and
     // the cause may have been fixed.
-    const found = await (isRecent(failure) && !isLoginRefusal(failure.error)
+    const login = await (isRecent(failure) && !isLoginRefusal(failure.error)
       ? loginOrFailFast(pendingLogin, failure.error)
       : pendingLogin);
-    checkForReplacedKey(found, options, () => drop(found));
-    return found;
+    checkForReplacedKey(login, options, () => drop(login));
+    return login;
   };
 
   /** Opens a channel. If the connection turns out to be lost, reconnects once. */
-  const channel = async (ask: ChannelRequest, wantedBy?: LoginTicket['wantedBy']): Promise<OpenChannelResult> => {
-    const current = await connected(wantedBy);
-    const first = await openChannel(current.client, ask, deadlines.channel);
+  const openChannelWithRetry = async (
+    request: ChannelRequest,
+    wantedBy?: LoginTicket['wantedBy'],
+  ): Promise<OpenChannelResult> => {
+    const current = await ensureLogin(wantedBy);
+    const first = await openChannel(current.client, request, deadlines.channel);
     if (first.outcome !== 'lost') return first;
     drop(current);
-    const fresh = await connected(wantedBy);
-    const second = await openChannel(fresh.client, ask, deadlines.channel);
+    const fresh = await ensureLogin(wantedBy);
+    const second = await openChannel(fresh.client, request, deadlines.channel);
     if (second.outcome === 'lost') drop(fresh);
     return second;
   };
 
-  const opened = async (
-    ask: ChannelRequest,
+  const openSocket = async (
+    request: ChannelRequest,
     wantedBy?: LoginTicket['wantedBy'],
   ): Promise<{ client: Client; stream: Duplex } | { client: Client; refusal: string }> => {
-    const result = await channel(ask, wantedBy);
+    const result = await openChannelWithRetry(request, wantedBy);
     if (result.outcome === 'open') return { client: result.client, stream: new ChannelSocket(result.channel) };
     if (result.outcome === 'refused') return { client: result.client, refusal: result.because };
     throw unreachable(target, result.because);
@@ -147,9 +150,9 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
         if (signal.aborted) done();
       }),
     isQueued: () => ticket.state === 'queued' || bastion?.isQueued() === true,
-    isOpen: () => live !== undefined,
+    isOpen: () => currentLogin !== undefined,
     isAnswering: async () => {
-      const probed = live;
+      const probed = currentLogin;
       if (probed === undefined) return false;
       const answer = await openChannel(
         probed.client,
@@ -166,7 +169,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       dialling = undefined;
     },
     run: async (command) => {
-      const { client } = await connected();
+      const { client } = await ensureLogin();
       try {
         return await execute(client, command, deadlines);
       } catch (error) {
@@ -174,24 +177,29 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       }
     },
     openDocker: async (wantedBy) => {
-      const ask: ChannelRequest = (client, done) => client.openssh_forwardOutStreamLocal(dockerSocketPath, done);
-      const result = await opened(ask, wantedBy);
+      const request: ChannelRequest = (client, done) => client.openssh_forwardOutStreamLocal(dockerSocketPath, done);
+      const result = await openSocket(request, wantedBy);
       if ('stream' in result) return result.stream;
       const output = await execute(result.client, diagnosticCommand, deadlines).catch(() => '');
       const error = diagnose(target, output, result.refusal);
       // The user's groups and sshd's configuration are read only at login. Drop the connection, so that the next login picks up a fix.
-      if (live?.client === result.client && ['DockerDenied', 'DockerForwardingOff'].includes(error.complaint.code))
-        drop(live);
+      if (
+        currentLogin?.client === result.client &&
+        ['DockerDenied', 'DockerForwardingOff'].includes(error.complaint.code)
+      )
+        drop(currentLogin);
       throw error;
     },
     openLocalPort: async (port) => {
-      const result = await channel((client, done) => client.forwardOut('127.0.0.1', 0, '127.0.0.1', port, done));
+      const result = await openChannelWithRetry((client, done) =>
+        client.forwardOut('127.0.0.1', 0, '127.0.0.1', port, done),
+      );
       if (result.outcome === 'open') return new ChannelSocket(result.channel);
       if (result.outcome === 'refused') return result.by === 'the port' ? 'nobody listens' : 'not forwarded';
       throw unreachable(target, result.because);
     },
     openPort: async (address, port) => {
-      const result = await opened((client, done) => client.forwardOut('127.0.0.1', 0, address, port, done));
+      const result = await openSocket((client, done) => client.forwardOut('127.0.0.1', 0, address, port, done));
       if ('stream' in result) return result.stream;
       throw nodeError(target, {
         code: 'NodeUnreachable',
@@ -229,9 +237,9 @@ function wasUnreachable(failure: Failure | undefined): boolean {
   return failure?.error instanceof CkeError && failure.error.complaint.code === 'NodeUnreachable';
 }
 
-function loginOrFailFast(dialling: Promise<Login>, known: unknown): Promise<Login> {
+function loginOrFailFast(dialling: Promise<Login>, lastError: unknown): Promise<Login> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(known), failFastMilliseconds);
+    const timer = setTimeout(() => reject(lastError), failFastMilliseconds);
     dialling.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

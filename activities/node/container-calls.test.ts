@@ -5,7 +5,7 @@ import { defaultDeadlines } from './deadlines.ts';
 import type { Engine } from './engine.ts';
 
 /** A fake Docker engine that only creates containers. It records each request in `bodies`. */
-function engineThatKeeps(bodies: Docker.ContainerCreateOptions[]): Engine {
+function recordingEngine(bodies: Docker.ContainerCreateOptions[]): Engine {
   const docker = {
     createContainer: async (options: { _body: Docker.ContainerCreateOptions }) => (
       bodies.push(options._body),
@@ -23,7 +23,7 @@ function engineThatKeeps(bodies: Docker.ContainerCreateOptions[]): Engine {
 
 test('our containers set their own user namespace mode and log driver, regardless of the daemon’s defaults', async () => {
   const bodies: Docker.ContainerCreateOptions[] = [];
-  await createContainer(engineThatKeeps(bodies), 'cke-preflight', { Image: 'a', HostConfig: { NetworkMode: 'host' } });
+  await createContainer(recordingEngine(bodies), 'cke-preflight', { Image: 'a', HostConfig: { NetworkMode: 'host' } });
   expect(bodies).toEqual([
     {
       Image: 'a',

@@ -19,7 +19,7 @@ export async function listContainers(engine: Engine): Promise<ListedContainer[]>
   });
   return found.map(({ Id, Names, Image, Labels, State, Status }) => {
     const exitCode = containerExitCode(Status);
-    const ended = secondsSinceExit(Status);
+    const endedSeconds = secondsSinceExit(Status);
     return {
       id: Id,
       name: (Names[0] ?? '').replace(/^\//, ''),
@@ -28,7 +28,7 @@ export async function listContainers(engine: Engine): Promise<ListedContainer[]>
       state: containerStateOf(State),
       upSeconds: upSeconds(Status),
       ...(exitCode === undefined ? {} : { exitCode }),
-      ...(ended === undefined ? {} : { endedSeconds: ended }),
+      ...(endedSeconds === undefined ? {} : { endedSeconds: endedSeconds }),
     };
   });
 }

@@ -34,7 +34,7 @@ const forever = 2 ** 31 - 1;
 export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: FollowEvents): Promise<void> {
   if (signal.aborted) return;
   const doing = 'stream container events';
-  const follow = engine.call({
+  const streaming = engine.call({
     doing,
     channel: 'stream',
     milliseconds: forever,
@@ -54,7 +54,7 @@ export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: 
     },
   });
   try {
-    await follow;
+    await streaming;
   } catch (error) {
     if (signal.aborted) return;
     throw error;

@@ -11,15 +11,15 @@ afterEach(() => {
   server.close();
 });
 
-async function listOf(answer: RequestListener) {
-  await once(server.on('request', answer).listen(0, '127.0.0.1'), 'listening');
+async function listWithHandler(handler: RequestListener) {
+  await once(server.on('request', handler).listen(0, '127.0.0.1'), 'listening');
   const open = async () => connect((server.address() as AddressInfo).port, '127.0.0.1');
   return readContainerList(new ChannelAgent({ channels: 1, open }), AbortSignal.timeout(60_000));
 }
 
 test('the request filters containers by name and includes stopped containers', async () => {
   let url = '';
-  const list = listOf((request, response) => {
+  const list = listWithHandler((request, response) => {
     url = decodeURIComponent(request.url ?? '');
     response.end('[{"Id":"1"}]');
   });
@@ -30,18 +30,18 @@ test('the request filters containers by name and includes stopped containers', a
 
 test('an endless response is aborted after 4 MB', async () => {
   let closed = false;
-  const list = listOf((_request, response) => {
-    const pour = () => {
+  const list = listWithHandler((_request, response) => {
+    const writeUntilFull = () => {
       while (!response.destroyed && response.write('['.repeat(65_536)));
     };
-    response.on('drain', pour).on('close', () => (closed = true));
-    pour();
+    response.on('drain', writeUntilFull).on('close', () => (closed = true));
+    writeUntilFull();
   });
   await expect(list).rejects.toThrow('longer than 4 MB');
   await expect.poll(() => closed).toBe(true);
 });
 
 test('an error from Docker includes its HTTP status and message', async () => {
-  const list = listOf((_request, response) => response.writeHead(500).end('{"message":"disk full"}'));
+  const list = listWithHandler((_request, response) => response.writeHead(500).end('{"message":"disk full"}'));
   await expect(list).rejects.toMatchObject({ statusCode: 500, message: expect.stringContaining('disk full') });
 });

@@ -45,19 +45,19 @@ const ticks = 10;
 /**
  * Returns the result of `promise`, or throws DeadlineExceeded after `milliseconds`.
  * The deadline is counted as ten timer ticks. Node.js does not make up missed ticks, so a stall of this process, however long, uses up at
- * most one tick. A tick does not count if `isHeldUp` returns true.
+ * most one tick. A tick does not count if `isPaused` returns true.
  */
 export function awaitWithTimeout<T>(
   milliseconds: number,
   promise: Promise<T>,
-  isHeldUp: () => boolean = () => false,
+  isPaused: () => boolean = () => false,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
-    let left = ticks;
+    let ticksLeft = ticks;
     const timer = setInterval(() => {
-      if (isHeldUp()) return;
-      left -= 1;
-      if (left > 0) return;
+      if (isPaused()) return;
+      ticksLeft -= 1;
+      if (ticksLeft > 0) return;
       clearInterval(timer);
       reject(new DeadlineExceeded(milliseconds));
     }, milliseconds / ticks);

@@ -24,7 +24,7 @@ export interface DialOptions {
   policy: HostKeyPolicy;
   deadlines: Deadlines;
   /** Opens the byte stream to the server; called once per handshake. */
-  stream: () => Promise<Duplex>;
+  openStream: () => Promise<Duplex>;
   /**
    * The error from the last time that the server refused this login. While sshd blocks our address, this error is thrown again, because it
    * shows the likely cause of the block.
@@ -51,17 +51,17 @@ const keepalive = ({ keepaliveSeconds = 5 }: NodeTarget) => ({
  */
 export async function dial(options: DialOptions): Promise<DialResult> {
   const { target, policy } = options;
-  const seen: string[] = [];
+  const presentedKeys: string[] = [];
   for (const algorithms of hostKeyAlgorithms(policy)) {
-    const stream = await options.stream();
-    const result = await runQueuedLogin(options.ticket, (giveWay) =>
-      handshake(options, { algorithms, stream, giveWay }),
+    const stream = await options.openStream();
+    const result = await runQueuedLogin(options.ticket, (releaseSlot) =>
+      handshake(options, { algorithms, stream, releaseSlot }),
     );
     if ('client' in result) return result;
-    if (result.other !== undefined) seen.push(result.other);
+    if (result.other !== undefined) presentedKeys.push(result.other);
   }
   const want = describePolicy(policy);
-  throw hostKeyChanged(target, { got: seen.join(', ') || 'no host key of the known type', want });
+  throw hostKeyChanged(target, { got: presentedKeys.join(', ') || 'no host key of the known type', want });
 }
 
 /** A successful login, or a host key mismatch. `other` is the fingerprint of the unexpected key, if the server presented one. */
@@ -74,19 +74,19 @@ interface Attempt {
   algorithms: ServerHostKeyAlgorithm[];
   stream: Duplex;
   /** Lets the next queued login begin. */
-  giveWay: () => void;
+  releaseSlot: () => void;
 }
 
 function handshake(
   { target, privateKey, policy, deadlines, lastRefusal }: DialOptions,
-  { algorithms, stream: sock, giveWay }: Attempt,
+  { algorithms, stream: sock, releaseSlot }: Attempt,
 ): Promise<Handshake> {
   const client = new Client();
   let hostKey: Buffer | undefined;
   let greeting = '';
   // Pause the stream, so that no data is lost before ssh2 starts reading.
   sock.pause().once('data', (first: Buffer) => (greeting = first.toString('latin1')));
-  setTimeout(() => greeting === '' && giveWay(), silentMilliseconds).unref();
+  setTimeout(() => greeting === '' && releaseSlot(), silentMilliseconds).unref();
   return new Promise<Handshake>((resolve, reject) => {
     const fail = (error: Error & { level?: string }) => {
       client.destroy();
@@ -97,11 +97,11 @@ function handshake(
         reject(lastRefusal ?? closedBeforeBannerError(target, greeting || error.message));
       else reject(loginError(target, error));
     };
-    const closed = () => fail(new Error('the connection was closed during the SSH handshake'));
+    const onClose = () => fail(new Error('the connection was closed during the SSH handshake'));
     // The stream may have been closed while the login was queued.
-    if (sock.destroyed) return closed();
+    if (sock.destroyed) return onClose();
     client.on('error', fail);
-    client.on('close', closed);
+    client.on('close', onClose);
     client.on('ready', () => {
       if (hostKey === undefined) return fail(new Error('the server showed no host key'));
       client.removeAllListeners('close');
@@ -155,12 +155,12 @@ function loginError(target: NodeTarget, error: Error & { level?: string }): CkeE
  */
 function corkEachTick(socket: Socket): Socket {
   socket.write = new Proxy(socket.write.bind(socket), {
-    apply(write, _socket, written): unknown {
+    apply(write, _socket, args): unknown {
       if (socket.writableCorked === 0) {
         socket.cork();
         nextTick(() => socket.uncork());
       }
-      return Reflect.apply(write, socket, written);
+      return Reflect.apply(write, socket, args);
     },
   });
   return socket;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { dockerFacts } from './docker-facts.ts';
 import type { Engine } from './engine.ts';
 
-const about = {
+const dockerInfo = {
   CgroupDriver: 'systemd',
   Driver: 'overlay2',
   DockerRootDir: '/var/lib/docker',
@@ -28,7 +28,7 @@ test.each([
   async (_what, Components, containerd) => {
     const docker = {
       version: async () => ({ Version: '26.1.5', ApiVersion: '1.45', Components }),
-      info: async () => about,
+      info: async () => dockerInfo,
     };
     const engine = { call: ({ use }: { use: (of: typeof docker) => unknown }) => use(docker) };
     expect((await dockerFacts(engine as unknown as Engine)).containerd).toBe(containerd);

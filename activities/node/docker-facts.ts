@@ -46,37 +46,37 @@ type Abortable = Docker & {
 
 /** Returns what Docker reports about itself and its machine. Throws the CkeErrors listed at NodeDocker. */
 export async function dockerFacts(engine: Engine): Promise<DockerFacts> {
-  const ask = { repeat: 'when the channel broke' } as const;
+  const retryOption = { repeat: 'when the channel broke' } as const;
   const version = await engine.call({
-    ...ask,
+    ...retryOption,
     doing: 'report its version',
     use: (docker: Abortable, abortSignal) => docker.version({ abortSignal }),
   });
   const before = Date.now();
   const answer = await engine.call({
-    ...ask,
+    ...retryOption,
     doing: 'report its system information',
     use: (docker: Abortable, abortSignal) => docker.info({ abortSignal }),
   });
   const after = Date.now();
-  const found = engineSchema.parse(answer);
+  const info = engineSchema.parse(answer);
   const containerd = version.Components?.find(({ Name }) => Name === 'containerd')?.Version;
   return {
     version: version.Version,
     engine: version.Components?.some(({ Name }) => Name.startsWith('Podman')) ? 'Podman' : 'Docker',
-    securityOptions: (found.SecurityOptions ?? []).map((option) => /name=([^,]*)/.exec(option)?.[1] ?? option),
+    securityOptions: (info.SecurityOptions ?? []).map((option) => /name=([^,]*)/.exec(option)?.[1] ?? option),
     ...(containerd && { containerd }),
     apiVersion: version.ApiVersion,
-    cgroupDriver: found.CgroupDriver,
-    cgroupVersion: found.CgroupVersion,
-    storageDriver: found.Driver,
-    rootDirectory: found.DockerRootDir,
-    kernel: found.KernelVersion,
-    operatingSystem: found.OperatingSystem,
-    processors: found.NCPU,
-    memoryBytes: found.MemTotal,
+    cgroupDriver: info.CgroupDriver,
+    cgroupVersion: info.CgroupVersion,
+    storageDriver: info.Driver,
+    rootDirectory: info.DockerRootDir,
+    kernel: info.KernelVersion,
+    operatingSystem: info.OperatingSystem,
+    processors: info.NCPU,
+    memoryBytes: info.MemTotal,
     clockOffset: {
-      milliseconds: Math.round(Date.parse(found.SystemTime) - (before + after) / 2),
+      milliseconds: Math.round(Date.parse(info.SystemTime) - (before + after) / 2),
       uncertainty: Math.ceil((after - before) / 2),
     },
   };

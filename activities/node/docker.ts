@@ -90,15 +90,15 @@ export interface NodeDocker {
 
 /** Creates the Docker client for one node. All requests go through `engine`. */
 export function createNodeDocker(engine: Engine): NodeDocker {
-  let last: ListedContainer[] = [];
+  let lastList: ListedContainer[] = [];
   /**
    * Lists the containers, and reuses the label objects of the previous list. A container's labels take kilobytes and never change.
    * Dropping the new copies at once makes them cheap to garbage-collect.
    */
   const list = async () => {
     const found = await listContainers(engine);
-    last = found.map((one) => ({ ...one, labels: last.find(({ id }) => id === one.id)?.labels ?? one.labels }));
-    return last;
+    lastList = found.map((one) => ({ ...one, labels: lastList.find(({ id }) => id === one.id)?.labels ?? one.labels }));
+    return lastList;
   };
   return {
     list: failFastAfterFailures(list),

@@ -118,12 +118,12 @@ async function callOnce<T>(
   { docker, agent, connection, deadlines }: Transport,
 ): Promise<T> {
   const limit = milliseconds ?? deadlines.call;
-  const own = new AbortController();
-  const either = signal === undefined ? own.signal : AbortSignal.any([own.signal, signal]);
+  const controller = new AbortController();
+  const combinedSignal = signal === undefined ? controller.signal : AbortSignal.any([controller.signal, signal]);
   try {
-    return await awaitWithTimeout(limit, use(docker, either, agent), connection.isQueued);
+    return await awaitWithTimeout(limit, use(docker, combinedSignal, agent), connection.isQueued);
   } catch (error) {
-    own.abort();
+    controller.abort();
     throw error;
   }
 }
@@ -152,8 +152,8 @@ async function refusalOrThrow<T>(
 
 /** Returns the HTTP status that docker-modem attaches to an error, or undefined if there was no response. */
 function statusOf(error: unknown): number | undefined {
-  const has = typeof error === 'object' && error !== null && 'statusCode' in error;
-  return has && typeof error.statusCode === 'number' ? error.statusCode : undefined;
+  const hasStatusCode = typeof error === 'object' && error !== null && 'statusCode' in error;
+  return hasStatusCode && typeof error.statusCode === 'number' ? error.statusCode : undefined;
 }
 
 /** Docker's own message, without docker-modem's prefix. */

@@ -12,22 +12,22 @@ const shortTimeoutMilliseconds = 1_000;
  * Wraps a request so that a slow node does not delay the other nodes. After two consecutive failures, callers wait at most one second. If
  * no answer arrives in that second, they get the previous error. Any successful answer, even a late one, restores the normal deadline.
  */
-export function failFastAfterFailures<T>(ask: () => Promise<T>): () => Promise<T> {
+export function failFastAfterFailures<T>(request: () => Promise<T>): () => Promise<T> {
   let failures = 0;
-  let last: unknown;
+  let lastError: unknown;
   return async () => {
-    const isExpected = failures >= failureThreshold;
-    const answer = ask();
+    const expectsFailure = failures >= failureThreshold;
+    const answer = request();
     answer.then(
       () => (failures = 0),
       (error: unknown) => {
         failures += 1;
-        last = error;
+        lastError = error;
       },
     );
-    if (!isExpected) return answer;
+    if (!expectsFailure) return answer;
     return awaitWithTimeout(shortTimeoutMilliseconds, answer).catch((error: unknown) => {
-      throw error instanceof DeadlineExceeded ? last : error;
+      throw error instanceof DeadlineExceeded ? lastError : error;
     });
   };
 }

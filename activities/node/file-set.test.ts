@@ -15,9 +15,9 @@ const set: FileSet = {
 
 describe('a generation of a file set', () => {
   const { name, entries } = buildGeneration(set);
-  const home = '/host/etc/kubernetes/.sets/kube-apiserver';
+  const setDir = '/host/etc/kubernetes/.sets/kube-apiserver';
   const textOf = (file: string) => {
-    const found = entries.find((entry) => entry.name === `${home}/${name}/${file}`);
+    const found = entries.find((entry) => entry.name === `${setDir}/${name}/${file}`);
     return found?.type === 'file' ? found.bytes.toString() : undefined;
   };
 
@@ -27,7 +27,7 @@ describe('a generation of a file set', () => {
   });
 
   test('ends with the ..pending marker, so that an interrupted upload is never published', () => {
-    expect(entries.at(-1)).toMatchObject({ name: `${home}/..pending`, bytes: Buffer.from(`${name}\n`) });
+    expect(entries.at(-1)).toMatchObject({ name: `${setDir}/..pending`, bytes: Buffer.from(`${name}\n`) });
     expect(entries.findIndex(({ name: path }) => path.endsWith('.sums'))).toBe(entries.length - 2);
   });
 

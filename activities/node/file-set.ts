@@ -58,35 +58,35 @@ export function setDirectory({ root, component }: SetName): string {
  */
 export function buildGeneration(set: FileSet): Generation {
   const { root, files, manifest, by } = set;
-  const home = setDirectory(set);
+  const setDir = setDirectory(set);
   const name = `..gen-${manifest.digest.slice(0, 8)}-${randomBytes(4).toString('hex')}`;
-  const placed = files.map(({ path, bytes, mode }) => ({
+  const generationFiles = files.map(({ path, bytes, mode }) => ({
     path: relativePath(root, path),
     bytes,
     mode: Number.parseInt(mode, 8),
   }));
-  placed.push({ path: 'manifest.json', bytes: Buffer.from(JSON.stringify(manifest)), mode: 0o600 });
+  generationFiles.push({ path: 'manifest.json', bytes: Buffer.from(JSON.stringify(manifest)), mode: 0o600 });
   const links = files.map(({ path }) => `${relativePath(root, path)} ${linkTarget(set, path)}\n`).join('');
-  placed.push({ path: '.paths', bytes: Buffer.from(links), mode: 0o600 });
+  generationFiles.push({ path: '.paths', bytes: Buffer.from(links), mode: 0o600 });
   const modes = files.map(({ path, mode }) => `${mode.slice(1)} 0:0 ${relativePath(root, path)}\n`).join('');
-  placed.push({ path: '.modes', bytes: Buffer.from(modes), mode: 0o600 });
-  placed.push({ path: '.epoch', bytes: Buffer.from(`${writerText(by)}\n`), mode: 0o600 });
-  placed.push({ path: '.sums', bytes: Buffer.from(placed.map(sumLine).join('')), mode: 0o600 });
-  const directories = new Set([`${hostPrefix}${root}/.sets`, home, `${home}/${name}`]);
-  for (const { path } of placed) {
-    for (const parent of parentsOf(path)) directories.add(`${home}/${name}/${parent}`);
+  generationFiles.push({ path: '.modes', bytes: Buffer.from(modes), mode: 0o600 });
+  generationFiles.push({ path: '.epoch', bytes: Buffer.from(`${writerText(by)}\n`), mode: 0o600 });
+  generationFiles.push({ path: '.sums', bytes: Buffer.from(generationFiles.map(sumLine).join('')), mode: 0o600 });
+  const directories = new Set([`${hostPrefix}${root}/.sets`, setDir, `${setDir}/${name}`]);
+  for (const { path } of generationFiles) {
+    for (const parent of parentsOf(path)) directories.add(`${setDir}/${name}/${parent}`);
   }
   return {
     name,
     entries: [
       ...[...directories].map((path): TarEntry => ({ type: 'directory', name: path, mode: 0o755 })),
-      ...placed.map(({ path, bytes, mode }): TarEntry => ({
+      ...generationFiles.map(({ path, bytes, mode }): TarEntry => ({
         type: 'file',
-        name: `${home}/${name}/${path}`,
+        name: `${setDir}/${name}/${path}`,
         bytes,
         mode,
       })),
-      { type: 'file', name: `${home}/..pending`, bytes: Buffer.from(`${name}\n`), mode: 0o600 },
+      { type: 'file', name: `${setDir}/..pending`, bytes: Buffer.from(`${name}\n`), mode: 0o600 },
     ],
   };
 }
@@ -107,9 +107,9 @@ function linkTarget({ root, component }: SetName, path: string): string {
  * them. Top-level names that begin with a dot are reserved for our own metadata.
  */
 function relativePath(root: string, path: string): string {
-  const inside = posix.relative(root, path);
-  const plain = /^[A-Za-z0-9_][A-Za-z0-9._-]*(\/\.?[A-Za-z0-9_][A-Za-z0-9._-]*)*$/;
-  if (plain.test(inside) && posix.normalize(path) === path && inside !== 'manifest.json') return inside;
+  const relative = posix.relative(root, path);
+  const safePath = /^[A-Za-z0-9_][A-Za-z0-9._-]*(\/\.?[A-Za-z0-9_][A-Za-z0-9._-]*)*$/;
+  if (safePath.test(relative) && posix.normalize(path) === path && relative !== 'manifest.json') return relative;
   throw new CkeError({
     code: 'InvalidRequest',
     message: `${path} cannot be a file of the set below ${root}`,

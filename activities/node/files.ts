@@ -56,9 +56,9 @@ export interface NodeFiles {
   /** State of an etcd data directory: `intact` when it has a write-ahead log. */
   directoryState(path: string): Promise<'absent' | 'empty' | 'intact'>;
   /** Copies a file of any size from this machine to a path below one of our roots, with mode 0600. */
-  placeFile(file: { from: string; bytes: number; to: string }): Promise<void>;
+  uploadFile(file: { from: string; bytes: number; to: string }): Promise<void>;
   /** Copies a file of any size to this machine. Only its owner can read the copy. */
-  fetchFile(file: { from: string; to: string }): Promise<void>;
+  downloadFile(file: { from: string; to: string }): Promise<void>;
   stat(path: string): Promise<PathState>;
   readFile(path: string): Promise<Buffer | undefined>;
   /** Renames a path within one of our roots, and creates the parent directories of `to`. Returns `absent` if neither path exists. */
@@ -74,11 +74,15 @@ export interface NodeFiles {
 /** Time limit for one file transfer, in milliseconds. It allows for a database of several gigabytes on a slow network. */
 const transferMilliseconds = 25 * 60_000;
 
-export function createNodeFiles(engine: Engine, options: FileContainerOptions, turns: CallQueue): NodeFiles {
-  const { inTurn } = turns;
+export function createNodeFiles(engine: Engine, options: FileContainerOptions, queue: CallQueue): NodeFiles {
+  const { enqueue } = queue;
   const stat = (path: string) => statArchive(engine, hostPrefix + path);
-  const operate = async (verb: 'rename' | 'remove-tree' | 'withdraw-sets' | 'check', path = '', other = '') => {
-    const line = [verb, hostPrefix + path, other].join('\t');
+  const runFileOperation = async (
+    verb: 'rename' | 'remove-tree' | 'withdraw-sets' | 'check',
+    path = '',
+    argument = '',
+  ) => {
+    const line = [verb, hostPrefix + path, argument].join('\t');
     const id = await ensureFileContainer(engine, options);
     await writeArchive(engine, [
       { type: 'directory', name: posix.dirname(operationsFile), mode: 0o755 },
@@ -87,19 +91,19 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, t
     return runFileContainer(engine, id);
   };
   return {
-    prepare: () => inTurn(async () => void (await ensureFileContainer(engine, options))),
+    prepare: () => enqueue(async () => void (await ensureFileContainer(engine, options))),
     readManifest: (set) => readManifest(engine, set),
-    check: () => inTurn(async () => ((await operate('check')) === 'damaged' ? readDamage(engine) : [])),
+    check: () => enqueue(async () => ((await runFileOperation('check')) === 'damaged' ? readDamage(engine) : [])),
     damage: () => readDamage(engine),
-    installCniPrograms: (image) => inTurn(() => installCniPrograms(engine, image)),
+    installCniPrograms: (image) => enqueue(() => installCniPrograms(engine, image)),
     async resolvConf() {
-      await inTurn(() => operate('check'));
+      await enqueue(() => runFileOperation('check'));
       const path = await readArchive(engine, resolversFile);
       return path?.toString().trim() ?? '/etc/resolv.conf';
     },
-    installFileSet: (set) => install({ engine, options, turns }, set),
+    installFileSet: (set) => install({ engine, options, turns: queue }, set),
     makeDirectories: (directories) =>
-      inTurn(async () => {
+      enqueue(async () => {
         await ensureFileContainer(engine, options);
         const entries = directories.map(({ path, mode }) => {
           return { type: 'directory' as const, name: hostPrefix + path, mode: Number.parseInt(mode, 8) };
@@ -108,39 +112,39 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, t
       }),
     async directoryState(path) {
       if ((await stat(path)).state === 'absent') return 'absent';
-      const log = `${hostPrefix}${path}/member/wal`;
-      return (await directoryHas(engine, log, (entry) => entry.endsWith('.wal'))) ? 'intact' : 'empty';
+      const walDirectory = `${hostPrefix}${path}/member/wal`;
+      return (await directoryHas(engine, walDirectory, (entry) => entry.endsWith('.wal'))) ? 'intact' : 'empty';
     },
-    placeFile: ({ from, bytes, to }) =>
-      inTurn(async () => {
+    uploadFile: ({ from, bytes, to }) =>
+      enqueue(async () => {
         requireOneRoot(options, [to]);
         await ensureFileContainer(engine, options);
         await writeLargeFile(engine, { from, bytes, to: hostPrefix + to, milliseconds: transferMilliseconds });
       }),
-    fetchFile: ({ from, to }) =>
+    downloadFile: ({ from, to }) =>
       readLargeFile(engine, { from: hostPrefix + from, to, milliseconds: transferMilliseconds }),
     stat,
     readFile: (path) => readArchive(engine, hostPrefix + path),
     renamePath: ({ from, to }) =>
-      inTurn(async () => {
+      enqueue(async () => {
         requireOneRoot(options, [from, to]);
         await ensureFileContainer(engine, options);
         const [source, destination] = [await stat(from), await stat(to)];
         if (source.state === 'absent') return destination.state === 'absent' ? 'absent' : 'already-renamed';
-        await operate('rename', from, hostPrefix + to);
+        await runFileOperation('rename', from, hostPrefix + to);
         return 'renamed';
       }),
     removeFileSets: (by) =>
-      inTurn(async () => {
+      enqueue(async () => {
         await ensureFileContainer(engine, options);
-        for (const root of fileSetRoots) await operate('withdraw-sets', root, writerText(by));
+        for (const root of fileSetRoots) await runFileOperation('withdraw-sets', root, writerText(by));
       }),
     removeTree: (path) =>
-      inTurn(async () => {
+      enqueue(async () => {
         requireOneRoot(options, [path]);
         await ensureFileContainer(engine, options);
         if ((await stat(path)).state === 'absent') return 'absent';
-        await operate('remove-tree', path);
+        await runFileOperation('remove-tree', path);
         return 'removed';
       }),
   };
@@ -156,18 +160,18 @@ interface Installation {
 /** Uploads a generation and publishes it, together with any other pending generations. Then verifies that this generation is live. */
 async function install({ engine, options, turns }: Installation, set: FileSet): Promise<{ generation: string }> {
   const { name, entries } = buildGeneration(set);
-  const id = await turns.inTurn(async () => {
+  const id = await turns.enqueue(async () => {
     const containerId = await ensureFileContainer(engine, options);
     await writeArchive(engine, entries);
     return containerId;
   });
   const publish = async () => void (await runFileContainer(engine, id));
-  const run = await turns.shared(publish).catch((error: unknown) => ({ error }));
+  const scriptFailure = await turns.enqueueShared(publish).catch((error: unknown) => ({ error }));
   const published = await statArchive(engine, `${setDirectory(set)}/..data`);
   if (published.state === 'link' && published.target.endsWith(name)) return { generation: name };
   await requireNotOutdated(engine, set);
   // Report the script's failure only now, because the script may have failed on another set.
-  if (run !== undefined) throw run.error;
+  if (scriptFailure !== undefined) throw scriptFailure.error;
   throw dockerFailed(
     engine.target,
     `publish the files of ${set.component}`,
@@ -204,9 +208,9 @@ async function readManifest(engine: Engine, set: SetName): Promise<Manifest | un
 
 /** Throws unless all paths are below the same root. We change only our own directories, and never rename across file systems. */
 function requireOneRoot({ directories }: FileContainerOptions, paths: string[]): void {
-  const plain = paths.every((path) => posix.normalize(path) === path && /^[A-Za-z0-9._/-]+$/.test(path));
+  const areSafe = paths.every((path) => posix.normalize(path) === path && /^[A-Za-z0-9._/-]+$/.test(path));
   const root = [...fileSetRoots, ...directories].find((one) => paths.every((path) => path.startsWith(`${one}/`)));
-  if (plain && root !== undefined) return;
+  if (areSafe && root !== undefined) return;
   throw new CkeError({
     code: 'InvalidRequest',
     message: `${paths.join(' and ')}: not below one of the directories that cke manages`,

@@ -10,16 +10,16 @@ import {
   rememberHostKey,
 } from './host-key.ts';
 
-function blobOf(type: string, filling: number): Buffer {
+function blobOf(type: string, fillByte: number): Buffer {
   const name = Buffer.from(type);
   const length = Buffer.alloc(4);
   length.writeUInt32BE(name.length);
-  return Buffer.concat([length, name, Buffer.alloc(36, filling)]);
+  return Buffer.concat([length, name, Buffer.alloc(36, fillByte)]);
 }
 
-const mine = blobOf('ssh-ed25519', 1);
-const other = blobOf('ssh-ed25519', 2);
-const line = publicKeyLine(mine);
+const knownKey = blobOf('ssh-ed25519', 1);
+const otherKey = blobOf('ssh-ed25519', 2);
+const line = publicKeyLine(knownKey);
 
 describe('verifying the server’s host key', () => {
   test.each([
@@ -31,20 +31,20 @@ describe('verifying the server’s host key', () => {
       mine: true,
       other: false,
     },
-    { known: fingerprintOf(mine), words: 'a known fingerprint accepts only that key', mine: true, other: false },
+    { known: fingerprintOf(knownKey), words: 'a known fingerprint accepts only that key', mine: true, other: false },
     {
-      known: ` ${fingerprintOf(mine)}= `,
+      known: ` ${fingerprintOf(knownKey)}= `,
       words: 'a known fingerprint with padding accepts only that key',
       mine: true,
       other: false,
     },
   ])('$words', ({ known, ...accepted }) => {
     const policy = hostKeyPolicy(known);
-    expect({ mine: acceptsHostKey(policy, mine), other: acceptsHostKey(policy, other) }).toMatchObject({
+    expect({ mine: acceptsHostKey(policy, knownKey), other: acceptsHostKey(policy, otherKey) }).toMatchObject({
       mine: accepted.mine,
       other: accepted.other,
     });
-    if (known !== undefined) expect(describePolicy(policy)).toBe(fingerprintOf(mine));
+    if (known !== undefined) expect(describePolicy(policy)).toBe(fingerprintOf(knownKey));
   });
 
   test.each([
@@ -62,7 +62,7 @@ describe('verifying the server’s host key', () => {
 test.each([
   { known: undefined, offers: 1 },
   { known: line, offers: 1 },
-  { known: fingerprintOf(mine), offers: 3 },
+  { known: fingerprintOf(knownKey), offers: 3 },
 ])('no offered host key algorithm uses SHA-1 ($known)', ({ known, offers }) => {
   const offered = hostKeyAlgorithms(hostKeyPolicy(known));
   expect(offered).toHaveLength(offers);

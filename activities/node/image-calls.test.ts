@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { pullFailed } from './image-calls.ts';
 
 const target = { cluster: 'demo', name: 'cp-1', address: '10.0.0.11', port: 22, user: 'cke' };
-const cure = 'declare its login';
+const loginFix = 'declare its login';
 
 /** The errors that an operator sees in Docker's log or on a terminal when a pull is refused, by registry. */
 const refusals: [string, string][] = [
@@ -22,8 +22,8 @@ const refusals: [string, string][] = [
 ];
 
 test.each(refusals)('when a pull is refused by %s, the fix is to declare a login', (_registry, got) => {
-  const { complaint } = pullFailed(target, { image: 'ghcr.io/acme/api:1', got, cure });
-  expect(complaint).toMatchObject({ code: 'RegistryRefused', got, fix: cure, remedy: 'never' });
+  const { complaint } = pullFailed(target, { image: 'ghcr.io/acme/api:1', got, cure: loginFix });
+  expect(complaint).toMatchObject({ code: 'RegistryRefused', got, fix: loginFix, remedy: 'never' });
 });
 
 test.each([
@@ -32,7 +32,7 @@ test.each([
   'pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed',
   'denied: requested access to the resource is denied',
 ])('Docker Hub does not say whether an image is private or missing, so the fix allows for both: %s', (got) => {
-  const { complaint } = pullFailed(target, { image: 'acme/api:1', got, cure });
+  const { complaint } = pullFailed(target, { image: 'acme/api:1', got, cure: loginFix });
   expect(complaint).toMatchObject({
     code: 'RegistryRefused',
     fix: 'if acme/api:1 is the right name, declare its login',
@@ -41,8 +41,8 @@ test.each([
 
 test('a rate limit on anonymous pulls is retried, and the fix suggests a login', () => {
   const got = 'toomanyrequests: You have reached your unauthenticated pull rate limit.';
-  const { complaint } = pullFailed(target, { image: 'acme/api:1', got, cure });
-  expect(complaint).toMatchObject({ code: 'ImageMissing', remedy: 'retry', fix: expect.stringContaining(cure) });
+  const { complaint } = pullFailed(target, { image: 'acme/api:1', got, cure: loginFix });
+  expect(complaint).toMatchObject({ code: 'ImageMissing', remedy: 'retry', fix: expect.stringContaining(loginFix) });
 });
 
 test.each([
@@ -51,7 +51,7 @@ test.each([
   'Get "https://registry.k8s.io/v2/": dial tcp 192.0.2.1:443: connect: connection refused',
   'failed to resolve reference "docker.io/library/nginx:9": docker.io/library/nginx:9: not found',
 ])('the fix does not suggest a login for: %s', (got) => {
-  const { complaint } = pullFailed(target, { image: 'nginx:9', got, cure });
+  const { complaint } = pullFailed(target, { image: 'nginx:9', got, cure: loginFix });
   expect(complaint).toMatchObject({ code: 'ImageMissing', remedy: 'retry' });
-  expect(complaint.fix).not.toContain(cure);
+  expect(complaint.fix).not.toContain(loginFix);
 });

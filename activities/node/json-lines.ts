@@ -10,17 +10,17 @@ export interface JsonLinesOptions {
 /** Reads a stream of one JSON value per line until it ends. Throws the stream's errors, and DeadlineExceeded on silence. */
 export async function readJsonLines(stream: Readable, { idle, onLine }: JsonLinesOptions): Promise<void> {
   let rest = '';
-  const silence = idle === undefined ? undefined : setTimeout(() => stream.destroy(new DeadlineExceeded(idle)), idle);
+  const idleTimer = idle === undefined ? undefined : setTimeout(() => stream.destroy(new DeadlineExceeded(idle)), idle);
   try {
     for await (const chunk of stream.setEncoding('utf8')) {
-      silence?.refresh();
+      idleTimer?.refresh();
       const lines = (rest + String(chunk)).split('\n');
       rest = lines.pop() ?? '';
       for (const line of lines) if (line.trim() !== '') onLine(JSON.parse(line));
     }
     if (rest.trim() !== '') onLine(JSON.parse(rest));
   } finally {
-    clearTimeout(silence);
+    clearTimeout(idleTimer);
     stream.destroy();
   }
 }

@@ -2,41 +2,43 @@ import { expect, test } from 'vitest';
 import { runQueuedLogin, type LoginTicket } from './login-queue.ts';
 
 /** Queues `count` logins. Each login that begins adds a function to `begun`, and lasts until that function is called. */
-function start(count: number, wantedBy: LoginTicket['wantedBy']) {
-  const begun: (() => void)[] = [];
+function queueLogins(count: number, wantedBy: LoginTicket['wantedBy']) {
+  const finishers: (() => void)[] = [];
   const tickets = Array.from({ length: count }, (): LoginTicket => ({ wantedBy, state: 'not queued' }));
-  const all = tickets.map((ticket) => runQueuedLogin(ticket, () => new Promise<void>((end) => void begun.push(end))));
-  return { begun, tickets, all };
+  const logins = tickets.map((ticket) =>
+    runQueuedLogin(ticket, () => new Promise<void>((end) => void finishers.push(end))),
+  );
+  return { begun: finishers, tickets, all: logins };
 }
 
-const settled = () => new Promise((resolve) => setImmediate(resolve));
+const flushPromises = () => new Promise((resolve) => setImmediate(resolve));
 
 test('at most 20 logins run at the same time, and logins that a call is waiting for go first', async () => {
-  const watch = start(30, 'a stream');
-  const look = start(5, 'a call');
-  await settled();
-  expect([watch.begun.length, look.begun.length]).toEqual([20, 0]);
+  const streams = queueLogins(30, 'a stream');
+  const calls = queueLogins(5, 'a call');
+  await flushPromises();
+  expect([streams.begun.length, calls.begun.length]).toEqual([20, 0]);
   // A Docker call now needs a login that was queued for an event stream.
-  const last = watch.tickets.at(-1);
+  const last = streams.tickets.at(-1);
   if (last) last.wantedBy = 'a call';
-  for (const end of watch.begun.splice(0, 6)) end();
-  await settled();
-  expect([watch.begun.length, look.begun.length]).toEqual([15, 5]);
+  for (const end of streams.begun.splice(0, 6)) end();
+  await flushPromises();
+  expect([streams.begun.length, calls.begun.length]).toEqual([15, 5]);
   expect(last?.state).toBe('not queued');
-  expect(watch.tickets.filter(({ state }) => state === 'queued')).toHaveLength(9);
-  while (watch.begun.length + look.begun.length > 0) {
-    for (const end of [...watch.begun.splice(0), ...look.begun.splice(0)]) end();
-    await settled();
+  expect(streams.tickets.filter(({ state }) => state === 'queued')).toHaveLength(9);
+  while (streams.begun.length + calls.begun.length > 0) {
+    for (const end of [...streams.begun.splice(0), ...calls.begun.splice(0)]) end();
+    await flushPromises();
   }
-  await Promise.all([...watch.all, ...look.all]);
+  await Promise.all([...streams.all, ...calls.all]);
 });
 
 test('neither an unresponsive server nor a failed login keeps other logins waiting', async () => {
-  const ends: (() => void)[] = [];
+  const finishers: (() => void)[] = [];
   const silent = Array.from({ length: 20 }, () =>
-    runQueuedLogin({ wantedBy: 'a call', state: 'not queued' }, (giveWay) => {
-      giveWay();
-      return new Promise<void>((end) => void ends.push(end));
+    runQueuedLogin({ wantedBy: 'a call', state: 'not queued' }, (releaseSlot) => {
+      releaseSlot();
+      return new Promise<void>((end) => void finishers.push(end));
     }),
   );
   const refused = Array.from({ length: 40 }, () =>
@@ -44,6 +46,6 @@ test('neither an unresponsive server nor a failed login keeps other logins waiti
   );
   const answers = await Promise.allSettled(refused);
   expect(answers.every(({ status }) => status === 'rejected')).toBe(true);
-  for (const end of ends) end();
+  for (const end of finishers) end();
   await Promise.all(silent);
 });

@@ -19,23 +19,26 @@ let running = 0;
 
 /**
  * Runs a login when a slot is free. Logins for Docker calls go first. The slots limit CPU use, and waiting for a silent server uses no
- * CPU, so a login can call `giveWay` to free its slot early.
+ * CPU, so a login can call `releaseSlot` to free its slot early.
  */
-export async function runQueuedLogin<T>(ticket: LoginTicket, login: (giveWay: () => void) => Promise<T>): Promise<T> {
+export async function runQueuedLogin<T>(
+  ticket: LoginTicket,
+  login: (releaseSlot: () => void) => Promise<T>,
+): Promise<T> {
   ticket.state = 'queued';
   await new Promise<void>((begin) => {
     waiting.push({ ticket, begin });
     beginNext();
   });
   ticket.state = 'not queued';
-  let hasTurn = true;
-  const giveWay = () => {
-    if (!hasTurn) return;
-    hasTurn = false;
+  let holdsSlot = true;
+  const releaseSlot = () => {
+    if (!holdsSlot) return;
+    holdsSlot = false;
     running -= 1;
     beginNext();
   };
-  return login(giveWay).finally(giveWay);
+  return login(releaseSlot).finally(releaseSlot);
 }
 
 function beginNext(): void {

@@ -60,27 +60,27 @@ export async function sshLogin(
     refused,
     ticket = { wantedBy: 'a call', state: 'not queued' },
   }: SshLoginOptions,
-  stream: () => Promise<Duplex>,
+  openStream: () => Promise<Duplex>,
 ): Promise<Login> {
-  const known = target.hostKey ?? (await hostKeys.get(target.cluster, target.address));
-  const policy = hostKeyPolicy(known);
+  const knownHostKey = target.hostKey ?? (await hostKeys.get(target.cluster, target.address));
+  const policy = hostKeyPolicy(knownHostKey);
   const key = await privateKey(target.cluster, target.address);
-  const attempt = { target, privateKey: key, hostKey: known };
-  const recentRefusal = refused.standing(attempt);
+  const attempt = { target, privateKey: key, hostKey: knownHostKey };
+  const recentRefusal = refused.errorIfBackingOff(attempt);
   if (recentRefusal !== undefined) throw recentRefusal;
   const { client, hostKey } = await dial({
     target,
     privateKey: key,
     policy,
     deadlines,
-    stream,
-    lastRefusal: refused.last(attempt),
+    openStream,
+    lastRefusal: refused.lastError(attempt),
     ticket,
   }).catch((error: unknown) => {
-    if (error instanceof CkeError) refused.ended(attempt, error);
+    if (error instanceof CkeError) refused.record(attempt, error);
     throw error;
   });
-  refused.ended(attempt, 'accepted');
+  refused.record(attempt, 'accepted');
   rememberHostKey(hostKey);
   if (policy.kind === 'unknown') {
     // Pinned only after a successful login, so that a wrong address in the declaration pins nothing.
@@ -90,28 +90,28 @@ export async function sshLogin(
         client.destroy();
         throw error;
       });
-    const now = hostKeyPolicy(pinned);
-    if (!acceptsHostKey(now, hostKey)) {
+    const pinnedPolicy = hostKeyPolicy(pinned);
+    if (!acceptsHostKey(pinnedPolicy, hostKey)) {
       client.destroy();
-      throw hostKeyChanged(target, { got: fingerprintOf(hostKey), want: describePolicy(now) });
+      throw hostKeyChanged(target, { got: fingerprintOf(hostKey), want: describePolicy(pinnedPolicy) });
     }
   }
   return { client, keyDigest: digest(key), checkedAt: Date.now() };
 }
 
 /**
- * Calls `replaced` if the private key has changed since the login. The check runs in the background, at most once per
+ * Calls `onReplaced` if the private key has changed since the login. The check runs in the background, at most once per
  * `deadlines.keyCheck`. A failure to read the key is ignored.
  */
 export function checkForReplacedKey(
-  live: Login,
+  login: Login,
   { target, deadlines, privateKey }: SshLoginOptions,
-  replaced: () => void,
+  onReplaced: () => void,
 ): void {
-  if (Date.now() - live.checkedAt < deadlines.keyCheck) return;
-  live.checkedAt = Date.now();
+  if (Date.now() - login.checkedAt < deadlines.keyCheck) return;
+  login.checkedAt = Date.now();
   privateKey(target.cluster, target.address)
-    .then((key) => digest(key) !== live.keyDigest && replaced())
+    .then((key) => digest(key) !== login.keyDigest && onReplaced())
     .catch(() => undefined);
 }
 

@@ -75,16 +75,16 @@ export function unusableKey(target: NodeTarget): CkeError {
 }
 
 export function hostKeyChanged(target: NodeTarget, keys: { got: string; want: string }): CkeError {
-  const [shown = ''] = keys.got.split(', ');
-  const accept =
+  const [presentedKey = ''] = keys.got.split(', ');
+  const acceptKeyAdvice =
     target.hostKey === undefined
-      ? `check that its console shows the same key, then: cke-client ssh accept-host-key ${target.name} ${shown}`
+      ? `check that its console shows the same key, then: cke-client ssh accept-host-key ${target.name} ${presentedKey}`
       : 'declare its new key as ssh.host_key';
   return nodeError(target, {
     code: 'NodeHostKeyChanged',
     sentence: 'the host key differs from the known key: the node is quarantined, and nothing was sent to the server',
     ...keys,
-    fix: `find out which machine answers at ${target.address} with ${keys.got}; if ${target.name} was reinstalled, ${accept}`,
+    fix: `find out which machine answers at ${target.address} with ${keys.got}; if ${target.name} was reinstalled, ${acceptKeyAdvice}`,
     remedy: 'never',
   });
 }

@@ -28,7 +28,7 @@ export interface Nodes {
   /** Resolves when any login at this node succeeds, or when the signal aborts the wait. */
   nextLogin(target: NodeTarget, signal: AbortSignal): Promise<void>;
   /** Shortens the pause after refused logins on this cluster's nodes, because an operator may have fixed the cause. */
-  mayBeCured(cluster: string): void;
+  shortenLoginBackoff(cluster: string): void;
   close(): void;
 }
 
@@ -54,8 +54,8 @@ interface CachedConnection {
 
 export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }): Nodes {
   const deadlines = ports.deadlines ?? defaultDeadlines;
-  const refused = createRefusedLogins();
-  const common = { ...ports, deadlines, refused };
+  const refusedLogins = createRefusedLogins();
+  const common = { ...ports, deadlines, refused: refusedLogins };
   const entries = new Map<string, CachedConnection>();
   let sweptAt = 0;
   const bastions = new Map<string, NodeConnection>();
@@ -63,9 +63,10 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
   const bastionOf = (target: NodeTarget): NodeConnection | undefined => {
     if (target.bastion === undefined) return undefined;
     const key = JSON.stringify([target.cluster, target.bastion]);
-    const known = bastions.get(key) ?? createConnection({ ...common, target: bastionTarget(target, target.bastion) });
-    bastions.set(key, known);
-    return known;
+    const connection =
+      bastions.get(key) ?? createConnection({ ...common, target: bastionTarget(target, target.bastion) });
+    bastions.set(key, connection);
+    return connection;
   };
 
   const open = (target: NodeTarget, key: string): CachedConnection => {
@@ -78,12 +79,12 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
   const entryOf = (target: NodeTarget): CachedConnection => {
     const name = `${target.cluster}/${target.name}`;
     const key = keyOfTarget(target);
-    const known = entries.get(name);
-    if (known?.key === key) {
-      known.usedAt = Date.now();
-      return known;
+    const cached = entries.get(name);
+    if (cached?.key === key) {
+      cached.usedAt = Date.now();
+      return cached;
     }
-    if (known) closeEntry(known);
+    if (cached) closeEntry(cached);
     if (Date.now() - sweptAt > sweepMilliseconds) {
       closeUnused(entries);
       sweptAt = Date.now();
@@ -111,16 +112,16 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
     openLocalPort: (target, port) => entryOf(target).connection.openLocalPort(port),
     authorizedKeys({ ssh }, target) {
       const bastion = bastionOf(target);
-      const withKey = (key: string) =>
+      const connectWithKey = (key: string) =>
         createConnection({ ...common, privateKey: async () => key, target, ...(bastion && { bastion }) });
       const file = ssh.authorized_keys_file.replaceAll('%u', target.user);
-      const added = () => refused.mayBeCured(target.cluster);
-      return authorizedKeys({ connection: entryOf(target).connection, withKey, file, added });
+      const onKeyAdded = () => refusedLogins.shortenBackoff(target.cluster);
+      return authorizedKeys({ connection: entryOf(target).connection, connectWithKey, file, onKeyAdded });
     },
     preflight: (declaration, node, pull) =>
       preflightNode({ ...entryOf(nodeTarget(declaration, node)), pull }, { declaration, node }),
     nextLogin: (target, signal) => entryOf(target).connection.nextLogin(signal),
-    mayBeCured: (cluster) => refused.mayBeCured(cluster),
+    shortenLoginBackoff: (cluster) => refusedLogins.shortenBackoff(cluster),
     close() {
       for (const entry of entries.values()) closeEntry(entry);
       for (const bastion of bastions.values()) bastion.close();

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { factScript, parseFacts, type ScriptFacts } from './preflight-facts.ts';
 
-const printed = `system rocky
+const scriptOutput = `system rocky
 like "rhel centos fedora"
 memory 4030412 kB
 swap Filename				Type		Size		Used		Priority
@@ -34,7 +34,7 @@ firewalld-open 6443
 something else`.split('\n');
 
 test('the output of the preflight script is parsed', () => {
-  expect(parseFacts(printed)).toEqual({
+  expect(parseFacts(scriptOutput)).toEqual({
     system: { id: 'rocky', like: ['rhel', 'centos', 'fedora'] },
     memoryKilobytes: 4_030_412,
     freeKilobytes: 64_000_000,
@@ -96,9 +96,10 @@ test.each([
 });
 
 test('Debian’s containerd has its own default directory for CNI programs', () => {
-  const binary = (text: string) => factsWith({ 'usr/bin/containerd': `\0…${text}…\0` }).containerd.cniDirectory;
-  expect(binary('/usr/lib/cni')).toBe('/usr/lib/cni');
-  expect(binary('/opt/cni/bin')).toBeUndefined();
+  const cniDirectoryFor = (text: string) =>
+    factsWith({ 'usr/bin/containerd': `\0…${text}…\0` }).containerd.cniDirectory;
+  expect(cniDirectoryFor('/usr/lib/cni')).toBe('/usr/lib/cni');
+  expect(cniDirectoryFor('/opt/cni/bin')).toBeUndefined();
 });
 
 test.each<[string, Record<string, string>, ScriptFacts['firewalld']]>([

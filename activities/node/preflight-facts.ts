@@ -56,36 +56,36 @@ fi
 
 /** Parses the script's output; unknown lines are ignored. */
 export function parseFacts(lines: string[]): ScriptFacts {
-  const after = (word: string) =>
+  const valuesOf = (word: string) =>
     lines.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
   return {
-    system: { id: unquoted(after('system')[0]), like: unquoted(after('like')[0]).split(' ').filter(Boolean) },
-    memoryKilobytes: after('memory').map((line) => Number.parseInt(line, 10))[0],
-    freeKilobytes: after('disk').map((line) => Number(line.trim().split(/\s+/)[3]))[0],
-    cgroupVersion: after('cgroup').includes('2') ? 2 : 1,
-    swaps: after('swap')
+    system: { id: unquoted(valuesOf('system')[0]), like: unquoted(valuesOf('like')[0]).split(' ').filter(Boolean) },
+    memoryKilobytes: valuesOf('memory').map((line) => Number.parseInt(line, 10))[0],
+    freeKilobytes: valuesOf('disk').map((line) => Number(line.trim().split(/\s+/)[3]))[0],
+    cgroupVersion: valuesOf('cgroup').includes('2') ? 2 : 1,
+    swaps: valuesOf('swap')
       .filter((line) => line.startsWith('/'))
       .map((line) => line.split(/\s+/)[0] ?? ''),
-    listening: after('tcp').flatMap(listeningPort),
-    filesystems: after('filesystem'),
-    settings: Object.fromEntries(after('setting').map((line) => splitOnce(line))),
-    mounts: after('mount').map(mountOf),
-    programs: [...new Set(after('program'))],
-    sockets: after('socket'),
-    cniFiles: after('cni'),
-    containerd: containerdOf(after),
-    firewalld: after('firewalld').includes('on')
-      ? { trusted: after('firewalld-trusted'), open: after('firewalld-open').map(Number) }
+    listening: valuesOf('tcp').flatMap(listeningPort),
+    filesystems: valuesOf('filesystem'),
+    settings: Object.fromEntries(valuesOf('setting').map((line) => splitOnce(line))),
+    mounts: valuesOf('mount').map(mountOf),
+    programs: [...new Set(valuesOf('program'))],
+    sockets: valuesOf('socket'),
+    cniFiles: valuesOf('cni'),
+    containerd: containerdOf(valuesOf),
+    firewalld: valuesOf('firewalld').includes('on')
+      ? { trusted: valuesOf('firewalld-trusted'), open: valuesOf('firewalld-open').map(Number) }
       : 'off',
   };
 }
 
-function containerdOf(after: (word: string) => string[]): ContainerdFacts {
+function containerdOf(valuesOf: (word: string) => string[]): ContainerdFacts {
   return {
-    disabledPlugins: after('containerd-disabled')[0] ?? '[]',
-    cniDirectory: after('containerd-cni')[0],
-    cniPrograms: after('containerd-program'),
-    configuration: after('containerd-configuration').includes('newer') ? 'newer than the process' : 'in force',
+    disabledPlugins: valuesOf('containerd-disabled')[0] ?? '[]',
+    cniDirectory: valuesOf('containerd-cni')[0],
+    cniPrograms: valuesOf('containerd-program'),
+    configuration: valuesOf('containerd-configuration').includes('newer') ? 'newer than the process' : 'in force',
   };
 }
 

@@ -44,8 +44,8 @@ export async function preflightNode(
     },
   });
   const running = await runningComponents(docker, declaration.name);
-  const seen = { ...parseFacts(lines), docker: { state: 'answers', ...facts } as const, clockOffset, running };
-  return lacksOf(seen, requirementsOf(declaration, node)).map(lackText);
+  const nodeFacts = { ...parseFacts(lines), docker: { state: 'answers', ...facts } as const, clockOffset, running };
+  return lacksOf(nodeFacts, requirementsOf(declaration, node)).map(lackText);
 }
 
 /** Names of this cluster's running containers. */

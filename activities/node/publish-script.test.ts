@@ -8,8 +8,8 @@ import { detectedResolvConfComment } from '../../cluster/components/kubelet-conf
 import { parseDamage } from './damage.ts';
 import { publishScript } from './publish-script.ts';
 
-const resolved = '/run/systemd/resolve/resolv.conf';
-const stub = 'nameserver 127.0.0.53\noptions edns0 trust-ad\nsearch .\n';
+const systemdResolvConfPath = '/run/systemd/resolve/resolv.conf';
+const stubResolvConf = 'nameserver 127.0.0.53\noptions edns0 trust-ad\nsearch .\n';
 
 let root: string;
 beforeEach(() => {
@@ -18,7 +18,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 /** Runs the script on a node whose kubelet was installed with this configuration. */
-async function lookAt(node: { resolvConf: string; configuration: string }) {
+async function runScript(node: { resolvConf: string; configuration: string }) {
   writeFileSync(join(root, 'resolv.conf'), node.resolvConf);
   const set = join(root, 'host/etc/kubernetes/.sets/kubelet');
   mkdirSync(join(set, '..gen-1/kubelet'), { recursive: true });
@@ -39,8 +39,8 @@ async function lookAt(node: { resolvConf: string; configuration: string }) {
 
 describe('finding the file that lists the node’s upstream resolvers', () => {
   test.each([
-    ['with systemd-resolved, the script picks that service’s file', stub, resolved],
-    ['comments in /etc/resolv.conf are ignored', `# 127.0.0.53 is the stub\n${stub}`, resolved],
+    ['with systemd-resolved, the script picks that service’s file', stubResolvConf, systemdResolvConfPath],
+    ['comments in /etc/resolv.conf are ignored', `# 127.0.0.53 is the stub\n${stubResolvConf}`, systemdResolvConfPath],
     [
       'without systemd-resolved, the script picks /etc/resolv.conf',
       'nameserver 10.0.0.2\nnameserver 10.0.0.3\n',
@@ -48,38 +48,43 @@ describe('finding the file that lists the node’s upstream resolvers', () => {
     ],
     [
       'with another resolver next to the stub, the script picks /etc/resolv.conf',
-      `${stub}nameserver 10.0.0.2\n`,
+      `${stubResolvConf}nameserver 10.0.0.2\n`,
       '/etc/resolv.conf',
     ],
     ['without any resolver, the script picks /etc/resolv.conf', 'search example.com\n', '/etc/resolv.conf'],
   ])('%s', async (_, resolvConf, expected) => {
-    expect((await lookAt({ resolvConf, configuration: '' })).resolvers).toBe(expected);
+    expect((await runScript({ resolvConf, configuration: '' })).resolvers).toBe(expected);
   });
 });
 
 describe('resolvConf in the kubelet’s configuration', () => {
-  const plain = 'nameserver 10.0.0.2\n';
-  const named = `kind: KubeletConfiguration\nresolvConf: ${resolved} ${detectedResolvConfComment}\n`;
-  const unfit = [{ set: 'kubelet', path: 'kubelet/config.yml', what: 'resolvers' }];
+  const plainResolvConf = 'nameserver 10.0.0.2\n';
+  const systemdKubeletConfig = `kind: KubeletConfiguration\nresolvConf: ${systemdResolvConfPath} ${detectedResolvConfComment}\n`;
+  const resolverDamage = [{ set: 'kubelet', path: 'kubelet/config.yml', what: 'resolvers' }];
   test.each([
     [
       'is reported as damage if it is unset and the node uses systemd-resolved',
-      stub,
+      stubResolvConf,
       'kind: KubeletConfiguration\n',
-      unfit,
+      resolverDamage,
     ],
     [
       'is accepted if it is unset, as before resolver detection, and /etc/resolv.conf lists the resolvers',
-      plain,
+      plainResolvConf,
       'kind: KubeletConfiguration\n',
       [],
     ],
-    ['is accepted if it was written for systemd-resolved, which is running', stub, named, []],
-    ['is reported as damage if it was written for systemd-resolved, which is now off', plain, named, unfit],
-    ['is accepted if the user names a file', stub, 'resolvConf: /etc/pods-resolv.conf\n', []],
-    ['is accepted if the user names the stub file with a flag', stub, 'resolvConf: "/etc/resolv.conf"\n', []],
-    ['is accepted if the user sets an empty value', stub, 'resolvConf: ""\n', []],
+    ['is accepted if it was written for systemd-resolved, which is running', stubResolvConf, systemdKubeletConfig, []],
+    [
+      'is reported as damage if it was written for systemd-resolved, which is now off',
+      plainResolvConf,
+      systemdKubeletConfig,
+      resolverDamage,
+    ],
+    ['is accepted if the user names a file', stubResolvConf, 'resolvConf: /etc/pods-resolv.conf\n', []],
+    ['is accepted if the user names the stub file with a flag', stubResolvConf, 'resolvConf: "/etc/resolv.conf"\n', []],
+    ['is accepted if the user sets an empty value', stubResolvConf, 'resolvConf: ""\n', []],
   ])('%s', async (_, resolvConf, configuration, expected) => {
-    expect((await lookAt({ resolvConf, configuration })).damage).toEqual(expected);
+    expect((await runScript({ resolvConf, configuration })).damage).toEqual(expected);
   });
 });

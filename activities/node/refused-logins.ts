@@ -23,19 +23,19 @@ export interface Attempt {
 /** Remembers refused logins. All connections of a worker share this state, because sshd counts penalties per client address. */
 export interface RefusedLogins {
   /** Returns the error of the last attempt at the same login, if that attempt was refused. */
-  last: (attempt: Attempt) => CkeError | undefined;
+  lastError: (attempt: Attempt) => CkeError | undefined;
   /**
    * If it is too early to retry the same login, returns the last refusal's error. If the private key or the expected host key has
    * changed, a retry is allowed immediately.
    */
-  standing: (attempt: Attempt) => CkeError | undefined;
+  errorIfBackingOff: (attempt: Attempt) => CkeError | undefined;
   /** Records the result of a login. */
-  ended: (attempt: Attempt, how: 'accepted' | CkeError) => void;
+  record: (attempt: Attempt, result: 'accepted' | CkeError) => void;
   /**
    * Shortens the pause for this cluster's refused logins, because an operator may have fixed the cause. A retry then waits only until all
    * but one of sshd's penalties have expired.
    */
-  mayBeCured: (cluster: string) => void;
+  shortenBackoff: (cluster: string) => void;
 }
 
 interface Server {
@@ -70,24 +70,24 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
   };
 
   return {
-    last: (attempt) => find(attempt)?.refusal.error,
-    standing(attempt) {
+    lastError: (attempt) => find(attempt)?.refusal.error,
+    errorIfBackingOff(attempt) {
       const found = find(attempt);
       if (found === undefined) return undefined;
       const { server, refusal } = found;
       // If this attempt is refused too, at most two penalties are outstanding. That leaves room for one failed login by a person before
       // sshd blocks the address.
-      const due =
+      const retryAt =
         refusal.cure === 'possible'
           ? server.penalisedUntil - penaltyMilliseconds
           : server.refusedAt + pauseMilliseconds;
-      return now() < due ? refusal.error : undefined;
+      return now() < retryAt ? refusal.error : undefined;
     },
-    ended(attempt, how) {
+    record(attempt, result) {
       const { target } = attempt;
-      if (how === 'accepted') return void servers.get(addressOf(target))?.refusals.delete(userKeyOf(target));
+      if (result === 'accepted') return void servers.get(addressOf(target))?.refusals.delete(userKeyOf(target));
       // If the bastion refused the login, the refusal is recorded for the bastion's address, not for this node.
-      if (how.complaint.node !== target.name || !isLoginRefusal(how)) return;
+      if (result.complaint.node !== target.name || !isLoginRefusal(result)) return;
       const server = servers.get(addressOf(target)) ?? { refusedAt: 0, penalisedUntil: 0, refusals: new Map() };
       servers.set(addressOf(target), server);
       server.refusedAt = now();
@@ -95,11 +95,11 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
       server.refusals.set(userKeyOf(target), {
         cluster: target.cluster,
         digest: digestOf(attempt),
-        error: how,
+        error: result,
         cure: 'none known',
       });
     },
-    mayBeCured(cluster) {
+    shortenBackoff(cluster) {
       for (const { refusals } of servers.values())
         for (const refusal of refusals.values()) if (refusal.cluster === cluster) refusal.cure = 'possible';
     },

@@ -42,11 +42,11 @@ export async function openRootShell(options: SshLoginOptions): Promise<RootShell
   });
   // Avoid an unhandled rejection. If the connection breaks during a command, `run` reports the error.
   broken.catch(() => undefined);
-  const become = target.user === 'root' ? '' : 'sudo -n ';
+  const sudoPrefix = target.user === 'root' ? '' : 'sudo -n ';
   const shell: RootShell = {
     async run(command) {
-      const line = `${become}sh -c ${shellWord(environment + command)}`;
-      const ended = new Promise<ShellResult>((resolve, reject) => {
+      const line = `${sudoPrefix}sh -c ${shellWord(environment + command)}`;
+      const result = new Promise<ShellResult>((resolve, reject) => {
         client.exec(line, (error, channel) => {
           if (error) return reject(error);
           const chunks: Buffer[] = [];
@@ -57,7 +57,7 @@ export async function openRootShell(options: SshLoginOptions): Promise<RootShell
           channel.on('close', () => resolve({ exitCode, output: Buffer.concat(chunks).toString() }));
         });
       });
-      return awaitWithTimeout(commandMilliseconds, Promise.race([ended, broken])).catch((error: unknown) => {
+      return awaitWithTimeout(commandMilliseconds, Promise.race([result, broken])).catch((error: unknown) => {
         throw unreachable(target, asError(error).message);
       });
     },
@@ -69,13 +69,13 @@ export async function openRootShell(options: SshLoginOptions): Promise<RootShell
   const { exitCode, output } = await shell.run('true');
   if (exitCode === 0) return shell;
   shell.close();
-  const isMissing = exitCode === 127;
+  const isSudoMissing = exitCode === 127;
   throw nodeError(target, {
     code: 'PreflightFailed',
     sentence: `user ${target.user} cannot become root`,
     got: output,
     want: 'sudo without a password, or user root',
-    fix: `as root on ${target.name}: ${isMissing ? 'install the package sudo, then: ' : ''}echo '${target.user} ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/cke`,
+    fix: `as root on ${target.name}: ${isSudoMissing ? 'install the package sudo, then: ' : ''}echo '${target.user} ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/cke`,
     remedy: 'never',
   });
 }

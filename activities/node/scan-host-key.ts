@@ -10,7 +10,7 @@ const timeoutMilliseconds = 3_000;
  */
 export function scanHostKey({ address, port }: { address: string; port: number }): Promise<string | undefined> {
   const client = new Client();
-  const shown = new Promise<string | undefined>((resolve) => {
+  const fingerprint = new Promise<string | undefined>((resolve) => {
     const timer = setTimeout(() => resolve(undefined), timeoutMilliseconds);
     const end = () => {
       clearTimeout(timer);
@@ -28,5 +28,5 @@ export function scanHostKey({ address, port }: { address: string; port: number }
       },
     });
   });
-  return shown.finally(() => client.destroy());
+  return fingerprint.finally(() => client.destroy());
 }

@@ -13,25 +13,25 @@ function containerOf(declaration: Declaration, component: Component): ContainerS
   return componentSpec({ declaration, node, component, membership: { start: 'settled', directory: 'm-1' } }).container;
 }
 
-const plain = accepted(document(withKms));
-const auditing = (path: string, more = '') =>
+const kmsDeclaration = accepted(document(withKms));
+const withAuditLog = (path: string, extraOptions = '') =>
   accepted(
     document(
       options(
         'kube-api',
-        `audit_log_enabled: true, audit_log_policy: "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: None}]}", audit_log_path: "${path}"${more}`,
+        `audit_log_enabled: true, audit_log_policy: "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: None}]}", audit_log_path: "${path}"${extraOptions}`,
       ),
     ),
   );
-const labelled = (binds: string[]) => binds.filter((bind) => /[:,]z(,|$)/iu.test(bind));
+const labelledBinds = (binds: string[]) => binds.filter((bind) => /[:,]z(,|$)/iu.test(bind));
 
 test('the file container sets a shared SELinux label on our files and etcd’s data, for all containers that read them', () => {
-  const directories = [etcdVolume(plain)];
+  const directories = [etcdVolume(kmsDeclaration)];
   const { HostConfig } = fileContainerRequest({ image: 'haproxy:3', cluster: 'demo', directories });
-  const sources = labelled(HostConfig?.Binds ?? []).map((bind) => bind.split(':')[0]);
+  const sources = labelledBinds(HostConfig?.Binds ?? []).map((bind) => bind.split(':')[0]);
   expect(sources).toEqual(['/etc/kubernetes', '/etc/etcd', '/etc/rivers', '/etc/cni/net.d', '/var/lib/etcd-cke']);
   const confined = components
-    .map((component) => containerOf(plain, component))
+    .map((component) => containerOf(kmsDeclaration, component))
     .filter(({ privilege }) => privilege === 'none');
   const required = confined.flatMap(({ mounts }) => mounts.filter(({ source_kind }) => source_kind === 'required'));
   const isLabelled = (path: string) => sources.some((source) => `${path}/`.startsWith(`${source}/`));
@@ -39,26 +39,26 @@ test('the file container sets a shared SELinux label on our files and etcd’s d
 });
 
 test.each<[string, Declaration, Component, string[]]>([
-  ['labels the socket of vault-kms', plain, 'vault-kms', ['/run/cke-kms:/run/cke-kms:rw,z']],
+  ['labels the socket of vault-kms', kmsDeclaration, 'vault-kms', ['/run/cke-kms:/run/cke-kms:rw,z']],
   [
     'labels the directory of an audit log',
-    auditing('/var/log/kube/audit.log'),
+    withAuditLog('/var/log/kube/audit.log'),
     'kube-apiserver',
     ['/var/log/kube:/var/log/kube:rw,z'],
   ],
-  ['does not label the system’s log directory', auditing('/var/log/audit.log'), 'kube-apiserver', []],
+  ['does not label the system’s log directory', withAuditLog('/var/log/audit.log'), 'kube-apiserver', []],
   [
     'labels a user’s bind mount only as declared',
-    auditing(
+    withAuditLog(
       '-',
       ', extra_binds: [{source: /srv/a, destination: /a}, {source: /srv/b, destination: /b, selinux_label: Z}]',
     ),
     'kube-apiserver',
     ['/srv/b:/b:rw,Z'],
   ],
-  ['labels nothing for the kubelet, which is privileged and so not confined', plain, 'kubelet', []],
-  ['labels nothing for kube-proxy, which is also privileged', plain, 'kube-proxy', []],
+  ['labels nothing for the kubelet, which is privileged and so not confined', kmsDeclaration, 'kubelet', []],
+  ['labels nothing for kube-proxy, which is also privileged', kmsDeclaration, 'kube-proxy', []],
 ])('Docker with selinux-enabled %s', (_, declaration, component, binds) => {
   const { HostConfig } = containerRequest(containerOf(declaration, component), {});
-  expect(labelled(HostConfig?.Binds ?? [])).toEqual(binds);
+  expect(labelledBinds(HostConfig?.Binds ?? [])).toEqual(binds);
 });

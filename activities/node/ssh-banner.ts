@@ -18,9 +18,9 @@ export async function openAndAwaitBanner(
   const stream = await open();
   if (await sendsDataWithin(stream, bannerWaitMilliseconds)) return stream;
   stream.write('SSH-2.0-cke\r\n');
-  const answers = await sendsDataWithin(stream, deadlines.handshake);
+  const hasAnswered = await sendsDataWithin(stream, deadlines.handshake);
   stream.destroy();
-  if (answers) return open();
+  if (hasAnswered) return open();
   // Use ssh2's wording, so that the operator sees the same error whether this check or the login times out.
   throw unreachable(target, 'Timed out while waiting for handshake');
 }

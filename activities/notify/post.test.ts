@@ -6,7 +6,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import { postWebhook, signatureOf, type Delivery } from './post.ts';
 
-interface Heard {
+interface ReceivedRequest {
   method: string | undefined;
   headers: IncomingMessage['headers'];
   body: string;
@@ -20,21 +20,21 @@ afterEach(() => {
   }
 });
 
-/** Starts a real local server that responds with `answer`, and records the requests. */
-async function receiver(answer: RequestListener, tls?: { key: string; cert: string }) {
-  const heard: Heard[] = [];
+/** Starts a real local server that responds with `handler`, and records the requests. */
+async function startReceiver(handler: RequestListener, tls?: { key: string; cert: string }) {
+  const requests: ReceivedRequest[] = [];
   const listener: RequestListener = (request, response) => {
     let body = '';
     request.on('data', (chunk: Buffer) => (body += chunk.toString()));
     request.on('end', () => {
-      heard.push({ method: request.method, headers: request.headers, body });
-      answer(request, response);
+      requests.push({ method: request.method, headers: request.headers, body });
+      handler(request, response);
     });
   };
   const server = tls === undefined ? createServer(listener) : createTlsServer(tls, listener);
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return { heard, port: (server.address() as AddressInfo).port };
+  return { heard: requests, port: (server.address() as AddressInfo).port };
 }
 
 /** Creates a self-signed certificate for `name`, which only the test trusts. */
@@ -61,14 +61,14 @@ function testCertificate(name: string): { key: string; cert: string } {
 }
 
 const ok: RequestListener = (_request, response) => response.end('thanks');
-const delivery = (url: string, more: Partial<Delivery> = {}): Delivery => ({
+const delivery = (url: string, overrides: Partial<Delivery> = {}): Delivery => ({
   name: 'chat',
   url,
   id: 'delivery-1',
   event: 'blocked',
   body: '{"cluster":"prod"}',
   now: 1_767_225_600_000,
-  ...more,
+  ...overrides,
 });
 const complaintOf = (call: Promise<void>) =>
   call.then(
@@ -81,7 +81,7 @@ const complaintOf = (call: Promise<void>) =>
 
 describe('delivery to a webhook receiver', () => {
   test('the receiver gets a JSON POST with the event, a stable delivery id and a verifiable signature', async () => {
-    const { heard, port } = await receiver(ok);
+    const { heard, port } = await startReceiver(ok);
     await postWebhook(delivery(`http://127.0.0.1:${port}/hook`, { signingKey: 'shared' }));
     const [call] = heard;
     expect(call).toMatchObject({ method: 'POST', body: '{"cluster":"prod"}' });
@@ -95,14 +95,14 @@ describe('delivery to a webhook receiver', () => {
   });
 
   test('no signature is sent without a signing key', async () => {
-    const { heard, port } = await receiver(ok);
+    const { heard, port } = await startReceiver(ok);
     await postWebhook(delivery(`http://127.0.0.1:${port}/`));
     expect(heard[0]?.headers['cke-signature']).toBeUndefined();
   });
 
   test('TLS is verified', async () => {
     const pair = testCertificate('localhost');
-    const { heard, port } = await receiver(ok, pair);
+    const { heard, port } = await startReceiver(ok, pair);
     expect(await complaintOf(postWebhook(delivery(`https://localhost:${port}/`)))).toMatch(
       /retry: .* could not be called: (DEPTH_ZERO_)?SELF_SIGNED/,
     );
@@ -160,8 +160,8 @@ describe('delivery fails with a clear error when the receiver', () => {
     ['never answers', () => undefined, 'retry: the webhook chat could not be called: no answer within 5 s'],
   ])(
     '%s',
-    async (_case, answer, because) => {
-      const { heard, port } = await receiver(answer);
+    async (_case, handler, because) => {
+      const { heard, port } = await startReceiver(handler);
       expect(await complaintOf(postWebhook(delivery(`http://127.0.0.1:${port}/hook-with-token`)))).toContain(because);
       expect(heard).toHaveLength(1);
     },

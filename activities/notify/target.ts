@@ -28,10 +28,10 @@ export async function webhookTarget(name: string, text: string): Promise<Webhook
   const [first] = addresses;
   if (first === undefined) throw unresolvedHostError(name, host);
   const ranges = addresses.map(({ address }) => rangeOf(address));
-  const bad = ranges.find((range) =>
+  const deniedRange = ranges.find((range) =>
     ['linkLocal', 'multicast', 'unspecified', 'broadcast', 'metadata'].includes(range),
   );
-  if (bad !== undefined) throw deniedTargetError(name, `${host} is in the ${bad} address range`);
+  if (deniedRange !== undefined) throw deniedTargetError(name, `${host} is in the ${deniedRange} address range`);
   const isLocal = ranges.every((range) => range === 'loopback');
   if (url.protocol !== 'https:' && !(url.protocol === 'http:' && isLocal))
     throw deniedTargetError(name, `${url.protocol}//${host} is not https`);

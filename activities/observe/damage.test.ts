@@ -14,11 +14,11 @@ const spec: Pick<ComponentSpec, 'component' | 'root' | 'files'> = {
   ],
 };
 
-async function said(lines: string, present: 'garbage' | 'missing' = 'garbage') {
+async function damageMessage(lines: string, fileState: 'garbage' | 'missing' = 'garbage') {
   const found = await explainDamage({
     damage: parseDamage(lines),
     specs: { 'kube-scheduler': spec as ComponentSpec },
-    read: async () => (present === 'missing' ? undefined : Buffer.from('-----BEGIN CERT')),
+    read: async () => (fileState === 'missing' ? undefined : Buffer.from('-----BEGIN CERT')),
     authorityBundle: async () => '',
     now: new Date('2026-11-01T00:00:00Z'),
   });
@@ -53,24 +53,24 @@ test.each([
     'scheduler/scheduler.key has mode 644, owner 0:0',
   ],
 ])('the message for the operator describes %s', async (_, line, sentence) => {
-  expect(await said(`kube-scheduler\t${line}\n`)).toBe(sentence);
+  expect(await damageMessage(`kube-scheduler\t${line}\n`)).toBe(sentence);
 });
 
 test('a deleted certificate is reported as missing', async () => {
-  expect(await said('kube-scheduler\tscheduler/scheduler.crt\tcontent\n', 'missing')).toBe(
+  expect(await damageMessage('kube-scheduler\tscheduler/scheduler.crt\tcontent\n', 'missing')).toBe(
     'scheduler/scheduler.crt is missing',
   );
 });
 
 test('when both key and certificate have changed, only the certificate gets a detailed reason', async () => {
   const lines = ['crt', 'key'].map((name) => `kube-scheduler\tscheduler/scheduler.${name}\tcontent\n`);
-  expect(await said(lines.join(''))).toBe(
+  expect(await damageMessage(lines.join(''))).toBe(
     'scheduler/scheduler.crt is no certificate, or part of one, scheduler/scheduler.key was changed',
   );
 });
 
 test('damage to another component’s files is not reported for this component', async () => {
-  expect(await said('kubelet\tpki/kubelet.crt\tcontent\n')).toBeUndefined();
+  expect(await damageMessage('kubelet\tpki/kubelet.crt\tcontent\n')).toBeUndefined();
 });
 
 test('a kubelet configuration that points to the wrong resolver file is reported', async () => {

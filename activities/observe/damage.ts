@@ -19,10 +19,10 @@ interface DamageContext {
 /** Describes damaged files, in one sentence per component. Reads certificates from the node, but never private keys. */
 export async function explainDamage(context: DamageContext): Promise<Partial<Record<Component, string>>> {
   const { damage, specs } = context;
-  const found = Object.groupBy(damage, ({ set }) => set);
+  const damageBySet = Object.groupBy(damage, ({ set }) => set);
   const sentences = Object.values(specs).map(async (spec) => {
-    const ours = found[spec.component] ?? [];
-    const texts = await Promise.all(ours.map((one) => explainFile(one, spec, context)));
+    const damagedFiles = damageBySet[spec.component] ?? [];
+    const texts = await Promise.all(damagedFiles.map((one) => explainFile(one, spec, context)));
     const rest = texts.length > 2 ? `, and ${texts.length - 2} more files` : '';
     return [spec.component, texts.slice(0, 2).join(', ') + rest] as const;
   });
@@ -36,8 +36,8 @@ async function explainFile({ path, what }: Damage, spec: ComponentSpec, context:
   if (file?.content === 'certificate') {
     const link = `${spec.root}/${path}`;
     // An installed file is a symlink into `..data`, so read the link's target. If a file has replaced the link, read that file.
-    const place = what === 'link' ? link : `${spec.root}/.sets/${spec.component}/..data/${path}`;
-    const verdict = await explainCertificate({ ...file, path: place }, what, context);
+    const pathToRead = what === 'link' ? link : `${spec.root}/.sets/${spec.component}/..data/${path}`;
+    const verdict = await explainCertificate({ ...file, path: pathToRead }, what, context);
     return `${path} ${verdict}`;
   }
   if (what === 'link') return `${path} is not the file that was installed`;
@@ -68,8 +68,8 @@ async function explainCertificate(
   if (leaf.validToDate < now) return `has expired at ${leaf.validToDate.toISOString()}`;
   if (leaf.validFromDate > now) return `is not valid before ${leaf.validFromDate.toISOString()}`;
   const bundle = await authorityBundle(certificate.authority);
-  const ours = bundle.split(/(?<=-----END CERTIFICATE-----)/u).some((pem) => isIssuedBy(leaf, pem));
-  if (!ours) return `was not issued by the ${certificate.authority} CA`;
+  const isIssuedByOurCa = bundle.split(/(?<=-----END CERTIFICATE-----)/u).some((pem) => isIssuedBy(leaf, pem));
+  if (!isIssuedByOurCa) return `was not issued by the ${certificate.authority} CA`;
   const [difference] = differencesFromRequest({ certificate: bytes.toString() }, certificate);
   if (difference !== undefined) return `names others than it should: ${difference}`;
   return what === 'link' ? 'is not the file that was installed' : 'is not the certificate that was installed';

@@ -10,24 +10,43 @@ import { explainDamage } from './damage.ts';
 import { certificate } from './testing/scheduler-certificate.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-damaged-'));
-const at = (name: string) => join(directory, name);
+const pathOf = (name: string) => join(directory, name);
 const day = 86_400_000;
 
 const files = certificatePair('/etc/kubernetes/scheduler/scheduler', certificate);
 const spec = { component: 'kube-scheduler', root: '/etc/kubernetes', files } as ComponentSpec;
 
 beforeAll(async () => {
-  const key = (name: string) => ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', at(name)];
-  const make = (name: string, subject: string, ...more: string[]) =>
-    run('openssl', ['req', '-x509', ...key(`${name}.key`), '-subj', subject, '-days', '30', '-out', at(name), ...more]);
-  const leaf = (name: string, { by, names, user }: { by: string; names: string; user: string }) =>
-    make(
+  const newKeyArgs = (name: string) => [
+    '-newkey',
+    'ec',
+    '-pkeyopt',
+    'ec_paramgen_curve:P-256',
+    '-nodes',
+    '-keyout',
+    pathOf(name),
+  ];
+  const createCertificate = (name: string, subject: string, ...extraArgs: string[]) =>
+    run('openssl', [
+      'req',
+      '-x509',
+      ...newKeyArgs(`${name}.key`),
+      '-subj',
+      subject,
+      '-days',
+      '30',
+      '-out',
+      pathOf(name),
+      ...extraArgs,
+    ]);
+  const issueLeaf = (name: string, { by, names, user }: { by: string; names: string; user: string }) =>
+    createCertificate(
       name,
       `/CN=${user}/O=system:kube-scheduler`,
       '-CA',
-      at(by),
+      pathOf(by),
       '-CAkey',
-      at(`${by}.key`),
+      pathOf(`${by}.key`),
       '-addext',
       `subjectAltName=${names}`,
       '-addext',
@@ -35,22 +54,22 @@ beforeAll(async () => {
       '-addext',
       'basicConstraints=CA:FALSE',
     );
-  const right = { by: 'ca', names: 'DNS:localhost,IP:127.0.0.1', user: 'system:kube-scheduler' };
-  for (const name of ['ca', 'other-ca']) await make(name, '/CN=kubernetes CA');
-  await leaf('right', right);
-  await leaf('names', { ...right, names: 'DNS:localhost,IP:10.0.0.66' });
-  await leaf('user', { ...right, user: 'system:masters' });
-  await leaf('stranger', { ...right, by: 'other-ca' });
+  const validLeaf = { by: 'ca', names: 'DNS:localhost,IP:127.0.0.1', user: 'system:kube-scheduler' };
+  for (const name of ['ca', 'other-ca']) await createCertificate(name, '/CN=kubernetes CA');
+  await issueLeaf('right', validLeaf);
+  await issueLeaf('names', { ...validLeaf, names: 'DNS:localhost,IP:10.0.0.66' });
+  await issueLeaf('user', { ...validLeaf, user: 'system:masters' });
+  await issueLeaf('stranger', { ...validLeaf, by: 'other-ca' });
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Returns the damage message if the certificate `name` has replaced the installed one, and is checked `days` from now. */
-async function verdict(name: string, days = 1): Promise<string | undefined> {
+async function damageMessage(name: string, days = 1): Promise<string | undefined> {
   const found = await explainDamage({
     damage: parseDamage('kube-scheduler\tscheduler/scheduler.crt\tcontent\n'),
     specs: { 'kube-scheduler': spec },
-    read: async () => readFileSync(at(name)),
-    authorityBundle: async () => readFileSync(at('ca'), 'utf8'),
+    read: async () => readFileSync(pathOf(name)),
+    authorityBundle: async () => readFileSync(pathOf('ca'), 'utf8'),
     now: new Date(Date.now() + days * day),
   });
   return found['kube-scheduler']?.replace('scheduler/scheduler.crt ', '');
@@ -65,8 +84,8 @@ test.each([
   ],
   ['a foreign issuer that has the same name as our CA', 'stranger', /^was not issued by the kubernetes CA$/],
   ['valid contents, but not the installed one', 'right', /^is not the certificate that was/],
-])('the message for the operator describes a certificate with %s', async (_, name, says) => {
-  expect(await verdict(name)).toMatch(says);
+])('the message for the operator describes a certificate with %s', async (_, name, expected) => {
+  expect(await damageMessage(name)).toMatch(expected);
 });
 
 test.each([
@@ -74,7 +93,7 @@ test.each([
   [-1, /^is not valid before /],
 ])(
   'a 30-day certificate that is checked %i days from now is reported as outside its validity period',
-  async (days, says) => {
-    expect(await verdict('right', days)).toMatch(says);
+  async (days, expected) => {
+    expect(await damageMessage('right', days)).toMatch(expected);
   },
 );

@@ -17,11 +17,11 @@ test.each<[version: string, look: ObserveOptions, told: string | undefined]>([
   ['1.35.12', { upgrades: 'judged' }, undefined],
 ])(
   'Kubernetes %s, observed with %j: a node’s cgroup version is reported only if an upgrade depends on it',
-  async (version, look, told) => {
+  async (version, options, expected) => {
     const declaration = accepted(document({ x: `kubernetes_version: ${version}` }));
-    const observation = await observeCluster(ports, declaration, look);
+    const observation = await observeCluster(ports, declaration, options);
     const [node] = viewCluster({ declaration, revision: 1, observation }).nodes;
     expect(node).toMatchObject({ reachable: 'yes' });
-    expect(node?.cgroupVersion).toBe(told);
+    expect(node?.cgroupVersion).toBe(expected);
   },
 );

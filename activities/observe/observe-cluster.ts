@@ -59,15 +59,19 @@ export async function observeCluster(
   const needsCgroupVersion =
     upgrades === 'judged' && kubernetesMinorFacts(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = needsCgroupVersion ? 'asked for' : 'not asked for';
-  const ask = nodeObserver(ports, { declaration, records, fileCheck: files, cgroups }, health);
-  const look = (node: NodeDeclaration) => lookAtNode({ declaration, node, records }, () => ask(node));
+  const queryNode = nodeObserver(ports, { declaration, records, fileCheck: files, cgroups }, health);
+  const observeByPolicy = (node: NodeDeclaration) => lookAtNode({ declaration, node, records }, () => queryNode(node));
   // Await all promises together. Otherwise a rejection, for example when Vault is sealed, could go unhandled and end this process.
   const [nodes, departing, seenEtcd, seenKubernetes] = await Promise.all([
-    mapWithConcurrency(declaration.nodes, maxConcurrentNodes, async (node) => [node.name, await look(node)] as const),
+    mapWithConcurrency(
+      declaration.nodes,
+      maxConcurrentNodes,
+      async (node) => [node.name, await observeByPolicy(node)] as const,
+    ),
     mapWithConcurrency(
       departed,
       maxConcurrentNodes,
-      async (node) => [node.name, { node, seen: await ask(node) }] as const,
+      async (node) => [node.name, { node, seen: await queryNode(node) }] as const,
     ),
     etcd,
     kubernetes,
@@ -98,10 +102,10 @@ export function observeWorkerNodes(
   const records: ClusterRecords = { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {} };
   const etcd = Promise.resolve({ state: 'unobservable', because: 'it was not asked' } as const);
   const health = healthSource({ ports, declaration, etcd, servers: new Map() });
-  const ask = nodeObserver(ports, { declaration, records, fileCheck: 'check when due' }, health);
+  const queryNode = nodeObserver(ports, { declaration, records, fileCheck: 'check when due' }, health);
   return mapWithConcurrency(nodes, maxConcurrentNodes, async (node) => [
     node,
-    await lookAtNode({ declaration, node, records }, () => ask(node)),
+    await lookAtNode({ declaration, node, records }, () => queryNode(node)),
   ]);
 }
 
@@ -130,14 +134,14 @@ interface EtcdInput extends Required<Pick<ObserveOptions, 'upgrades'>> {
 
 async function observeEtcdOf({ ports, declaration, records, upgrades }: EtcdInput): Promise<EtcdObservation> {
   if (records.etcd.state === 'never') return { state: 'unobservable', because: 'it was never bootstrapped' };
-  const reach = {
+  const etcdAccess = {
     cluster: declaration.name,
     nodes: etcdNodes(declaration, records),
     credentials: await ports.credentials.etcd(declaration),
     knownMembers: knownMembersOf(records.etcd),
   };
-  const seen = await ports.etcd.observe(reach);
-  return upgrades === 'judged' ? ports.etcd.withDataVersions(reach, seen) : seen;
+  const seen = await ports.etcd.observe(etcdAccess);
+  return upgrades === 'judged' ? ports.etcd.withDataVersions(etcdAccess, seen) : seen;
 }
 
 type ServerProbes = Map<string, Promise<Health>>;
@@ -149,7 +153,7 @@ function apiServerProbes(ports: ObservePorts, declaration: Declaration): ServerP
   };
   const probes: ServerProbes = new Map(controlPlanes(declaration).map((node) => [node.name, probe(node)]));
   // Mark the promises as handled. They are awaited one after the other, so a probe may fail before it is awaited.
-  for (const answer of probes.values()) answer.catch(() => undefined);
+  for (const pending of probes.values()) pending.catch(() => undefined);
   return probes;
 }
 

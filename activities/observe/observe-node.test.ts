@@ -12,7 +12,7 @@ nodes: [{ address: 10.0.0.11, user: cke, control_plane: true }]
 
 const unused = () => Promise.reject(new Error('not asked for'));
 
-function declared() {
+function parseFixture() {
   const parsing = parseDeclaration(text);
   if (parsing.outcome !== 'accepted') throw new Error(JSON.stringify(parsing.problems));
   const { declaration } = parsing;
@@ -22,15 +22,15 @@ function declared() {
 }
 
 async function preflightWith(cluster: string) {
-  const { declaration, node } = declared();
-  const files = {
+  const { declaration, node } = parseFixture();
+  const fileContainer = {
     id: 'f1',
     name: 'cke-files',
     image: 'x',
     labels: { 'cke.cluster': cluster },
     state: 'exited' as const,
   };
-  const docker: Partial<NodeDocker> = { list: () => Promise.resolve([{ ...files, upSeconds: 0 }]) };
+  const docker: Partial<NodeDocker> = { list: () => Promise.resolve([{ ...fileContainer, upSeconds: 0 }]) };
   const seen = await observeNode({
     declaration,
     node,
@@ -55,15 +55,15 @@ test.each([
 );
 
 /** Returns how many of 200 nodes have their files checked, `endedSeconds` seconds after the previous check. */
-async function checkedAfter(endedSeconds: number): Promise<number> {
-  const { declaration, node } = declared();
+async function countCheckedAfter(endedSeconds: number): Promise<number> {
+  const { declaration, node } = parseFixture();
   const listed = { id: 'f1', name: 'cke-files', image: 'x', labels: {}, state: 'exited' as const, upSeconds: 0 };
   let checked = 0;
   const check = async () => {
     checked += 1;
     return [];
   };
-  const looks = Array.from({ length: 200 }, (_, index) =>
+  const observations = Array.from({ length: 200 }, (_, index) =>
     observeNode({
       declaration,
       node: { ...node, name: `worker-${index}` },
@@ -75,16 +75,16 @@ async function checkedAfter(endedSeconds: number): Promise<number> {
       health: unused,
     }),
   );
-  await Promise.all(looks);
+  await Promise.all(observations);
   return checked;
 }
 
 test('file checks of nodes installed together are spread over several observations, all within the declared interval', async () => {
-  expect(await checkedAfter(390)).toBe(0);
-  const soon = await checkedAfter(460);
-  const later = await checkedAfter(530);
+  expect(await countCheckedAfter(390)).toBe(0);
+  const soon = await countCheckedAfter(460);
+  const later = await countCheckedAfter(530);
   expect(soon).toBeGreaterThan(20);
   expect(later - soon).toBeGreaterThan(20);
   expect(200 - later).toBeGreaterThan(20);
-  expect(await checkedAfter(600)).toBe(200);
+  expect(await countCheckedAfter(600)).toBe(200);
 });

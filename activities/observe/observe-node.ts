@@ -86,8 +86,8 @@ function unreachable({ name }: NodeDeclaration, error: unknown): NodeObservation
   const { code, message, fix, node } = error.complaint;
   // Suggest removing the node only if the node itself does not answer. If its bastion is down or Vault is sealed, the node is not at
   // fault.
-  const isSilent = code === 'NodeUnreachable' && node === name;
-  const fixes = [fix, isSilent && `if ${name} is gone for good, take it out of the declaration`].filter(Boolean);
+  const isNodeDown = code === 'NodeUnreachable' && node === name;
+  const fixes = [fix, isNodeDown && `if ${name} is gone for good, take it out of the declaration`].filter(Boolean);
   return { state: 'unreachable', code, because: message, ...(fixes.length > 0 && { fix: fixes.join('; ') }) };
 }
 
@@ -153,19 +153,20 @@ async function observeFiles(
   { declaration, node, files, fileCheck, authorityBundle }: NodeToObserve,
   listed: ListedContainer[],
 ): Promise<Pick<ObservedNode, 'damage'>> {
-  const checker = listed.find(({ name }) => name === fileContainerName);
-  if (checker?.endedSeconds === undefined) return {};
-  const isDue = fileCheck === 'check when due' && checker.endedSeconds >= fileCheckIntervalSeconds(declaration, node);
-  if (!isDue && checker.exitCode !== damagedExitCode) return {};
-  const ours = files();
-  const damage = isDue ? await ours.check() : await ours.damage();
+  const fileContainer = listed.find(({ name }) => name === fileContainerName);
+  if (fileContainer?.endedSeconds === undefined) return {};
+  const isDue =
+    fileCheck === 'check when due' && fileContainer.endedSeconds >= fileCheckIntervalSeconds(declaration, node);
+  if (!isDue && fileContainer.exitCode !== damagedExitCode) return {};
+  const nodeFiles = files();
+  const damage = isDue ? await nodeFiles.check() : await nodeFiles.damage();
   if (damage.length === 0) return {};
   const specs = listed.flatMap(({ labels }) => parseSpec(readLabels(labels).spec ?? '') ?? []);
   return {
     damage: await explainDamage({
       damage,
       specs: Object.fromEntries(specs.map((spec) => [spec.component, spec])),
-      read: (path) => ours.readFile(path),
+      read: (path) => nodeFiles.readFile(path),
       authorityBundle,
       now: new Date(),
     }),
@@ -177,8 +178,8 @@ async function observeFiles(
  * This keeps nodes that were installed together from being checked at the same time.
  */
 function fileCheckIntervalSeconds({ reconcile }: Declaration, { name }: NodeDeclaration): number {
-  const share = createHash('sha256').update(name).digest().readUInt8(0) / 256;
-  return reconcile.file_check_seconds * (1 - share / 3);
+  const jitter = createHash('sha256').update(name).digest().readUInt8(0) / 256;
+  return reconcile.file_check_seconds * (1 - jitter / 3);
 }
 
 /**

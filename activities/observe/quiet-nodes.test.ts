@@ -17,7 +17,7 @@ const upFor = (upSeconds: number): NodeObservation => ({
 });
 
 /** Sets up a watched node that has been fully observed once. A node is "quiet" while its last observation can be reused. */
-async function followedNode({ facts = large, name = 'worker-1', seen = upFor(60), stream = 'open' as EventStream }) {
+async function watchedNode({ facts = large, name = 'worker-1', seen = upFor(60), stream = 'open' as EventStream }) {
   const { declaration, observation } = facts;
   const node = declaration.nodes.find((one) => one.name === name) ?? expect.fail(`there is no ${name}`);
   const about = { declaration, node, records: { ...observation.records } };
@@ -42,11 +42,11 @@ test.each([
   ['a worker with a container that has just started', true, { seen: upFor(0) }],
   ['a control plane', true, { name: 'cp-1' }],
   ['a worker of a small cluster', true, { facts: converged(declareFleet(50)) }],
-] as const)('without an event, %s is queried again: %s', async (_what, wanted, given) => {
-  expect(await (await followedNode(given)).isAsked()).toBe(wanted);
+] as const)('without an event, %s is queried again: %s', async (_what, wanted, options) => {
+  expect(await (await watchedNode(options)).isAsked()).toBe(wanted);
 });
 
-test.each<[string, (node: Awaited<ReturnType<typeof followedNode>>) => unknown]>([
+test.each<[string, (node: Awaited<ReturnType<typeof watchedNode>>) => unknown]>([
   ['an event', ({ onChange }) => onChange('open')],
   [
     'an event during an observation',
@@ -62,20 +62,20 @@ test.each<[string, (node: Awaited<ReturnType<typeof followedNode>>) => unknown]>
     'the start of its drain',
     ({ about }) => (about.records.drains = { 'worker-1': { since: '', at: '', refused: [] } }),
   ],
-])('a quiet worker is queried again after %s', async (_what, happen) => {
-  const node = await followedNode({});
-  await happen(node);
+])('a quiet worker is queried again after %s', async (_what, trigger) => {
+  const node = await watchedNode({});
+  await trigger(node);
   expect(await node.isAsked()).toBe(true);
 });
 
 test('the uptime of a quiet worker’s containers keeps increasing', async () => {
-  const { quiet, about, clock } = await followedNode({});
+  const { quiet, about, clock } = await watchedNode({});
   clock.now = 30_000;
   expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(90));
 });
 
 test('a worker whose Docker has failed twice is not queried again without an event', async () => {
-  const node = await followedNode({ seen: unreachable });
+  const node = await watchedNode({ seen: unreachable });
   expect([await node.isAsked(), await node.isAsked()]).toEqual([true, false]);
 });
 
@@ -83,15 +83,18 @@ test.each([
   ['the same container with a longer uptime', false, upFor(3600)],
   ['a restarted container', true, upFor(20)],
   ['an unreachable node', true, unreachable],
-])('if another worker process has observed %s, the quiet node is queried again: %s', async (_what, wanted, elsewhere) => {
-  const { quiet, about } = await followedNode({});
-  const ask = vi.fn(async () => elsewhere);
-  await quiet.askUnconfirmed([digestOfNode(about.node, elsewhere)])(about, ask);
-  expect(ask.mock.calls.length > 0).toBe(wanted);
-});
+])(
+  'if another worker process has observed %s, the quiet node is queried again: %s',
+  async (_what, wanted, otherObservation) => {
+    const { quiet, about } = await watchedNode({});
+    const ask = vi.fn(async () => otherObservation);
+    await quiet.askUnconfirmed([digestOfNode(about.node, otherObservation)])(about, ask);
+    expect(ask.mock.calls.length > 0).toBe(wanted);
+  },
+);
 
 test('a cached observation is not confirmed by another node’s digest, nor by a digest from before an event', async () => {
-  const { quiet, about, onChange } = await followedNode({});
+  const { quiet, about, onChange } = await watchedNode({});
   const ask = vi.fn(async () => upFor(60));
   await quiet.askUnconfirmed([digestOfNode({ name: 'worker-2' }, upFor(60))])(about, ask);
   onChange('open');
@@ -100,7 +103,7 @@ test('a cached observation is not confirmed by another node’s digest, nor by a
 });
 
 test('a confirmed observation stays valid for another interval', async () => {
-  const { quiet, about, clock } = await followedNode({});
+  const { quiet, about, clock } = await watchedNode({});
   clock.now = 59_000;
   await quiet.askUnconfirmed([digestOfNode(about.node, upFor(119))])(about, async () => unreachable);
   clock.now = 100_000;
@@ -111,7 +114,7 @@ test.each([
   [5, 15],
   [30, 50],
 ])('a container that was healthy at an uptime of %i s is checked again at %i s', async (first, next) => {
-  const { quiet, about, clock } = await followedNode({ seen: upFor(first) });
+  const { quiet, about, clock } = await watchedNode({ seen: upFor(first) });
   clock.now = (next - first - 1) * 1000;
   expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(next - 1));
   clock.now += 1000;
@@ -119,7 +122,7 @@ test.each([
 });
 
 test('a node stays quiet when an old watch ends after the new watch has begun', async () => {
-  const { quiet, about, watch, isAsked } = await followedNode({});
+  const { quiet, about, watch, isAsked } = await watchedNode({});
   quiet.follow({ cluster: 'fleet', name: 'worker-1' }, new AbortController().signal)('open');
   await quiet.askAll(about, async () => upFor(60));
   watch.abort();

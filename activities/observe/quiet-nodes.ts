@@ -11,7 +11,7 @@ export type EventStream = 'open' | 'broken';
 
 /** Returns the observation of a node, either from the cache or by calling `ask`, which queries the node. */
 export type NodeQueryPolicy = (
-  about: { declaration: Declaration; node: NodeDeclaration; records: ClusterRecords },
+  query: { declaration: Declaration; node: NodeDeclaration; records: ClusterRecords },
   ask: () => Promise<NodeObservation>,
 ) => Promise<NodeObservation>;
 
@@ -67,53 +67,53 @@ interface CachedObservation {
 
 /** Creates an empty cache. `now` returns the time in milliseconds. */
 export function createQuietNodeCache(now = () => performance.now()): QuietNodeCache {
-  const followed = new Map<string, CacheEntry>();
+  const entries = new Map<string, CacheEntry>();
 
   const askAll: NodeQueryPolicy = async ({ declaration, node }, ask) => {
-    const [entry, at] = [followed.get(keyOf(declaration.name, node.name)), now()];
+    const [entry, at] = [entries.get(keyOf(declaration.name, node.name)), now()];
     const seen = await ask();
     if (entry !== undefined) entry.last = { declaration, seen, before: entry.last?.seen.state, at, verifiedAt: at };
     return seen;
   };
 
-  const lastIfQuiet = (about: Parameters<NodeQueryPolicy>[0]): CachedObservation | undefined => {
-    const { declaration, node } = about;
-    const entry = followed.get(keyOf(declaration.name, node.name));
-    if (entry?.last?.declaration !== declaration || mustAlwaysQuery(about)) return undefined;
+  const reusableObservation = (query: Parameters<NodeQueryPolicy>[0]): CachedObservation | undefined => {
+    const { declaration, node } = query;
+    const entry = entries.get(keyOf(declaration.name, node.name));
+    if (entry?.last?.declaration !== declaration || mustAlwaysQuery(query)) return undefined;
     return isValidUntilEvent(entry.last, entry.stream) ? entry.last : undefined;
   };
 
-  const asOfNow = ({ seen, at }: CachedObservation): NodeObservation =>
+  const withCurrentUptime = ({ seen, at }: CachedObservation): NodeObservation =>
     withAddedUptime(Math.floor((now() - at) / 1000), seen);
 
   return {
     follow({ cluster, name }, signal) {
       const key = keyOf(cluster, name);
-      let own: CacheEntry | undefined;
+      let ownEntry: CacheEntry | undefined;
       // A watch may notice its own timeout only after the next watch has started. Do not delete an entry that belongs to the next watch.
-      signal.addEventListener('abort', () => followed.get(key) === own && followed.delete(key), { once: true });
+      signal.addEventListener('abort', () => entries.get(key) === ownEntry && entries.delete(key), { once: true });
       return (stream) => {
         if (signal.aborted) return;
-        own = { stream };
-        followed.set(key, own);
+        ownEntry = { stream };
+        entries.set(key, ownEntry);
       };
     },
     forget(cluster, nodes) {
-      for (const node of nodes) delete followed.get(keyOf(cluster, node))?.last;
+      for (const node of nodes) delete entries.get(keyOf(cluster, node))?.last;
     },
     askAll,
-    async askChanged(about, ask) {
-      const last = lastIfQuiet(about);
+    async askChanged(query, ask) {
+      const last = reusableObservation(query);
       const isRecent = last !== undefined && now() - last.verifiedAt < validSeconds(last) * 1000;
-      return isRecent ? asOfNow(last) : askAll(about, ask);
+      return isRecent ? withCurrentUptime(last) : askAll(query, ask);
     },
     askUnconfirmed(digests) {
       const confirmed = new Set(digests);
-      return async (about, ask) => {
-        const last = lastIfQuiet(about);
-        if (last === undefined || !confirmed.has(digestOfNode(about.node, last.seen))) return askAll(about, ask);
+      return async (query, ask) => {
+        const last = reusableObservation(query);
+        if (last === undefined || !confirmed.has(digestOfNode(query.node, last.seen))) return askAll(query, ask);
         last.verifiedAt = now();
-        return asOfNow(last);
+        return withCurrentUptime(last);
       };
     },
   };
@@ -174,9 +174,11 @@ const lastProbeSeconds = assumeHealthySeconds - 10;
  * then queries each node about five times, instead of once per round.
  */
 function validSeconds({ declaration, seen }: CachedObservation): number {
-  const ages = seen.state === 'observed' ? Object.values(seen.containers).map(({ upSeconds }) => upSeconds) : [];
-  const young = ages.filter((age) => age < lastProbeSeconds).map((age) => Math.min(2 * age, lastProbeSeconds - age));
-  return Math.min(declaration.reconcile.interval_seconds, ...young);
+  const uptimes = seen.state === 'observed' ? Object.values(seen.containers).map(({ upSeconds }) => upSeconds) : [];
+  const secondsUntilProbes = uptimes
+    .filter((age) => age < lastProbeSeconds)
+    .map((age) => Math.min(2 * age, lastProbeSeconds - age));
+  return Math.min(declaration.reconcile.interval_seconds, ...secondsUntilProbes);
 }
 
 /**

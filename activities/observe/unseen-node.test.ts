@@ -20,8 +20,8 @@ const [node] = declaration.nodes as [NodeDeclaration];
 const target = nodeTarget(declaration, node);
 const { name } = node;
 const bastion = bastionTarget(target, { address: '192.0.2.1', port: 22, user: 'jump' });
-const where = { address: 'https://vault:8200', path: '/v1/cke/demo/secrets/data/ssh' };
-const sealed = vaultError({ failed: 'refusal', status: 503, words: ['Vault is sealed'] }, where);
+const vaultRequest = { address: 'https://vault:8200', path: '/v1/cke/demo/secrets/data/ssh' };
+const sealedError = vaultError({ failed: 'refusal', status: 503, words: ['Vault is sealed'] }, vaultRequest);
 
 /** Returns the plan's blocker for a node whose containers could not be listed because of `error`. */
 async function blockerAfter(error: Error) {
@@ -41,16 +41,16 @@ test.each([
   ['the user may not use Docker', dockerDenied(target, 'permission denied'), 'usermod -aG docker cke'],
   ['sshd has forwarding disabled', dockerForwardingOff(target), '/etc/ssh/sshd_config'],
   ['the key is refused', authenticationRefused(target, 'permission denied'), 'cke-client reconcile'],
-  ['Vault is sealed', sealed, 'vault operator unseal'],
+  ['Vault is sealed', sealedError, 'vault operator unseal'],
   ['the bastion is off', unreachable(bastion, 'EHOSTUNREACH'), 'jump@192.0.2.1'],
   ['a bug', new TypeError('x is undefined'), 'cke-client doctor'],
 ])(
   '%s: the blocker gives the fix for that error, and does not suggest removing the node',
-  async (_what, error, cure) => {
+  async (_what, error, expectedFix) => {
     const blocker = await blockerAfter(error);
-    expect(blocker?.fix).toContain(cure);
+    expect(blocker?.fix).toContain(expectedFix);
     expect(blocker?.fix).not.toContain('out of the declaration');
-    expect(blocker?.because).not.toContain(cure);
+    expect(blocker?.because).not.toContain(expectedFix);
     if (error instanceof CkeError) expect(blocker?.code).toBe(error.complaint.code);
   },
 );

@@ -32,8 +32,8 @@ export interface CodecRequest {
  * `/decode` to their configured endpoint. `/TOKEN` alone is the login link that a person opens.
  */
 export function codecRequest({ url = '', headers }: IncomingMessage): CodecRequest {
-  const [, inPath, path = ''] = /^(?:\/([\w.-]{16,}))?(\/\w*)?(?:\?.*)?$/u.exec(url) ?? [];
-  return { path, token: inPath ?? headers.authorization?.replace(/^Bearer /iu, '') };
+  const [, pathToken, path = ''] = /^(?:\/([\w.-]{16,}))?(\/\w*)?(?:\?.*)?$/u.exec(url) ?? [];
+  return { path, token: pathToken ?? headers.authorization?.replace(/^Bearer /iu, '') };
 }
 
 export const cookieName = 'cke-codec';
@@ -54,9 +54,9 @@ export async function codecRefusal(
   keyring: PayloadKeyring,
 ): Promise<string | undefined> {
   const { origin, host = '' } = request.headers;
-  const name = hostOf(host);
-  if (!loopback.includes(name) && name !== hostOf(address))
-    return `the request names the host ${name}: use 127.0.0.1, or the host in the setting temporal.codec_server`;
+  const hostname = hostOf(host);
+  if (!loopback.includes(hostname) && hostname !== hostOf(address))
+    return `the request names the host ${hostname}: use 127.0.0.1, or the host in the setting temporal.codec_server`;
   if (origin !== undefined && !isWebUiOrigin(ui, origin))
     return `pages of ${origin} may not call the codec server: only the Web UI (setting temporal.ui) is allowed`;
   if (request.method === 'OPTIONS') return undefined;
@@ -82,11 +82,11 @@ const loopback = ['localhost', '127.0.0.1', '[::1]'];
 const hostOf = (address: string): string => address.replace(/:\d+$/u, '');
 
 /** Whether a page's origin is the Web UI. If the Web UI has a loopback address, all loopback names are accepted. */
-export function isWebUiOrigin(ui: string | undefined, page: string): boolean {
+export function isWebUiOrigin(ui: string | undefined, pageOrigin: string): boolean {
   if (ui === undefined) return false;
   const { origin, hostname } = new URL(ui);
   const names = loopback.includes(hostname) ? loopback : [hostname];
-  return names.some((name) => page === origin.replace(hostname, name));
+  return names.some((name) => pageOrigin === origin.replace(hostname, name));
 }
 
 /**
@@ -95,9 +95,12 @@ export function isWebUiOrigin(ui: string | undefined, page: string): boolean {
  */
 function isThisMachine(peer = ''): boolean {
   const address = peer.replace(/^::ffff:/u, '');
-  const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map((one) => one.address));
+  const localAddresses = Object.values(networkInterfaces()).flatMap((addresses = []) =>
+    addresses.map((one) => one.address),
+  );
   return (
-    own.includes(address) || (isInContainer() && address === defaultGateway(readFileSync('/proc/net/route', 'utf8')))
+    localAddresses.includes(address) ||
+    (isInContainer() && address === defaultGateway(readFileSync('/proc/net/route', 'utf8')))
   );
 }
 

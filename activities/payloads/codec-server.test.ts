@@ -32,8 +32,8 @@ const token = '0123456789abcdef';
 
 const servers: Server[] = [];
 
-async function listening(callers: Partial<CodecCallers> = {}, of = keyring) {
-  const server = await serveCodec({ keyring: of, callers: { address: '127.0.0.1:0', ui, ...callers } });
+async function startServer(callers: Partial<CodecCallers> = {}, serverKeyring = keyring) {
+  const server = await serveCodec({ keyring: serverKeyring, callers: { address: '127.0.0.1:0', ui, ...callers } });
   servers.push(server);
   const address = server.address();
   return typeof address === 'object' && address !== null ? address.port : 0;
@@ -44,19 +44,19 @@ let portWithToken: number;
 let portWithLogin: number;
 
 beforeAll(async () => {
-  port = await listening();
-  portWithToken = await listening({ token });
-  portWithLogin = await listening({ login: true });
+  port = await startServer();
+  portWithToken = await startServer({ token });
+  portWithLogin = await startServer({ login: true });
 });
 afterAll(() => servers.forEach((server) => server.close()));
 
-interface Answer {
+interface CodecResponse {
   status: number;
   headers: Record<string, unknown>;
   body: string;
 }
 
-function ask(
+function send(
   path: string,
   {
     body = '{"payloads":[]}',
@@ -65,13 +65,13 @@ function ask(
     at = port,
   }: Partial<{ body: string; method: string; headers: Record<string, string>; at: number }> = {},
 ) {
-  return new Promise<Answer>((resolve, reject) => {
-    const asked = httpRequest({ host: '127.0.0.1', port: at, path, method, headers }, (response) => {
+  return new Promise<CodecResponse>((resolve, reject) => {
+    const request = httpRequest({ host: '127.0.0.1', port: at, path, method, headers }, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
       response.on('end', () => resolve({ status: response.statusCode ?? 0, headers: response.headers, body: text }));
     });
-    asked.on('error', reject).end(method === 'POST' ? body : undefined);
+    request.on('error', reject).end(method === 'POST' ? body : undefined);
   });
 }
 
@@ -84,12 +84,16 @@ const asJson = ({ metadata, data }: Payload) => ({
 test('for the Web UI, an encrypted payload is decrypted, and a payload with an unknown key is returned unchanged', async () => {
   const clear = defaultPayloadConverter.toPayload('cp-1 is well') ?? {};
   const [sealed] = await codec.encode([clear]);
-  const foreign = { ...sealed, metadata: { ...sealed?.metadata, 'encryption-key-id': Buffer.from('b') } };
-  const body = JSON.stringify({ payloads: [asJson(sealed ?? {}), asJson(foreign)] });
-  const { status, headers, body: said } = await ask('/decode?namespace=default', { body, headers: { origin: ui } });
+  const withUnknownKey = { ...sealed, metadata: { ...sealed?.metadata, 'encryption-key-id': Buffer.from('b') } };
+  const body = JSON.stringify({ payloads: [asJson(sealed ?? {}), asJson(withUnknownKey)] });
+  const {
+    status,
+    headers,
+    body: responseBody,
+  } = await send('/decode?namespace=default', { body, headers: { origin: ui } });
   expect(status).toBe(200);
   expect(headers['access-control-allow-origin']).toBe(ui);
-  expect(JSON.parse(said)).toEqual({ payloads: [asJson(clear), asJson(foreign)] });
+  expect(JSON.parse(responseBody)).toEqual({ payloads: [asJson(clear), asJson(withUnknownKey)] });
 });
 
 test.each([
@@ -99,10 +103,10 @@ test.each([
   ['refuses a page that has no origin', { origin: 'null' }, 403],
   ['refuses a DNS name that was rebound to this machine', { host: 'evil.example.com' }, 403],
 ])('the codec server %s', async (_who, headers, status) => {
-  const preflight = await ask('/decode', { method: 'OPTIONS', headers });
+  const preflight = await send('/decode', { method: 'OPTIONS', headers });
   expect(preflight.status).toBe(status);
   if (status === 403) expect(preflight.headers['access-control-allow-origin']).toBeUndefined();
-  expect((await ask('/decode', { headers })).status).toBe(status === 204 ? 200 : 403);
+  expect((await send('/decode', { headers })).status).toBe(status === 204 ? 200 : 403);
 });
 
 test.each([
@@ -110,16 +114,16 @@ test.each([
   ['a GET request', '/decode', { method: 'GET' }, 404],
   ['invalid JSON', '/decode', { body: '{' }, 400],
   ['invalid base64', '/decode', { body: '{"payloads":[{"data":"%"}]}' }, 400],
-])('%s is refused', async (_what, path, asked, status) => {
-  expect((await ask(path, asked)).status).toBe(status);
+])('%s is refused', async (_what, path, options, status) => {
+  expect((await send(path, options)).status).toBe(status);
 });
 
 test('a caller with the token may encrypt a payload; a local program without the token may not', async () => {
   const clear = defaultPayloadConverter.toPayload({ cluster: 'demo' }) ?? {};
   const body = JSON.stringify({ payloads: [asJson(clear)] });
-  const { body: sealed } = await ask(`/${token}/encode?namespace=default`, { body, at: portWithToken });
+  const { body: sealed } = await send(`/${token}/encode?namespace=default`, { body, at: portWithToken });
   expect(sealed).toContain(base64(Buffer.from('binary/encrypted')));
-  expect(await ask('/encode', { body })).toMatchObject({
+  expect(await send('/encode', { body })).toMatchObject({
     status: 403,
     body: expect.stringContaining('cke-client web-ui'),
   });
@@ -132,7 +136,7 @@ test.each<[string, string, Record<string, string>, number]>([
   ['a caller with a wrong token is refused', '/0123456789abcdeX/decode', { origin: ui }, 403],
   ['another site is refused even with the token', `/${token}/decode`, { origin: 'https://evil.example.com' }, 403],
 ])('when a token is set, %s', async (_who, path, headers, status) => {
-  const answer = await ask(path, { headers, at: portWithToken });
+  const answer = await send(path, { headers, at: portWithToken });
   expect(answer.status).toBe(status);
   if (status === 403) expect(answer.body).toMatch(/temporal\.\w+/u);
 });
@@ -140,41 +144,43 @@ test.each<[string, string, Record<string, string>, number]>([
 describe('when login is required', () => {
   const soon = () => Date.now() + 60_000;
   /** Requests decoding of an encrypted payload. Returns 'clear' if it comes back decrypted, otherwise the response body. */
-  const read = async (path: string, headers: Record<string, string>, at = portWithLogin) => {
+  const tryDecode = async (path: string, headers: Record<string, string>, serverPort = portWithLogin) => {
     const clear = defaultPayloadConverter.toPayload('cp-1 is well') ?? {};
     const body = JSON.stringify({ payloads: await codec.encode([clear]).then((all) => all.map(asJson)) });
-    const answer = await ask(path, { body, headers, at });
+    const answer = await send(path, { body, headers, at: serverPort });
     return answer.status === 200 && answer.body.includes(base64(clear.data ?? new Uint8Array()))
       ? 'clear'
       : answer.body;
   };
-  const cookieOf = ({ headers }: Answer) => String(headers['set-cookie']).split(';')[0] ?? '';
+  const cookieOf = ({ headers }: CodecResponse) => String(headers['set-cookie']).split(';')[0] ?? '';
 
   test('a caller who is not logged in is refused, and is shown the command to log in', async () => {
-    const told = expect.stringContaining('open the link that this command prints: cke-client web-ui');
-    expect(await read('/decode', {})).toEqual(told);
-    expect(await read('/decode', { origin: ui })).toEqual(told);
-    const page = await ask('/', { method: 'GET', at: portWithLogin });
-    expect(page).toMatchObject({ status: 403, body: told });
+    const loginHint = expect.stringContaining('open the link that this command prints: cke-client web-ui');
+    expect(await tryDecode('/decode', {})).toEqual(loginHint);
+    expect(await tryDecode('/decode', { origin: ui })).toEqual(loginHint);
+    const page = await send('/', { method: 'GET', at: portWithLogin });
+    expect(page).toMatchObject({ status: 403, body: loginHint });
   });
 
   test('the login link redirects to the Web UI and sets a cookie that allows decoding', async () => {
     const link = `/${makePass({ use: 'link', until: soon() }, key)}`;
-    const opened = await ask(link, { method: 'GET', at: portWithLogin });
+    const opened = await send(link, { method: 'GET', at: portWithLogin });
     expect(opened).toMatchObject({ status: 303, headers: { location: ui } });
     for (const cookie of opened.headers['set-cookie'] as string[])
       expect(cookie).toMatch(/; Path=\/(de|en)code; .*HttpOnly; SameSite=Strict$/u);
     const cookie = cookieOf(opened);
-    expect(await read('/decode?preserveStorageRefs=true', { origin: ui, cookie: `a=b; ${cookie}` })).toBe('clear');
+    expect(await tryDecode('/decode?preserveStorageRefs=true', { origin: ui, cookie: `a=b; ${cookie}` })).toBe('clear');
     // The cookie is also valid on another worker that has the same keys.
-    expect(await read('/decode', { origin: ui, cookie }, await listening({ login: true }, keyringOf()))).toBe('clear');
-    expect(await read('/decode', { origin: 'http://127.0.0.1:9999', cookie })).toContain(
+    expect(await tryDecode('/decode', { origin: ui, cookie }, await startServer({ login: true }, keyringOf()))).toBe(
+      'clear',
+    );
+    expect(await tryDecode('/decode', { origin: 'http://127.0.0.1:9999', cookie })).toContain(
       'may not call the codec server',
     );
   });
 
   test('the temporal CLI can use the login link as its codec endpoint', async () => {
-    expect(await read(`/${makePass({ use: 'link', until: soon() }, key)}/decode`, {})).toBe('clear');
+    expect(await tryDecode(`/${makePass({ use: 'link', until: soon() }, key)}/decode`, {})).toBe('clear');
   });
 
   test.each([
@@ -187,37 +193,42 @@ describe('when login is required', () => {
     ['names an unknown key', () => makePass({ use: 'link', until: soon() }, keyOf('c'))],
     ['contains a pass issued for a cookie', () => makePass({ use: 'cookie', until: soon() }, key)],
   ])('a link that %s is refused', async (_what, make) => {
-    expect((await ask(`/${make()}`, { method: 'GET', at: portWithLogin })).status).toBe(403);
-    expect(await read(`/${make()}/decode`, {})).toContain('cke-client web-ui');
+    expect((await send(`/${make()}`, { method: 'GET', at: portWithLogin })).status).toBe(403);
+    expect(await tryDecode(`/${make()}/decode`, {})).toContain('cke-client web-ui');
   });
 
   test('a worker that missed a payload key rotation accepts a new link, and from then on refuses old cookies', async () => {
-    const at = await listening({ login: true }, keyringOf('b'));
-    const old = cookieOf(await ask(`/${makePass({ use: 'link', until: soon() }, key)}`, { method: 'GET', at }));
-    expect(await read('/decode', { cookie: old }, at)).toBe('clear');
-    const opened = await ask(`/${makePass({ use: 'link', until: soon() }, keyOf('b'))}`, { method: 'GET', at });
-    expect(await read('/decode', { cookie: cookieOf(opened) }, at)).toBe('clear');
-    expect(await read('/decode', { cookie: old }, at)).toContain('cke-client web-ui');
+    const serverPort = await startServer({ login: true }, keyringOf('b'));
+    const oldCookie = cookieOf(
+      await send(`/${makePass({ use: 'link', until: soon() }, key)}`, { method: 'GET', at: serverPort }),
+    );
+    expect(await tryDecode('/decode', { cookie: oldCookie }, serverPort)).toBe('clear');
+    const opened = await send(`/${makePass({ use: 'link', until: soon() }, keyOf('b'))}`, {
+      method: 'GET',
+      at: serverPort,
+    });
+    expect(await tryDecode('/decode', { cookie: cookieOf(opened) }, serverPort)).toBe('clear');
+    expect(await tryDecode('/decode', { cookie: oldCookie }, serverPort)).toContain('cke-client web-ui');
   });
 
   test('a token in the settings still works', async () => {
-    const at = await listening({ login: true, token });
-    expect(await read(`/${token}/decode`, { origin: ui }, at)).toBe('clear');
-    expect(await read('/decode', {}, at)).toContain('cke-client web-ui');
+    const serverPort = await startServer({ login: true, token });
+    expect(await tryDecode(`/${token}/decode`, { origin: ui }, serverPort)).toBe('clear');
+    expect(await tryDecode('/decode', {}, serverPort)).toContain('cke-client web-ui');
   });
 });
 
 test('a request with an unknown Host header is refused, and the error names the setting', async () => {
-  const at = await listening({ address: 'localhost:0' });
-  expect((await ask('/decode', { at, headers: { host: 'manager.example.com' } })).body).toContain(
+  const serverPort = await startServer({ address: 'localhost:0' });
+  expect((await send('/decode', { at: serverPort, headers: { host: 'manager.example.com' } })).body).toContain(
     'temporal.codec_server',
   );
 });
 
 test('a request whose Host header matches temporal.codec_server is accepted', async () => {
   const host = 'manager.example.com:9465';
-  const asked = { headers: { host }, method: 'POST', url: '/decode', socket: { remoteAddress: '127.0.0.1' } };
-  expect(await codecRefusal(asked as unknown as IncomingMessage, { address: host }, keyring)).toBeUndefined();
+  const request = { headers: { host }, method: 'POST', url: '/decode', socket: { remoteAddress: '127.0.0.1' } };
+  expect(await codecRefusal(request as unknown as IncomingMessage, { address: host }, keyring)).toBeUndefined();
 });
 
 test.each([
@@ -225,8 +236,8 @@ test.each([
   ['::ffff:127.0.0.1', 'this machine'],
   ['192.0.2.7', 'another machine'],
 ])('without a login, a request from %s counts as coming from %s', async (remoteAddress, where) => {
-  const asked = { headers: { host: '127.0.0.1:9465' }, method: 'POST', url: '/decode', socket: { remoteAddress } };
-  const refusal = await codecRefusal(asked as unknown as IncomingMessage, { address: '0.0.0.0:9465' }, keyring);
+  const request = { headers: { host: '127.0.0.1:9465' }, method: 'POST', url: '/decode', socket: { remoteAddress } };
+  const refusal = await codecRefusal(request as unknown as IncomingMessage, { address: '0.0.0.0:9465' }, keyring);
   expect(refusal).toEqual(
     where === 'this machine'
       ? undefined

@@ -56,9 +56,9 @@ export async function readKeyFile(location: KeyFileLocation): Promise<PayloadKey
 /** Replaces the file atomically, with mode 0600. */
 export async function writeKeyFile(location: KeyFileLocation, keys: PayloadKeys): Promise<void> {
   const path = pathOf(location);
-  const fresh = `${path}.${randomUUID()}`;
-  await writeFile(fresh, `${JSON.stringify(keys)}\n`, { mode: 0o600, flag: 'wx' });
-  await rename(fresh, path);
+  const tempPath = `${path}.${randomUUID()}`;
+  await writeFile(tempPath, `${JSON.stringify(keys)}\n`, { mode: 0o600, flag: 'wx' });
+  await rename(tempPath, path);
 }
 
 /** Clusters for which this machine has credentials. */

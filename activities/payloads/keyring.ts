@@ -36,13 +36,13 @@ const keyCacheMilliseconds = 30_000;
 export function createPayloadKeyring({ fromFile, fromVault, toFile, now = Date.now }: KeyringPorts): PayloadKeyring {
   let cached: { keys: Promise<PayloadKeys | undefined>; until: number } | undefined;
 
-  const local = (): Promise<PayloadKeys | undefined> => {
+  const readLocalKeys = (): Promise<PayloadKeys | undefined> => {
     if (cached === undefined || cached.until < now()) {
-      const fresh = { keys: fromFile(), until: now() + keyCacheMilliseconds };
-      cached = fresh;
-      fresh.keys.then(
-        (keys) => keys === undefined && cached === fresh && (cached = undefined),
-        () => cached === fresh && (cached = undefined),
+      const entry = { keys: fromFile(), until: now() + keyCacheMilliseconds };
+      cached = entry;
+      entry.keys.then(
+        (keys) => keys === undefined && cached === entry && (cached = undefined),
+        () => cached === entry && (cached = undefined),
       );
     }
     return cached.keys;
@@ -50,7 +50,7 @@ export function createPayloadKeyring({ fromFile, fromVault, toFile, now = Date.n
 
   /** All concurrent callers share one request to Vault, whose answer is cached. */
   let vaultRequest: Promise<PayloadKeys | undefined> | undefined;
-  const refreshed = (): Promise<PayloadKeys | undefined> => {
+  const refreshFromVault = (): Promise<PayloadKeys | undefined> => {
     vaultRequest ??= (async () => {
       const keys = await fromVault();
       if (keys === undefined) return undefined;
@@ -62,11 +62,14 @@ export function createPayloadKeyring({ fromFile, fromVault, toFile, now = Date.n
   };
 
   return {
-    current: async () => currentOf((await local()) ?? (await refreshed())),
-    latest: async () => currentOf((await refreshed().catch(() => undefined)) ?? (await local()) ?? (await refreshed())),
+    current: async () => currentOf((await readLocalKeys()) ?? (await refreshFromVault())),
+    latest: async () =>
+      currentOf(
+        (await refreshFromVault().catch(() => undefined)) ?? (await readLocalKeys()) ?? (await refreshFromVault()),
+      ),
     async named(id) {
-      const known = await local();
-      const found = (known && keyOf(known, id)) ?? keyOf(await refreshed(), id);
+      const localKeys = await readLocalKeys();
+      const found = (localKeys && keyOf(localKeys, id)) ?? keyOf(await refreshFromVault(), id);
       if (found === undefined) throw noKey(`neither this machine nor Vault has the key ${id.slice(0, 40)}`);
       return found;
     },

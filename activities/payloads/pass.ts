@@ -19,8 +19,8 @@ interface Pass {
 
 export function makePass({ use, until }: Pass, { id, secret }: PayloadKey): string {
   const text = `${until}.${id}`;
-  const own = Buffer.from(hkdfSync('sha256', secret, '', `codec server, ${use}`, 32));
-  return `${text}.${createHmac('sha256', own).update(text).digest('base64url')}`;
+  const signingKey = Buffer.from(hkdfSync('sha256', secret, '', `codec server, ${use}`, 32));
+  return `${text}.${createHmac('sha256', signingKey).update(text).digest('base64url')}`;
 }
 
 export async function isValidPass(text: string, use: Pass['use'], keyring: PayloadKeyring): Promise<boolean> {

@@ -25,12 +25,12 @@ function wait(container: Partial<InspectedContainer> | undefined, health: Health
   );
 }
 
-const hooks: Health = { state: 'unhealthy', because: '/readyz answers 500: poststarthook/rbac/bootstrap-roles' };
+const hooksPending: Health = { state: 'unhealthy', because: '/readyz answers 500: poststarthook/rbac/bootstrap-roles' };
 
 test.each<[string, Partial<InspectedContainer>, Health]>([
-  ['its post-start hooks are still running', { state: 'running' }, hooks],
+  ['its post-start hooks are still running', { state: 'running' }, hooksPending],
   ['it does not answer yet', { state: 'running' }, { state: 'unknown', because: 'port 6443: no answer in time' }],
-  ['Docker is restarting it', { state: 'restarting', restarts: 1, exitCode: 1 }, hooks],
+  ['Docker is restarting it', { state: 'restarting', restarts: 1, exitCode: 1 }, hooksPending],
 ])('a slow API server does not fail the step when %s', async (_, container, health) => {
   await expect(wait(container, health)).resolves.toBeUndefined();
 });
@@ -41,10 +41,10 @@ test.each<[string, Partial<InspectedContainer> | undefined, object]>([
   ['could not be started', { state: 'created', startFailure: 'no such mount' }, { code: 'NotHealthy' }],
   ['is gone', undefined, { code: 'NotHealthy', message: 'kube-apiserver on cp-1 is not healthy: it is not there' }],
 ])('the step fails at once when the API server %s', async (_, container, complaint) => {
-  await expect(wait(container, hooks)).rejects.toMatchObject({ complaint });
+  await expect(wait(container, hooksPending)).rejects.toMatchObject({ complaint });
 });
 
 test('the error has the last log line of a component that keeps crashing', async () => {
   const message = 'kube-apiserver on cp-1 keeps crashing (exit code 1); its last log line: unknown flag: --no-such';
-  await expect(wait({ state: 'exited', exitCode: 1 }, hooks)).rejects.toThrow(message);
+  await expect(wait({ state: 'exited', exitCode: 1 }, hooksPending)).rejects.toThrow(message);
 });

@@ -36,17 +36,17 @@ export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, '
       const place = await ports.places.at(mandate);
       const signal = Context.current().cancellationSignal;
       const began = Date.now();
-      for (let looks = 1; ; looks += 1) {
+      for (let inspections = 1; ; inspections += 1) {
         const container = await place.docker.inspect(mandate.component);
-        const health = await healthOf({ ports, place, mandate, container, looks });
+        const health = await healthOf({ ports, place, mandate, container, looks: inspections });
         if (health.state === 'healthy') return;
         const startup = startupOf(container);
-        const failed = { docker: place.docker, node: mandate.node, component: mandate.component, container };
-        if (startup === 'keeps crashing') throw await crashLoopError(failed);
+        const errorContext = { docker: place.docker, node: mandate.node, component: mandate.component, container };
+        if (startup === 'keeps crashing') throw await crashLoopError(errorContext);
         const waited = Date.now() - began;
         if (waited > patienceMilliseconds) {
           if (startup === 'starting') return;
-          throw await notRunningError(failed, health.because);
+          throw await notRunningError(errorContext, health.because);
         }
         await sleep(pollDelayAfter(waited), undefined, { signal });
       }
@@ -75,8 +75,8 @@ async function healthOf({ ports, place, mandate, container, looks }: HealthInput
   return probeComponent({ declaration, node, component: mandate.component, ca: credentials.ca, openLocalPort });
 }
 
-function healthByInspectionCount(looks: number): Health {
-  return looks >= inspectionsUntilHealthy
+function healthByInspectionCount(inspections: number): Health {
+  return inspections >= inspectionsUntilHealthy
     ? { state: 'healthy' }
     : { state: 'unhealthy', because: 'it has just started' };
 }

@@ -36,7 +36,7 @@ export function certificateActivities(ports: CertificatePorts): Pick<NodeActivit
       // lists the certificates.
       if (container?.id !== mandate.containerId) return;
       await ports.fence.mayAct(mandate);
-      await ports.store.records.putTakenUp(
+      await ports.store.records.putReloadedCertificates(
         mandate.cluster,
         mandate,
         { containerId: container.id, certificates },

@@ -16,9 +16,9 @@ interface Node {
 }
 
 /** The actions taken on a node before its kubelet starts. */
-async function doneTo({ options = '', programs, registry }: Node): Promise<string[]> {
+async function actionsOn({ options = '', programs, registry }: Node): Promise<string[]> {
   const declaration = declare({ workers: 1, options });
-  const done: string[] = [];
+  const actions: string[] = [];
   const place = {
     declaration,
     node: declaration.nodes[0]!,
@@ -26,19 +26,19 @@ async function doneTo({ options = '', programs, registry }: Node): Promise<strin
     pull: async (image: string) => {
       if (registry === 'out of reach')
         throw new CkeError({ code: 'ImageMissing', message: `there is no ${image}`, remedy: 'retry' });
-      done.push('pull');
+      actions.push('pull');
     },
     files: {
       stat: async (path: string) => ({
         state: path === '/opt/cni/bin' || programs.includes(path.replace('/opt/cni/bin/', '')) ? 'file' : 'absent',
       }),
-      installCniPrograms: async (image: string) => void done.push(image),
+      installCniPrograms: async (image: string) => void actions.push(image),
     },
   };
   const fence = { mayAct: async () => undefined };
   const mandate = { cluster: 'test', revision: 1, epoch: 1, node: 'cp-1' };
   await ensureCniPrograms({ place, fence, mandate } as never);
-  return done;
+  return actions;
 }
 
 const installed = ['pull', declare().images['cni-plugins']];
@@ -70,11 +70,11 @@ describe('installing CNI programs on a node', () => {
       [],
     ],
   ])('%s', async (_, node, expected) => {
-    expect(await doneTo(node)).toEqual(expected);
+    expect(await actionsOn(node)).toEqual(expected);
   });
 
   test('if the registry is unreachable and a declared program is missing, the error names the program and the fix', async () => {
-    const refusal = await doneTo({ options: bridge, programs: ['loopback'], registry: 'out of reach' }).catch(
+    const refusal = await actionsOn({ options: bridge, programs: ['loopback'], registry: 'out of reach' }).catch(
       (error: unknown) => error,
     );
     expect(refusal).toMatchObject({

@@ -39,8 +39,8 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
       const servers = await serversOf(ports.credentials, place.declaration);
       const mayAct = () => fence.mayAct(mandate);
       const { before } = mandate;
-      const machine = before === 'reboot' || before === 'repair';
-      const protection = machine && { protection: place.declaration[before] ?? {} };
+      const isMaintenance = before === 'reboot' || before === 'repair';
+      const protection = isMaintenance && { protection: place.declaration[before] ?? {} };
       const drain = { servers, node, purpose: before, epoch, records: store.records, kubernetes, mayAct };
       await runRecordedDrainPass({ ...drain, ...protection });
     },

@@ -39,14 +39,14 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
   const { places, fence, declarations, store } = ports;
   return {
     async beginDestruction({ cluster, by, data }) {
-      const order = await store.destructions.begin(cluster, { by, data });
-      const { declaration } = await declarations.get(cluster, order.revision);
-      const { epoch, revision } = order;
+      const destruction = await store.destructions.begin(cluster, { by, data });
+      const { declaration } = await declarations.get(cluster, destruction.revision);
+      const { epoch, revision } = destruction;
       return {
         epoch,
         revision,
-        data: order.data,
-        ...nodesToClean(declaration, await store.records.all(cluster), order.left),
+        data: destruction.data,
+        ...nodesToClean(declaration, await store.records.all(cluster), destruction.left),
       };
     },
 
@@ -89,8 +89,8 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
         code: 'NodeUnreachable',
         message: because,
       }));
-      const none = { rounds: 1, blockers: [], waits: [] };
-      const report = { outcome: 'destroyed' as const, ...none, done, failed, revision, epoch };
+      const emptyReport = { rounds: 1, blockers: [], waits: [] };
+      const report = { outcome: 'destroyed' as const, ...emptyReport, done, failed, revision, epoch };
       await store.history.append(cluster, { at: finishedAt, because: `${by} destroyed it`, requestedBy: by, report });
     },
   };

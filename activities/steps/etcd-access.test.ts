@@ -22,17 +22,17 @@ const mayRemove = (etcd: ObservedEtcd) =>
   });
 
 /** Simulates a worker that starts at second 0 and checks the rule `may` at once. Returns the seconds waited and the verdict. */
-async function asked(may: (etcd: ObservedEtcd) => Verdict, etcdAt: (second: number) => ObservedEtcd) {
+async function simulatePolling(rule: (etcd: ObservedEtcd) => Verdict, etcdAt: (second: number) => ObservedEtcd) {
   let now = 0;
-  const steadiness = createSyncTracker(() => now * 1000);
+  const syncTracker = createSyncTracker(() => now * 1000);
   const seen = await pollUntilAllowed({
-    observe: async () => steadiness.note('demo', etcdAt(now)) as ObservedEtcd,
-    may,
+    observe: async () => syncTracker.note('demo', etcdAt(now)) as ObservedEtcd,
+    may: rule,
     pause: async (seconds) => {
       now += seconds;
     },
   });
-  return { after: now, verdict: may(seen) };
+  return { after: now, verdict: rule(seen) };
 }
 
 describe('a worker that has just started, and has no earlier observations, must change etcd’s membership', () => {
@@ -40,14 +40,14 @@ describe('a worker that has just started, and has no earlier observations, must 
   const oneDown = etcdWith({ synced: 2, down: 1 });
 
   test('adding a member waits until the voters have been observed to be stable', async () =>
-    expect(await asked(mayAdd, () => three)).toEqual({ after: 10, verdict: { kind: 'allowed' } }));
+    expect(await simulatePolling(mayAdd, () => three)).toEqual({ after: 10, verdict: { kind: 'allowed' } }));
 
   test('a member that is down may be removed only after its grace period', async () =>
-    expect(await asked(mayRemove, () => oneDown)).toEqual({ after: 10, verdict: { kind: 'allowed' } }));
+    expect(await simulatePolling(mayRemove, () => oneDown)).toEqual({ after: 10, verdict: { kind: 'allowed' } }));
 
   test('the wait ends even if the rule never allows the change', async () =>
     expect(
-      await asked(
+      await simulatePolling(
         () => refusedForNow('I-04', 'not yet'),
         () => three,
       ),
@@ -55,7 +55,7 @@ describe('a worker that has just started, and has no earlier observations, must 
 
   test('a refusal that waiting cannot change is returned at once', async () =>
     expect(
-      await asked(
+      await simulatePolling(
         () => refused('I-12', 'it is there already'),
         () => three,
       ),
@@ -64,17 +64,17 @@ describe('a worker that has just started, and has no earlier observations, must 
 
 describe('other members are slow to answer just when a member is about to be restarted', () => {
   const three = etcdWith({ synced: 3 });
-  const blind = etcdWith({ synced: 1, down: 2 });
+  const twoDown = etcdWith({ synced: 1, down: 2 });
   const mayRestart = (etcd: ObservedEtcd) => mayRestartVoter({ etcd, memberId: '1' });
 
   test('the restart waits until the slow members answer', async () =>
-    expect(await asked(mayRestart, (second) => (second < 3 ? blind : three))).toEqual({
+    expect(await simulatePolling(mayRestart, (second) => (second < 3 ? twoDown : three))).toEqual({
       after: 3,
       verdict: { kind: 'allowed' },
     }));
 
   test('the restart is refused if the slow members never answer', async () =>
-    expect(await asked(mayRestart, () => blind)).toMatchObject({
+    expect(await simulatePolling(mayRestart, () => twoDown)).toMatchObject({
       after: 19,
       verdict: { kind: 'refused', rule: 'I-03' },
     }));

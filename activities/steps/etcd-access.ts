@@ -69,10 +69,10 @@ interface WaitInput {
  * have just started, and not know yet how long the members have been stable (I-04, I-07, I-09).
  */
 export async function pollUntilAllowed({ observe, may, pause }: WaitInput): Promise<ObservedEtcd> {
-  const begun = performance.now();
-  for (let look = 1; ; look += 1) {
+  const startedAt = performance.now();
+  for (let attempt = 1; ; attempt += 1) {
     const etcd = await observe();
-    const isLast = look === maxObservations || performance.now() - begun > timeoutMilliseconds;
+    const isLast = attempt === maxObservations || performance.now() - startedAt > timeoutMilliseconds;
     if (isLast || !isWorthWaiting(may(etcd))) return etcd;
     await pause(1);
   }

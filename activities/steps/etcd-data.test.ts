@@ -4,8 +4,8 @@ import { requireReadableData } from './etcd-data.ts';
 import type { EtcdPorts } from './etcd-access.ts';
 import { restartMember } from './etcd-restart.ts';
 
-const etcd = (tag: string) => `quay.io/coreos/etcd:${tag}`;
-const declaration = accepted(document({ x: `images: {etcd: '${etcd('v3.6.16')}'}` }));
+const etcdImage = (tag: string) => `quay.io/coreos/etcd:${tag}`;
+const declaration = accepted(document({ x: `images: {etcd: '${etcdImage('v3.6.16')}'}` }));
 
 const portsOf = (dataVersion: string | undefined) =>
   ({
@@ -22,19 +22,19 @@ test.each<[question: string, runs: string, data: string | undefined, says: strin
   ['its data is newer', 'v3.7.4', '3.7.0', 'data of etcd 3.7'],
   ['it does not report its data version', 'v3.7.4', undefined, 'the member does not report its data version'],
   ['this is an upgrade, which needs no check', 'v3.6.15', undefined, undefined],
-])('may a member be replaced by etcd 3.6 when %s?', async (_question, runs, data, says) => {
-  const asked = requireReadableData(portsOf(data), declaration, { node: 'cp-1', image: etcd(runs) });
-  if (says === undefined) await expect(asked).resolves.toBeUndefined();
-  else await expect(asked).rejects.toMatchObject({ complaint: { code: 'QuorumAtRisk', got: says } });
+])('may a member be replaced by etcd 3.6 when %s?', async (_question, runningTag, dataVersion, expectedError) => {
+  const result = requireReadableData(portsOf(dataVersion), declaration, { node: 'cp-1', image: etcdImage(runningTag) });
+  if (expectedError === undefined) await expect(result).resolves.toBeUndefined();
+  else await expect(result).rejects.toMatchObject({ complaint: { code: 'QuorumAtRisk', got: expectedError } });
 });
 
 test('the data version of a running member is checked before the member is stopped', async () => {
-  const labels = { 'cke.spec': JSON.stringify({ container: { image: etcd('v3.7.4') } }) };
+  const labels = { 'cke.spec': JSON.stringify({ container: { image: etcdImage('v3.7.4') } }) };
   const place = {
     declaration,
     docker: { inspect: async () => ({ id: 'etcd-id', state: 'running', labels }), hasImage: async () => true },
     files: { directoryState: async () => 'intact' },
-    wanted: async () => ({ container: { image: etcd('v3.6.16') } }),
+    wanted: async () => ({ container: { image: etcdImage('v3.6.16') } }),
   };
   const record = { state: 'done', memberships: { 'cp-1': { state: 'settled', directory: 'm-1' } } };
   const { store, ...rest } = portsOf('3.7.0');

@@ -24,16 +24,19 @@ export async function requireReadableData(
 ): Promise<void> {
   const wanted = versionOfImage(declaration.images.etcd);
   if (wanted === undefined || !isOlderMinor(wanted, versionOfImage(image))) return;
-  const reach = await etcdAccessOf(ports, declaration);
-  const seen = await ports.etcd.withDataVersions(reach, await ports.etcd.observe(reach));
+  const etcdAccess = await etcdAccessOf(ports, declaration);
+  const seen = await ports.etcd.withDataVersions(etcdAccess, await ports.etcd.observe(etcdAccess));
   const member = seen.state === 'observed' ? seen.members.find((one) => one.node === node) : undefined;
-  const data = parseVersion(member?.dataVersion ?? '');
-  if (data !== undefined && !isOlderMinor(wanted, data)) return;
+  const dataVersion = parseVersion(member?.dataVersion ?? '');
+  if (dataVersion !== undefined && !isOlderMinor(wanted, dataVersion)) return;
   throw new CkeError({
     code: 'QuorumAtRisk',
     message: `the etcd member on ${node} can't be downgraded to ${minorOf(wanted)}: that version may be unable to read its data`,
     node,
-    got: data === undefined ? 'the member does not report its data version' : `data of etcd ${minorOf(data)}`,
+    got:
+      dataVersion === undefined
+        ? 'the member does not report its data version'
+        : `data of etcd ${minorOf(dataVersion)}`,
     fix: `declare images: {etcd: "${image}"}, or first enable the downgrade in etcd: etcdctl downgrade enable ${minorOf(wanted)}`,
     remedy: 'never',
   });

@@ -3,11 +3,11 @@ import { etcdWith } from '../../cluster/etcd/test-members.ts';
 import { startMember } from './etcd-restart.ts';
 import { mandate, sceneWith, type Scene } from './membership/testing/scene.ts';
 
-const settled = '--initial-cluster=settled=https://127.0.0.1:2380';
+const settledSpec = '--initial-cluster=settled=https://127.0.0.1:2380';
 const memberships = { 'cp-1': { directory: 'm-1', memberId: '1', state: 'settled' as const } };
 
 function start(scene: Partial<Scene>) {
-  const { ports, happened } = sceneWith({ etcd: etcdWith({ synced: 3 }), memberships, spec: settled, ...scene });
+  const { ports, happened } = sceneWith({ etcd: etcdWith({ synced: 3 }), memberships, spec: settledSpec, ...scene });
   return { happened, done: startMember(ports, { ...mandate, node: 'cp-1', containerId: 'etcd-id' }) };
 }
 
@@ -27,9 +27,9 @@ describe('a member that has stopped', () => {
       'settled spec',
     ],
     ['when its container is gone', {}, 'is gone'],
-  ])('is not started %s', async (_, scene, says) => {
+  ])('is not started %s', async (_, scene, expectedError) => {
     const { happened, done } = start(scene);
-    await expect(done).rejects.toThrow(says);
+    await expect(done).rejects.toThrow(expectedError);
     expect(happened).toEqual([]);
   });
 });

@@ -19,19 +19,19 @@ import type { BarePlace } from './places.ts';
 /** If the member on this node is the leader, transfers leadership to another member that is in sync (I-08). */
 export async function moveLeaderAway(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const reach = await etcdAccessOf(ports, declaration);
-  const seen = await ports.etcd.observe(reach);
+  const etcdAccess = await etcdAccessOf(ports, declaration);
+  const seen = await ports.etcd.observe(etcdAccess);
   const to = seen.state === 'observed' ? leaderTransfereeOf(declaration, seen, mandate.node) : undefined;
-  if (to !== undefined) await moveLeaderTo(ports, mandate, { reach, to });
+  if (to !== undefined) await moveLeaderTo(ports, mandate, { reach: etcdAccess, to });
 }
 
 /**
- * Returns the id of the member that should take over as leader. Returns undefined if the member on the node `leading` is not the leader,
+ * Returns the id of the member that should take over as leader. Returns undefined if the member on the node `fromNode` is not the leader,
  * or if no other member is in sync.
  */
-function leaderTransfereeOf(declaration: Declaration, seen: ObservedEtcd, leading: string): string | undefined {
+function leaderTransfereeOf(declaration: Declaration, seen: ObservedEtcd, fromNode: string): string | undefined {
   const leader = leaderOf(seen);
-  if (leader?.node !== leading) return undefined;
+  if (leader?.node !== fromNode) return undefined;
   // Prefer members that stay in the cluster. A member that is about to be removed would have to transfer leadership again.
   const staying = seen.members.filter(({ node }) => node !== undefined && isControlPlane(declaration, node));
   return nextLeader({ ...seen, members: staying }, leader.id) ?? nextLeader(seen, leader.id);
@@ -67,11 +67,11 @@ export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { c
   await requireStartable(mandate, { place, membership, spec });
   // Pull the image before the quorum check. A pull may take minutes, and the result of the check must be fresh when the member stops.
   await pullImageIfMissing({ place, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
-  const replaced =
+  const isAlreadyReplaced =
     container !== undefined &&
     container.id !== mandate.containerId &&
     matchesSpec(await place.wanted('etcd'), container);
-  if (container?.state === 'running' && !replaced) {
+  if (container?.state === 'running' && !isAlreadyReplaced) {
     const image = imageFromSpecLabel(readLabels(container.labels).spec);
     await requireReadableData(ports, place.declaration, { node: mandate.node, image });
     await requireRestartable(ports, mandate, place.declaration);
@@ -118,16 +118,16 @@ async function activeMembership({ store }: EtcdPorts, { cluster, node }: NodeMan
  */
 async function requireRestartable(ports: EtcdPorts, mandate: NodeMandate, declaration: Declaration): Promise<void> {
   const may = (etcd: EtcdObservation) => mayRestartMember(declaration, etcd, mandate.node);
-  const look = async () => {
+  const checkAndPickTransferee = async () => {
     const seen = await observeEtcdUntilAllowed({ ports, declaration, may });
     const verdict = may(seen);
     if (verdict.kind !== 'allowed') throw restartRefusedError(mandate.node, verdict.because);
     return leaderTransfereeOf(declaration, seen, mandate.node);
   };
-  const to = await look();
+  const to = await checkAndPickTransferee();
   if (to === undefined) return;
   await moveLeaderTo(ports, mandate, { reach: await etcdAccessOf(ports, declaration), to });
-  if ((await look()) !== undefined)
+  if ((await checkAndPickTransferee()) !== undefined)
     throw restartRefusedError(mandate.node, 'it is the leader again, although leadership was moved to another member');
 }
 

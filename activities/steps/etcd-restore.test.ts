@@ -8,12 +8,12 @@ import type { EtcdRecord, ObservedNode } from '../../cluster/observation.ts';
 import { restoreDirectory, stopForRestore } from './etcd-restore.ts';
 import type { EtcdPorts } from './etcd-access.ts';
 
-const home = mkdtempSync(join(tmpdir(), 'cke-restore-'));
-afterAll(() => rmSync(home, { recursive: true }));
+const tempDir = mkdtempSync(join(tmpdir(), 'cke-restore-'));
+afterAll(() => rmSync(tempDir, { recursive: true }));
 const body = Buffer.alloc(1024, 1);
 const file = Buffer.concat([body, createHash('sha256').update(body).digest()]);
-const place = join(home, 'a.db');
-writeFileSync(place, file);
+const snapshotPath = join(tempDir, 'a.db');
+writeFileSync(snapshotPath, file);
 const digest = createHash('sha256').update(file).digest('hex');
 
 const { declaration, observation } = converged(declare());
@@ -24,19 +24,30 @@ interface Scene {
   directory?: ObservedNode['etcdDirectory'];
   exitCode?: number;
   /** Whether a restore is under way. */
-  ordered?: 'no';
+  restoreRequested?: 'no';
 }
 
 function sceneWith(scene: Scene = {}) {
   const happened: string[] = [];
-  const note = (name: string) => async (what?: unknown) => {
+  const recordCall = (name: string) => async (what?: unknown) => {
     happened.push(`${name} ${typeof what === 'string' ? what : JSON.stringify(what)}`);
   };
   const memberships = { 'cp-1': { directory: 'm-2', state: 'first-start' as const } };
-  const restore = { place, digest: scene.digest ?? digest, by: 'alice', at: '', before: { 'cp-1': 'm-1' } };
-  const etcd: EtcdRecord = { state: 'started', token: 't', memberships, ...(scene.ordered !== 'no' && { restore }) };
+  const restore = {
+    place: snapshotPath,
+    digest: scene.digest ?? digest,
+    by: 'alice',
+    at: '',
+    before: { 'cp-1': 'm-1' },
+  };
+  const etcd: EtcdRecord = {
+    state: 'started',
+    token: 't',
+    memberships,
+    ...(scene.restoreRequested !== 'no' && { restore }),
+  };
   const labels = { 'cke.cluster': declaration.name, 'cke.epoch': '1', 'cke.spec': 'of before' };
-  let unpacked = false;
+  let isRestored = false;
   const docker = {
     inspect: async (name: string) => {
       if (name === 'restore-id') return { id: name, state: 'exited', exitCode: scene.exitCode ?? 0, labels };
@@ -45,20 +56,20 @@ function sceneWith(scene: Scene = {}) {
     hasImage: async () => true,
     create: async ({ spec }: { spec: { command: string[] } }) => {
       happened.push(`run ${spec.command.slice(0, 5).join(' ')}`);
-      unpacked = true;
+      isRestored = true;
       return { outcome: 'created', id: 'restore-id' };
     },
     start: async () => 'started',
-    stop: note('stop'),
-    remove: note('remove'),
+    stop: recordCall('stop'),
+    remove: recordCall('remove'),
     logs: async () => ['no space left'],
   };
   const files = {
-    directoryState: async () => scene.directory ?? (unpacked ? 'intact' : 'absent'),
+    directoryState: async () => scene.directory ?? (isRestored ? 'intact' : 'absent'),
     makeDirectories: async () => undefined,
-    removeTree: note('clear'),
-    placeFile: note('place'),
-    renamePath: note('rename'),
+    removeTree: recordCall('clear'),
+    uploadFile: recordCall('place'),
+    renamePath: recordCall('rename'),
   };
   const wanted = async () => ({ component: 'etcd', container: { stop_seconds: 30 } });
   const ports = {
@@ -105,7 +116,7 @@ describe('restoring a data directory from a snapshot', () => {
   });
 
   test('nothing is stopped or restored unless an operator has requested the restore', async () => {
-    const { ports, happened } = sceneWith({ ordered: 'no' });
+    const { ports, happened } = sceneWith({ restoreRequested: 'no' });
     await expect(restoreDirectory(ports, mandate)).rejects.toMatchObject({ complaint: { code: 'StalePlan' } });
     await expect(stopForRestore(ports, mandate)).rejects.toMatchObject({ complaint: { code: 'StalePlan' } });
     expect(happened).toEqual([]);

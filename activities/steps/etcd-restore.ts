@@ -49,7 +49,7 @@ export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): 
   await fence.mayAct(mandate);
   await files.makeDirectories([{ path: volume, mode: '0700' }]);
   await files.removeTree(unfinished);
-  await files.placeFile({ from: snapshot.path, bytes: snapshot.bytes, to: copy });
+  await files.uploadFile({ from: snapshot.path, bytes: snapshot.bytes, to: copy });
   await runEtcdutlRestore(ports, place, { mandate, spec: etcdRestoreSpec({ declaration, node, membership }) });
   await fence.mayAct(mandate);
   await files.renamePath({ from: unfinished, to: directory });
@@ -109,11 +109,11 @@ async function runEtcdutlRestore(ports: EtcdPorts, place: NodePlace, { mandate, 
 
 /** If an interrupted attempt left its etcdutl container behind, waits for that container to exit and removes it. */
 async function removeLeftoverRestoreContainer(ports: EtcdPorts, place: NodePlace, mandate: NodeMandate): Promise<void> {
-  const left = await place.docker.inspect(etcdRestoreName);
-  if (left === undefined) return;
-  await waitForExit(ports, place, left.id);
+  const leftover = await place.docker.inspect(etcdRestoreName);
+  if (leftover === undefined) return;
+  await waitForExit(ports, place, leftover.id);
   await ports.fence.mayAct(mandate);
-  await place.docker.remove(left.id);
+  await place.docker.remove(leftover.id);
 }
 
 /** Waits for a container to exit, and returns its exit code. */

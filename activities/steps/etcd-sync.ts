@@ -16,17 +16,17 @@ const patienceMilliseconds = 45_000;
  */
 export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promise<EtcdMember[]> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const masters = controlPlanes(declaration);
-  const reach = await etcdAccessOf(ports, declaration);
+  const controlPlaneNodes = controlPlanes(declaration);
+  const etcdAccess = await etcdAccessOf(ports, declaration);
   const began = Date.now();
   for (;;) {
-    const seen = await ports.etcd.observe(reach);
+    const seen = await ports.etcd.observe(etcdAccess);
     const synced = syncedMembers(seen);
-    if (synced.length === masters.length) return synced;
-    await Promise.all(masters.map(({ name }) => requireNoCrashLoop(ports, { ...mandate, node: name })));
+    if (synced.length === controlPlaneNodes.length) return synced;
+    await Promise.all(controlPlaneNodes.map(({ name }) => requireNoCrashLoop(ports, { ...mandate, node: name })));
     const waited = Date.now() - began;
     if (waited > patienceMilliseconds)
-      throw notSynced(masters.map(({ name }) => name).join(', '), seen, masters.length);
+      throw notSynced(controlPlaneNodes.map(({ name }) => name).join(', '), seen, controlPlaneNodes.length);
     await sleep(pollDelayAfter(waited));
   }
 }
@@ -37,10 +37,10 @@ export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promis
  */
 export async function awaitMemberSynced(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const reach = await etcdAccessOf(ports, declaration);
+  const etcdAccess = await etcdAccessOf(ports, declaration);
   const began = Date.now();
   while (Date.now() - began < patienceMilliseconds) {
-    const seen = await ports.etcd.observe(reach);
+    const seen = await ports.etcd.observe(etcdAccess);
     if (syncedMembers(seen).some(({ node }) => node === mandate.node)) return;
     await requireNoCrashLoop(ports, mandate);
     await sleep(pollDelayAfter(Date.now() - began));

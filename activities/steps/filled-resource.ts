@@ -29,19 +29,19 @@ interface FillContext {
  * @throws CkeError with one of the Vault codes; VaultFailed means that the failure concerns only this object
  */
 export async function fillFromVault(
-  source: FillContext,
+  context: FillContext,
   { object, secretVersion = 0 }: StoredResource,
 ): Promise<FilledResource> {
-  if (wantsCaInjection(object)) return withAuthority(source, object);
+  if (wantsCaInjection(object)) return withAuthority(context, object);
   if (!isSecret(object)) return { object };
-  const { vault, declaration } = source;
+  const { vault, declaration } = context;
   const { namespace = 'default', name } = object.metadata;
   const stored = await vault.resourceSecret({ cluster: declaration.name, namespace, name });
   // Applying the Secret without its data would delete the data in the cluster.
   if ((stored?.version ?? 0) < secretVersion) throw secretDataLostError({ namespace, name, secretVersion });
-  const full = { ...object, ...(stored && { data: stored.data }) };
+  const withData = { ...object, ...(stored && { data: stored.data }) };
   const service = serviceToCertify(object);
-  return service === undefined ? { object: full } : withCertificate(source, full, service);
+  return service === undefined ? { object: withData } : withCertificate(context, withData, service);
 }
 
 async function withAuthority({ vault, declaration }: FillContext, object: KubernetesObject): Promise<FilledResource> {
@@ -74,10 +74,10 @@ async function withCertificate(
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-function secretDataLostError(of: { namespace: string; name: string; secretVersion: number }): CkeError {
+function secretDataLostError(secret: { namespace: string; name: string; secretVersion: number }): CkeError {
   return new CkeError({
     code: 'VaultFailed',
-    message: `Vault lacks version ${of.secretVersion} of the data of Secret ${of.namespace}/${of.name}`,
+    message: `Vault lacks version ${secret.secretVersion} of the data of Secret ${secret.namespace}/${secret.name}`,
     fix: 'cke-client resource set FILE, where FILE contains the Secret',
     remedy: 'never',
   });

@@ -65,11 +65,18 @@ export function kubernetesActivities(ports: KubernetesPorts): KubernetesActiviti
       if (node === undefined) return;
       const { addresses, credentials } = await serversOf(ports.credentials, declaration);
       const { owned = { labels: [], annotations: [], taints: [] } } = await store.records.ofNode(mandate.cluster, name);
-      const claim = (next: typeof owned) =>
+      const recordOwned = (next: typeof owned) =>
         store.records.putOwnedAttributes(mandate.cluster, name, next, { epoch: mandate.epoch });
       await fence.mayAct(mandate);
-      const ours = await kubernetes.updateNodeAttributes({ declaration, node, owned, claim, addresses, credentials });
-      await claim(ours);
+      const nowOwned = await kubernetes.updateNodeAttributes({
+        declaration,
+        node,
+        owned,
+        recordOwned,
+        addresses,
+        credentials,
+      });
+      await recordOwned(nowOwned);
     },
   };
 }

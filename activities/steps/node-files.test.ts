@@ -29,25 +29,25 @@ async function configurationOn({ resolvers, options = '' }: { resolvers: string;
   return file?.bytes.toString() ?? '';
 }
 
-const resolved = '/run/systemd/resolve/resolv.conf';
-const declared = `  kubelet:
+const systemdResolvConf = '/run/systemd/resolve/resolv.conf';
+const declaredOptions = `  kubelet:
     config: {apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, resolvConf: /etc/pods.conf}`;
 
 test.each([
   [
     'the node’s upstream resolvers, if the node uses systemd-resolved',
-    { resolvers: resolved },
-    `resolvConf: ${resolved} # found on the node`,
+    { resolvers: systemdResolvConf },
+    `resolvConf: ${systemdResolvConf} # found on the node`,
   ],
   ['the resolvers in /etc/resolv.conf, which is the kubelet’s default', { resolvers: '/etc/resolv.conf' }, undefined],
   [
     'the resolvers that the user declares in the kubelet configuration',
-    { resolvers: resolved, options: declared },
+    { resolvers: systemdResolvConf, options: declaredOptions },
     'resolvConf: /etc/pods.conf',
   ],
   [
     'the resolvers that the user sets with a flag',
-    { resolvers: resolved, options: '  kubelet: {extra_args: [--resolv-conf=/etc/pods.conf]}' },
+    { resolvers: systemdResolvConf, options: '  kubelet: {extra_args: [--resolv-conf=/etc/pods.conf]}' },
     'resolvConf: "/etc/pods.conf"',
   ],
 ])('which resolvers does the kubelet give to pods? %s', async (_, node, line) => {

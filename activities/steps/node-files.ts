@@ -36,21 +36,21 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
   return {
     async checkNode(mandate) {
       const place = await places.at(mandate);
-      const known = await place.docker.list();
-      const foreignContainers = known.filter(({ labels }) => readLabels(labels).cluster !== mandate.cluster);
+      const containers = await place.docker.list();
+      const foreignContainers = containers.filter(({ labels }) => readLabels(labels).cluster !== mandate.cluster);
       if (foreignContainers.length > 0)
         throw preflightFailedError(
           mandate.node,
           foreignContainers.map(describeForeignContainer),
           'remove these containers if nobody needs them, or declare another machine',
         );
-      if (known.length > 0) return;
+      if (containers.length > 0) return;
       await fence.mayAct(mandate);
-      const lacking = await place.preflight();
-      if (lacking.length > 0)
+      const problems = await place.preflight();
+      if (problems.length > 0)
         throw preflightFailedError(
           mandate.node,
-          lacking,
+          problems,
           `run these as root on ${mandate.node}, or: cke-client nodes prepare cluster.yaml ${mandate.node}`,
         );
     },
@@ -78,11 +78,11 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
         if (damage.every(({ set }) => set !== spec.component)) return;
       }
       await fence.mayAct(mandate);
-      const fitting = mandate.component === 'kubelet' ? withResolvConf(spec, await files.resolvConf()) : spec.files;
+      const fileSpecs = mandate.component === 'kubelet' ? withResolvConf(spec, await files.resolvConf()) : spec.files;
       const rendered = await renderFiles({
         cluster: mandate.cluster,
         node: mandate.node,
-        spec: { ...spec, files: fitting },
+        spec: { ...spec, files: fileSpecs },
         vault,
         rotations,
       });
@@ -161,10 +161,10 @@ function describeForeignContainer({ name, image, labels }: ListedContainer): str
   return `there is a container ${name} (${image}) of ${cluster === undefined ? 'somebody else' : `cluster ${cluster}`}`;
 }
 
-function preflightFailedError(node: string, lacking: string[], fix: string): CkeError {
+function preflightFailedError(node: string, problems: string[], fix: string): CkeError {
   return new CkeError({
     code: 'PreflightFailed',
-    message: [`${node} is not fit for Kubernetes yet:`, ...lacking].join('\n      '),
+    message: [`${node} is not fit for Kubernetes yet:`, ...problems].join('\n      '),
     node,
     fix: `${fix}; then: cke-client reconcile`,
     remedy: 'never',

@@ -4,41 +4,41 @@ import { obsoleteImage, previousImage } from './old-images.ts';
 
 const [v1, v2, v3] = ['quay.io/coreos/etcd:v3.6.14', 'quay.io/coreos/etcd:v3.6.15', 'quay.io/coreos/etcd:v3.6.16'];
 
-const standing = (image: string, before?: string) => ({
+const oldContainer = (image: string, previous?: string) => ({
   image,
-  labels: { 'cke.cluster': 'test', ...(before !== undefined && { 'cke.previous-image': before }) },
+  labels: { 'cke.cluster': 'test', ...(previous !== undefined && { 'cke.previous-image': previous }) },
 });
-const listed = (name: string, image: string, before?: string): ListedContainer => ({
+const listed = (name: string, image: string, previous?: string): ListedContainer => ({
   id: name,
   name,
   state: 'running',
   upSeconds: 5,
-  ...standing(image, before),
+  ...oldContainer(image, previous),
 });
 
 test.each([
   ['none, if there was no container before', undefined, v2, undefined],
-  ['the image of the replaced container', standing(v1), v2, v1],
-  ['the image of the replaced container, not the image before that', standing(v2, v1), v3, v2],
-  ['the same previous image as before, if only arguments change', standing(v2, v1), v2, v1],
-])('the previous image that a new container records: %s', (_, before, image, remembered) => {
-  expect(previousImage(before, image)).toBe(remembered);
+  ['the image of the replaced container', oldContainer(v1), v2, v1],
+  ['the image of the replaced container, not the image before that', oldContainer(v2, v1), v3, v2],
+  ['the same previous image as before, if only arguments change', oldContainer(v2, v1), v2, v1],
+])('the previous image that a new container records: %s', (_, replaced, image, expected) => {
+  expect(previousImage(replaced, image)).toBe(expected);
 });
 
 test.each([
-  ['the image before the previous one', standing(v2, v1), [listed('etcd', v3, v2)], v1],
-  ['nothing after the first change of the image', standing(v1), [listed('etcd', v2, v1)], undefined],
-  ['nothing when only arguments differ', standing(v2, v1), [listed('etcd', v2, v1)], undefined],
-  ['nothing after a rollback to an older image', standing(v2, v1), [listed('etcd', v1, v2)], undefined],
+  ['the image before the previous one', oldContainer(v2, v1), [listed('etcd', v3, v2)], v1],
+  ['nothing after the first change of the image', oldContainer(v1), [listed('etcd', v2, v1)], undefined],
+  ['nothing when only arguments differ', oldContainer(v2, v1), [listed('etcd', v2, v1)], undefined],
+  ['nothing after a rollback to an older image', oldContainer(v2, v1), [listed('etcd', v1, v2)], undefined],
   [
     'no image that another component runs',
-    standing(v2, v1),
+    oldContainer(v2, v1),
     [listed('rivers', v3, v2), listed('etcd-rivers', v1)],
     undefined,
   ],
   [
     'no image that another component may roll back to',
-    standing(v2, v1),
+    oldContainer(v2, v1),
     [listed('rivers', v3, v2), listed('etcd-rivers', v2, v1)],
     undefined,
   ],
@@ -48,6 +48,6 @@ test.each([
     [listed('etcd', v2, v1)],
     undefined,
   ],
-])('which old image is removed: %s', (_, before, containers, image) => {
-  expect(obsoleteImage(before, containers)).toBe(image);
+])('which old image is removed: %s', (_, replaced, containers, image) => {
+  expect(obsoleteImage(replaced, containers)).toBe(image);
 });

@@ -10,9 +10,9 @@ type ReplacedContainer = Pick<InspectedContainer, 'image' | 'labels'>;
  * Returns the previous image to record in the new container's label. If the image does not change, returns the value from the old
  * container's label.
  */
-export function previousImage(standing: ReplacedContainer | undefined, image: string): string | undefined {
-  if (standing === undefined) return undefined;
-  return standing.image === image ? readLabels(standing.labels).previousImage : standing.image;
+export function previousImage(replaced: ReplacedContainer | undefined, image: string): string | undefined {
+  if (replaced === undefined) return undefined;
+  return replaced.image === image ? readLabels(replaced.labels).previousImage : replaced.image;
 }
 
 /**
@@ -21,10 +21,10 @@ export function previousImage(standing: ReplacedContainer | undefined, image: st
  * Returns undefined if any of our containers on the node still uses the image, or names it as its previous image.
  */
 export function obsoleteImage(
-  standing: ReplacedContainer | undefined,
+  replaced: ReplacedContainer | undefined,
   listed: readonly ListedContainer[],
 ): string | undefined {
-  const oldest = standing && readLabels(standing.labels).previousImage;
+  const oldest = replaced && readLabels(replaced.labels).previousImage;
   const isKept = (one: Pick<ListedContainer, 'image' | 'labels'>) =>
     one.image === oldest || readLabels(one.labels).previousImage === oldest;
   return oldest === undefined || listed.some(isKept) ? undefined : oldest;

@@ -69,38 +69,41 @@ interface PlacePorts {
 }
 
 export function createPlaces({ declarations, nodes, store, vault }: PlacePorts): Places {
-  const bare = (declaration: Declaration, node: NodeDeclaration): BarePlace => ({
+  const barePlace = (declaration: Declaration, node: NodeDeclaration): BarePlace => ({
     declaration,
     node,
     docker: nodes.docker(nodeTarget(declaration, node)),
     files: nodes.files(declaration, node),
   });
-  const isGivenUp = async ({ cluster, epoch }: NodeMandate): Promise<boolean> =>
+  const isBeingDestroyed = async ({ cluster, epoch }: NodeMandate): Promise<boolean> =>
     destructionStateOf(await store.destructions.get(cluster), epoch) === 'given up';
   const departed = async (mandate: NodeMandate): Promise<BarePlace> => {
     const { cluster, revision, node: name } = mandate;
     const { declaration } = await declarations.get(cluster, revision);
     const declared = nodeNamed(declaration, name);
-    if (declared !== undefined && (await isGivenUp(mandate))) return bare(declaration, declared);
+    if (declared !== undefined && (await isBeingDestroyed(mandate))) return barePlace(declaration, declared);
     const { enrolled: known } = await store.records.ofNode(cluster, name);
     if (known === undefined) throw stalePlanError(name, `${name} is not on record`);
-    const here = declared ?? nodeAt(declaration, known.address);
-    if (here !== undefined)
-      throw stalePlanError(name, `${here.name} (${here.address}) is declared, so it can't be cleaned up`);
-    return bare(declaration, departedNode(name, known));
+    const stillDeclared = declared ?? nodeAt(declaration, known.address);
+    if (stillDeclared !== undefined)
+      throw stalePlanError(
+        name,
+        `${stillDeclared.name} (${stillDeclared.address}) is declared, so it can't be cleaned up`,
+      );
+    return barePlace(declaration, departedNode(name, known));
   };
   const fullPlace = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
-    const here = bare(declaration, node);
-    const pull = async (image: string) => here.docker.pull(image, await pullOptions(vault, declaration, image));
+    const base = barePlace(declaration, node);
+    const pull = async (image: string) => base.docker.pull(image, await pullOptions(vault, declaration, image));
     return {
-      ...here,
+      ...base,
       pull,
       openLocalPort: (port) => nodes.openLocalPort(nodeTarget(declaration, node), port),
       machine: nodes.machine(declaration, node),
       preflight: () => nodes.preflight(declaration, node, pull),
       wanted: async (component) => {
-        const recorded = component === 'etcd' || component === 'kube-apiserver';
-        if (!recorded) return componentSpec({ declaration, node, component });
+        const dependsOnRecords = component === 'etcd' || component === 'kube-apiserver';
+        if (!dependsOnRecords) return componentSpec({ declaration, node, component });
         const records = await store.records.all(declaration.name);
         const wanted = wantedSpec({ declaration, observation: { records }, node }, component);
         if (wanted === undefined) throw noMembership(node.name);
@@ -123,7 +126,7 @@ export function createPlaces({ declarations, nodes, store, vault }: PlacePorts):
     async anywhere(mandate) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
       const node = nodeNamed(declaration, mandate.node);
-      return node === undefined ? departed(mandate) : bare(declaration, node);
+      return node === undefined ? departed(mandate) : barePlace(declaration, node);
     },
   };
 }

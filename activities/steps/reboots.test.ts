@@ -12,22 +12,22 @@ vi.mock('../command.ts', { spy: true });
 
 const mandate = { cluster: 'demo', revision: 1, epoch: 7, node: 'a' };
 
-const wish: RebootRecord = { by: 'alice', at: '2026-01-01T00:00:00.000Z' };
+const rebootRequest: RebootRecord = { by: 'alice', at: '2026-01-01T00:00:00.000Z' };
 
 /**
  * Runs `rebootMachine`, by default with a command that fails, and collects the records that it writes.
  * The boot id `down` simulates a machine that does not answer.
  */
-function played(
-  end: 'written' | 'taken back',
+function runReboot(
+  updateResult: 'written' | 'taken back',
   reboot = 'reboot_command: [/bin/false]',
-  { bootIds = ['b-1'], record = wish }: { bootIds?: string[]; record?: RebootRecord } = {},
+  { bootIds = ['b-1'], record = rebootRequest }: { bootIds?: string[]; record?: RebootRecord } = {},
 ) {
   const declaration = accepted(document({ x: `reboot: {${reboot}}` }));
   const written: RebootRecord[] = [];
   const update = async (_cluster: string, _node: string, next: RebootRecord) => {
     written.push(next);
-    return end;
+    return updateResult;
   };
   const [node] = declaration.nodes;
   const bootId = async () => {
@@ -47,7 +47,7 @@ function played(
 }
 
 test('if reboot_command fails, the reboot is postponed and the activity is not retried', async () => {
-  const { call, written } = played('written');
+  const { call, written } = runReboot('written');
   // With any remedy other than `never`, Temporal would retry the activity.
   await expect(call).rejects.toMatchObject({ complaint: { remedy: 'never', got: 'exit code 1' } });
   expect(written.map(({ begun, postponed }) => [begun?.bootId, postponed?.times, postponed?.needs])).toEqual([
@@ -57,19 +57,19 @@ test('if reboot_command fails, the reboot is postponed and the activity is not r
 });
 
 test('if a reboot is cancelled right before its command, the command is not run', async () => {
-  await expect(played('taken back').call).resolves.toBeUndefined();
+  await expect(runReboot('taken back').call).resolves.toBeUndefined();
 });
 
 test('a reboot_command that hangs is killed after the declared limit, and the message names the node, command and limit', async () => {
   const hanging = 'reboot_command: [/bin/sh, -c, "sleep 60; true"], command_timeout_seconds: 1';
-  const { call, written } = played('written', hanging);
+  const { call, written } = runReboot('written', hanging);
   const fix = 'make the command faster, or raise reboot.command_timeout_seconds';
   await expect(call).rejects.toMatchObject({ complaint: { remedy: 'never', fix } });
   expect(written.at(-1)?.postponed?.because).toMatch(/^\S+: reboot\.reboot_command took longer than 1 s: .*raise/u);
 });
 
 test('without a declared limit a reboot_command may take half an hour', async () => {
-  await expect(played('written').call).rejects.toThrow('reboot.reboot_command failed');
+  await expect(runReboot('written').call).rejects.toThrow('reboot.reboot_command failed');
   expect(vi.mocked(runCommand).mock.lastCall?.[1].timeoutSeconds).toBe(1800);
 });
 
@@ -79,22 +79,25 @@ test.each([
 ])(
   'if reboot_command fails but the machine %s, the command counts as successful and is not repeated',
   async (_case, next) => {
-    const marks = join(mkdtempSync(join(tmpdir(), 'cke-reboots-')), 'marks');
-    const reboot = `reboot_command: [/bin/sh, -c, "echo >>${marks}; false"], command_retries: 3`;
-    const { call, written } = played('written', reboot, { bootIds: ['b-1', next] });
+    const callLog = join(mkdtempSync(join(tmpdir(), 'cke-reboots-')), 'marks');
+    const reboot = `reboot_command: [/bin/sh, -c, "echo >>${callLog}; false"], command_retries: 3`;
+    const { call, written } = runReboot('written', reboot, { bootIds: ['b-1', next] });
     await expect(call).resolves.toBeUndefined();
     expect(written).toMatchObject([{ begun: { bootId: 'b-1' } }]);
-    expect(readFileSync(marks, 'utf8')).toBe('\n');
+    expect(readFileSync(callLog, 'utf8')).toBe('\n');
   },
 );
 
 test('the command is not run again for a machine that rebooted after its reboot was postponed', async () => {
-  const told = { at: '2026-01-01T00:01:00.000Z', bootId: 'b-1' };
-  const record = { ...wish, postponed: { times: 1, because: 'no answer', until: '2026-01-01T00:06:00.000Z', told } };
+  const lastRequest = { at: '2026-01-01T00:01:00.000Z', bootId: 'b-1' };
+  const record = {
+    ...rebootRequest,
+    postponed: { times: 1, because: 'no answer', until: '2026-01-01T00:06:00.000Z', told: lastRequest },
+  };
   vi.mocked(runCommand).mockClear();
-  const { call, written } = played('written', undefined, { bootIds: ['b-2'], record });
+  const { call, written } = runReboot('written', undefined, { bootIds: ['b-2'], record });
   await call;
-  expect(written).toEqual([{ ...record, begun: told }]);
+  expect(written).toEqual([{ ...record, begun: lastRequest }]);
   expect(runCommand).not.toHaveBeenCalled();
 });
 
@@ -109,9 +112,9 @@ test.each([
   const ports = {
     places: { at: async () => ({ declaration }) },
     fence: { mayAct: async () => undefined },
-    store: { reboots: { get: async () => wish, update } },
+    store: { reboots: { get: async () => rebootRequest, update } },
   } as never;
   const drain = departureActivities(ports).evictPods({ ...mandate, before: 'reboot' });
   await expect(drain).rejects.toMatchObject({ complaint: { got, remedy: 'never' } });
-  expect(update.mock.lastCall?.[2]).toMatchObject({ ...wish, postponed: { times: 1, needs: 'person' } });
+  expect(update.mock.lastCall?.[2]).toMatchObject({ ...rebootRequest, postponed: { times: 1, needs: 'person' } });
 });

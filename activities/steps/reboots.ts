@@ -46,9 +46,13 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
   /** If an earlier attempt may have requested the reboot before its worker crashed, waits to see whether the machine goes down. */
   const isAlreadyRebooting = async (place: NodePlace, { begun }: RebootRecord): Promise<boolean> => {
     if (begun === undefined) return false;
-    for (let left = shutdownWaitSeconds(place) - (Date.now() - Date.parse(begun.at)) / 1000; ; left -= 5) {
+    for (
+      let secondsLeft = shutdownWaitSeconds(place) - (Date.now() - Date.parse(begun.at)) / 1000;
+      ;
+      secondsLeft -= 5
+    ) {
       if (await isDownOrRebooted(place, begun.bootId)) return true;
-      if (left <= 0) return false;
+      if (secondsLeft <= 0) return false;
       await pause(5);
     }
   };
@@ -157,8 +161,12 @@ function postponedRebootRecord(
   { by, at, begun, postponed: before }: RebootRecord,
   { because, ...needs }: Pick<Postponement, 'because' | 'needs'>,
 ): RebootRecord {
-  const told = begun ? { at: begun.at, bootId: begun.bootId } : before?.told;
-  return { by, at, postponed: { ...nextPostponement(before, because), ...needs, ...(told && { told }) } };
+  const lastRequest = begun ? { at: begun.at, bootId: begun.bootId } : before?.told;
+  return {
+    by,
+    at,
+    postponed: { ...nextPostponement(before, because), ...needs, ...(lastRequest && { told: lastRequest }) },
+  };
 }
 
 /** Whether the machine is down, or has booted since it had this boot id. */
@@ -189,8 +197,8 @@ async function requestReboot(place: NodePlace, bootId: string): Promise<void> {
 
 /** Whether the machine is up, and has booted since it had this boot id. */
 async function hasNewBootId({ machine }: NodePlace, bootId: string): Promise<boolean> {
-  const now = await machine.bootId().catch(notThere);
-  return now !== notThere() && now !== bootId;
+  const currentBootId = await machine.bootId().catch(notThere);
+  return currentBootId !== notThere() && currentBootId !== bootId;
 }
 
 async function hasBooted(place: NodePlace, { at, bootId }: NonNullable<RebootRecord['begun']>): Promise<boolean> {

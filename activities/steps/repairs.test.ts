@@ -19,7 +19,7 @@ function program(name: string, rest = ''): string {
   return path;
 }
 
-const called = () => (existsSync(calls) ? readFileSync(calls, 'utf8').trim().split('\n') : []);
+const loggedCalls = () => (existsSync(calls) ? readFileSync(calls, 'utf8').trim().split('\n') : []);
 beforeEach(() => rmSync(calls, { force: true }));
 
 const address = '10.9.9.9';
@@ -32,7 +32,7 @@ interface Programs {
 }
 
 /** The repair activities for a single repair entry. `record` returns the current state of that entry. */
-function repairOf({ check, command = program('reset'), success }: Programs, known: Partial<RepairRecord> = {}) {
+function repairOf({ check, command = program('reset'), success }: Programs, overrides: Partial<RepairRecord> = {}) {
   const operation = [
     `operation: reset, health_check_command: [${check}], repair_steps: [{repair_command: [${command}]}]`,
     ...(success === undefined ? [] : [`success_command: [${success}]`]),
@@ -42,8 +42,8 @@ function repairOf({ check, command = program('reset'), success }: Programs, know
       x: `repair: {repair_procedures: [{machine_types: [a], repair_operations: [{${operation.join(', ')}}]}]}`,
     }),
   );
-  const asked = { machineType: 'a', operation: 'reset', by: 'alice', source: 'person' as const, step: 0 };
-  let record: RepairRecord = { ...asked, address, at: new Date().toISOString(), ...known };
+  const request = { machineType: 'a', operation: 'reset', by: 'alice', source: 'person' as const, step: 0 };
+  let record: RepairRecord = { ...request, address, at: new Date().toISOString(), ...overrides };
   const change = async (_cluster: string, _address: string, next: (one: RepairRecord) => RepairRecord | undefined) => {
     if (record.over) return undefined;
     const written = next(record);
@@ -65,7 +65,7 @@ function repairOf({ check, command = program('reset'), success }: Programs, know
 test('if the machine is healthy, no repair command is run and the repair succeeds', async () => {
   const repair = repairOf({ check: program('check', 'echo true'), success: program('success') });
   await repair.checkRepair(mandate);
-  expect(called()).toEqual([`check ${address}`, `success ${address}`]);
+  expect(loggedCalls()).toEqual([`check ${address}`, `success ${address}`]);
   expect(repair.record().over).toMatchObject({ result: 'succeeded' });
 });
 
@@ -109,10 +109,10 @@ test('a command is recorded before it runs, and is not run again after a crash o
     endedAt: expect.any(String) as string,
   });
   await repair.repairMachine(mandate);
-  expect(called()).toEqual([`reset ${address}`]);
-  const died = repairOf({ check: program('check') }, { command: { at: new Date().toISOString() } });
-  await died.repairMachine(mandate);
-  expect(called()).toEqual([`reset ${address}`]);
+  expect(loggedCalls()).toEqual([`reset ${address}`]);
+  const afterCrash = repairOf({ check: program('check') }, { command: { at: new Date().toISOString() } });
+  await afterCrash.repairMachine(mandate);
+  expect(loggedCalls()).toEqual([`reset ${address}`]);
 });
 
 test('a command that fails ends the repair, and its last output is recorded', async () => {
@@ -123,7 +123,7 @@ test('a command that fails ends the repair, and its last output is recorded', as
   await expect(repair.repairMachine(mandate)).rejects.toThrow('repair_command failed');
   expect(repair.record().over?.because).toContain('exit code 3: no power');
   await repair.repairMachine(mandate);
-  expect(called()).toEqual([`reset ${address}`]);
+  expect(loggedCalls()).toEqual([`reset ${address}`]);
 });
 
 test('if the drain is abandoned, the repair is postponed', async () => {

@@ -29,10 +29,13 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
     const operation = record && record.over === undefined && repairOperationOf(declaration, record);
     return operation ? { address, record, operation } : undefined;
   };
-  const change = (mandate: NodeMandate, address: string, next: (record: RepairRecord) => RepairRecord | undefined) =>
-    store.repairs.change(mandate.cluster, address, next, mandate);
-  const end = (mandate: NodeMandate, address: string, result: 'succeeded' | 'failed', because: string) =>
-    change(mandate, address, (record) => ({ ...record, over: { result, at: now(), because } }));
+  const updateRepair = (
+    mandate: NodeMandate,
+    address: string,
+    next: (record: RepairRecord) => RepairRecord | undefined,
+  ) => store.repairs.change(mandate.cluster, address, next, mandate);
+  const finishRepair = (mandate: NodeMandate, address: string, result: 'succeeded' | 'failed', because: string) =>
+    updateRepair(mandate, address, (record) => ({ ...record, over: { result, at: now(), because } }));
 
   return {
     async checkRepair(mandate) {
@@ -40,19 +43,19 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
       if (found === undefined) return;
       const { address, operation } = found;
       await fence.mayAct(mandate);
-      const isWell = await isHealthy(operation, address).catch(async (error: unknown) => {
-        await change(mandate, address, (record) => postponeUncheckedRepair(record, describeError(error)));
+      const healthy = await isHealthy(operation, address).catch(async (error: unknown) => {
+        await updateRepair(mandate, address, (record) => postponeUncheckedRepair(record, describeError(error)));
         throw error;
       });
-      if (!isWell) {
-        await change(mandate, address, (record) =>
+      if (!healthy) {
+        await updateRepair(mandate, address, (record) =>
           repairAfterFailedCheck(clearOperatorPostponement(record), operation, now()),
         );
         return;
       }
       const failure = await runSuccessCommand(operation, address).catch(describeError);
-      if (failure === undefined) await end(mandate, address, 'succeeded', 'the machine is healthy');
-      else await end(mandate, address, 'failed', `the machine is healthy, but ${failure}`);
+      if (failure === undefined) await finishRepair(mandate, address, 'succeeded', 'the machine is healthy');
+      else await finishRepair(mandate, address, 'failed', `the machine is healthy, but ${failure}`);
     },
 
     async repairMachine(mandate) {
@@ -63,7 +66,7 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
       await fence.mayAct(mandate);
       // Record the command before running it. If the worker crashes during the command, the record makes the repair wait for the machine
       // to recover before another command runs.
-      const begun = await change(mandate, address, (current) =>
+      const begun = await updateRepair(mandate, address, (current) =>
         current.command === undefined && current.step === record.step
           ? { ...current, command: { at: now() } }
           : undefined,
@@ -79,10 +82,10 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
           intervalSeconds: step.command_interval,
         });
       } catch (error) {
-        await end(mandate, address, 'failed', describeError(error));
+        await finishRepair(mandate, address, 'failed', describeError(error));
         throw error instanceof CkeError ? new CkeError({ ...error.complaint, remedy: 'never' }) : error;
       }
-      await change(mandate, address, ({ command, ...current }) =>
+      await updateRepair(mandate, address, ({ command, ...current }) =>
         command === undefined ? undefined : { ...current, command: { ...command, endedAt: now() } },
       );
     },
@@ -91,7 +94,7 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
       const found = await activeRepair(mandate);
       if (found === undefined || isPostponed(found.record)) return;
       await fence.mayAct(mandate);
-      await change(mandate, found.address, (record) =>
+      await updateRepair(mandate, found.address, (record) =>
         requeuedRepairRecord(record, nextPostponement(record.postponed, because)),
       );
     },

@@ -26,18 +26,22 @@ export function recordAfterAttempt(
   before: AppliedResource | undefined,
 ): AppliedResource {
   const { object, trusts, certificate } = filled;
-  const claim = recordBeforeAttempt(object);
+  const initialRecord = recordBeforeAttempt(object);
   if (outcome.outcome === 'refused')
-    return refusedRecord({ ...claim, ...before, ...(claim.kept && { kept: true }) }, outcome.because, revision);
+    return refusedRecord(
+      { ...initialRecord, ...before, ...(initialRecord.kept && { kept: true }) },
+      outcome.because,
+      revision,
+    );
   const { fields, namespace } = outcome;
-  const wasPutBack = before?.revision === revision && before.trusts === trusts && certificate === undefined;
+  const revertedDrift = before?.revision === revision && before.trusts === trusts && certificate === undefined;
   return {
-    ...claim,
+    ...initialRecord,
     revision,
     fields,
     ...(namespace !== undefined && { namespace }),
     ...(isSelfDeleting(object) && { passing: true }),
-    ...(wasPutBack && { contested: countAttempt(before.contested, new Date().toISOString()) }),
+    ...(revertedDrift && { contested: countAttempt(before.contested, new Date().toISOString()) }),
     ...(trusts !== undefined && { trusts }),
     ...(certificate && { certificate }),
   };
@@ -45,11 +49,11 @@ export function recordAfterAttempt(
 
 /** Adds a refusal to an object's record. `revision` is absent if the refused request was a deletion. */
 export function refusedRecord(record: AppliedResource, because: string, revision?: string): AppliedResource {
-  const before = record.refused?.revision === revision ? (record.refused?.attempts ?? 0) : 0;
+  const previousAttempts = record.refused?.revision === revision ? (record.refused?.attempts ?? 0) : 0;
   const refused: ResourceRefusal = {
     because,
     at: new Date().toISOString(),
-    attempts: before + 1,
+    attempts: previousAttempts + 1,
     ...(revision !== undefined && { revision }),
   };
   return { ...record, refused };

@@ -13,7 +13,7 @@ const applied = { outcome: 'applied' as const, fields: 'f', namespace: 'default'
 
 let definitions: Map<ResourceKey, { resource: { object: KubernetesObject; secretVersion?: number }; revision: string }>;
 let records: Map<ResourceKey, AppliedResource>;
-const calls = {
+const mocks = {
   applyResource: vi.fn(),
   deleteResource: vi.fn(),
   listResources: vi.fn(),
@@ -23,19 +23,19 @@ const calls = {
 
 beforeEach(() => {
   [definitions, records] = [new Map(), new Map()];
-  for (const call of Object.values(calls)) call.mockReset();
-  calls.applyResource.mockResolvedValue(applied);
-  calls.deleteResource.mockResolvedValue(applied);
-  calls.listResources.mockResolvedValue({ live: new Map(), unknown: new Map() });
-  calls.resourceSecret.mockResolvedValue({ data: { password: 'YQ==' }, version: 2 });
+  for (const call of Object.values(mocks)) call.mockReset();
+  mocks.applyResource.mockResolvedValue(applied);
+  mocks.deleteResource.mockResolvedValue(applied);
+  mocks.listResources.mockResolvedValue({ live: new Map(), unknown: new Map() });
+  mocks.resourceSecret.mockResolvedValue({ data: { password: 'YQ==' }, version: 2 });
 });
 
 const activities = resourceActivities({
   declarations: { get: async () => ({ declaration, revision: 1 }) },
   fence: { mayAct: async () => {} },
   credentials: { kubernetes: async () => ({}) },
-  kubernetes: calls,
-  vault: { ...calls, authorityBundle: async () => 'CA' },
+  kubernetes: mocks,
+  vault: { ...mocks, authorityBundle: async () => 'CA' },
   store: {
     resources: {
       definitions: async () => definitions,
@@ -53,9 +53,9 @@ const activities = resourceActivities({
 function define(
   kind: string,
   name: string,
-  more: Partial<KubernetesObject> & { annotations?: Record<string, string> } = {},
+  overrides: Partial<KubernetesObject> & { annotations?: Record<string, string> } = {},
 ) {
-  const { annotations, ...rest } = more;
+  const { annotations, ...rest } = overrides;
   const metadata = { name, namespace: 'default', ...(annotations && { annotations }) };
   const key: ResourceKey = `-/${kind}/default/${name}`;
   const object = { apiVersion: 'v1', kind, ...rest, metadata };
@@ -64,14 +64,14 @@ function define(
 }
 
 const apply = () => activities.applyResources({ ...mandate, keys: [...definitions.keys()] });
-const fails = (code: ErrorCode, message = 'no') => new CkeError({ code, message, remedy: 'retry' });
+const errorOf = (code: ErrorCode, message = 'no') => new CkeError({ code, message, remedy: 'retry' });
 
 test('if Vault refuses one object, the refusal is recorded for that object, and the other objects are applied', async () => {
   const [bad, good] = [
     define('Secret', 'bad', { annotations: { 'cke.cybozu.com/issue-cert': 'x' } }),
     define('ConfigMap', 'good'),
   ];
-  calls.issue.mockRejectedValue(fails('VaultFailed', 'the name is not allowed'));
+  mocks.issue.mockRejectedValue(errorOf('VaultFailed', 'the name is not allowed'));
   await apply();
   expect(records.get(bad)?.refused?.because).toBe('the name is not allowed');
   expect(records.get(good)).toMatchObject({ revision: '7', fields: 'f' });
@@ -79,7 +79,7 @@ test('if Vault refuses one object, the refusal is recorded for that object, and 
 
 test('a sealed Vault fails the whole activity, instead of being recorded as one object’s refusal', async () => {
   define('Secret', 'one');
-  calls.resourceSecret.mockRejectedValue(fails('VaultSealed'));
+  mocks.resourceSecret.mockRejectedValue(errorOf('VaultSealed'));
   await expect(apply()).rejects.toMatchObject({ complaint: { code: 'VaultSealed' } });
 });
 
@@ -88,27 +88,27 @@ test.each([
   ['is older than what was stored', { data: {}, version: 1 }],
 ])('a Secret whose content in Vault %s is not emptied', async (_, content) => {
   const key = define('Secret', 'one');
-  calls.resourceSecret.mockResolvedValue(content);
+  mocks.resourceSecret.mockResolvedValue(content);
   await apply();
-  expect(calls.applyResource).not.toHaveBeenCalled();
+  expect(mocks.applyResource).not.toHaveBeenCalled();
   expect(records.get(key)?.refused?.because).toContain('lacks version 2');
 });
 
 test('an object with pruning disabled is not deleted, even if the API server never accepted its definition', async () => {
   const key = define('ConfigMap', 'kept', { annotations: { 'cke.cybozu.com/prune': 'disabled' } });
-  calls.applyResource.mockResolvedValue({ outcome: 'refused', because: 'immutable' });
+  mocks.applyResource.mockResolvedValue({ outcome: 'refused', because: 'immutable' });
   await apply();
   await activities.deleteResources({ ...mandate, keys: [key] });
-  expect(calls.deleteResource).not.toHaveBeenCalled();
+  expect(mocks.deleteResource).not.toHaveBeenCalled();
   expect(records.has(key)).toBe(false);
 });
 
 test('a timeout is reported for the object if API servers still answer; if none answers, the attempt fails', async () => {
   const key = define('ConfigMap', 'one');
-  calls.applyResource.mockRejectedValue(fails('KubernetesUnavailable', 'timed out'));
+  mocks.applyResource.mockRejectedValue(errorOf('KubernetesUnavailable', 'timed out'));
   await apply();
   expect(records.get(key)?.refused?.because).toBe('no API server answered: timed out');
-  calls.listResources.mockRejectedValue(fails('KubernetesUnavailable'));
+  mocks.listResources.mockRejectedValue(errorOf('KubernetesUnavailable'));
   await expect(apply()).rejects.toMatchObject({ complaint: { code: 'KubernetesUnavailable' } });
 });
 

@@ -47,11 +47,13 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
       ]);
       const servers = await serversOf(ports.credentials, declaration);
       await fence.mayAct(mandate);
-      const fresh = [...definitions].filter(([key]) => !applied.has(key));
-      const claims = fresh.map(([key, { resource }]) => [key, recordBeforeAttempt(resource.object)] as const);
-      if (claims.length > 0) await store.resources.putApplied(cluster, new Map(claims), mandate);
+      const unrecorded = [...definitions].filter(([key]) => !applied.has(key));
+      const initialRecords = unrecorded.map(
+        ([key, { resource }]) => [key, recordBeforeAttempt(resource.object)] as const,
+      );
+      if (initialRecords.length > 0) await store.resources.putApplied(cluster, new Map(initialRecords), mandate);
       for (const group of groupByRank([...definitions.keys()])) {
-        const tried = await mapWithConcurrency(
+        const attempts = await mapWithConcurrency(
           group,
           maxConcurrentRequests,
           async (key): Promise<[ResourceKey, ApplyAttempt]> => {
@@ -59,8 +61,8 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
             return [key, { revision, ...(await applyOne(ports, resource, { servers, declaration, mandate })) }];
           },
         );
-        await requireApiServerReachable(ports, servers, tried);
-        const records = tried.map(([key, one]) => [key, recordAfterAttempt(one, applied.get(key))] as const);
+        await requireApiServerReachable(ports, servers, attempts);
+        const records = attempts.map(([key, one]) => [key, recordAfterAttempt(one, applied.get(key))] as const);
         await store.resources.putApplied(cluster, new Map(records), mandate);
       }
     },
@@ -83,8 +85,8 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
         if (record.kept) return [key, 'forget'] as const;
         await fence.mayAct(mandate);
         const { apiVersion, namespace } = record;
-        const place = { key, apiVersion, ...(namespace !== undefined && { namespace }) };
-        const outcome = await kubernetes.deleteResource({ ...servers, ...place }).catch(refusalOf);
+        const objectRef = { key, apiVersion, ...(namespace !== undefined && { namespace }) };
+        const outcome = await kubernetes.deleteResource({ ...servers, ...objectRef }).catch(refusalOf);
         return [key, outcome.outcome === 'refused' ? refusedRecord(record, outcome.because) : 'forget'] as const;
       });
       await store.resources.putApplied(cluster, new Map(outcomes), mandate);
@@ -141,11 +143,11 @@ const noAnswerPrefix = 'no API server answered';
 async function requireApiServerReachable(
   { kubernetes }: ResourcePorts,
   servers: ApiServers,
-  tried: [ResourceKey, ApplyAttempt][],
+  attempts: [ResourceKey, ApplyAttempt][],
 ): Promise<void> {
-  const isSilent = ({ outcome }: ApplyAttempt) =>
+  const gotNoAnswer = ({ outcome }: ApplyAttempt) =>
     outcome.outcome === 'refused' && outcome.because.startsWith(noAnswerPrefix);
-  if (tried.every(([, one]) => isSilent(one)))
+  if (attempts.every(([, one]) => gotNoAnswer(one)))
     await kubernetes.listResources({ ...servers, kinds: [{ apiVersion: 'v1', kind: 'Namespace' }] });
 }
 

@@ -4,9 +4,9 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { Remedy } from '../../cluster/errors.ts';
 import { signingActivities } from './signing-requests.ts';
 
-const settled = declare();
+const baseDeclaration = declare();
 const rotation = { stage: 'settled' as const, issuer: 'root-2-abc' };
-const declaration = { ...settled, trust: { kubernetes: rotation } };
+const declaration = { ...baseDeclaration, trust: { kubernetes: rotation } };
 const mandate = { cluster: declaration.name, revision: 1, epoch: 1 };
 
 const sign = vi.fn();

@@ -40,12 +40,12 @@ export function signingActivities({
       const servers = await serversOf(credentials, declaration);
       const failures = await mapWithConcurrency(names, maxConcurrentSignings, async (name) => {
         try {
-          const open = await kubernetes.openRequest({ ...servers, name });
-          if (open === undefined) return [];
+          const pendingRequest = await kubernetes.openRequest({ ...servers, name });
+          if (pendingRequest === undefined) return [];
           await fence.mayAct(mandate);
-          const answer = await answerTo(open, { vault, declaration });
+          const answer = await answerTo(pendingRequest, { vault, declaration });
           await fence.mayAct(mandate);
-          await kubernetes.answerRequest({ ...servers, open, answer });
+          await kubernetes.answerRequest({ ...servers, open: pendingRequest, answer });
           return [];
         } catch (error) {
           return [error];
@@ -69,7 +69,7 @@ async function answerTo(
   const issuer = signingIssuer(declaration.trust, 'kubernetes');
   const seconds = secondsToLive(request, declaration);
   try {
-    const wanted = {
+    const signInput = {
       cluster: declaration.name,
       request,
       csr,
@@ -77,7 +77,7 @@ async function answerTo(
       seconds,
       ...(issuer !== undefined && { issuer }),
     };
-    return { certificate: await vault.sign(wanted) };
+    return { certificate: await vault.sign(signInput) };
   } catch (error) {
     // Vault refuses some requests permanently, for example if the key is too short. The request is then marked as Failed.
     if (!(error instanceof CkeError) || error.complaint.code !== 'VaultFailed' || error.complaint.remedy !== 'never')

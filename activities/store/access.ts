@@ -20,13 +20,13 @@ export interface Access {
    */
   state(): Promise<Authentication>;
   /** Enables etcd's authentication. */
-  switchOn(): Promise<void>;
+  enableAuth(): Promise<void>;
   /**
    * Grants a role to a person, and revokes the person's other roles. `clusters` lists the clusters that operators and administrators may
    * change. Returns the common name to use in the person's certificates. Changes nothing if `setUp` was never called for this etcd.
    * @throws CkeError InvalidRequest if `person` is the name of one of the manager's own certificates
    */
-  admit(person: string, role: PersonRole, clusters: readonly string[]): Promise<string>;
+  grantRole(person: string, role: PersonRole, clusters: readonly string[]): Promise<string>;
   /**
    * Returns the role of the person whose certificate has this common name, or undefined if the login does not exist or was revoked. The
    * manager itself counts as an administrator.
@@ -38,7 +38,7 @@ export interface Access {
    * Permanently revokes the access of all of a person's certificates. Returns `unknown` if there is no such person. Returns `open` if
    * etcd's authentication is off: the certificates then still work.
    */
-  end(person: string): Promise<'ended' | 'unknown' | 'open'>;
+  revoke(person: string): Promise<'ended' | 'unknown' | 'open'>;
 }
 
 export type Authentication = 'on' | 'off' | 'no roles';
@@ -113,7 +113,7 @@ export function storeAccess(connection: StoreConnection): Access {
 
   return {
     state,
-    switchOn: async () => void (await auth((client) => client.authEnable())),
+    enableAuth: async () => void (await auth((client) => client.authEnable())),
     async setUp(manager) {
       await ensureRole({ auth }, 'root', []);
       await ensureRole({ auth }, etcdRole('worker'), workerGrants);
@@ -127,14 +127,14 @@ export function storeAccess(connection: StoreConnection): Access {
       if (manager !== legacyManagerUser && isManagerUser(await rolesOf(legacyManagerUser)))
         await auth((client) => client.userDelete({ name: legacyManagerUser }));
     },
-    async admit(person, role, clusters) {
+    async grantRole(person, role, clusters) {
       if (!(await hasOurRoles(auth))) return person;
       const [user = newUser(person)] = await usersOf(person);
       if (isManagerUser(await rolesOf(user))) throw reservedName(person);
       const name = etcdRole(role);
       await ensureRole({ auth }, name, grantsOf(role, clusters));
-      const before = await ensureUser({ auth }, user, [name]);
-      for (const other of before)
+      const previousRoles = await ensureUser({ auth }, user, [name]);
+      for (const other of previousRoles)
         if (other !== name) await auth((client) => client.userRevokeRole({ name: user, role: other }));
       return user;
     },
@@ -147,11 +147,11 @@ export function storeAccess(connection: StoreConnection): Access {
       const found = await Promise.all(roles.map((role) => read((client) => client.roleGet({ role }))));
       return found.flatMap(({ perm }) => perm);
     },
-    async end(person) {
+    async revoke(person) {
       if (!(await hasOurRoles(auth))) return 'unknown';
-      const ended = await usersOf(person);
-      if (ended.length === 0) return 'unknown';
-      for (const name of ended) {
+      const personUsers = await usersOf(person);
+      if (personUsers.length === 0) return 'unknown';
+      for (const name of personUsers) {
         if (isManagerUser(await rolesOf(name))) throw reservedName(person);
         await auth((client) => client.userDelete({ name }));
       }

@@ -44,7 +44,7 @@ export interface ApprovalRecords {
    * answer.
    * @returns the records of all `questions`
    */
-  request(cluster: string, questions: PendingApproval[], asked: ApprovalRequestOptions): Promise<ApprovalRecord[]>;
+  request(cluster: string, questions: PendingApproval[], options: ApprovalRequestOptions): Promise<ApprovalRecord[]>;
   /** Records a person's answer. @throws CkeError ApprovalRefused, which explains why the answer is not accepted */
   answer(cluster: string, input: AnswerInput): Promise<ApprovalRecord>;
   /** The recorded approval policy; undefined if no policy of this cluster has ever required approval by a second person. */
@@ -130,10 +130,10 @@ export function storeApprovals(connection: StoreConnection, epochs: Epochs, now:
   return {
     async list(cluster) {
       const found = await readValues(connection, clusterKeys(cluster).approvals, recordSchema);
-      const oldest = now().getTime() - keptMilliseconds;
+      const cutoff = now().getTime() - keptMilliseconds;
       const records = [...found.values()].map(({ value }) => value);
       return records
-        .filter(({ expiresAt }) => Date.parse(expiresAt) > oldest)
+        .filter(({ expiresAt }) => Date.parse(expiresAt) > cutoff)
         .toSorted((a, b) => (a.requestedAt < b.requestedAt ? -1 : 1));
     },
     async request(cluster, questions, { by, expireAfterHours, epoch }) {
@@ -148,9 +148,9 @@ export function storeApprovals(connection: StoreConnection, epochs: Epochs, now:
     },
     async answer(cluster, input) {
       const found = await read(cluster, input.fingerprint);
-      const complaint = whyNotAnswerable(found, input, now());
-      if (found === undefined || complaint !== undefined)
-        throw refused(input, complaint ?? 'no approval was requested');
+      const refusalReason = whyNotAnswerable(found, input, now());
+      if (found === undefined || refusalReason !== undefined)
+        throw refused(input, refusalReason ?? 'no approval was requested');
       const record = withAnswer(found.value, input, now());
       const key = clusterKeys(cluster).approval(input.fingerprint);
       const done = await connection.commit((client) =>

@@ -37,7 +37,7 @@ export interface StoreConnection {
   /** Opens a separate client for a long-lived stream, on the endpoint that answered last. The caller must close the client. */
   openStreamClient(): { client: Etcd3; endpoint: string };
   /** Reports that a stream on an endpoint has failed, so that the next endpoint is tried. */
-  giveUp(endpoint: string): void;
+  reportFailure(endpoint: string): void;
   close(): void;
 }
 
@@ -47,16 +47,16 @@ export function connectStore(options: StoreOptions): StoreConnection {
     throw unavailableError({ endpoints, files, because });
   };
   const clients = new Map<string, Etcd3>();
-  const order = [...endpoints];
+  const endpointOrder = [...endpoints];
   const open = (endpoint: string) => openEtcdClient({ endpoint, credentials, timeoutMs });
   const client = (endpoint: string): Etcd3 => {
-    const known = clients.get(endpoint) ?? open(endpoint);
-    clients.set(endpoint, known);
-    return known;
+    const cached = clients.get(endpoint) ?? open(endpoint);
+    clients.set(endpoint, cached);
+    return cached;
   };
-  const preferred = (): string => order[0] ?? unavailable('the settings name no endpoint');
-  const giveUp = (endpoint: string): void => {
-    if (order[0] === endpoint) order.push(...order.splice(0, 1));
+  const preferred = (): string => endpointOrder[0] ?? unavailable('the settings name no endpoint');
+  const reportFailure = (endpoint: string): void => {
+    if (endpointOrder[0] === endpoint) endpointOrder.push(...endpointOrder.splice(0, 1));
   };
 
   const write = async <T>(call: (client: Etcd3) => Promise<T>): Promise<T> => {
@@ -65,7 +65,7 @@ export function connectStore(options: StoreOptions): StoreConnection {
       return await call(client(endpoint));
     } catch (error) {
       if (error instanceof EtcdPermissionDeniedError) throw person ? writeDenied(person) : managerRefused();
-      giveUp(endpoint);
+      reportFailure(endpoint);
       return unavailable(classifyEtcdError(error).because);
     }
   };
@@ -81,7 +81,7 @@ export function connectStore(options: StoreOptions): StoreConnection {
           if (error instanceof CkeError) throw error;
           if (error instanceof EtcdPermissionDeniedError) throw person ? unknownUser(person) : managerRefused();
           because = classifyEtcdError(error).because;
-          giveUp(endpoint);
+          reportFailure(endpoint);
         }
       }
       return unavailable(because);
@@ -89,7 +89,7 @@ export function connectStore(options: StoreOptions): StoreConnection {
     write,
     commit: async (transaction) => (await write((each) => transaction(each).commit())).succeeded,
     openStreamClient: () => ({ client: open(preferred()), endpoint: preferred() }),
-    giveUp,
+    reportFailure,
     close() {
       for (const each of clients.values()) each.close();
       clients.clear();

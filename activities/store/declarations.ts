@@ -115,9 +115,9 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
         throw conflict(cluster, current, expectedRevision);
       const trust = previous?.trust === undefined ? {} : { trust: previous.trust };
       const etcd = etcdTagOf(kubernetesVersion, current > 0 ? previous : undefined);
-      const inForce = { kubernetesVersion, etcd, defaults };
+      const versions = { kubernetesVersion, etcd, defaults };
       const author = { by, ...(templateBy !== undefined && { templateBy }) };
-      const next = { revision: latest + 1, text, ...inForce, ...author, at: now().toISOString(), ...trust };
+      const next = { revision: latest + 1, text, ...versions, ...author, at: now().toISOString(), ...trust };
       return commitRevision(connection, cluster, {
         next,
         version: pointer?.version ?? '0',
@@ -147,8 +147,8 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
 
 /** Returns the etcd image tag for a new revision. The tag changes only when the Kubernetes version changes. */
 function etcdTagOf(kubernetesVersion: string, previous: StoredDeclaration | undefined): string {
-  const inForce = previous?.kubernetesVersion === kubernetesVersion ? previous.etcd : undefined;
-  return inForce ?? kubernetesMinorFacts(kubernetesVersion).etcd;
+  const previousTag = previous?.kubernetesVersion === kubernetesVersion ? previous.etcd : undefined;
+  return previousTag ?? kubernetesMinorFacts(kubernetesVersion).etcd;
 }
 
 interface Commit {

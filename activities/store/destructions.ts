@@ -21,7 +21,7 @@ export interface Destructions {
    * records, unless `left` lists nodes that could not be cleaned.
    * @throws CkeError Fenced when the stored order has another epoch
    */
-  conclude(cluster: string, end: { left: UncleanedNode[]; epoch: number }): Promise<Destruction>;
+  conclude(cluster: string, result: { left: UncleanedNode[]; epoch: number }): Promise<Destruction>;
 }
 
 const schema = z.object({
@@ -89,7 +89,7 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
       if (existing?.value.epoch !== epoch) throw superseded(cluster, epoch);
       if (existing.value.finishedAt !== undefined) return existing.value;
       const ended = { ...existing.value, finishedAt: now().toISOString(), left };
-      const questions = await unansweredApprovalKeys(connection, cluster);
+      const unansweredKeys = await unansweredApprovalKeys(connection, cluster);
       const done = await connection.commit((client) =>
         client
           .if(keys.destruction, 'Mod', '==', existing.version)
@@ -101,7 +101,7 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
             client.delete().prefix(keys.resources),
             client.delete().prefix(keys.applied),
             client.delete().prefix(keys.deletions),
-            ...questions.map((key) => client.delete().key(key)),
+            ...unansweredKeys.map((key) => client.delete().key(key)),
             ...(left.length === 0 ? [client.delete().prefix(keys.records)] : []),
           ),
       );
@@ -117,10 +117,10 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
  */
 async function unansweredApprovalKeys(connection: StoreConnection, cluster: string): Promise<string[]> {
   const { kvs } = await connection.read((client) => client.getAll().prefix(clusterKeys(cluster).approvals).exec());
-  const open = kvs.filter(
+  const unanswered = kvs.filter(
     ({ value }) => approvalAnswerSchema.safeParse(JSON.parse(value.toString())).data?.answer === undefined,
   );
-  return open.slice(0, maxApprovalDeletes).map(({ key }) => key.toString());
+  return unanswered.slice(0, maxApprovalDeletes).map(({ key }) => key.toString());
 }
 
 /**

@@ -21,16 +21,18 @@ export function storeHostKeys(connection: StoreConnection, now: () => Date): Hos
   return {
     get,
     async pin(cluster, address, key) {
-      const at = clusterKeys(cluster).hostKey(address);
+      const etcdKey = clusterKeys(cluster).hostKey(address);
       const pinned = JSON.stringify({ key, at: now().toISOString() });
-      await connection.commit((client) => client.if(at, 'Create', '==', 0).then(client.put(at).value(pinned)));
+      await connection.commit((client) =>
+        client.if(etcdKey, 'Create', '==', 0).then(client.put(etcdKey).value(pinned)),
+      );
       return (await get(cluster, address)) ?? key;
     },
     async accept(cluster, address, accepted) {
-      const was = await get(cluster, address);
+      const previousKey = await get(cluster, address);
       const value = JSON.stringify({ ...accepted, at: now().toISOString() });
       await connection.write((client) => client.put(clusterKeys(cluster).hostKey(address)).value(value).exec());
-      return was;
+      return previousKey;
     },
   };
 }

@@ -29,7 +29,7 @@ export function clusterKeys(cluster: string) {
     cniConfiguration: (node: string) => `${prefix}records/cni-configuration/${segment(node)}`,
     enrolledNode: (node: string) => `${prefix}records/nodes/${segment(node)}`,
     rotations: `${prefix}records/rotations`,
-    takenUp: (component: string, node: string) =>
+    reloadedCertificates: (component: string, node: string) =>
       `${prefix}records/certificates/${segment(component)}/${segment(node)}`,
     leases: `${prefix}records/leases/`,
     lease: (node: string) => `${prefix}records/leases/${segment(node)}`,

@@ -66,10 +66,10 @@ export interface Records {
   /** Records the progress of a node's drain. @throws CkeError Fenced when the epoch is not the current one */
   putDrain(cluster: string, node: string, drain: DrainRecord, guard: { epoch: number }): Promise<void>;
   /** Records the certificates that a running container has reloaded. @throws CkeError Fenced when the epoch is not the current one */
-  putTakenUp(
+  putReloadedCertificates(
     cluster: string,
     target: { node: string; component: Component },
-    taken: ReloadedCertificates,
+    reloaded: ReloadedCertificates,
     guard: { epoch: number },
   ): Promise<void>;
   /** Deletes the record of a drain. @throws CkeError Fenced when the epoch is not the current one */
@@ -172,13 +172,17 @@ export function storeRecords(connection: StoreConnection, epochs: Epochs): Recor
       fencedWrite(cluster, guard, (client) => [put(client, clusterKeys(cluster).enrolledNode(node), enrolled)]),
     putDrain: (cluster, node, drain, guard) =>
       fencedWrite(cluster, guard, (client) => [put(client, clusterKeys(cluster).drain(node), drain)]),
-    putTakenUp: (cluster, { node, component }, taken, guard) =>
-      fencedWrite(cluster, guard, (client) => [put(client, clusterKeys(cluster).takenUp(component, node), taken)]),
+    putReloadedCertificates: (cluster, { node, component }, reloaded, guard) =>
+      fencedWrite(cluster, guard, (client) => [
+        put(client, clusterKeys(cluster).reloadedCertificates(component, node), reloaded),
+      ]),
     removeDrain: (cluster, node, guard) =>
       fencedWrite(cluster, guard, (client) => [client.delete().key(clusterKeys(cluster).drain(node))]),
     removeNode: (cluster, node, guard) =>
       fencedWrite(cluster, guard, (client) => [
-        ...components.map((component) => client.delete().key(clusterKeys(cluster).takenUp(component, node))),
+        ...components.map((component) =>
+          client.delete().key(clusterKeys(cluster).reloadedCertificates(component, node)),
+        ),
         client.delete().key(clusterKeys(cluster).enrolledNode(node)),
         client.delete().key(clusterKeys(cluster).drain(node)),
         client.delete().key(clusterKeys(cluster).reboot(node)),
@@ -197,13 +201,16 @@ async function readAll(connection: StoreConnection, cluster: string): Promise<Cl
   const found = kvs.map((kv) => ({ key: kv.key.toString(), text: kv.value.toString() }));
   const byNode = <T>(keyOf: (node: string) => string, schema: z.ZodType<T>): Record<string, T> => {
     const prefix = keyOf('-').slice(0, -1);
-    const ours = found.filter(({ key }) => key.startsWith(prefix));
-    return Object.fromEntries(ours.map(({ key, text }) => [key.slice(prefix.length), parseValue(key, text, schema)]));
+    const matching = found.filter(({ key }) => key.startsWith(prefix));
+    return Object.fromEntries(
+      matching.map(({ key, text }) => [key.slice(prefix.length), parseValue(key, text, schema)]),
+    );
   };
   const etcd = found.find(({ key }) => key === keys.etcdRecord);
   const rotations = found.find(({ key }) => key === keys.rotations);
-  const takenUp = components.map(
-    (component) => [component, byNode((node) => keys.takenUp(component, node), reloadedCertificatesSchema)] as const,
+  const reloadedByComponent = components.map(
+    (component) =>
+      [component, byNode((node) => keys.reloadedCertificates(component, node), reloadedCertificatesSchema)] as const,
   );
   const encryption = found.find(({ key }) => key === keys.encryption);
   const rebootPause = found.find(({ key }) => key === keys.rebootPause);
@@ -220,7 +227,7 @@ async function readAll(connection: StoreConnection, cluster: string): Promise<Cl
     repairs: byNode(keys.repair, storedRepairSchema),
     ...(repairPause && { repairPause: parseValue(repairPause.key, repairPause.text, pauseSchema) }),
     rotations: rotations === undefined ? [] : parseValue(rotations.key, rotations.text, z.array(rotationSchema)),
-    takenUp: Object.fromEntries(takenUp.filter(([, byName]) => Object.keys(byName).length > 0)),
+    takenUp: Object.fromEntries(reloadedByComponent.filter(([, byName]) => Object.keys(byName).length > 0)),
     ...(encryption && { encryption: parseValue(encryption.key, encryption.text, encryptionSchema) }),
   };
 }

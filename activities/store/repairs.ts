@@ -72,7 +72,7 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
   const get = async (cluster: string, address: string) => (await read(cluster, address))?.value;
 
   /** Updates an entry by compare-and-swap, and retries on conflicts. `epoch` is absent if a person or an inventory makes the change. */
-  const swap = async (
+  const compareAndSwap = async (
     { cluster, address, epoch }: { cluster: string; address: string; epoch?: number },
     next: (existing: RepairRecord | undefined) => RepairRecord | 'delete' | undefined,
   ): Promise<RepairRecord | undefined> => {
@@ -100,7 +100,7 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
     get,
     async ask(cluster, request) {
       const target = { cluster, address: request.address };
-      const written = await swap(target, (existing) => {
+      const written = await compareAndSwap(target, (existing) => {
         if (existing === undefined || existing.over) return newEntry(request);
         return isSameRepair(existing, request) ? withoutDelay(existing, now()) : undefined;
       });
@@ -114,20 +114,20 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
       const added: string[] = [];
       for (const request of missing) {
         const target = { cluster, address: request.address };
-        const written = await swap(target, (known) => (known === undefined ? newEntry(request) : undefined));
+        const written = await compareAndSwap(target, (known) => (known === undefined ? newEntry(request) : undefined));
         if (written) added.push(request.address);
       }
       return { added, tooMany: 0 };
     },
     cancel: (cluster, address, by) =>
-      swap({ cluster, address }, (existing) => {
+      compareAndSwap({ cluster, address }, (existing) => {
         if (existing === undefined || existing.over) return undefined;
         return { ...existing, over: { result: 'cancelled', at: now().toISOString(), because: `${by} cancelled it` } };
       }),
     delete: (cluster, address) =>
-      swap({ cluster, address }, (existing) => (existing?.over === undefined ? undefined : 'delete')),
+      compareAndSwap({ cluster, address }, (existing) => (existing?.over === undefined ? undefined : 'delete')),
     change: (cluster, address, change, { epoch }) =>
-      swap({ cluster, address, epoch }, (existing) =>
+      compareAndSwap({ cluster, address, epoch }, (existing) =>
         existing === undefined || existing.over ? undefined : change(existing),
       ),
     pause: (cluster, pause) => pauses.set(cluster, pause),

@@ -112,13 +112,13 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
       const keys = clusterKeys(cluster);
       const puts = [...put].map(([key, resource]) => ({ key: keys.resources + key, value: JSON.stringify(resource) }));
       const removals = remove.map((key) => ({ key: keys.resources + key, value: undefined }));
-      const names =
+      const deletionRecords =
         by === undefined ? [] : remove.map((key) => ({ key: keys.deletions + key, value: JSON.stringify({ by }) }));
-      for (const part of inBatches([...puts, ...names, ...removals])) {
+      for (const batch of inBatches([...puts, ...deletionRecords, ...removals])) {
         const done = await connection.commit((client) =>
           client
             .if(keys.destruction, 'Create', '==', 0)
-            .then(...part.map(toEtcdOperation(client)), client.put(keys.resourcesChanged).value('changed')),
+            .then(...batch.map(toEtcdOperation(client)), client.put(keys.resourcesChanged).value('changed')),
         );
         if (done) continue;
         const destruction = await readDestruction(connection, cluster);
@@ -142,13 +142,13 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
     },
     async putApplied(cluster, records, { epoch }) {
       const keys = clusterKeys(cluster);
-      const parts = [...records].flatMap(([key, record]): Write[] => {
+      const writes = [...records].flatMap(([key, record]): Write[] => {
         if (record !== 'forget') return [{ key: keys.applied + key, value: JSON.stringify(record) }];
         return [keys.applied, keys.deletions].map((prefix) => ({ key: prefix + key, value: undefined }));
       });
-      for (const part of inBatches(parts)) {
+      for (const batch of inBatches(writes)) {
         const done = await connection.commit((client) =>
-          client.if(keys.epoch, 'Value', '==', String(epoch)).then(...part.map(toEtcdOperation(client))),
+          client.if(keys.epoch, 'Value', '==', String(epoch)).then(...batch.map(toEtcdOperation(client))),
         );
         if (!done) throw fencedError(cluster, epoch, await epochs.current(cluster));
       }
@@ -179,19 +179,19 @@ const toEtcdOperation =
   ({ key, value }: Write) =>
     value === undefined ? client.delete().key(key) : client.put(key).value(value);
 
-function inBatches(all: readonly Write[]): Write[][] {
-  const parts: Write[][] = [];
-  let length = Infinity;
-  for (const one of all) {
-    const bytes = Buffer.byteLength(one.value ?? '') + one.key.length;
-    const last = parts.at(-1);
-    if (last === undefined || last.length === maxBatchWrites || length + bytes > maxBatchBytes) {
-      parts.push([one]);
-      length = bytes;
+function inBatches(writes: readonly Write[]): Write[][] {
+  const batches: Write[][] = [];
+  let batchBytes = Infinity;
+  for (const write of writes) {
+    const bytes = Buffer.byteLength(write.value ?? '') + write.key.length;
+    const last = batches.at(-1);
+    if (last === undefined || last.length === maxBatchWrites || batchBytes + bytes > maxBatchBytes) {
+      batches.push([write]);
+      batchBytes = bytes;
     } else {
-      last.push(one);
-      length += bytes;
+      last.push(write);
+      batchBytes += bytes;
     }
   }
-  return parts;
+  return batches;
 }

@@ -26,18 +26,18 @@ export async function watchIntent(
   { cluster, onChange, signal }: WatchIntent,
 ): Promise<void> {
   const keys = clusterKeys(cluster);
-  const names = new Map<string, IntentChange>([
+  const changeByKey = new Map<string, IntentChange>([
     [keys.latestDeclaration, { what: 'declaration', because: 'the declaration changed' }],
     [keys.pause, { what: 'pause', because: 'the pause changed' }],
     [keys.resourcesChanged, { what: 'resources', because: 'resources changed' }],
   ]);
   const onKey = (key: string): void => {
-    const change = names.get(key);
+    const change = changeByKey.get(key);
     if (change) onChange(change);
   };
-  for (let interrupted = 0; !signal.aborted; interrupted++) {
+  for (let interruptions = 0; !signal.aborted; interruptions++) {
     const onConnected = (): void => {
-      if (interrupted > 0) onChange({ what: 'unknown', because: 'the watch of the management etcd was interrupted' });
+      if (interruptions > 0) onChange({ what: 'unknown', because: 'the watch of the management etcd was interrupted' });
     };
     await followWatchStream(connection, { prefix: keys.intent, onKey, onConnected, signal });
     if (!signal.aborted) await sleep(1_000, undefined, { signal }).catch(() => undefined);
@@ -70,7 +70,7 @@ async function followWatchStream(
   watcher.on('delete', ({ key }) => onKey(key.toString()));
   const why = await ended;
   finished.abort();
-  if (why === 'broken') connection.giveUp(endpoint);
+  if (why === 'broken') connection.reportFailure(endpoint);
   // The watcher is cancelled first, because otherwise the library would keep trying to reconnect the closed client.
   await Promise.race([watcher.cancel().catch(() => undefined), sleep(1_000)]);
   client.close();

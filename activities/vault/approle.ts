@@ -67,8 +67,8 @@ export function tokenCidrSettings({ boundCidrs }: LoginNetworks) {
 }
 
 function appRoleCidrSettings({ boundCidrs }: LoginNetworks) {
-  const whole = boundCidrs.map((cidr) => (cidr.includes('/') ? cidr : `${cidr}/${cidr.includes(':') ? 128 : 32}`));
-  return boundCidrs.length === 0 ? {} : { ...tokenCidrSettings({ boundCidrs }), secret_id_bound_cidrs: whole };
+  const withMasks = boundCidrs.map((cidr) => (cidr.includes('/') ? cidr : `${cidr}/${cidr.includes(':') ? 128 : 32}`));
+  return boundCidrs.length === 0 ? {} : { ...tokenCidrSettings({ boundCidrs }), secret_id_bound_cidrs: withMasks };
 }
 
 const methods = z.object({ data: z.object({ 'approle/': z.object({ accessor: z.string() }) }) });

@@ -29,11 +29,11 @@ export async function listIssuers({ client, token, cluster, authority }: Authori
   if (list === undefined) return [];
   const { keys, key_info } = list.data;
   const nameOf = (id: string) => key_info[id]?.issuer_name || id;
-  const [signing, others] = [
+  const [defaultIds, otherIds] = [
     keys.filter((id) => key_info[id]?.is_default),
     keys.filter((id) => !key_info[id]?.is_default),
   ];
-  return [...signing, ...others.sort()].map(nameOf);
+  return [...defaultIds, ...otherIds.sort()].map(nameOf);
 }
 
 /**

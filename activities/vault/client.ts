@@ -65,13 +65,13 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
   const servers = addresses.map((address) => serverAt(requireHttps(address), transport));
   let preferred = servers[0];
 
-  async function answerOf(method: Method, attempt: Attempt): Promise<unknown> {
+  async function requestWithRetry(method: Method, attempt: Attempt): Promise<unknown> {
     requirePath(attempt.path);
-    const end = performance.now() + electionMilliseconds;
+    const electionDeadline = performance.now() + electionMilliseconds;
     for (;;) {
       const outcome = await tryEachServer(method, attempt);
       if ('answer' in outcome) return outcome.answer;
-      if (!outcome.election || performance.now() > end) throw outcome.error;
+      if (!outcome.election || performance.now() > electionDeadline) throw outcome.error;
       await sleep(500);
     }
   }
@@ -95,8 +95,8 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
         const failure = failureOf(error);
         if (failure.failed === 'refusal' && failure.status === 404 && method !== 'POST')
           return { answer: new NotFoundAnswer({ data: failure.data }) };
-        const complaint = vaultError(failure, { address: server.address, path, caFile });
-        worstError = worstError?.complaint.code === 'VaultSealed' ? worstError : complaint;
+        const serverError = vaultError(failure, { address: server.address, path, caFile });
+        worstError = worstError?.complaint.code === 'VaultSealed' ? worstError : serverError;
         if (mayTryNextServer(failure, method) === 'no') return { error: worstError, election: false };
         election ||= servers.length > 1 && hasNoActiveServer(failure);
       }
@@ -108,7 +108,7 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
     method: Method,
     { shape, whenRefused, ...attempt }: Call<T> & Attempt,
   ): Promise<T | undefined> {
-    const answer = await answerOf(method, attempt).catch((error: unknown) => {
+    const answer = await requestWithRetry(method, attempt).catch((error: unknown) => {
       if (whenRefused !== undefined && isPermanentRefusal(error)) throw new CkeError(whenRefused);
       throw error;
     });
@@ -185,8 +185,8 @@ function isPermanentRefusal(error: unknown): boolean {
 }
 
 function requirePath(path: string): void {
-  const clean = /^[a-z0-9_.-]+(\/[a-z0-9_.-]+)*$/.test(path) && !path.split('/').some((part) => /^\.+$/.test(part));
-  if (clean) return;
+  const isValid = /^[a-z0-9_.-]+(\/[a-z0-9_.-]+)*$/.test(path) && !path.split('/').some((part) => /^\.+$/.test(part));
+  if (isValid) return;
   throw new CkeError({
     code: 'InvalidRequest',
     message: 'a Vault path has characters that are not allowed',
@@ -244,11 +244,11 @@ class NotAnAuthority extends Error {}
 
 /** Validates a CA file. Node.js silently skips the parts that it can't parse, and connections would then fail with a misleading error. */
 function requireAuthorities(text: string, now: number): void {
-  const begun = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
-  const whole = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-  if (begun.length === 0) throw new NotAnAuthority('there is no certificate in the file');
-  if (whole.length < begun.length) throw new NotAnAuthority('a certificate in the file is truncated');
-  for (const pem of whole) {
+  const beginMarkers = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
+  const completePems = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  if (beginMarkers.length === 0) throw new NotAnAuthority('there is no certificate in the file');
+  if (completePems.length < beginMarkers.length) throw new NotAnAuthority('a certificate in the file is truncated');
+  for (const pem of completePems) {
     const certificate = readCertificate(pem);
     if (!certificate.ca) throw new NotAnAuthority('a certificate in the file is not a CA certificate');
     if (certificate.validToDate.getTime() < now)

@@ -22,10 +22,10 @@ interface CredentialsLocation {
  * @throws CkeError NotInitialised when a file is missing; SettingsInvalid when anybody but the owner may read the secret-id
  */
 export async function readAppRoleCredentials({ directory, cluster }: CredentialsLocation): Promise<AppRoleCredentials> {
-  const own = clusterDirectory({ directory, cluster });
+  const clusterDir = clusterDirectory({ directory, cluster });
   return {
-    roleId: await readValue({ path: join(own, 'role-id'), cluster, mode: 'any' }),
-    secretId: await readValue({ path: join(own, 'secret-id'), cluster, mode: 'owner-only' }),
+    roleId: await readValue({ path: join(clusterDir, 'role-id'), cluster, mode: 'any' }),
+    secretId: await readValue({ path: join(clusterDir, 'secret-id'), cluster, mode: 'owner-only' }),
   };
 }
 
@@ -34,10 +34,10 @@ export async function writeAppRoleCredentials(
   { directory, cluster }: CredentialsLocation,
   { roleId, secretId }: AppRoleCredentials,
 ): Promise<void> {
-  const own = clusterDirectory({ directory, cluster });
-  await mkdir(own, { recursive: true, mode: 0o700 });
-  await writeValue(join(own, 'role-id'), roleId);
-  await writeValue(join(own, 'secret-id'), secretId);
+  const clusterDir = clusterDirectory({ directory, cluster });
+  await mkdir(clusterDir, { recursive: true, mode: 0o700 });
+  await writeValue(join(clusterDir, 'role-id'), roleId);
+  await writeValue(join(clusterDir, 'secret-id'), secretId);
 }
 
 function clusterDirectory({ directory, cluster }: CredentialsLocation): string {
@@ -63,10 +63,10 @@ async function readValue({ path, cluster, mode }: { path: string; cluster: strin
 }
 
 async function writeValue(path: string, value: string): Promise<void> {
-  const fresh = `${path}.${randomUUID()}`;
-  await writeFile(fresh, `${value}\n`, { mode: 0o600, flag: 'wx' });
-  await chmod(fresh, 0o600);
-  await rename(fresh, path);
+  const tempPath = `${path}.${randomUUID()}`;
+  await writeFile(tempPath, `${value}\n`, { mode: 0o600, flag: 'wx' });
+  await chmod(tempPath, 0o600);
+  await rename(tempPath, path);
 }
 
 function unreadable(error: unknown, { path, cluster }: { path: string; cluster: string }): CkeError {

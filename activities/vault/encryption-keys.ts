@@ -49,7 +49,7 @@ async function readKey({ client, token, cluster }: SecretCall, name: string): Pr
  * ciphers that existed when the cluster was created, followed by `identity`.
  */
 export async function readEncryptionConfiguration(call: SecretCall, ciphers?: readonly Cipher[]): Promise<string> {
-  const first = await requireSecret(call, { name: 'encryption', shape: encryptionSecret });
+  const initial = await requireSecret(call, { name: 'encryption', shape: encryptionSecret });
   const providers: Record<string, unknown>[] = [];
   const add = (provider: LocalProvider, name: string, secret: string) => {
     const last = providers.at(-1)?.[provider] as { keys: unknown[] } | undefined;
@@ -57,18 +57,18 @@ export async function readEncryptionConfiguration(call: SecretCall, ciphers?: re
     else last.keys.push({ name, secret });
   };
   for (const cipher of ciphers ?? [
-    ...first.keys.map(({ name }) => `${first.provider} ${name}` as Cipher),
+    ...initial.keys.map(({ name }) => `${initial.provider} ${name}` as Cipher),
     'identity',
   ]) {
     const parts = splitCipher(cipher);
     if (parts.provider === 'identity') providers.push({ identity: {} });
     else if (parts.provider === 'kms') providers.push({ kms: kmsProvider(parts.key) });
     else {
-      const known = first.keys.find(({ name }) => name === parts.key)?.secret;
+      const initialSecret = initial.keys.find(({ name }) => name === parts.key)?.secret;
       add(
         parts.provider,
         parts.key,
-        known ?? (await readKey(call, parts.key)) ?? throwMissingKey(call.cluster, parts.key),
+        initialSecret ?? (await readKey(call, parts.key)) ?? throwMissingKey(call.cluster, parts.key),
       );
     }
   }

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { failureOf, mayTryNextServer, vaultError } from './failures.ts';
 import { TransportFailure } from './transport.ts';
 
-const where = { address: 'https://vault.example:8200', path: 'cke/demo/secrets/data/ssh' };
-const roles = { ...where, path: 'cke/demo/ca-kubernetes/issue/kubelet-cp-1' };
+const secretRequest = { address: 'https://vault.example:8200', path: 'cke/demo/secrets/data/ssh' };
+const issueRequest = { ...secretRequest, path: 'cke/demo/ca-kubernetes/issue/kubelet-cp-1' };
 
 function refusal(statusCode: number, ...errors: unknown[]) {
   return Object.assign(new Error('hvs.secret'), { response: { statusCode, body: { errors } } });
@@ -26,7 +26,7 @@ test.each([
   ],
   ['an error of another kind', new TypeError('hvs.secret'), 'VaultUnreachable', 'retry', /reached/],
 ])('%s: the error has the right code, and says whether a retry helps', (_, rejection, code, remedy, message) => {
-  const { complaint } = vaultError(failureOf(rejection), where);
+  const { complaint } = vaultError(failureOf(rejection), secretRequest);
   expect(complaint).toMatchObject({ code, remedy });
   expect(complaint.message).toMatch(message);
   expect(JSON.stringify(complaint)).not.toContain('hvs.secret');
@@ -34,7 +34,7 @@ test.each([
 
 test('when a PKI role refuses a request, Vault’s error message is reported on one printable line', () => {
   const failure = failureOf(refusal(400, 'common name x\nnot allowed by this role'));
-  expect(vaultError(failure, roles).complaint.got).toBe('HTTP 400: common name x not allowed by this role');
+  expect(vaultError(failure, issueRequest).complaint.got).toBe('HTTP 400: common name x not allowed by this role');
 });
 
 test.each([

@@ -20,7 +20,7 @@ export function failureOf(error: unknown): Failure {
   return {
     failed: 'refusal',
     status,
-    words: Array.isArray(errors) ? errors.filter((word) => typeof word === 'string') : [],
+    words: Array.isArray(errors) ? errors.filter((message) => typeof message === 'string') : [],
     ...(status === 404 && { data }),
   };
 }
@@ -39,7 +39,7 @@ export function mayTryNextServer(failure: Failure, method: string): 'yes' | 'no'
 /** Whether a standby found no active server. If so, the request was not carried out. */
 export function hasNoActiveServer(failure: Failure): boolean {
   if (failure.failed === 'connection') return false;
-  return isRedirect(failure) || failure.words.some((word) => word.includes('active cluster node not found'));
+  return isRedirect(failure) || failure.words.some((message) => message.includes('active cluster node not found'));
 }
 
 /**
@@ -109,11 +109,11 @@ const reasons: Record<string, { got: string; fix?: string }> = {
 
 function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: VaultRequestTarget): Complaint {
   const { status, words } = failure;
-  const from = `Vault at ${where.address}`;
-  if (status === 503 && words.some((word) => word.includes('sealed'))) {
+  const server = `Vault at ${where.address}`;
+  if (status === 503 && words.some((message) => message.includes('sealed'))) {
     return {
       code: 'VaultSealed',
-      message: `${from} is sealed`,
+      message: `${server} is sealed`,
       got: 'it answers no request until it is unsealed',
       fix: `docker compose exec vault vault operator unseal; without docker compose: vault operator unseal ${flagsFor(where)}`,
       remedy: 'retry',
@@ -122,7 +122,7 @@ function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: VaultR
   if (status === 403) {
     return {
       code: 'VaultDenied',
-      message: `${from} denied access to ${where.path}`,
+      message: `${server} denied access to ${where.path}`,
       got: 'HTTP 403',
       want: 'a valid token whose policy allows it',
       fix: 'cke-client init CLUSTER, which brings the cluster’s policy and AppRole up to date',
@@ -132,15 +132,15 @@ function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: VaultR
   return {
     code: 'VaultFailed',
     message: isRedirect(failure)
-      ? `${from} redirects to another address, which is not followed`
-      : `${from} refused ${where.path}`,
+      ? `${server} redirects to another address, which is not followed`
+      : `${server} refused ${where.path}`,
     got: [`HTTP ${status}`, ...quotableMessages(words, where.path)].join(': '),
     ...(isRedirect(failure) ? { fix: 'list every Vault server in vault.addresses' } : {}),
     remedy: status >= 500 || status === 429 || isRedirect(failure) ? 'retry' : 'never',
   };
 }
 
-function quotableMessages(words: string[], path: string): string[] {
+function quotableMessages(messages: string[], path: string): string[] {
   if (!/\/ca-[a-z-]+\/(issuer\/[^/]+\/)?(issue|roles|root|sign)\//.test(path)) return [];
-  return words.slice(0, 1).map((word) => word.replaceAll(/[^\x20-\x7e]+/g, ' ').slice(0, 200));
+  return messages.slice(0, 1).map((message) => message.replaceAll(/[^\x20-\x7e]+/g, ' ').slice(0, 200));
 }

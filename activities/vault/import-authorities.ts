@@ -30,14 +30,16 @@ export async function authoritiesToMove({ client, token, cluster }: OperatorCall
   const mounts = (await client.read({ path: 'sys/mounts', token, shape: engines }))?.data ?? {};
   const isPkiMount = (mount: string) => mounts[`${mount}/`]?.type === 'pki';
   const atCkeMounts = authorities.filter((authority) => isPkiMount(ckeMount(authority)));
-  const own = authorities.filter((authority) => isPkiMount(authorityMount(cluster, authority)));
-  const missing = authorities.filter((authority) => !atCkeMounts.includes(authority) && !own.includes(authority));
+  const atClusterMounts = authorities.filter((authority) => isPkiMount(authorityMount(cluster, authority)));
+  const missing = authorities.filter(
+    (authority) => !atCkeMounts.includes(authority) && !atClusterMounts.includes(authority),
+  );
   if (missing.length > 0)
     throw refused(
       `Vault has no CA at ${missing.map(ckeMount).join(', ')}`,
       `check that this is the Vault that CKE uses`,
     );
-  const duplicated = atCkeMounts.filter((authority) => own.includes(authority));
+  const duplicated = atCkeMounts.filter((authority) => atClusterMounts.includes(authority));
   if (duplicated.length === 0) return atCkeMounts;
   throw refused(
     `${cluster} has CAs of its own: ${duplicated.join(', ')}`,

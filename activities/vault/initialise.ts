@@ -64,8 +64,9 @@ export async function initialiseCluster(options: InitialiseOptions): Promise<App
   try {
     const access = await ensureCredentials(call, options.credentials);
     await unlockAppRole(call, access.credentials.roleId);
-    const issued = access.secretId === 'new' ? [`created a secret-id for the AppRole cke-${options.cluster}`] : [];
-    return { ...prepared, ...access, changes: [...prepared.changes, ...issued] };
+    const secretIdChanges =
+      access.secretId === 'new' ? [`created a secret-id for the AppRole cke-${options.cluster}`] : [];
+    return { ...prepared, ...access, changes: [...prepared.changes, ...secretIdChanges] };
   } catch (error) {
     throw withOperatorAdvice(error);
   }
@@ -108,20 +109,30 @@ async function prepareCluster(options: InitialiseOptions): Promise<VaultSetupRes
   try {
     const imported = importCke === undefined ? [] : await importFromCke(call, importCke);
     const mounted = await ensureMounts(call, { lifetimeHours });
-    const stored = [...(await storeSshKeys(call, keys)), ...(await ensureGeneratedSecrets(call))];
+    const secretChanges = [...(await storeSshKeys(call, keys)), ...(await ensureGeneratedSecrets(call))];
     const payloads = await ensurePayloadKeys({ client: call.client, token, namespace });
     const kms = kmsFrom.length === 0 ? [] : await ensureKmsAccess(call, { from: kmsFrom, lifetimeHours });
     // The PKI roles are written before the policy, because the new policy no longer lets the worker write them itself.
     const roles = await ensureRoles(call);
-    const allowed = [
+    const policyChanges = [
       ...(await ensureAppRole(call, { namespace, boundCidrs })),
       ...(await updatePolicies(call, { namespace })),
     ];
     const dropped = await dropOtherRoles(call);
-    const made = payloads.done === 'written' ? [`created the first encryption key for Temporal payloads`] : [];
+    const payloadKeyChanges =
+      payloads.done === 'written' ? [`created the first encryption key for Temporal payloads`] : [];
     return {
       call,
-      changes: [...imported, ...mounted, ...stored, ...made, ...kms, ...roles, ...allowed, ...dropped],
+      changes: [
+        ...imported,
+        ...mounted,
+        ...secretChanges,
+        ...payloadKeyChanges,
+        ...kms,
+        ...roles,
+        ...policyChanges,
+        ...dropped,
+      ],
       payloadKeys: payloads.keys,
     };
   } catch (error) {
@@ -144,13 +155,13 @@ export async function sshKeyState(
 
 function requireUsableKey(address: string, key: string): void {
   const parsed = ssh2.utils.parseKey(key);
-  const single = Array.isArray(parsed) ? parsed[0] : parsed;
-  if (single !== undefined && !(single instanceof Error) && single.isPrivateKey()) return;
+  const parsedKey = Array.isArray(parsed) ? parsed[0] : parsed;
+  if (parsedKey !== undefined && !(parsedKey instanceof Error) && parsedKey.isPrivateKey()) return;
   throw new CkeError({
     code: 'InvalidRequest',
     message: `the SSH private key for ${address === 'default' ? 'the nodes' : address} cannot be used`,
     want: 'a private key without a passphrase: the worker logs in with it unattended',
-    ...(/^-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/m.test(key) ? pkcs8Advice : otherKeyAdvice(single)),
+    ...(/^-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/m.test(key) ? pkcs8Advice : otherKeyAdvice(parsedKey)),
     remedy: 'never',
   });
 }
@@ -167,8 +178,8 @@ const pkcs8Advice = {
 function otherKeyAdvice(parsed: unknown): Pick<Complaint, 'got' | 'fix'> {
   if (parsed !== undefined && !(parsed instanceof Error))
     return { got: 'a public key', fix: 'pass the private key instead; it usually has the same file name without .pub' };
-  const isLocked = parsed instanceof Error && /passphrase/.test(parsed.message);
-  return { got: isLocked ? 'a key with a passphrase' : 'no private key', fix: newKeyAdvice };
+  const hasPassphrase = parsed instanceof Error && /passphrase/.test(parsed.message);
+  return { got: hasPassphrase ? 'a key with a passphrase' : 'no private key', fix: newKeyAdvice };
 }
 
 /**

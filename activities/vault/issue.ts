@@ -49,9 +49,9 @@ interface IssueContext {
  * @throws CkeError VaultFailed when Vault does not issue the certificate; also VaultSealed, VaultUnreachable, VaultDenied
  */
 export function createIssue({ client, withToken }: { client: VaultClient; withToken: WithToken }) {
-  const seen = { issuers: new Map<string, string>(), warned: new Set<string>() };
+  const caches = { issuers: new Map<string, string>(), warned: new Set<string>() };
   return ({ cluster, request }: IssueRequest): Promise<IssuedPair> =>
-    withToken(cluster, (token) => issue({ client, token, cluster, request, ...seen }));
+    withToken(cluster, (token) => issue({ client, token, cluster, request, ...caches }));
 }
 
 async function issue(context: IssueContext): Promise<IssuedPair> {

@@ -8,13 +8,13 @@ const usageNames: Record<string, string> = { '1.3.6.1.5.5.7.3.1': 'server', '1.3
 function contents(leaf: X509Certificate): Record<string, string[]> {
   const subject = leaf.toLegacyObject().subject as { CN?: unknown; O?: unknown };
   const names = (leaf.subjectAltName ?? '').split(', ').filter((name) => name !== '');
-  const after = (prefix: string) =>
+  const namesWithPrefix = (prefix: string) =>
     names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
   return {
     'common name': [subject.CN ?? ''].flat().map(String),
     organizations: [subject.O ?? []].flat().map(String).sort(),
-    'DNS names': after('DNS:').sort(),
-    'IP addresses': after('IP Address:').map(comparableAddress).sort(),
+    'DNS names': namesWithPrefix('DNS:').sort(),
+    'IP addresses': namesWithPrefix('IP Address:').map(comparableAddress).sort(),
     'other names': names.filter((name) => !/^(DNS|IP Address):/.test(name)).sort(),
     usages: leaf.keyUsage.map((usage) => usageNames[usage] ?? usage).sort(),
   };
@@ -51,10 +51,10 @@ export function differencesFromRequest(
     usages: [...request.usages].sort(),
   };
   const differences = Object.entries(contents(leaf)).flatMap(([name, seen]) => {
-    const list = wanted[name] ?? [];
-    return seen.join(' ') === list.join(' ')
+    const expected = wanted[name] ?? [];
+    return seen.join(' ') === expected.join(' ')
       ? []
-      : [`${name}: got ${seen.join(' ') || 'none'}, want ${list.join(' ') || 'none'}`];
+      : [`${name}: got ${seen.join(' ') || 'none'}, want ${expected.join(' ') || 'none'}`];
   });
   if (privateKey === undefined) return differences;
   const hours = (leaf.validToDate.getTime() - Date.now()) / 3_600_000;

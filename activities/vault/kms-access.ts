@@ -50,7 +50,7 @@ async function ensureTransitKey(call: OperatorCall): Promise<string[]> {
   return changes;
 }
 
-async function ensureLogin(call: OperatorCall, from: readonly string[]): Promise<string[]> {
+async function ensureLogin(call: OperatorCall, cidrs: readonly string[]): Promise<string[]> {
   const { cluster } = call;
   const enabled = await ensureCertificateMethod(call, kmsLoginMount(cluster), `cke: vault-kms of ${cluster}`);
   const policy = kmsPolicyName(cluster);
@@ -68,9 +68,9 @@ async function ensureLogin(call: OperatorCall, from: readonly string[]): Promise
       token_policies: [policy],
       token_no_default_policy: true,
       token_period: 3600,
-      token_bound_cidrs: from.map((network) => network.replace(/\/(32|128)$/, '')),
+      token_bound_cidrs: cidrs.map((network) => network.replace(/\/(32|128)$/, '')),
     },
-    what: `allowed vault-kms to log in from ${from.join(', ')}`,
+    what: `allowed vault-kms to log in from ${cidrs.join(', ')}`,
   });
   return [...enabled, ...written, ...role];
 }

@@ -82,8 +82,8 @@ function deletedSecretError(path: string, version: number): CkeError {
 
 /** Makes Vault refuse writes to this path that don't use check-and-set. Needs an operator's token. */
 export async function enableCasRequired({ client, token, path }: Omit<ValueCall<unknown>, 'shape'>): Promise<void> {
-  const at = path.replace('/data/', '/metadata/');
+  const metadataPath = path.replace('/data/', '/metadata/');
   const shape = z.object({ data: z.object({ cas_required: z.boolean() }) });
-  if ((await client.read({ path: at, token, shape }))?.data.cas_required === true) return;
-  await client.write({ path: at, token, body: { cas_required: true }, shape: z.unknown() });
+  if ((await client.read({ path: metadataPath, token, shape }))?.data.cas_required === true) return;
+  await client.write({ path: metadataPath, token, body: { cas_required: true }, shape: z.unknown() });
 }

@@ -18,12 +18,12 @@ function fakeVault() {
     remove: async () => undefined,
     async write({ path, token, shape }) {
       await Promise.resolve();
-      if (token !== undefined && denied.has(token)) throw deny();
+      if (token !== undefined && denied.has(token)) throw deniedError();
       calls.push(path.split('/').at(-1) ?? '');
       const [refusal] = path.endsWith('login') ? refusals : [];
       if (refusal !== undefined) throw refusal;
-      const fresh = path.endsWith('login') ? { client_token: `t${++logins}` } : {};
-      return shape.parse({ auth: { ...fresh, lease_duration: 3600 } });
+      const newToken = path.endsWith('login') ? { client_token: `t${++logins}` } : {};
+      return shape.parse({ auth: { ...newToken, lease_duration: 3600 } });
     },
   };
   const pair = { secretId: 'a-secret' };
@@ -32,13 +32,13 @@ function fakeVault() {
   const use = (cluster = 'demo') =>
     withToken(cluster, async (token) => {
       await Promise.resolve();
-      if (denied.has(token)) throw deny();
+      if (denied.has(token)) throw deniedError();
       return token;
     });
   return { clock, calls, denied, refusals, pair, use };
 }
 
-function deny() {
+function deniedError() {
   return new CkeError({ code: 'VaultDenied', message: 'denied', remedy: 'never' });
 }
 
@@ -98,11 +98,11 @@ test('if a fresh token is denied too, there is no third attempt', async () => {
   expect(calls).toEqual(['login', 'login']);
 });
 
-const badPair = new CkeError({ code: 'VaultFailed', message: 'HTTP 400', remedy: 'never' });
+const badCredentialsError = new CkeError({ code: 'VaultFailed', message: 'HTTP 400', remedy: 'never' });
 
 test('refused AppRole credentials are tried only four times an hour, because five failures lock the role for everybody', async () => {
   const { clock, calls, refusals, use } = fakeVault();
-  refusals.push(badPair);
+  refusals.push(badCredentialsError);
   for (let minute = 0; minute < 60; minute++) {
     await expect(use()).rejects.toMatchObject({ complaint: { code: 'VaultDenied', remedy: 'never' } });
     clock.now += 60_000;
@@ -112,7 +112,7 @@ test('refused AppRole credentials are tried only four times an hour, because fiv
 
 test('after a refused login, new credentials from init are tried at once', async () => {
   const { pair, refusals, use } = fakeVault();
-  refusals.push(badPair);
+  refusals.push(badCredentialsError);
   await use().catch(() => undefined);
   refusals.pop();
   pair.secretId = 'another-secret';
@@ -121,7 +121,7 @@ test('after a refused login, new credentials from init are tried at once', async
 
 test('HTTP 403 on login is reported as a temporary lockout', async () => {
   const { refusals, use } = fakeVault();
-  refusals.push(deny());
+  refusals.push(deniedError());
   await expect(use()).rejects.toMatchObject({
     complaint: { message: expect.stringContaining('temporarily locked'), remedy: 'retry' },
   });

@@ -62,35 +62,35 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
   const sessions = new Map<string, Promise<Session>>();
   const refused = new Map<string, RefusedLogin>();
 
-  const cacheSession = (cluster: string, opening: Promise<Session>): Promise<Session> => {
-    sessions.set(cluster, opening);
-    opening.catch(() => {
-      if (sessions.get(cluster) === opening) sessions.delete(cluster);
+  const cacheSession = (cluster: string, pendingSession: Promise<Session>): Promise<Session> => {
+    sessions.set(cluster, pendingSession);
+    pendingSession.catch(() => {
+      if (sessions.get(cluster) === pendingSession) sessions.delete(cluster);
     });
-    return opening;
+    return pendingSession;
   };
 
   const login = async (cluster: string): Promise<Session> => {
     const request = requestOf(cluster, await credentials(cluster));
-    const asked = JSON.stringify(request);
+    const requestJson = JSON.stringify(request);
     const last = refused.get(cluster);
-    if (last?.asked === asked && now() < last.until) throw last.error;
+    if (last?.asked === requestJson && now() < last.until) throw last.error;
     try {
       const answer = await client.write({ ...request, shape: session });
       return sessionOf(answer.auth.client_token, answer.auth.lease_duration);
     } catch (error) {
       if (isDenied(error)) throw new CkeError(loginsLocked(cluster));
       if (!isRefused(error)) throw error;
-      const complaint = new CkeError(person ? personRefused(cluster, person) : loginRefused(cluster, request.path));
-      refused.set(cluster, { asked, error: complaint, until: now() + backOffMs });
-      throw complaint;
+      const loginError = new CkeError(person ? personRefused(cluster, person) : loginRefused(cluster, request.path));
+      refused.set(cluster, { asked: requestJson, error: loginError, until: now() + backOffMs });
+      throw loginError;
     }
   };
 
-  const sessionOf = (token: string, lease: number): Session => ({
+  const sessionOf = (token: string, leaseSeconds: number): Session => ({
     token,
-    renewAt: now() + lease * 500,
-    expiresAt: now() + lease * 1000 - 5_000,
+    renewAt: now() + leaseSeconds * 500,
+    expiresAt: now() + leaseSeconds * 1000 - 5_000,
   });
 
   const renew = async (cluster: string, { token }: Session): Promise<Session> => {
@@ -111,26 +111,26 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
     return latest === undefined || latest === entry ? cacheSession(cluster, open()) : latest;
   };
 
-  const current = async (cluster: string): Promise<{ entry: Promise<Session> }> => {
+  const freshEntry = async (cluster: string): Promise<{ entry: Promise<Session> }> => {
     const entry = entryOf(cluster);
-    const held = await entry;
-    if (now() < held.renewAt) return { entry };
+    const cached = await entry;
+    if (now() < cached.renewAt) return { entry };
     return {
-      entry: replaceSession(cluster, entry, () => (now() < held.expiresAt ? renew(cluster, held) : login(cluster))),
+      entry: replaceSession(cluster, entry, () => (now() < cached.expiresAt ? renew(cluster, cached) : login(cluster))),
     };
   };
 
   return async (cluster, call) => {
-    const { entry } = await current(cluster);
+    const { entry } = await freshEntry(cluster);
     const { token } = await entry;
     try {
       return await call(token);
     } catch (error) {
       if (!isDenied(error)) throw error;
     }
-    const second = await replaceSession(cluster, entry, () => login(cluster));
+    const newSession = await replaceSession(cluster, entry, () => login(cluster));
     try {
-      return await call(second.token);
+      return await call(newSession.token);
     } catch (error) {
       throw isDenied(error) && person?.role !== undefined ? new CkeError(roleDeniedComplaint(cluster, person)) : error;
     }

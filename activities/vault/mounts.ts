@@ -71,11 +71,11 @@ export async function ensureAuthority(
 ): Promise<string[]> {
   const { client, token, cluster } = call;
   const mount = authorityMount(cluster, authority);
-  const longest = Math.max(Math.ceil(lifetimeHours), defaultLimitHours);
+  const limitHours = Math.max(Math.ceil(lifetimeHours), defaultLimitHours);
   const changes: string[] = [];
-  if (present.has(`${mount}/`)) changes.push(...(await limitLifetime(call, { mount, longest })));
+  if (present.has(`${mount}/`)) changes.push(...(await limitLifetime(call, { mount, longest: limitHours })));
   else {
-    const config = { max_lease_ttl: `${longest}h`, default_lease_ttl: '720h' };
+    const config = { max_lease_ttl: `${limitHours}h`, default_lease_ttl: '720h' };
     const body = { type: 'pki', config, description: `cke: ${authority} CA of ${cluster}` };
     await client.write({ path: `sys/mounts/${mount}`, token, body, shape: ignoredAnswer });
     changes.push(`mounted ${mount}`);

@@ -23,7 +23,7 @@ test('a cluster’s mounts, secrets and policy paths are all under its own prefi
   expect(secretPath('demo', 'ssh')).toBe('cke/demo/secrets/data/ssh');
   expect(identityName('demo')).toBe('cke-demo');
   const paths = [...clusterPolicy('demo', 'Team.A').matchAll(/path "([^"]+)"/g)].map(([, path]) => path);
-  const own =
+  const allowedPath =
     /^(cke\/demo\/(ca-|transit\/keys\/secrets(\/rotate|\/config)?$|secrets\/(data|metadata)\/[a-z-]+(\/\+)*$)|auth\/token\/(renew|lookup)-self$|auth\/cke\/demo\/vault-kms\/certs\/vault-kms$|auth\/approle\/role\/cke-demo\/secret-id|cke-payloads\/data\/team-a$)/;
-  expect(paths.filter((path) => !own.test(path ?? ''))).toEqual([]);
+  expect(paths.filter((path) => !allowedPath.test(path ?? ''))).toEqual([]);
 });

@@ -37,9 +37,13 @@ async function updatePayloadKeys(
   { namespace, ...call }: NamespaceCall,
   next: (present: PayloadKeys | undefined) => PayloadKeys,
 ): Promise<KeyUpdate> {
-  const at = { ...call, path: payloadKeysPath(namespace) };
-  const { value, done } = await updateValue({ ...at, shape: payloadKeys, next: async (present) => next(present) });
-  await enableCasRequired(at);
+  const location = { ...call, path: payloadKeysPath(namespace) };
+  const { value, done } = await updateValue({
+    ...location,
+    shape: payloadKeys,
+    next: async (present) => next(present),
+  });
+  await enableCasRequired(location);
   return { keys: value, done };
 }
 

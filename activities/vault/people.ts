@@ -87,8 +87,8 @@ export async function updatePolicies(call: OperatorCall, { namespace }: { namesp
   const changes: string[] = [];
   for (const role of personRoles) {
     const path = `sys/policies/acl/${policyOf(cluster, role)}`;
-    const isThere = (await client.read({ path, token, shape: z.unknown() })) !== undefined;
-    if (isThere) changes.push(...(await ensurePolicy(call, role, namespace)));
+    const exists = (await client.read({ path, token, shape: z.unknown() })) !== undefined;
+    if (exists) changes.push(...(await ensurePolicy(call, role, namespace)));
   }
   return changes;
 }
@@ -142,7 +142,7 @@ export async function revokePersonLogin(call: OperatorCall, person: string): Pro
   const appRole = appRoleOf(cluster, person);
   const path = `auth/approle/role/${appRole}`;
   if ((await client.read({ path, token, shape: z.unknown() })) === undefined) return undefined;
-  const ended = await revokeAppRoleLogins(call, appRole);
+  const revoked = await revokeAppRoleLogins(call, appRole);
   await client.remove({ path, token });
-  return ended;
+  return revoked;
 }

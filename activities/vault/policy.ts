@@ -78,8 +78,8 @@ function secretIdRules(cluster: string): Rule[] {
 
 /** A rule in HCL. */
 export function ruleText({ path, capabilities, required, allowed, refused }: Rule): string {
-  const demanded = required === undefined ? '' : `  required_parameters = ${JSON.stringify(required)}\n`;
-  const parameters = demanded + fieldsText('allowed', allowed) + fieldsText('denied', refused);
+  const requiredText = required === undefined ? '' : `  required_parameters = ${JSON.stringify(required)}\n`;
+  const parameters = requiredText + fieldsText('allowed', allowed) + fieldsText('denied', refused);
   return `path "${path}" {\n  capabilities = ${JSON.stringify(capabilities)}\n${parameters}}\n`;
 }
 

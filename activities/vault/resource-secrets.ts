@@ -15,9 +15,9 @@ const contentSchema = z.object({ data: z.record(z.string(), z.string()) });
 /** Reads the data of a Secret from Vault. Returns undefined if no data are stored. */
 export async function readResourceSecret(
   { client, token, cluster }: SecretCall,
-  place: SecretPlace,
+  secretRef: SecretPlace,
 ): Promise<{ data: Record<string, string>; version: number } | undefined> {
-  const path = resourceSecretPath(cluster, place);
+  const path = resourceSecretPath(cluster, secretRef);
   const found = await readVaultValue({ client, token, path, shape: contentSchema });
   return found && { data: found.value.data, version: found.version };
 }
@@ -25,17 +25,20 @@ export async function readResourceSecret(
 /** Stores the data of a Secret, unless the same data are already stored. Returns the stored version. */
 export async function writeResourceSecret(
   call: SecretCall,
-  place: SecretPlace,
+  secretRef: SecretPlace,
   data: Record<string, string>,
 ): Promise<number> {
   const { client, token, cluster } = call;
-  const path = resourceSecretPath(cluster, place);
+  const path = resourceSecretPath(cluster, secretRef);
   const next = async () => ({ data });
   await updateValue({ client, token, path, shape: contentSchema, next, whenDeleted: 'write again' });
-  return (await readResourceSecret(call, place))?.version ?? 0;
+  return (await readResourceSecret(call, secretRef))?.version ?? 0;
 }
 
 /** Deletes all versions of a Secret's data from Vault. Does nothing if there are none. */
-export async function removeResourceSecret({ client, token, cluster }: SecretCall, place: SecretPlace): Promise<void> {
-  await client.remove({ path: resourceSecretPath(cluster, place).replace('/data/', '/metadata/'), token });
+export async function removeResourceSecret(
+  { client, token, cluster }: SecretCall,
+  secretRef: SecretPlace,
+): Promise<void> {
+  await client.remove({ path: resourceSecretPath(cluster, secretRef).replace('/data/', '/metadata/'), token });
 }

@@ -27,9 +27,9 @@ const keyList = z.object({
 /** Name of the default issuer. Throws CkeError NotInitialised when there is none. */
 export async function currentIssuer({ of, ...call }: RotationCall): Promise<string> {
   if (of === tokenSigner) return firstTokenKey;
-  const [signing] = await listIssuers({ ...call, authority: of });
-  if (signing === undefined) throw notInitialised(call.cluster, `the ${of} authority has no CA`);
-  return signing;
+  const [defaultIssuer] = await listIssuers({ ...call, authority: of });
+  if (defaultIssuer === undefined) throw notInitialised(call.cluster, `the ${of} authority has no CA`);
+  return defaultIssuer;
 }
 
 /** Creates a second issuer, whose key never leaves Vault (C-07). If an issuer of this name exists, it is used instead. */
@@ -63,8 +63,8 @@ export async function retireIssuer({ of, ...call }: RotationCall, { name, succes
 }
 
 async function makeDefault(call: AuthorityCall & { authority: Authority }, successor: string): Promise<void> {
-  const [signing] = await listIssuers(call);
-  if (signing === successor) return;
+  const [defaultIssuer] = await listIssuers(call);
+  if (defaultIssuer === successor) return;
   const path = `${authorityMount(call.cluster, call.authority)}/config/issuers`;
   await call.client.write({ path, token: call.token, body: { default: successor }, shape: ignoredAnswer });
 }
@@ -91,8 +91,8 @@ async function dropTokenKey(call: SecretCall, { name, successor }: Retirement): 
     next: async (present) => {
       if (present === undefined) throw notInitialised(call.cluster, 'the secret service-account does not exist');
       const { [name]: _dropped, ...others } = present.others ?? {};
-      const first = name === firstTokenKey ? present.others?.[successor] : undefined;
-      return { ...present, ...first, others };
+      const promotedPair = name === firstTokenKey ? present.others?.[successor] : undefined;
+      return { ...present, ...promotedPair, others };
     },
   });
 }

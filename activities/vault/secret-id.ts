@@ -40,10 +40,10 @@ export async function renewSecretId(request: RenewSecretId): Promise<'kept' | 'r
   const old = { secret_id: credentials.secretId };
   if (when === 'due' && !(await isDue(request, `${role}/secret-id/lookup`))) return 'kept';
   const fresh = await client.write({ path: `${role}/secret-id`, token, body: {}, shape: freshSecretId });
-  const pair = { roleId: credentials.roleId, secretId: fresh.data.secret_id };
-  const login = { role_id: pair.roleId, secret_id: pair.secretId };
+  const newCredentials = { roleId: credentials.roleId, secretId: fresh.data.secret_id };
+  const login = { role_id: newCredentials.roleId, secret_id: newCredentials.secretId };
   await client.write({ path: 'auth/approle/login', body: login, shape: loggedIn });
-  await save(pair);
+  await save(newCredentials);
   if (when === 'now') await client.write({ path: `${role}/secret-id/destroy`, token, body: old, shape: z.unknown() });
   return 'renewed';
 }
@@ -62,8 +62,8 @@ export function secretIdExpiresSoon(
   { creation_time: made, expiration_time: end }: z.infer<typeof secretIdLookupAnswer>['data'],
   now: number,
 ): boolean {
-  const life = Date.parse(end) - Date.parse(made);
-  return Date.parse(end) - now < Math.max(life / 3, 2 * day * 1000);
+  const lifetimeMs = Date.parse(end) - Date.parse(made);
+  return Date.parse(end) - now < Math.max(lifetimeMs / 3, 2 * day * 1000);
 }
 
 /**

@@ -42,16 +42,16 @@ export function createSign({ client, withToken }: { client: VaultClient; withTok
 
 async function sign({ client, token, signRequest }: { client: VaultClient; token: string; signRequest: SignRequest }) {
   const { cluster, request, csr, seconds } = signRequest;
-  const administrators = request.organizations.find(containsAdminGroupName);
-  if (administrators !== undefined) throw administratorGroupRefused(administrators);
+  const adminGroup = request.organizations.find(containsAdminGroupName);
+  if (adminGroup !== undefined) throw administratorGroupRefused(adminGroup);
   const groupWithComma = request.organizations.find((name) => name.includes(','));
   if (groupWithComma !== undefined) throw unusableGroup(groupWithComma);
   const mount = authorityMount(cluster, 'kubernetes');
   const role = roleParameters(signRequest);
   const name = `${signingRolePrefix}${createHash('sha256').update(canonicalJson(role)).digest('hex').slice(0, 16)}`;
   // `organization` is sent as one string, because the Vault policy can't detect administrator groups in a list.
-  const written = { ...role, organization: request.organizations.join(',') };
-  await client.write({ path: `${mount}/roles/${name}`, token, body: written, shape: z.unknown() });
+  const roleBody = { ...role, organization: request.organizations.join(',') };
+  await client.write({ path: `${mount}/roles/${name}`, token, body: roleBody, shape: z.unknown() });
   const body = { csr, exclude_cn_from_sans: true, ttl: `${seconds}s` };
   const { data } = await client.write({ path: `${mount}/sign/${name}`, token, body, shape: answer });
   const differences = differencesFromApproved(data.certificate, signRequest);

@@ -15,7 +15,7 @@ test('callers that arrive during a read share its result; a later caller starts 
 test('all callers that share a read get its error, and the error is not cached', async () => {
   const read = vi.fn(async () => 'key').mockRejectedValueOnce(new Error('Vault is sealed'));
   const shared = singleFlightByCluster(read);
-  const asked = [shared('demo'), shared('demo')];
-  await expect(Promise.allSettled(asked)).resolves.toMatchObject([{ status: 'rejected' }, { status: 'rejected' }]);
+  const pending = [shared('demo'), shared('demo')];
+  await expect(Promise.allSettled(pending)).resolves.toMatchObject([{ status: 'rejected' }, { status: 'rejected' }]);
   expect(await shared('demo')).toBe('key');
 });

@@ -46,10 +46,10 @@ function wrongType(cluster: string, type: string): CkeError {
   });
 }
 
-/** Rotates the transit key, unless its latest version is already above `than`. Returns the newest version. */
-export async function ensureVersionAfter(call: SecretCall, than: number): Promise<number> {
+/** Rotates the transit key, unless its latest version is already above `version`. Returns the newest version. */
+export async function ensureVersionAfter(call: SecretCall, version: number): Promise<number> {
   const before = await readTransitKey(call);
-  if (before.latest > than) return before.latest;
+  if (before.latest > version) return before.latest;
   const { client, token, cluster } = call;
   await client.write({ path: transitKeyPath(cluster, 'rotate'), token, body: {}, shape: z.unknown() });
   return (await readTransitKey(call)).latest;

@@ -55,13 +55,14 @@ const staleConnection = new Set(['ECONNRESET', 'EPIPE']);
 export function createTransport({ tls: files, deadline, connectDeadline }: TransportOptions) {
   const tls = { rejectUnauthorized: true, minVersion: 'TLSv1.2', ...files } as const;
   const keepAliveAgent = new Agent({ ...tls, keepAlive: true, maxSockets: 16, timeout: 60_000 });
-  const fresh = new Agent({ ...tls, keepAlive: false });
+  const singleUseAgent = new Agent({ ...tls, keepAlive: false });
   return async (options: TransportRequest): Promise<TransportAnswer> => {
     try {
       return await exchange(options, { agent: keepAliveAgent, deadline, connectDeadline });
     } catch (error) {
       // The server had just closed the idle connection that this request reused. It never received the request, so a retry is safe.
-      if (error instanceof StaleConnection) return await exchange(options, { agent: fresh, deadline, connectDeadline });
+      if (error instanceof StaleConnection)
+        return await exchange(options, { agent: singleUseAgent, deadline, connectDeadline });
       throw error;
     }
   };
@@ -84,9 +85,9 @@ function exchange(options: TransportRequest, { agent, deadline, connectDeadline 
     let phase: RequestPhase = 'connecting';
     const timers: NodeJS.Timeout[] = [];
     const request = httpsRequest(url, { method: options.method, headers, agent });
-    const settle = () => timers.forEach((timer) => clearTimeout(timer));
+    const clearTimers = () => timers.forEach((timer) => clearTimeout(timer));
     const fail = (reason: string) => {
-      settle();
+      clearTimers();
       reject(failureOf(request, phase, reason));
       request.destroy();
     };
@@ -99,7 +100,7 @@ function exchange(options: TransportRequest, { agent, deadline, connectDeadline 
     request.on('response', (response) => {
       readStreamWithLimit(response, { mostBytes: answerLimit, tooLong }).then(
         (bytes) => {
-          settle();
+          clearTimers();
           resolve({ statusCode: statusOf(response), body: parse(bytes.toString()), request: { path: url.pathname } });
         },
         (error: unknown) => fail(codeOf(error)),

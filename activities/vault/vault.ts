@@ -46,72 +46,72 @@ export interface VaultOptions extends VaultClientOptions {
  * VaultFailed, NotInitialised or SettingsInvalid. The results of these methods must never be put into a Temporal payload.
  */
 export interface Vault {
-  issue(asked: IssueRequest): Promise<IssuedPair>;
+  issue(request: IssueRequest): Promise<IssuedPair>;
   /** Signs a CertificateSigningRequest with the Kubernetes CA. Returns the certificate as PEM. */
-  sign(asked: SignRequest): Promise<string>;
+  sign(request: SignRequest): Promise<string>;
   /**
    * PEM of the CA certificates named in `issuers`. Without `issuers`, returns all CA certificates of the authority, with the default
    * issuer first.
    */
-  authorityBundle(asked: { cluster: string; authority: Authority; issuers?: readonly string[] }): Promise<string>;
+  authorityBundle(request: { cluster: string; authority: Authority; issuers?: readonly string[] }): Promise<string>;
   /** Key pairs for service-account tokens (PEM) by name; by default the first pair. */
-  serviceAccountKeys(asked: {
+  serviceAccountKeys(request: {
     cluster: string;
     names?: readonly string[];
   }): Promise<{ publicKey: string; privateKey: string }[]>;
   /** Names of an authority's issuers, with the default issuer first. */
-  issuers(asked: { cluster: string; authority: Authority }): Promise<string[]>;
+  issuers(request: { cluster: string; authority: Authority }): Promise<string[]>;
   /** Name of the default issuer, or of the current key pair for service-account tokens. */
-  currentIssuer(asked: { cluster: string; of: Rotatable }): Promise<string>;
+  currentIssuer(request: { cluster: string; of: Rotatable }): Promise<string>;
   /** Creates an issuer of this name, unless it exists. Nothing trusts the new issuer yet. */
-  prepareIssuer(asked: { cluster: string; of: Rotatable; name: string }): Promise<void>;
+  prepareIssuer(request: { cluster: string; of: Rotatable; name: string }): Promise<void>;
   /** Deletes an issuer and its key, if they exist. */
-  retireIssuer(asked: { cluster: string; of: Rotatable; name: string; successor: string }): Promise<void>;
+  retireIssuer(request: { cluster: string; of: Rotatable; name: string; successor: string }): Promise<void>;
   /**
    * YAML for the API server's `--encryption-provider-config` with these ciphers. Defaults to the ciphers that existed when the cluster was
    * created.
    */
-  encryptionConfiguration(asked: { cluster: string; ciphers?: readonly Cipher[] | undefined }): Promise<string>;
+  encryptionConfiguration(request: { cluster: string; ciphers?: readonly Cipher[] | undefined }): Promise<string>;
   /** Names of the ciphers that existed when the cluster was created. */
-  firstCiphers(asked: { cluster: string }): Promise<Cipher[]>;
+  firstCiphers(request: { cluster: string }): Promise<Cipher[]>;
   /** Creates an encryption key for Secrets, unless it exists. */
-  ensureEncryptionKey(asked: { cluster: string; key: string }): Promise<void>;
+  ensureEncryptionKey(request: { cluster: string; key: string }): Promise<void>;
   /** Versions of the transit key, never the key itself. */
-  transitKey(asked: { cluster: string }): Promise<TransitKey>;
+  transitKey(request: { cluster: string }): Promise<TransitKey>;
   /**
    * Compares the CAs trusted by the vault-kms login with `issuers` (by default all issuers). Returns the difference as a sentence, or
    * undefined if they match.
    */
-  kmsLoginDrift(asked: { cluster: string; issuers?: readonly string[] }): Promise<string | undefined>;
+  kmsLoginDrift(request: { cluster: string; issuers?: readonly string[] }): Promise<string | undefined>;
   /** Makes the login of vault-kms trust exactly these issuers. */
-  ensureKmsLoginTrust(asked: { cluster: string; issuers: readonly string[] }): Promise<void>;
+  ensureKmsLoginTrust(request: { cluster: string; issuers: readonly string[] }): Promise<void>;
   /** Creates a version of the transit key, unless a version newer than `than` exists. Returns the newest version. */
-  ensureTransitVersionAfter(asked: { cluster: string; than: number }): Promise<number>;
+  ensureTransitVersionAfter(request: { cluster: string; than: number }): Promise<number>;
   /** Disables all versions of the transit key that are older than `version`. */
-  dropTransitVersionsBefore(asked: { cluster: string; version: number }): Promise<void>;
+  dropTransitVersionsBefore(request: { cluster: string; version: number }): Promise<void>;
   /** The private key for the SSH login at an address. */
-  sshPrivateKey(asked: { cluster: string; address: string }): Promise<string>;
+  sshPrivateKey(request: { cluster: string; address: string }): Promise<string>;
   /** The shared SSH key, the keys of a running rotation, and the addresses of servers that have their own key. */
-  sshKeys(asked: { cluster: string }): Promise<SshKeys>;
+  sshKeys(request: { cluster: string }): Promise<SshKeys>;
   /** The webhooks' `signing_key`, and their secret URLs by entry name. Empty if nothing was stored. */
-  notificationSecrets(asked: { cluster: string }): Promise<Record<string, string>>;
+  notificationSecrets(request: { cluster: string }): Promise<Record<string, string>>;
   /** The login of a private registry. Throws CkeError RegistryRefused when Vault has no entry of this name. */
-  registryLogin(asked: { cluster: string; entry: string }): Promise<{ username: string; password: string }>;
+  registryLogin(request: { cluster: string; entry: string }): Promise<{ username: string; password: string }>;
   /** Credentials of the bucket for backups. */
-  bucketCredentials(asked: { cluster: string; entry: string }): Promise<BucketCredentials>;
+  bucketCredentials(request: { cluster: string; entry: string }): Promise<BucketCredentials>;
   /** The data of a user's Secret in base64, and the version number in Vault. Undefined if no data are stored. */
   resourceSecret(
-    asked: { cluster: string } & SecretPlace,
+    request: { cluster: string } & SecretPlace,
   ): Promise<{ data: Record<string, string>; version: number } | undefined>;
   /** Stores the data of a user's Secret. Returns the version number in Vault. */
-  storeResourceSecret(asked: { cluster: string; data: Record<string, string> } & SecretPlace): Promise<number>;
-  removeResourceSecret(asked: { cluster: string } & SecretPlace): Promise<void>;
+  storeResourceSecret(request: { cluster: string; data: Record<string, string> } & SecretPlace): Promise<number>;
+  removeResourceSecret(request: { cluster: string } & SecretPlace): Promise<void>;
   /** Payload keys of a Temporal namespace; undefined before the first init. */
-  payloadKeys(asked: { cluster: string; namespace: string }): Promise<PayloadKeys | undefined>;
+  payloadKeys(request: { cluster: string; namespace: string }): Promise<PayloadKeys | undefined>;
   /** Makes Vault delete expired certificates of an authority. */
-  tidy(asked: { cluster: string; authority: Authority }): Promise<void>;
+  tidy(request: { cluster: string; authority: Authority }): Promise<void>;
   /** Replaces the secret-id of this machine. */
-  renewSecretId(asked: { cluster: string; when: RenewSecretId['when'] }): Promise<'kept' | 'renewed'>;
+  renewSecretId(request: { cluster: string; when: RenewSecretId['when'] }): Promise<'kept' | 'renewed'>;
 }
 
 /**

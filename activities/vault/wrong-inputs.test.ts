@@ -12,15 +12,15 @@ import { encryptionSecret } from './secrets.ts';
 import { authorityMount } from './paths.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-wrong-inputs-'));
-const at = (name: string) => join(directory, name);
+const tempPath = (name: string) => join(directory, name);
 const address = 'https://vault.example.com:8200';
 
 beforeAll(async () => {
-  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', at('key')];
-  const make = (name: string, ...more: string[]) =>
-    run('openssl', ['req', '-x509', ...key, '-subj', `/CN=${name}`, '-out', at(name), ...more]);
-  await make('ca.crt', '-days', '2');
-  await make('leaf.crt', '-days', '2', '-addext', 'basicConstraints=critical,CA:FALSE');
+  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', tempPath('key')];
+  const makeCertificate = (name: string, ...extraArgs: string[]) =>
+    run('openssl', ['req', '-x509', ...key, '-subj', `/CN=${name}`, '-out', tempPath(name), ...extraArgs]);
+  await makeCertificate('ca.crt', '-days', '2');
+  await makeCertificate('leaf.crt', '-days', '2', '-addext', 'basicConstraints=critical,CA:FALSE');
 });
 
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -36,7 +36,7 @@ function complaintOf(call: () => unknown): CkeError['complaint'] {
 }
 
 function settingsWith(vault: string): string {
-  const file = at('cke.yaml');
+  const file = tempPath('cke.yaml');
   const etcd = 'etcd: { endpoints: ["https://10.0.0.5:2379"], ca_file: a, cert_file: b, key_file: c }';
   const temporal = 'temporal: { address: "127.0.0.1:7233" }';
   writeFileSync(file, `${temporal}\n${etcd}\nvault: { address: "${vault}" }\ncredentials_directory: d\n`);
@@ -64,9 +64,9 @@ describe('an unsafe Vault address is refused', () => {
     ['the metadata service, as one number', 'https://2852039166', /link-local/],
     ['the metadata service, in IPv6', 'https://[fe80::a9fe:a9fe]', /link-local/],
     ['the metadata service, by name', 'https://metadata.google.internal', /link-local/],
-  ])('%s', (_what, vault, says) => {
+  ])('%s', (_what, vault, expected) => {
     const complaint = complaintOf(() => loadSettings(settingsWith(vault)));
-    expect(complaint.got).toMatch(says);
+    expect(complaint.got).toMatch(expected);
     expect(JSON.stringify(complaint)).not.toContain('hunter22');
   });
 
@@ -81,21 +81,21 @@ describe('an invalid CA certificate for Vault is refused', () => {
     ['damaged', (pem: string) => pem.replace('MII', 'AAA'), 'ca.crt', /damaged/],
     ['not a CA', (pem: string) => pem, 'leaf.crt', /not a CA certificate/],
     ['no certificate', () => 'hello', 'ca.crt', /no certificate/],
-  ])('%s', (_what, spoil, name, says) => {
-    writeFileSync(at('spoilt.crt'), spoil(readFileSync(at(name), 'utf8')));
-    const complaint = complaintOf(() => createVaultClient({ addresses: [address], caFile: at('spoilt.crt') }));
-    expect(complaint).toMatchObject({ code: 'SettingsInvalid', got: expect.stringMatching(says) });
+  ])('%s', (_what, corrupt, name, expected) => {
+    writeFileSync(tempPath('spoilt.crt'), corrupt(readFileSync(tempPath(name), 'utf8')));
+    const complaint = complaintOf(() => createVaultClient({ addresses: [address], caFile: tempPath('spoilt.crt') }));
+    expect(complaint).toMatchObject({ code: 'SettingsInvalid', got: expect.stringMatching(expected) });
   });
 
   test('expired', () => {
     vi.setSystemTime(Date.now() + 3 * 86_400_000);
-    const complaint = complaintOf(() => createVaultClient({ addresses: [address], caFile: at('ca.crt') }));
+    const complaint = complaintOf(() => createVaultClient({ addresses: [address], caFile: tempPath('ca.crt') }));
     vi.useRealTimers();
     expect(complaint).toMatchObject({ code: 'SettingsInvalid', got: expect.stringMatching(/expired/) });
   });
 
   test('a valid CA certificate is accepted', () => {
-    expect(createVaultClient({ addresses: [address], caFile: at('ca.crt') })).toBeDefined();
+    expect(createVaultClient({ addresses: [address], caFile: tempPath('ca.crt') })).toBeDefined();
   });
 });
 
@@ -103,10 +103,10 @@ describe('a name that would escape its path in Vault is refused', () => {
   test.each(['../root', 'kubelet/../../root', 'kubelet%2f..%2froot', 'kubelet?list=true', 'a//b', ''])(
     'the role name %j',
     async (role) => {
-      const client = createVaultClient({ addresses: [address], caFile: at('ca.crt') });
+      const client = createVaultClient({ addresses: [address], caFile: tempPath('ca.crt') });
       const path = `cke/demo/ca-kubernetes/issue/${role}`;
-      const asked = client.write({ path, token: 't', body: {}, shape: z.unknown() });
-      await expect(asked).rejects.toMatchObject({ complaint: { code: 'InvalidRequest' } });
+      const response = client.write({ path, token: 't', body: {}, shape: z.unknown() });
+      await expect(response).rejects.toMatchObject({ complaint: { code: 'InvalidRequest' } });
     },
   );
 

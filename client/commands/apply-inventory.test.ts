@@ -18,10 +18,10 @@ const before = document(fleet(1, 2));
 const after = document(fleet(1, 1));
 
 /** What `apply` prints before it asks for confirmation to remove a node. */
-async function saidBy(text: string, template: object | undefined): Promise<string> {
+async function stderrOfApply(text: string, template: object | undefined): Promise<string> {
   const session = { store: () => ({ inventory: { template: async () => template } }) } as unknown as Session;
-  let said = '';
-  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((said += String(part))));
+  let stderr = '';
+  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((stderr += String(part))));
   vi.mocked(inSession).mockImplementation(async (_, command) => command(session));
   vi.mocked(readGivenDeclaration).mockResolvedValue({ file: 'cluster.yaml', text });
   const latest = { revision: 1, text: before, by: 'inventory', at: '2026-01-01T00:00:00Z' };
@@ -30,13 +30,15 @@ async function saidBy(text: string, template: object | undefined): Promise<strin
   vi.mocked(prepareAddons).mockResolvedValue({ changes: [], store: async () => undefined });
   const run = program().parseAsync(['apply', 'cluster.yaml'], { from: 'user' });
   await expect(run).rejects.toThrow('no terminal to ask for confirmation');
-  return said;
+  return stderr;
 }
 
 test('before changing anything, apply warns that a hand-written declaration stops the updates from the inventory', async () => {
   const warning = 'warning: demo follows an inventory, and this declaration stops its updates';
-  expect(await saidBy(after, {})).toContain(warning);
-  expect(await saidBy(after, undefined)).not.toContain('inventory');
+  expect(await stderrOfApply(after, {})).toContain(warning);
+  expect(await stderrOfApply(after, undefined)).not.toContain('inventory');
   const nodes = [{ address: '10.0.0.1', user: 'cke', control_plane: true }];
-  expect(await saidBy(generatedDeclaration(after, nodes), {}), 'generated from the inventory').not.toContain(warning);
+  expect(await stderrOfApply(generatedDeclaration(after, nodes), {}), 'generated from the inventory').not.toContain(
+    warning,
+  );
 });

@@ -87,15 +87,15 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
     });
   // With a saved plan, the operation checks that the plan is still valid, then stores the declaration. `acceptPlannedDeclaration` waits
   // for the new revision. An unchanged declaration gets no new revision, so only the operation's result shows whether the plan was valid.
-  const carryOut = before?.text === text ? requestSavedPlan : acceptPlannedDeclaration;
-  const ticket = saved && (await carryOut(session, { saved, by, because }));
+  const submitSavedPlan = before?.text === text ? requestSavedPlan : acceptPlannedDeclaration;
+  const ticket = saved && (await submitSavedPlan(session, { saved, by, because }));
   if (saved === undefined) await storeDeclaration(session, { declaration, text, by, before });
   await addons.store(by);
   for (const change of addons.changes) stderr.write(`${cluster}: add-on ${addonChangeText(change)}\n`);
   await ensureSchedules(await session.temporal(), declaration);
-  const rest = { session, cluster, wait: options.wait ? 'wait' : 'return', output: options.output } as const;
-  if (ticket !== undefined) return followTicket({ ...rest, ticket });
-  return requestAndFollow({ ...rest, request: { requestedBy: by, because } });
+  const followOptions = { session, cluster, wait: options.wait ? 'wait' : 'return', output: options.output } as const;
+  if (ticket !== undefined) return followTicket({ ...followOptions, ticket });
+  return requestAndFollow({ ...followOptions, request: { requestedBy: by, because } });
 }
 
 interface DeclarationToStore {
@@ -114,8 +114,8 @@ async function storeDeclaration(
     stderr.write(`${cluster}: the declaration is unchanged from revision ${before.revision}\n`);
     return;
   }
-  const put = { by, kubernetesVersion, defaults, expectedRevision: before?.revision ?? 0 };
-  const revision = await session.store().declarations.put(cluster, text, put);
+  const putOptions = { by, kubernetesVersion, defaults, expectedRevision: before?.revision ?? 0 };
+  const revision = await session.store().declarations.put(cluster, text, putOptions);
   stderr.write(`${cluster}: declaration accepted as revision ${revision}\n`);
 }
 
@@ -152,10 +152,10 @@ async function checkChange(
 }
 
 async function confirmNodeRemoval(removed: string[]): Promise<void> {
-  const what = `${removed.join(', ')} will be taken out of the cluster`;
-  const answer = await askPerson(`${what}. Type yes to go on: `);
-  if (answer === undefined) throw unconfirmed(`${what}, and there is no terminal to ask for confirmation`);
-  if (answer.toLowerCase() !== 'yes') throw unconfirmed(`${what}, and the answer was not yes`);
+  const removalText = `${removed.join(', ')} will be taken out of the cluster`;
+  const answer = await askPerson(`${removalText}. Type yes to go on: `);
+  if (answer === undefined) throw unconfirmed(`${removalText}, and there is no terminal to ask for confirmation`);
+  if (answer.toLowerCase() !== 'yes') throw unconfirmed(`${removalText}, and the answer was not yes`);
 }
 
 function unconfirmed(message: string): CkeError {

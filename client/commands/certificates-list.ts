@@ -41,15 +41,15 @@ function rowOf(
   at: string,
   paint: Paint,
 ): string[] {
-  const left = Date.parse(notAfter) - Date.parse(at);
-  const until = Date.parse(renewsAt) - Date.parse(at);
-  const expires = left <= 0 ? 'expired' : duration(left);
+  const expiresInMs = Date.parse(notAfter) - Date.parse(at);
+  const renewsInMs = Date.parse(renewsAt) - Date.parse(at);
+  const expires = expiresInMs <= 0 ? 'expired' : duration(expiresInMs);
   const isLate = state === 'overdue' || state === 'expired';
   return [
     node,
     kind,
     isLate ? paint.red(expires) : expires,
-    until <= 0 ? paint.yellow('due') : duration(until),
+    renewsInMs <= 0 ? paint.yellow('due') : duration(renewsInMs),
     String(generation),
     subject,
     sans.join(' '),

@@ -4,7 +4,7 @@ import type { Shell } from '../completion/shells.ts';
 import { stdout } from '../terminal.ts';
 
 /** `cke-client completion SHELL`: prints a script that completes commands, flags, choices and files. */
-export function printCompletion(shell: Shell, _: object, self: Command): void {
-  const program = self.parent ?? self;
+export function printCompletion(shell: Shell, _: object, command: Command): void {
+  const program = command.parent ?? command;
   stdout.write(completionScript(program, shell));
 }

@@ -39,6 +39,6 @@ export function contextsText(contexts: Context[], now: number): string {
 
 function endText(context: Context, now: number): string {
   if ('complaint' in context) return 'damaged';
-  const left = Date.parse(context.validUntil) - now;
-  return left > 0 ? duration(left) : 'ended';
+  const remainingMs = Date.parse(context.validUntil) - now;
+  return remainingMs > 0 ? duration(remainingMs) : 'ended';
 }

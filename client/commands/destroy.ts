@@ -39,11 +39,11 @@ export async function destroy(session: Session, options: DestroyOptions): Promis
     await requireTypedName(cluster, options.confirm, destroyPrompt(cluster));
   const client = await session.temporal();
   await requireWorker(client);
-  const order: DestroyCluster = { cluster, by: operatorName(session), data: options.purge ? 'purge' : 'trash' };
+  const request: DestroyCluster = { cluster, by: operatorName(session), data: options.purge ? 'purge' : 'trash' };
   const handle: Handle = await startCampaign(client, 'destroyCluster', {
     cluster,
     workflowId: destroyWorkflowId(cluster),
-    input: order,
+    input: request,
     summary: `destroy ${cluster}`,
     details: workflowDescriptions.destroy,
   });
@@ -70,25 +70,25 @@ type Handle = CampaignHandle<DestroyCluster, DestructionProgress>;
 /** Prints progress until the cluster is destroyed. Ctrl-C only detaches. If Temporal stops answering, retries for two minutes. */
 async function follow(cluster: string, handle: Handle, { output, wait }: DestroyOptions): Promise<ExitCode> {
   const detached = abortOnCtrlC();
-  const silence = createNoResponseTimer();
-  let seen: DestructionProgress | undefined;
+  const noResponseTimer = createNoResponseTimer();
+  let lastProgress: DestructionProgress | undefined;
   while (!detached.aborted) {
     try {
-      const now = await queryProgress(handle);
-      silence.heard();
-      for (const line of newProgressLines(seen, now)) stderr.write(`${line}\n`);
-      seen = now;
-      if (now.stage === 'done') {
-        print({ data: { cluster, ...now }, format: output, asText: (data) => destroyedText(cluster, data) });
-        return now.left.length === 0 ? exitCodes.ok : exitCodes.attention;
+      const current = await queryProgress(handle);
+      noResponseTimer.onResponse();
+      for (const line of newProgressLines(lastProgress, current)) stderr.write(`${line}\n`);
+      lastProgress = current;
+      if (current.stage === 'done') {
+        print({ data: { cluster, ...current }, format: output, asText: (data) => destroyedText(cluster, data) });
+        return current.left.length === 0 ? exitCodes.ok : exitCodes.attention;
       }
-      if (!wait && now.stage !== 'beginning') {
-        print({ data: { cluster, ...now }, format: output, asText: () => begunText(cluster) });
+      if (!wait && current.stage !== 'beginning') {
+        print({ data: { cluster, ...current }, format: output, asText: () => begunText(cluster) });
         return exitCodes.ok;
       }
     } catch (error) {
       if (!isTransientTemporalError(error)) throw error;
-      if (silence.unheard() === 'give up') {
+      if (noResponseTimer.onNoResponse() === 'give up') {
         stderr.write(`${gaveUpWaitingText(cluster)}\n`);
         return exitCodes.lost;
       }

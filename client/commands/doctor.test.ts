@@ -6,7 +6,7 @@ import { plain } from '../paint.ts';
 import { runtimeChecks, supportCheck, verdict } from './doctor.ts';
 
 const now = Date.parse('2026-12-18T17:00:00Z');
-const running = (version: string): NodeView[] => [
+const nodesRunning = (version: string): NodeView[] => [
   {
     name: 'cp-1',
     address: '10.0.0.11',
@@ -18,7 +18,7 @@ const running = (version: string): NodeView[] => [
 ];
 
 test('a version past its end of support causes a warning with a fix, not a failure', () => {
-  const result = supportCheck(running('v1.34.4'), now);
+  const result = supportCheck(nodesRunning('v1.34.4'), now);
   expect(result.state).toBe('ok');
   expect(checkLine(result, plain)).toBe(
     [
@@ -36,7 +36,7 @@ test.each([
     '!    kubernetes          Kubernetes 1.38.0 is newer than the latest version that this release was tested with (1.37.3)',
   ],
 ])('the support check when API servers run %s', (version, line) => {
-  expect(checkLine(supportCheck(running(version), now), plain)).toBe(line);
+  expect(checkLine(supportCheck(nodesRunning(version), now), plain)).toBe(line);
 });
 
 test('if no API server is observed, support is not checked and the verdict is still good', () => {
@@ -51,7 +51,7 @@ test('the verdict reports failures rather than warnings', () => {
     state: 'bad',
     complaint: { code: 'VaultSealed', message: 'sealed', remedy: 'retry' },
   };
-  expect(verdict([supportCheck(running('v1.34.4'), now), bad])).toBe('1 check bad.');
+  expect(verdict([supportCheck(nodesRunning('v1.34.4'), now), bad])).toBe('1 check bad.');
 });
 
 test('old container runtimes cause a single warning with the command to upgrade them, and no failure', () => {

@@ -35,8 +35,8 @@ export async function runDoctor(options: DoctorOptions): Promise<ExitCode> {
     return result.state === 'ok';
   };
   const path = clientSettingsPath(options);
-  const usable = report(await runCheck('settings', async () => (clientSettings(options), path)));
-  if (usable) await inSession(options, (session) => examineServers(session, options, report));
+  const settingsOk = report(await runCheck('settings', async () => (clientSettings(options), path)));
+  if (settingsOk) await inSession(options, (session) => examineServers(session, options, report));
   if (options.output !== 'table') print({ data: results, format: options.output, asText: () => '' });
   if (options.output === 'table') stdout.write(`${verdict(results)}\n`);
   return results.some(({ state }) => state === 'bad') ? exitCodes.attention : exitCodes.ok;
@@ -53,17 +53,17 @@ export function verdict(results: CheckResult[]): string {
 type Report = (result: CheckResult) => boolean;
 
 async function examineServers(session: Session, options: DoctorOptions, report: Report): Promise<void> {
-  const temporal = report(await runCheck('temporal', () => checkTemporal(session)));
-  const worker = temporal && report(await runCheck('worker', () => checkWorker(session)));
-  if (temporal) report(await runCheck('search attributes', () => checkSearchAttributes(session)));
-  const store = report(await runCheck('management etcd', () => checkStore(session)));
+  const temporalOk = report(await runCheck('temporal', () => checkTemporal(session)));
+  const workerOk = temporalOk && report(await runCheck('worker', () => checkWorker(session)));
+  if (temporalOk) report(await runCheck('search attributes', () => checkSearchAttributes(session)));
+  const storeOk = report(await runCheck('management etcd', () => checkStore(session)));
   report(await checkManagerCertificates(session));
-  const cluster = store ? await clusterToCheck(session, options, report) : namedCluster(options);
+  const cluster = storeOk ? await clusterToCheck(session, options, report) : namedCluster(options);
   if (cluster === undefined)
     return void report(skipped('vault', 'the Vault login is per cluster, and no cluster is selected'));
   report(await runCheck('vault', () => checkVault(session, cluster)));
-  if (store) for (const result of await checkKms(session, cluster)) report(result);
-  if (!worker) return void report(skipped('nodes', 'no worker is available to check them'));
+  if (storeOk) for (const result of await checkKms(session, cluster)) report(result);
+  if (!workerOk) return void report(skipped('nodes', 'no worker is available to check them'));
   for (const result of await checkNodes(session, cluster)) report(result);
 }
 
@@ -129,16 +129,24 @@ async function checkKms(session: Session, cluster: string): Promise<CheckResult[
 }
 
 export async function checkNodes(session: Session, cluster: string): Promise<CheckResult[]> {
-  const found: NodeView[] = [];
-  let old: OldRuntime[] = [];
+  const observedNodes: NodeView[] = [];
+  let oldRuntimes: OldRuntime[] = [];
   const overall = await runCheck('nodes', async () => {
     const view = await askView(await session.temporal(), cluster);
-    found.push(...view.nodes);
-    old = view.oldRuntimes ?? [];
-    return `${count(found.length, 'node')} observed`;
+    observedNodes.push(...view.nodes);
+    oldRuntimes = view.oldRuntimes ?? [];
+    return `${count(observedNodes.length, 'node')} observed`;
   });
-  const nodes = await Promise.all(found.map((node) => runCheck(`node ${node.name}`, () => checkNode(node))));
-  return [overall, ...nodes, supportCheck(found, Date.now()), ...runtimeChecks(old), ...(await pluginChecks(found))];
+  const nodeResults = await Promise.all(
+    observedNodes.map((node) => runCheck(`node ${node.name}`, () => checkNode(node))),
+  );
+  return [
+    overall,
+    ...nodeResults,
+    supportCheck(observedNodes, Date.now()),
+    ...runtimeChecks(oldRuntimes),
+    ...(await pluginChecks(observedNodes)),
+  ];
 }
 
 /** Checks whether upstream still supports the version that the API servers run. `now` is in milliseconds since 1970. Pure. */
@@ -147,19 +155,19 @@ export function supportCheck(nodes: NodeView[], now: number): CheckResult {
   const version = runningVersion({ nodes });
   if (version === undefined) return skipped(check, 'no API server was observed');
   const { version: running, daysLeft, warning } = supportOf(version, now);
-  const end = daysLeft === undefined ? '' : `: support ${endOfSupportText(daysLeft)}`;
-  return { check, state: 'ok', detail: `${running}${end}`, ...(warning && { warning }) };
+  const supportText = daysLeft === undefined ? '' : `: support ${endOfSupportText(daysLeft)}`;
+  return { check, state: 'ok', detail: `${running}${supportText}`, ...(warning && { warning }) };
 }
 
 /**
  * Returns a warning about container runtimes that a later Kubernetes version will not support, or an empty list if no node has such a
  * runtime. All other node problems are reported by the per-node checks.
  */
-export function runtimeChecks(old: OldRuntime[]): CheckResult[] {
-  if (old.length === 0) return [];
-  const nodes = old.flatMap((one) => one.nodes);
+export function runtimeChecks(oldRuntimes: OldRuntime[]): CheckResult[] {
+  if (oldRuntimes.length === 0) return [];
+  const nodes = oldRuntimes.flatMap((one) => one.nodes);
   const because = `Kubernetes ${minorRefusingOldRuntimes} refuses the container runtime of ${count(nodes.length, 'node')}: ${shortList(nodes)}`;
-  const fix = old.some(({ cure }) => cure.by !== 'person') ? upgradeCommand : 'cke-client status';
+  const fix = oldRuntimes.some(({ cure }) => cure.by !== 'person') ? upgradeCommand : 'cke-client status';
   return [{ check: 'container runtimes', state: 'ok', detail: because, warning: { because, fix } }];
 }
 

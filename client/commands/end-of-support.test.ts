@@ -15,17 +15,17 @@ kubernetes_version: 1.34.4
 service_subnet: 10.96.0.0/16
 nodes: [{ address: 10.0.0.11, hostname: cp-1, user: cke, control_plane: true }]
 `;
-const ended = { version: '1.34.4', supportedUntil: '2026-10-27', daysLeft: -52 };
+const endedSupport = { version: '1.34.4', supportedUntil: '2026-10-27', daysLeft: -52 };
 
-const records = { get: async () => undefined };
+const emptyRecords = { get: async () => undefined };
 const session = {
   settings: { temporal: { address: '', namespace: '' } },
   temporal: async () => ({}),
   store: () => ({
     declarations: { get: async () => ({ revision: 1, text }), clusters: async () => ['demo'] },
-    pauses: records,
-    destructions: records,
-    backups: records,
+    pauses: emptyRecords,
+    destructions: emptyRecords,
+    backups: emptyRecords,
     inventory: { lastRun: async () => undefined },
   }),
 } as unknown as Session;
@@ -77,13 +77,13 @@ afterEach(() => {
 
 test('plan reports how long the declared version is supported, and still exits with 0', async () => {
   await planCommand().parseAsync(['--cluster', 'demo', '--output', 'json'], { from: 'user' });
-  expect(JSON.parse(printed)).toMatchObject({ support: { ...ended, newer: ['1.35.12', '1.36.8', '1.37.3'] } });
+  expect(JSON.parse(printed)).toMatchObject({ support: { ...endedSupport, newer: ['1.35.12', '1.36.8', '1.37.3'] } });
   expect(process.exitCode).toBe(0);
 });
 
 test('status reports how long the running version is supported', async () => {
   await statusCommand().parseAsync(['--cluster', 'demo', '--output', 'json'], { from: 'user' });
-  expect(JSON.parse(printed)).toMatchObject({ support: ended });
+  expect(JSON.parse(printed)).toMatchObject({ support: endedSupport });
 });
 
 test('doctor checks for the end of support', async () => {

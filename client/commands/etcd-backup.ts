@@ -30,12 +30,12 @@ export async function backUpEtcd(session: Session, options: BackupOptions): Prom
     print({ data: { outcome: 'begun' }, format: options.output, asText: begunText });
     return exitCodes.ok;
   }
-  const later = 'the backup continues. For the result: cke-client etcd backups';
-  if ((await watchRun(client, handle, later)) === 'detached') return exitCodes.detached;
+  const detachHint = 'the backup continues. For the result: cke-client etcd backups';
+  if ((await watchRun(client, handle, detachHint)) === 'detached') return exitCodes.detached;
   const outcome = await handle.result();
-  const asText = (ended: BackupOutcome) =>
-    ended.outcome === 'kept'
-      ? `${cluster}: etcd is backed up: ${describeBackup(ended.backup)}`
+  const asText = (result: BackupOutcome) =>
+    result.outcome === 'kept'
+      ? `${cluster}: etcd is backed up: ${describeBackup(result.backup)}`
       : `${cluster}: there is no etcd yet`;
   print({ data: outcome, format: options.output, asText });
   return outcome.outcome === 'kept' ? exitCodes.ok : exitCodes.attention;

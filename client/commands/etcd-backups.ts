@@ -13,7 +13,7 @@ export async function listBackups(session: Session, options: ClusterOptions & Ou
 
 function backupsText({ kept, failed, undeleted, drill }: BackupRecord, now: number): string {
   const rows = kept.map(({ at, revision, bytes, place }) => [ago(at, now), revision, megabytes(bytes), place]);
-  const listed =
+  const backupTable =
     rows.length === 0 ? 'there are no backups' : table({ columns: ['taken', 'revision', 'size', 'where'], rows });
   const passedAt = drill?.outcome === 'passed' ? undefined : drill?.passedAt;
   const notes = [
@@ -22,5 +22,5 @@ function backupsText({ kept, failed, undeleted, drill }: BackupRecord, now: numb
     passedAt && `the last drill that passed was ${ago(passedAt, now)}`,
     undeleted && `copies in excess of etcd_backup.retention could not be deleted from the bucket: ${undeleted}`,
   ];
-  return [listed, ...notes.filter((note) => note !== undefined)].join('\n\n');
+  return [backupTable, ...notes.filter((note) => note !== undefined)].join('\n\n');
 }

@@ -25,9 +25,9 @@ export async function drillRestore(session: Session, options: ClusterOptions & O
     summary: `${cluster}: a restore drill of etcd`,
     details: workflowDescriptions.drill,
   });
-  const later = 'the drill continues. For the result: cke-client etcd backups';
-  if ((await watchRun(client, handle, later)) === 'detached') return exitCodes.detached;
+  const detachHint = 'the drill continues. For the result: cke-client etcd backups';
+  if ((await watchRun(client, handle, detachHint)) === 'detached') return exitCodes.detached;
   const result = await handle.result();
-  print({ data: result, format: options.output, asText: (ended) => `${cluster}: ${describeDrill(ended)}` });
+  print({ data: result, format: options.output, asText: (drill) => `${cluster}: ${describeDrill(drill)}` });
   return result.outcome === 'passed' ? exitCodes.ok : exitCodes.attention;
 }

@@ -22,7 +22,7 @@ type RecoverOptions = ClusterOptions &
 export async function recoverEtcd(session: Session, options: RecoverOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const { from } = options;
-  const restart = {
+  const variant = {
     cluster,
     source: { member: from },
     confirm: async () => {
@@ -33,7 +33,7 @@ export async function recoverEtcd(session: Session, options: RecoverOptions): Pr
     later: 'the data are still being copied. For the result: cke-client status',
     deed: `recovers etcd from the data of ${from}`,
   } as const;
-  return runEtcdRestore(session, restart, options);
+  return runEtcdRestore(session, variant, options);
 }
 
 /** @throws CkeError InvalidRequest unless the person answers yes */

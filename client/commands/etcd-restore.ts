@@ -23,7 +23,7 @@ type RestoreOptions = ClusterOptions &
 export async function restoreEtcd(session: Session, place: string, options: RestoreOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const input: Pick<RestoreOrder, 'place' | 'loss'> = { place, loss: 'accepted' };
-  const restart = {
+  const variant = {
     cluster,
     source: { snapshot: place },
     confirm: async () => {
@@ -36,7 +36,7 @@ export async function restoreEtcd(session: Session, place: string, options: Rest
     later: 'the snapshot is still being checked and recorded. For the result: cke-client status',
     deed: 'restores etcd from a snapshot',
   } as const;
-  return runEtcdRestore(session, restart, options);
+  return runEtcdRestore(session, variant, options);
 }
 
 function lossNotAccepted(cluster: string): CkeError {

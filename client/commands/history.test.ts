@@ -9,7 +9,7 @@ const entry = (at: string): HistoryEntry => ({
   requestedBy: 'alice@bastion',
   report: { outcome: 'converged', rounds: 1, done: [], failed: [], blockers: [], waits: [], revision: 3, epoch: 1 },
 });
-const answered = (at: string, answer: 'approved' | 'rejected'): ApprovalRecord => ({
+const answeredApproval = (at: string, answer: 'approved' | 'rejected'): ApprovalRecord => ({
   kind: 'upgrade',
   target: 'etcd',
   from: 'v3.6.15',
@@ -28,23 +28,23 @@ const answered = (at: string, answer: 'approved' | 'rejected'): ApprovalRecord =
 test('an approval or rejection is listed with the operation that followed it', () => {
   const entries = [entry('2026-01-01T01:00:00.000Z'), entry('2026-01-01T02:00:00.000Z')];
   const answers = [
-    answered('2026-01-01T00:30:00.000Z', 'approved'),
-    answered('2026-01-01T01:30:00.000Z', 'rejected'),
-    answered('2026-01-01T02:30:00.000Z', 'approved'),
+    answeredApproval('2026-01-01T00:30:00.000Z', 'approved'),
+    answeredApproval('2026-01-01T01:30:00.000Z', 'rejected'),
+    answeredApproval('2026-01-01T02:30:00.000Z', 'approved'),
   ];
-  const { answer: _none, ...open } = answered('2026-01-01T03:00:00.000Z', 'approved');
-  const told = withAnswers(entries, [...answers, open]);
-  expect(told.map((one) => one.answers?.map(({ fingerprint }) => fingerprint))).toEqual([
+  const { answer: _none, ...open } = answeredApproval('2026-01-01T03:00:00.000Z', 'approved');
+  const withEvents = withAnswers(entries, [...answers, open]);
+  expect(withEvents.map((one) => one.answers?.map(({ fingerprint }) => fingerprint))).toEqual([
     ['2026-01-01T00:30:00.000Z'],
     ['2026-01-01T01:30:00.000Z', '2026-01-01T02:30:00.000Z'],
   ]);
-  const text = historyText(told, { now: Date.parse('2026-01-01T03:00:00.000Z'), detail: 'steps' });
+  const text = historyText(withEvents, { now: Date.parse('2026-01-01T03:00:00.000Z'), detail: 'steps' });
   expect(text).toContain('bob@bastion rejected upgrade: etcd, v3.6.15 → v3.6.16: not today');
 });
 
 test('history shows who obtained a kubeconfig, and for which user', () => {
   const entries = [entry('2026-01-01T01:00:00.000Z'), entry('2026-01-01T02:00:00.000Z')];
-  const taken = (at: string) => ({
+  const issuedAt = (at: string) => ({
     at,
     by: 'alice@bastion',
     user: 'bob',
@@ -52,29 +52,31 @@ test('history shows who obtained a kubeconfig, and for which user', () => {
     serial: '0a:0b',
     notAfter: '2026-01-01T04:00:00.000Z',
   });
-  const [before, during, after] = ['00:30', '01:30', '02:30'].map((time) => taken(`2026-01-01T${time}:00.000Z`));
-  const told = withIssuedCertificates(
+  const [before, during, after] = ['00:30', '01:30', '02:30'].map((time) => issuedAt(`2026-01-01T${time}:00.000Z`));
+  const withEvents = withIssuedCertificates(
     entries,
     [before, during, after].flatMap((one) => one ?? []),
   );
-  expect(told.map(({ access }) => access)).toEqual([[before], [during, after]]);
+  expect(withEvents.map(({ access }) => access)).toEqual([[before], [during, after]]);
   for (const detail of ['summary', 'steps'] as const)
-    expect(historyText(told, { now: 0, detail })).toMatch(/alice@bastion obtained a kubeconfig for bob \(viewers\)/);
+    expect(historyText(withEvents, { now: 0, detail })).toMatch(
+      /alice@bastion obtained a kubeconfig for bob \(viewers\)/,
+    );
 });
 
 test('history shows who replaced the SSH key, and the fingerprint of the new key', () => {
   const entries = [entry('2026-01-01T01:00:00.000Z'), entry('2026-01-01T02:00:00.000Z')];
-  const did = (time: string, change: 'used' | 'alone') => ({
+  const keyRecord = (time: string, change: 'used' | 'alone') => ({
     at: `2026-01-01T${time}:00.000Z`,
     by: 'alice@bastion',
     change,
     fingerprint: 'SHA256:abc',
   });
-  const keys = [did('01:30', 'used'), did('01:31', 'alone')];
-  const told = withLoginKeys(entries, keys);
-  expect(told.map(({ loginKeys }) => loginKeys)).toEqual([undefined, keys]);
+  const keys = [keyRecord('01:30', 'used'), keyRecord('01:31', 'alone')];
+  const withEvents = withLoginKeys(entries, keys);
+  expect(withEvents.map(({ loginKeys }) => loginKeys)).toEqual([undefined, keys]);
   for (const detail of ['summary', 'steps'] as const) {
-    const text = historyText(told, { now: 0, detail });
+    const text = historyText(withEvents, { now: 0, detail });
     expect(text).toContain('alice@bastion switched node logins to the new SSH key SHA256:abc');
     expect(text).toContain('alice@bastion removed the old SSH key from the nodes; the new key is SHA256:abc');
   }

@@ -16,7 +16,7 @@ type HistoryOptions = ClusterOptions & OutputOptions & { limit: number; steps?: 
 export async function showHistory(session: Session, options: HistoryOptions): Promise<void> {
   const { cluster } = await chosenClusterEvenIfDestroyed(session, options);
   const { history, approvals, issued, loginKeys } = session.store();
-  const [latest, questions, given, keys] = await Promise.all([
+  const [latest, approvalRecords, issuedRecords, keys] = await Promise.all([
     history.list(cluster, options.limit),
     approvals.list(cluster),
     issued.list(cluster, maxIssuedCertificates),
@@ -24,8 +24,8 @@ export async function showHistory(session: Session, options: HistoryOptions): Pr
   ]);
   const asText = (entries: HistoryEntryWithEvents[]) =>
     historyText(entries, { paint: paintFor(), now: Date.now(), detail: options.steps ? 'steps' : 'summary' });
-  const answered = withAnswers(latest.toReversed(), questions);
-  const withEvents = withLoginKeys(withIssuedCertificates(answered, given.toReversed()), keys);
+  const answered = withAnswers(latest.toReversed(), approvalRecords);
+  const withEvents = withLoginKeys(withIssuedCertificates(answered, issuedRecords.toReversed()), keys);
   print({ data: withEvents, format: options.output, asText });
 }
 
@@ -43,17 +43,17 @@ export interface HistoryEntryWithEvents extends HistoryEntry {
 const maxIssuedCertificates = 1_000;
 
 /** Attaches each approval or rejection to the first operation that ended after it, or else to the last operation. Pure. */
-export function withAnswers(entries: HistoryEntryWithEvents[], questions: ApprovalRecord[]): HistoryEntryWithEvents[] {
-  const answered = questions.flatMap((one) => (one.answer === undefined ? [] : [{ at: one.answer.at, one }]));
+export function withAnswers(entries: HistoryEntryWithEvents[], approvals: ApprovalRecord[]): HistoryEntryWithEvents[] {
+  const answered = approvals.flatMap((one) => (one.answer === undefined ? [] : [{ at: one.answer.at, one }]));
   return attachEvents(entries, 'answers', answered);
 }
 
 /** Attaches each person's certificate to the first operation that ended after it was issued, or else to the last operation. Pure. */
 export function withIssuedCertificates(
   entries: HistoryEntryWithEvents[],
-  given: IssuedRecord[],
+  issued: IssuedRecord[],
 ): HistoryEntryWithEvents[] {
-  return attachEvents(entries, 'access', given.map(toTimedEvent));
+  return attachEvents(entries, 'access', issued.map(toTimedEvent));
 }
 
 /** Attaches each SSH key rotation to the first operation that ended after it, or else to the last operation. Pure. */
@@ -131,25 +131,25 @@ function entryText(entry: HistoryEntryWithEvents, { paint, now }: { paint: Paint
   ].join('\n');
 }
 
-function answerText({ answer, spentAt, ...question }: ApprovalRecord): string {
-  if (answer === undefined) return describeSubject(question);
+function answerText({ answer, spentAt, ...approval }: ApprovalRecord): string {
+  if (answer === undefined) return describeSubject(approval);
   const reason = answer.reason === undefined ? '' : `: ${answer.reason}`;
   const used = spentAt === undefined ? '' : ` (used ${spentAt})`;
-  return `${answer.at}  ${answer.by} ${answer.answer} ${describeSubject(question)}${reason}${used}`;
+  return `${answer.at}  ${answer.by} ${answer.answer} ${describeSubject(approval)}${reason}${used}`;
 }
 
 function accessText({ at, by, user, groups, opens, notAfter, serial }: IssuedRecord): string {
-  const what =
+  const credential =
     opens === 'etcd' ? `a certificate for the etcd user ${user}` : `a kubeconfig for ${user} (${groups.join(', ')})`;
-  return `${at}  ${by} obtained ${what}, valid until ${notAfter}, serial ${serial}`;
+  return `${at}  ${by} obtained ${credential}, valid until ${notAfter}, serial ${serial}`;
 }
 
 function loginKeyText({ at, by, change, fingerprint }: LoginKeyRecord): string {
-  const what = {
+  const textByChange = {
     used: `switched node logins to the new SSH key ${fingerprint}`,
     alone: `removed the old SSH key from the nodes; the new key is ${fingerprint}`,
   };
-  return `${at}  ${by} ${what[change]}`;
+  return `${at}  ${by} ${textByChange[change]}`;
 }
 
 function outcomeText({ report: { outcome } }: HistoryEntry, paint: Paint): string {

@@ -26,8 +26,8 @@ const pollMilliseconds = 500;
 
 /** `cke-client images pull [FILE]`: pulls images on the nodes before an upgrade needs them. Exit code 1 if a node still lacks an image. */
 export async function pullOrPrintImages(file: string | undefined, options: ImagesOptions): Promise<ExitCode> {
-  const named = givenFile(file, options);
-  const given = named === undefined ? undefined : await readGivenDeclaration(named);
+  const path = givenFile(file, options);
+  const given = path === undefined ? undefined : await readGivenDeclaration(path);
   const run = options.digests ? printDigests : pullImages;
   return inSession(options, (session) => run(session, given, options));
 }
@@ -67,13 +67,13 @@ async function pullImages(
       print({ data: { cluster: input.cluster, ...result }, format: options.output, asText: resultText });
       return result.failed.length === 0 ? exitCodes.ok : exitCodes.failed;
     }
-    const seen = await progressOf(handle);
-    if (seen !== undefined && seen.done !== printedDone)
-      stderr.write(`images: ${seen.done} of ${count(seen.of, 'node')}\n`);
-    printedDone = seen?.done ?? printedDone;
-    if (!options.wait && seen !== undefined) {
+    const progress = await progressOf(handle);
+    if (progress !== undefined && progress.done !== printedDone)
+      stderr.write(`images: ${progress.done} of ${count(progress.of, 'node')}\n`);
+    printedDone = progress?.done ?? printedDone;
+    if (!options.wait && progress !== undefined) {
       const { cluster } = input;
-      print({ data: { cluster, ...seen }, format: options.output, asText: () => begunText(cluster, given?.file) });
+      print({ data: { cluster, ...progress }, format: options.output, asText: () => begunText(cluster, given?.file) });
       return exitCodes.ok;
     }
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
@@ -83,8 +83,8 @@ async function pullImages(
 }
 
 function begunText(cluster: string, file: string | undefined): string {
-  const same = `cke-client images pull ${file === undefined ? '' : `${shellWord(file)} `}--cluster ${cluster}`;
-  return `${cluster}: images are being pulled.\nNext: ${same} shows the progress`;
+  const command = `cke-client images pull ${file === undefined ? '' : `${shellWord(file)} `}--cluster ${cluster}`;
+  return `${cluster}: images are being pulled.\nNext: ${command} shows the progress`;
 }
 
 /** Returns the workflow's progress, or undefined if the workflow has just ended. */
@@ -111,12 +111,12 @@ async function pullInput(
   given: GivenDeclaration | undefined,
   options: ImagesOptions,
 ): Promise<PullImages> {
-  const wished = given && (await validateDeclarationFile(session, given)).declaration;
-  const cluster = wished?.name ?? (await chosenCluster(session, options));
+  const proposed = given && (await validateDeclarationFile(session, given)).declaration;
+  const cluster = proposed?.name ?? (await chosenCluster(session, options));
   const latest = await session.store().declarations.get(cluster, 'latest');
   if (latest === undefined) throw unknownCluster(cluster);
   const accepted = declarationOf(cluster, latest);
-  const { images } = wished ?? accepted;
+  const { images } = proposed ?? accepted;
   return { cluster, revision: latest.revision, nodes: accepted.nodes.map(({ name }) => name), images };
 }
 

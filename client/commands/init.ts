@@ -55,13 +55,13 @@ export async function init(name: string, options: InitOptions): Promise<ExitCode
 }
 
 async function prepareManager(session: Session, cluster: string, options: InitOptions): Promise<ExitCode> {
-  const { changes: inVault, publicKey } = await prepareVault(session, cluster, options);
+  const { changes: vaultChanges, publicKey } = await prepareVault(session, cluster, options);
   const temporal = await session.temporal();
-  const inTemporal = await registerSearchAttributes(temporal);
+  const registeredAttributes = await registerSearchAttributes(temporal);
   const schedule = await ensureVaultSchedule(temporal, cluster);
   const changes = [
-    ...inVault,
-    ...inTemporal.map((name) => `registered the search attribute ${name} in Temporal`),
+    ...vaultChanges,
+    ...registeredAttributes.map((name) => `registered the search attribute ${name} in Temporal`),
     ...(schedule === 'made' ? [`scheduled the daily upkeep of Vault: ${vaultWorkflowId(cluster)}`] : []),
   ];
   const { codec_server: codec } = session.settings.temporal;
@@ -105,11 +105,11 @@ async function prepareVault(
 ): Promise<Pick<InitResult, 'changes' | 'publicKey'>> {
   const { settings } = session;
   const { credentials_directory: directory } = settings;
-  const servers = vaultClientOptionsOf(settings.vault);
-  const { caFile, certFile } = servers;
-  const vault = { ...servers, token: await vaultToken(options) };
+  const clientOptions = vaultClientOptionsOf(settings.vault);
+  const { caFile, certFile } = clientOptions;
+  const vault = { ...clientOptions, token: await vaultToken(options) };
   const { namespace } = settings.temporal;
-  const wanted = {
+  const initOptions = {
     ...vault,
     cluster,
     namespace,
@@ -123,8 +123,8 @@ async function prepareVault(
   };
   const { changes, payloadKeys } =
     certFile !== undefined && caFile !== undefined
-      ? await initialiseByCertificate({ ...wanted, caFile, certFile })
-      : await initialiseWithCredentials(wanted, { directory, cluster });
+      ? await initialiseByCertificate({ ...initOptions, caFile, certFile })
+      : await initialiseWithCredentials(initOptions, { directory, cluster });
   await writeKeyFile({ directory, namespace: namespaceSlug(namespace) }, payloadKeys);
   const key = await ensureSshKey({ ...vault, cluster });
   return { ...key, changes: [...changes, ...key.changes] };
@@ -134,12 +134,12 @@ async function prepareVault(
 async function ensureSshKey(
   vault: VaultClientOptions & { cluster: string; token: string },
 ): Promise<Pick<InitResult, 'changes' | 'publicKey'>> {
-  const { cluster, token, ...servers } = vault;
+  const { cluster, token, ...clientOptions } = vault;
   const comment = `cke-${cluster}`;
-  const call = { client: createVaultClient(servers), token, cluster };
+  const vaultAccess = { client: createVaultClient(clientOptions), token, cluster };
   const isMissing = (await sshKeyState(vault)) === 'missing';
-  if (isMissing) await storeSshKeys(call, { default: newSshKey(comment) });
-  const { current } = await readSshKeys(call);
+  if (isMissing) await storeSshKeys(vaultAccess, { default: newSshKey(comment) });
+  const { current } = await readSshKeys(vaultAccess);
   return {
     changes: isMissing ? ['created an SSH key for the nodes; the private key is stored only in Vault'] : [],
     ...(current !== '' && { publicKey: authorizedKeyLineOf(current, comment) }),
@@ -152,15 +152,15 @@ async function declaredLifetime(session: Session, cluster: string): Promise<numb
   return stored === undefined ? 0 : declarationOf(cluster, stored).certificates.lifetime_hours;
 }
 
-async function initialiseWithCredentials(wanted: InitialiseOptions, place: { directory: string; cluster: string }) {
-  const initialised = await initialiseCluster({ ...wanted, credentials: await existingCredentials(place) });
-  await writeAppRoleCredentials(place, initialised.credentials);
+async function initialiseWithCredentials(options: InitialiseOptions, location: { directory: string; cluster: string }) {
+  const initialised = await initialiseCluster({ ...options, credentials: await existingCredentials(location) });
+  await writeAppRoleCredentials(location, initialised.credentials);
   return initialised;
 }
 
 /** Returns the AppRole credentials of an earlier `init`, if any, so that a secret-id that still works can be kept. */
-async function existingCredentials(place: { directory: string; cluster: string }) {
-  return readAppRoleCredentials(place).catch((error: unknown) => {
+async function existingCredentials(location: { directory: string; cluster: string }) {
+  return readAppRoleCredentials(location).catch((error: unknown) => {
     if (complaintOf(error).code === 'NotInitialised') return undefined;
     throw error;
   });

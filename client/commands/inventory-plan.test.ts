@@ -43,8 +43,8 @@ test('inventory plan -f shows what a template would do, before the template is s
   await plan('-f', template);
   expect(process.exitCode).toBe(2);
   expect(printed).toContain(`  add worker 10.0.0.9\nNext: cke-client inventory set ${template}\n`);
-  const order = { cluster: 'production', text: expect.stringContaining('inventory:\n'), by: expect.any(String) };
-  expect(vi.mocked(askTemplatePlan).mock.lastCall?.[1]).toEqual(order);
+  const request = { cluster: 'production', text: expect.stringContaining('inventory:\n'), by: expect.any(String) };
+  expect(vi.mocked(askTemplatePlan).mock.lastCall?.[1]).toEqual(request);
   expect(askInventoryPlan).not.toHaveBeenCalled();
 });
 

@@ -2,20 +2,20 @@ import { expect, test } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { missingSanWarning } from './kubeconfig.ts';
 
-const plain = accepted(document());
-const named = accepted(document({ certificates: 'certificates: {sans: [k8s.example.com, "fd00::10"]}' }));
+const withoutSans = accepted(document());
+const withSans = accepted(document({ certificates: 'certificates: {sans: [k8s.example.com, "fd00::10"]}' }));
 
 test.each([
-  ['a load balancer that the declaration names', named, 'https://k8s.example.com:6443'],
-  ['a load balancer by its declared address', named, 'https://[fd00::10]:6443'],
-  ['a control plane by its name', plain, 'https://cp-1:6443'],
-  ['a control plane by its address', plain, 'https://10.0.0.11:6443'],
+  ['a load balancer that the declaration names', withSans, 'https://k8s.example.com:6443'],
+  ['a load balancer by its declared address', withSans, 'https://[fd00::10]:6443'],
+  ['a control plane by its name', withoutSans, 'https://cp-1:6443'],
+  ['a control plane by its address', withoutSans, 'https://10.0.0.11:6443'],
 ])('%s: no warning', (_, declaration, server) => {
   expect(missingSanWarning(declaration, server)).toBeUndefined();
 });
 
 test('for a server name that no certificate contains, the warning shows the field to add', () => {
-  expect(missingSanWarning(plain, 'https://k8s.example.com:6443')).toMatch(
+  expect(missingSanWarning(withoutSans, 'https://k8s.example.com:6443')).toMatch(
     /do not name k8s\.example\.com.*certificates: \{sans: \[k8s\.example\.com\]\}/,
   );
 });

@@ -31,8 +31,8 @@ export async function issueKubeconfig(session: Session, options: KubeconfigOptio
   ]);
   // Record the certificate before printing it, so that nobody obtains a certificate that is missing from the history.
   const { serial, notAfter } = pair.issued;
-  const given = { at: new Date().toISOString(), by: operatorName(session), user, groups };
-  await session.store().issued.append(cluster, { ...given, serial, notAfter });
+  const issuance = { at: new Date().toISOString(), by: operatorName(session), user, groups };
+  await session.store().issued.append(cluster, { ...issuance, serial, notAfter });
   const server = options.server ?? defaultServer(declaration);
   const warning = missingSanWarning(declaration, server);
   if (warning !== undefined) stderr.write(`warning: ${warning}\n`);
@@ -43,8 +43,8 @@ export async function issueKubeconfig(session: Session, options: KubeconfigOptio
     );
   stdout.write(kubeconfigText({ cluster, server, user, authority, ...pair }));
   if (administrators === administratorsGroup && groups.includes(administrators)) {
-    const lacking = await missingRightsWarning(server, { ca: authority, ...pair });
-    if (lacking !== undefined) stderr.write(`warning: ${lacking}\n`);
+    const rightsWarning = await missingRightsWarning(server, { ca: authority, ...pair });
+    if (rightsWarning !== undefined) stderr.write(`warning: ${rightsWarning}\n`);
   }
   if (stdout.isTTY)
     stderr.write(`valid until ${pair.issued.notAfter}. To keep it: umask 077; cke-client kubeconfig > FILE\n`);
@@ -71,11 +71,11 @@ function defaultServer(declaration: Declaration): string {
 export function missingSanWarning(declaration: Declaration, server: string): string | undefined {
   const host = URL.canParse(server) ? new URL(server).hostname.replace(/^\[|\]$/g, '') : '';
   if (host === '') return undefined;
-  const named = controlPlanes(declaration).some((node) => {
+  const isInSans = controlPlanes(declaration).some((node) => {
     const { dnsNames, ipAddresses } = certificateRequest({ kind: 'apiserver', declaration, node });
     return [...dnsNames, ...ipAddresses].includes(host);
   });
-  if (named) return undefined;
+  if (isInSans) return undefined;
   return (
     `the certificates of the API servers do not name ${host}, so kubectl will refuse the connection. ` +
     `Add this to the declaration, then apply it: certificates: {sans: [${host}]}`

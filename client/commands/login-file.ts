@@ -59,15 +59,15 @@ When everybody has a new login file, run: docker compose exec etcd etcdctl auth 
 async function makeLoginFile(person: string, options: LoginFileOptions): Promise<string> {
   const { ca: authority, ssh, address, name, ttl: days, people } = options;
   const settings = clientSettings(options);
-  const shown = people === undefined ? settings : loadSettings(people);
-  const role = roleFor(shown, options);
+  const personSettings = people === undefined ? settings : loadSettings(people);
+  const role = roleFor(personSettings, options);
   const { namespace } = settings.temporal;
   const credentials = role && (await createPersonLogins(settings, options, { person, role, days, namespace }));
   const commonName = await createPersonEtcdUser(settings, person, role);
   const certificate = await makeClientCertificate({ authority, commonName, days, ...(role && { role }) });
   const login = newLogin({
-    context: name ?? contextName(ssh ?? address ?? shown.temporal.address),
-    settings: shown,
+    context: name ?? contextName(ssh ?? address ?? personSettings.temporal.address),
+    settings: personSettings,
     certificate,
     credentials: credentials ?? new Map(),
     ...(ssh !== undefined && { ssh }),
@@ -96,7 +96,7 @@ async function createPersonEtcdUser(
   role: PersonRole = 'administrator',
 ): Promise<string> {
   const clusters = await clustersOf(settings);
-  return withStore(settings, (store) => store.access.admit(person, role, clusters));
+  return withStore(settings, (store) => store.access.grantRole(person, role, clusters));
 }
 
 /**

@@ -11,10 +11,11 @@ import { stdout } from '../terminal.ts';
 /** `cke-client login FILE`: saves a login file as the current context, so that later commands use its manager. */
 export async function login(argument: string | undefined, options: FileOptions): Promise<void> {
   const file = requireFile(argument, options, 'login.cke');
-  const read = readLoginFile(file === '-' ? await text(stdin) : textOf(file), file);
-  saveContext(read);
-  const left = file === '-' ? '' : `Delete ${file}: it is no longer needed, and it gives access to the manager.\n`;
-  stdout.write(`logged in to ${read.context}.\n${left}Next: cke-client status\n`);
+  const loginFile = readLoginFile(file === '-' ? await text(stdin) : textOf(file), file);
+  saveContext(loginFile);
+  const deleteHint =
+    file === '-' ? '' : `Delete ${file}: it is no longer needed, and it gives access to the manager.\n`;
+  stdout.write(`logged in to ${loginFile.context}.\n${deleteHint}Next: cke-client status\n`);
 }
 
 function textOf(file: string): string {

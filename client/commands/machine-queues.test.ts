@@ -25,15 +25,15 @@ const session = {
 } as unknown as Session;
 
 const at = '2026-01-01T00:00:00.000Z';
-const asked = { by: 'alice', at };
+const requested = { by: 'alice', at };
 
-let said: { out: string; error: string };
+let printed: { out: string; error: string };
 
 beforeEach(() => {
-  said = { out: '', error: '' };
+  printed = { out: '', error: '' };
   records = {};
-  vi.spyOn(process.stdout, 'write').mockImplementation((part) => Boolean((said.out += String(part))));
-  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((said.error += String(part))));
+  vi.spyOn(process.stdout, 'write').mockImplementation((part) => Boolean((printed.out += String(part))));
+  vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((printed.error += String(part))));
   vi.mocked(inSession).mockImplementation(async (_, command) => command(session));
   vi.mocked(startCampaign).mockReset();
 });
@@ -45,8 +45,8 @@ afterEach(() => {
 const run = (line: string) => program().parseAsync(line.split(' '), { from: 'user' });
 
 test('a second, different repair of a machine is refused; requesting the same repair again is accepted', async () => {
-  const order = { address: '10.0.0.21', machineType: 'a', source: 'person', step: 0 } as const;
-  records = { repairs: { '10.0.0.21': { ...asked, ...order, operation: 'harmless' } } };
+  const repairRequest = { address: '10.0.0.21', machineType: 'a', source: 'person', step: 0 } as const;
+  records = { repairs: { '10.0.0.21': { ...requested, ...repairRequest, operation: 'harmless' } } };
   await expect(run('repair add worker-1 --operation fails')).rejects.toMatchObject({
     complaint: { message: expect.stringContaining('worker-1') as string, got: 'harmless, for machines of type a' },
   });
@@ -57,7 +57,7 @@ test('a second, different repair of a machine is refused; requesting the same re
 
 test('repair add --wait fails if a repair that was already queued fails', async () => {
   const queued = {
-    ...asked,
+    ...requested,
     address: '10.0.0.21',
     machineType: 'a',
     source: 'person',
@@ -74,7 +74,7 @@ test('repair add --wait fails if a repair that was already queued fails', async 
 });
 
 test('--wait stops waiting for a reboot that someone cancels, reports the cancellation, and exits with 1', async () => {
-  records = { reboots: { 'worker-1': asked } };
+  records = { reboots: { 'worker-1': requested } };
   vi.mocked(stateOfCampaign).mockImplementation(async (_, id) => (id.endsWith('worker-1') ? 'cancelled' : 'over'));
   vi.mocked(cancelledByText).mockResolvedValue('cancelled by bob');
   vi.mocked(startCampaign).mockImplementation(async () => {
@@ -82,8 +82,8 @@ test('--wait stops waiting for a reboot that someone cancels, reports the cancel
     return {} as never;
   });
   await run('reboot worker-1 cp-1 --wait');
-  expect(said.error).toContain('worker-1: cancelled by bob\n');
-  expect(said.out).toContain('demo: rebooted: cp-1; cancelled: worker-1\n');
+  expect(printed.error).toContain('worker-1: cancelled by bob\n');
+  expect(printed.out).toContain('demo: rebooted: cp-1; cancelled: worker-1\n');
   expect(process.exitCode).toBe(1);
 });
 
@@ -96,9 +96,9 @@ test.each([
   const pause = { by: 'bob', at, because: 'backups run' };
   records = { rebootPause: pause, repairPause: pause };
   await run(line);
-  expect(said.out).toContain(out);
+  expect(printed.out).toContain(out);
   const [queue = ''] = line.split(' ');
-  expect(said.error).toBe(
+  expect(printed.error).toBe(
     `warning: bob paused ${queue}s: backups run. To let them start, run: cke-client ${queue} resume --cluster demo\n`,
   );
 });

@@ -15,18 +15,18 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const fingerprint = (letter: string) => `SHA256:${letter.repeat(43)}`;
 const keys: Record<string, string> = { '10.0.0.1': fingerprint('a'), '10.0.0.2': fingerprint('b') };
 
-let told: string;
+let printed: string;
 beforeEach(() => {
   vi.mocked(askPerson).mockReset();
-  told = '';
-  vi.spyOn(stderr, 'write').mockImplementation((text) => void (told += text));
+  printed = '';
+  vi.spyOn(stderr, 'write').mockImplementation((text) => void (printed += text));
   vi.mocked(scanHostKey).mockImplementation(async ({ address }) => keys[address]);
 });
 
-let files = 0;
+let fileCount = 0;
 /** Runs `cke-client new`, and returns the text of the file that it wrote. */
-async function written(...flags: string[]): Promise<string> {
-  const file = join(directory, `${(files += 1)}.yaml`);
+async function runNew(...flags: string[]): Promise<string> {
+  const file = join(directory, `${(fileCount += 1)}.yaml`);
   const nodes = ['--control-planes', '10.0.0.1', '--workers', '10.0.0.2', '--ssh-user', 'cke'];
   await newCommand().parseAsync([file, '--name', 'prod', ...nodes, ...flags], { from: 'user' });
   return readFileSync(file, 'utf8');
@@ -34,7 +34,7 @@ async function written(...flags: string[]): Promise<string> {
 
 test('host keys are shown for confirmation before they are written', async () => {
   vi.mocked(askPerson).mockResolvedValue('yes');
-  const text = await written();
+  const text = await runNew();
   expect(askPerson).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(`10.0.0.1  ${fingerprint('a')}`));
   for (const key of Object.values(keys)) expect(text).toContain(`host_key: ${key}`);
 });
@@ -44,14 +44,14 @@ test.each([
   ['can’t be asked', undefined, '--yes trusts them'],
 ])('no host key is trusted when a person %s', async (_, answer, because) => {
   vi.mocked(askPerson).mockResolvedValue(answer);
-  const text = await written();
+  const text = await runNew();
   expect(text).not.toContain('SHA256:');
-  expect(told).toContain(because);
+  expect(printed).toContain(because);
 });
 
 test('with --yes there is no prompt, and the trusted keys are printed', async () => {
-  const text = await written('--yes');
+  const text = await runNew('--yes');
   expect(askPerson).not.toHaveBeenCalled();
   expect(text).toContain(`host_key: ${fingerprint('b')}`);
-  expect(told).toContain(`10.0.0.2  ${fingerprint('b')}`);
+  expect(printed).toContain(`10.0.0.2  ${fingerprint('b')}`);
 });

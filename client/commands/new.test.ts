@@ -11,12 +11,23 @@ import { newCommand } from '../usage/new.ts';
 const directory = mkdtempSync(join(tmpdir(), 'cke-new-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const run = new URL('../run.ts', import.meta.url).pathname;
+const clientScript = new URL('../run.ts', import.meta.url).pathname;
 const nodes = ['--control-planes', '10.0.0.1', '--workers', '10.0.0.2'];
 
 test('a file that can’t be written completely is removed', () => {
   const file = join(directory, 'full.yaml');
-  const words = [execPath, run, 'new', file, '--name', 'prod', ...nodes, '--ssh-user', 'cke', '--no-host-keys'];
+  const words = [
+    execPath,
+    clientScript,
+    'new',
+    file,
+    '--name',
+    'prod',
+    ...nodes,
+    '--ssh-user',
+    'cke',
+    '--no-host-keys',
+  ];
   // A file size limit of 0 simulates a full disk: the file is created, but writing to it fails.
   const { stderr, status } = spawnSync('sh', ['-c', 'ulimit -f 0; exec "$@"', 'sh', ...words], { encoding: 'utf8' });
   expect(stderr).toMatch(/full\.yaml cannot be written/);
@@ -45,8 +56,8 @@ test('if the file name follows a list of addresses, the error says where to put 
 
 test('if invalid flags prevent writing the file, the suggested fix is to rerun with other flags', async () => {
   const words = ['-', '--name', 'prod', '--control-planes', 'a,b,c', '--workers', '10.0.0.2', '--ssh-user', 'cke'];
-  const said = await newCommand()
+  const errorText = await newCommand()
     .parseAsync(words, { from: 'user' })
     .then(() => 'nothing is wrong', explainFailure);
-  expect(said).toMatch(/nothing was written[^]*fix +run cke-client new again, with other flags or answers$/);
+  expect(errorText).toMatch(/nothing was written[^]*fix +run cke-client new again, with other flags or answers$/);
 });

@@ -68,8 +68,9 @@ async function scanHostKeys({ controlPlanes, workers }: NewCluster): Promise<Map
   const addresses = [...controlPlanes, ...workers];
   const { scanHostKey } = await import('../../activities/node/scan-host-key.ts');
   const keys = await Promise.all(addresses.map((address) => scanHostKey({ address, port: 22 })));
-  const silent = addresses.filter((_, index) => keys[index] === undefined);
-  if (silent.length > 0) stderr.write(`no SSH host key in the file for ${silent.join(', ')}: no answer on port 22\n`);
+  const unreachable = addresses.filter((_, index) => keys[index] === undefined);
+  if (unreachable.length > 0)
+    stderr.write(`no SSH host key in the file for ${unreachable.join(', ')}: no answer on port 22\n`);
   return new Map(
     addresses.flatMap((address, index) => {
       const key = keys[index];

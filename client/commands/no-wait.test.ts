@@ -10,12 +10,12 @@ vi.mock('../session.ts');
 vi.mock('../campaign.ts');
 vi.mock('../temporal.ts');
 
-const records = { get: async () => undefined };
+const emptyRecords = { get: async () => undefined };
 const session = {
   temporal: async () => ({}),
   store: () => ({
     declarations: { get: async () => ({ revision: 1, text: document() }), clusters: async () => ['demo'] },
-    destructions: records,
+    destructions: emptyRecords,
     approvals: { policy: async () => undefined },
   }),
 } as unknown as Session;
@@ -33,15 +33,15 @@ afterEach(() => {
   process.exitCode = 0;
 });
 
-/** Fakes a campaign (a long-running workflow) that never ends. Queries return `said` in order, then repeat the last item. */
-function goesOn(...said: object[]): { asked: () => number } {
-  let asked = 0;
+/** Fakes a campaign (a long-running workflow) that never ends. Queries return `queryResults` in order, then repeat the last item. */
+function fakeRunningCampaign(...queryResults: object[]): { queryCount: () => number } {
+  let queries = 0;
   const handle = {
     describe: async () => ({ status: { name: 'RUNNING' }, raw: {} }),
-    query: async () => said[Math.min(asked++, said.length - 1)],
+    query: async () => queryResults[Math.min(queries++, queryResults.length - 1)],
   };
   vi.mocked(startCampaign).mockResolvedValue(handle as never);
-  return { asked: () => asked };
+  return { queryCount: () => queries };
 }
 
 const run = (line: string) => program().parseAsync([...line.split(' '), '--no-wait'], { from: 'user' });
@@ -68,17 +68,21 @@ test.each<[string, object[], string]>([
     ],
     'cke-client status --watch --cluster demo',
   ],
-])('%s --no-wait returns once the work has begun, and says how to watch it', async (line, said, watch) => {
-  const campaign = goesOn(...said);
-  await run(line);
-  expect(process.exitCode).toBe(0);
-  expect(printed).toContain(`\nNext: ${watch}`);
-  if (said.length > 1) expect(campaign.asked(), 'the command polls until the work has begun').toBe(said.length);
-  for (const words of typedCommands(watch)) await parsedLine(words);
-});
+])(
+  '%s --no-wait returns once the work has begun, and says how to watch it',
+  async (line, queryResults, watchCommand) => {
+    const campaign = fakeRunningCampaign(...queryResults);
+    await run(line);
+    expect(process.exitCode).toBe(0);
+    expect(printed).toContain(`\nNext: ${watchCommand}`);
+    if (queryResults.length > 1)
+      expect(campaign.queryCount(), 'the command polls until the work has begun').toBe(queryResults.length);
+    for (const words of typedCommands(watchCommand)) await parsedLine(words);
+  },
+);
 
 test('--no-wait also returns if a rotation can’t begin yet', async () => {
-  goesOn({ stage: 'beginning', missing: ['Vault is sealed'], more: 0 });
+  fakeRunningCampaign({ stage: 'beginning', missing: ['Vault is sealed'], more: 0 });
   await run('certificates rotate-ca etcd-peer --output json');
   expect(JSON.parse(printed)).toMatchObject({ stage: 'beginning', missing: ['Vault is sealed'] });
 });

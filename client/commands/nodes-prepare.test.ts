@@ -20,7 +20,7 @@ afterEach(() => {
 
 const ready: PreparedNode = { node: 'server-1', ran: [], state: 'ready' };
 const lacking: PreparedNode = { node: 'server-2', ran: [], state: 'lacking', lacks: [] };
-const said = { file: 'cluster.yaml', cluster: 'first' };
+const defaultOptions = { file: 'cluster.yaml', cluster: 'first' };
 
 test.each([
   ['all nodes are ready', [ready], {}, 'cke-client apply cluster.yaml'],
@@ -48,12 +48,12 @@ test.each([
     { upgradeRuntime: true } as const,
     'fix the remaining problems, then rerun: cke-client nodes prepare cluster.yaml --upgrade-runtime',
   ],
-])('the suggested next command when %s', (_, nodes, given, next) => {
-  expect(preparedText(nodes, { ...said, ...given }).split('\n')[1]).toBe(`Next: ${next}`);
+])('the suggested next command when %s', (_, nodes, options, next) => {
+  expect(preparedText(nodes, { ...defaultOptions, ...options }).split('\n')[1]).toBe(`Next: ${next}`);
 });
 
 test('host keys that the file lacks are printed in the file’s syntax', () => {
-  const text = preparedText([{ ...ready, hostKey: 'SHA256:abc' }, lacking], said);
+  const text = preparedText([{ ...ready, hostKey: 'SHA256:abc' }, lacking], defaultOptions);
   expect(text).toMatch(
     /^Add these host keys to cluster.yaml, once .*ssh-keygen -lf .*\n {4}ssh: \{ host_key: "SHA256:abc" \} # server-1\n1 of 2/u,
   );
@@ -62,12 +62,12 @@ test('host keys that the file lacks are printed in the file’s syntax', () => {
 const fingerprint = `SHA256:${'A'.repeat(43)}`;
 
 /** Runs `nodes prepare` for cp-1, whose host key is stored but not declared. Returns the printed text. */
-async function preparing(look: PrerequisiteCheck, flags: string[] = []): Promise<string> {
+async function runPrepare(check: PrerequisiteCheck, flags: string[] = []): Promise<string> {
   const session = { store: () => ({ hostKeys: { get: async () => fingerprint } }) } as unknown as Session;
   vi.mocked(inSession).mockImplementation(async (_options, command) => command(session));
   vi.mocked(readGivenDeclaration).mockResolvedValue({ file: 'cluster.yaml', text: document() });
   vi.mocked(validateDeclarationFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
-  vi.mocked(sshPreparePorts).mockReturnValue({ look: async () => look, run: async () => undefined });
+  vi.mocked(sshPreparePorts).mockReturnValue({ look: async () => check, run: async () => undefined });
   let printed = '';
   vi.spyOn(process.stdout, 'write').mockImplementation((part) => Boolean((printed += String(part))));
   await program().parseAsync(['nodes', 'prepare', 'cluster.yaml', 'cp-1', ...flags], { from: 'user' });
@@ -80,7 +80,7 @@ test.each<[string, string[], 'written' | 'not written', boolean]>([
   ['are only printed with --yes, because --yes does not confirm host keys', ['--yes'], 'written', true],
 ])('host keys that the file lacks %s', async (_, flags, answer, arePrinted) => {
   vi.mocked(offerHostKeys).mockResolvedValue(answer);
-  const printed = await preparing({ state: 'ready' }, flags);
+  const printed = await runPrepare({ state: 'ready' }, flags);
   expect(printed).toContain('1 of 1 node ready');
   expect(printed.includes(`host_key: "${fingerprint}"`)).toBe(arePrinted);
 });
@@ -88,7 +88,7 @@ test.each<[string, string[], 'written' | 'not written', boolean]>([
 test('the stored host key is not offered for a server that presents a different key', async () => {
   vi.mocked(offerHostKeys).mockResolvedValue('not written');
   const error = { code: 'NodeHostKeyChanged', message: 'another host key', remedy: 'never' } as const;
-  const printed = await preparing({ state: 'unknown', error });
+  const printed = await runPrepare({ state: 'unknown', error });
   expect(printed).toContain('0 of 1 node ready');
   expect(printed).not.toContain(fingerprint);
   expect(vi.mocked(offerHostKeys).mock.lastCall?.[1]).toEqual(new Map());

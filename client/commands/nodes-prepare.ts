@@ -28,10 +28,10 @@ type PrepareOptions = ConnectionOptions &
  */
 export async function prepareServers(
   first: string | undefined,
-  others: string[],
+  otherArguments: string[],
   options: PrepareOptions,
 ): Promise<ExitCode> {
-  const { file, names } = fileAndNames(first, others, options);
+  const { file, names } = fileAndNames(first, otherArguments, options);
   const input = { given: await readGivenDeclaration(file), names, options };
   return inSession(options, (session) => prepare(session, input));
 }
@@ -39,11 +39,11 @@ export async function prepareServers(
 /** With `-f FILE` all arguments are names of nodes. */
 function fileAndNames(
   first: string | undefined,
-  others: string[],
+  otherArguments: string[],
   { file }: FileOptions,
 ): { file: string; names: string[] } {
-  if (file === undefined) return { file: first ?? missingFile(), names: others };
-  return { file, names: first === undefined ? [] : [first, ...others] };
+  if (file === undefined) return { file: first ?? missingFile(), names: otherArguments };
+  return { file, names: first === undefined ? [] : [first, ...otherArguments] };
 }
 
 interface PrepareInput {
@@ -59,30 +59,30 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   for (const name of chosen) declaredNode(declaration, name);
   // Loaded here, because the SSH and Docker libraries would delay every other command by a third of a second.
   const { sshPreparePorts } = await import('../ssh-prepare-ports.ts');
-  const servers = sshPreparePorts(declaration, {
+  const sshPorts = sshPreparePorts(declaration, {
     privateKey: sshKey,
     hostKeys: session.store().hostKeys,
     demands: options.upgradeRuntime ? { oldRuntime: 'refused' } : {},
   });
   const ports: PreparePorts = {
-    ...servers,
-    agree: async (question) =>
+    ...sshPorts,
+    confirm: async (question) =>
       options.yes === true || (await askPerson(`${question} Type yes to go on: `))?.toLowerCase() === 'yes',
     tell: (line) => void (options.output === 'table' ? stdout : stderr).write(`${line}\n`),
   };
-  const first = await prepareNodes(chosen, ports);
+  const firstPass = await prepareNodes(chosen, ports);
   const prepared =
-    options.upgradeRuntime && first.some(needsDrain)
-      ? await upgradeRuntimes(first, { ...ports, ...(await drainPorts(session, declaration.name)) })
-      : first;
+    options.upgradeRuntime && firstPass.some(needsDrain)
+      ? await upgradeRuntimes(firstPass, { ...ports, ...(await drainPorts(session, declaration.name)) })
+      : firstPass;
   // Offer to declare host keys only for nodes that were reached. An unreachable node may be a replaced machine with a new host key, and
   // declaring the stored key would lock that machine out.
   const reached = prepared.filter(({ state }) => state !== 'unknown').map(({ node }) => node);
   const undeclared = declaration.nodes.filter(({ name, ssh }) => reached.includes(name) && ssh.host_key === undefined);
-  const seen = await pinnedHostKeys(session, declaration.name, undeclared);
+  const pinnedKeys = await pinnedHostKeys(session, declaration.name, undeclared);
   // `--yes` does not confirm host keys, because a person has to verify them.
-  const isDeclared = options.yes !== true && (await offerHostKeys(given, seen)) === 'written';
-  const hostKeys = isDeclared ? new Map<string, string>() : seen;
+  const isDeclared = options.yes !== true && (await offerHostKeys(given, pinnedKeys)) === 'written';
+  const hostKeys = isDeclared ? new Map<string, string>() : pinnedKeys;
   print({
     data: prepared.map((one) => withHostKey(one, hostKeys.get(one.node))),
     format: options.output,
@@ -139,9 +139,9 @@ export function preparedText(
     ...missingHostKeys(nodes, file),
     `${ready} of ${count(nodes.length, 'node')} ready for Kubernetes.`,
   ].join('\n');
-  const key = sshKey === undefined ? '' : ` --ssh-key ${shellWord(sshKey)}`;
-  const build = `cke-client apply ${shellWord(file)}`;
-  const rerun = `cke-client nodes prepare ${shellWord(file)}${key}${upgradeRuntime ? ' --upgrade-runtime' : ''}`;
+  const keyFlag = sshKey === undefined ? '' : ` --ssh-key ${shellWord(sshKey)}`;
+  const applyCommand = `cke-client apply ${shellWord(file)}`;
+  const rerun = `cke-client nodes prepare ${shellWord(file)}${keyFlag}${upgradeRuntime ? ' --upgrade-runtime' : ''}`;
   if (ready < nodes.length) return `${summary}\nNext: fix the remaining problems, then rerun: ${rerun}`;
-  return `${summary}\nNext: ${key === '' ? build : `cke-client init ${cluster}${key} (if not yet run), then ${build}`}`;
+  return `${summary}\nNext: ${keyFlag === '' ? applyCommand : `cke-client init ${cluster}${keyFlag} (if not yet run), then ${applyCommand}`}`;
 }

@@ -23,9 +23,9 @@ async function pause(session: Session, options: PauseOptions): Promise<void> {
   const by = operatorName(session);
   const stored = await session.store().pauses.set(cluster, { by, because: options.reason });
   await notifyEntity(session, cluster, `${by} paused it`);
-  const earlier = await maybeWaitForRunningSteps(session, cluster, options);
+  const stepsState = await maybeWaitForRunningSteps(session, cluster, options);
   const asText = (data: Pause & { cluster: string }) =>
-    `${pauseText(data, by)}: ${pauseEffectText[earlier]}.\nNext: cke-client resume --cluster ${cluster}`;
+    `${pauseText(data, by)}: ${pauseEffectText[stepsState]}.\nNext: cke-client resume --cluster ${cluster}`;
   print({ data: { cluster, ...stored }, format: options.output, asText });
 }
 
@@ -38,9 +38,9 @@ async function pauseNode(session: Session, options: PauseOptions & { node: strin
   declaredNode(await acceptedDeclaration(session, cluster), node);
   const stored = await session.store().leases.grant(cluster, node, { holder: operatorName(session), because });
   await notifyEntity(session, cluster, `${stored.holder} works on ${node}`);
-  const earlier = await maybeWaitForRunningSteps(session, cluster, options);
+  const stepsState = await maybeWaitForRunningSteps(session, cluster, options);
   const asText = () =>
-    `${node} is paused for you: ${pauseEffectText[earlier]}.\nNext: cke-client resume --node ${node} --cluster ${cluster}`;
+    `${node} is paused for you: ${pauseEffectText[stepsState]}.\nNext: cke-client resume --node ${node} --cluster ${cluster}`;
   print({ data: { cluster, node, ...stored }, format: options.output, asText });
 }
 
@@ -59,8 +59,8 @@ export async function notifyEntity(session: Session, cluster: string, because: s
 }
 
 function pauseText({ cluster, by, because, at }: Pause & { cluster: string }, requester: string): string {
-  const what = by === requester ? 'paused' : `already paused by ${by}`;
-  return `${cluster}: ${what} (${because}, ${at})`;
+  const state = by === requester ? 'paused' : `already paused by ${by}`;
+  return `${cluster}: ${state} (${because}, ${at})`;
 }
 
 const pauseEffectText = {

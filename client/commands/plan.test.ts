@@ -4,9 +4,9 @@ import type { Plan } from '../../cluster/plan.ts';
 import { supportOf } from '../../cluster/support.ts';
 import { planExitCode, planText } from './plan.ts';
 
-const look = { next: 'cke-client apply cluster.yaml' };
-const nothing: Plan = { phase: 'converged', steps: [], blockers: [], waits: [] };
-const scheduler: Plan = {
+const textOptions = { next: 'cke-client apply cluster.yaml' };
+const emptyPlan: Plan = { phase: 'converged', steps: [], blockers: [], waits: [] };
+const schedulerPlan: Plan = {
   phase: 'components',
   steps: [
     {
@@ -33,8 +33,8 @@ const scheduler: Plan = {
 };
 
 test('a plan with nothing to do says so: exit code 0', () => {
-  expect(planText(nothing, look)).toBe('Nothing to do: the cluster is as declared.');
-  expect(planExitCode(nothing)).toBe(0);
+  expect(planText(emptyPlan, textOptions)).toBe('Nothing to do: the cluster is as declared.');
+  expect(planExitCode(emptyPlan)).toBe(0);
 });
 
 test('changed add-ons are changes, too: exit code 2', () => {
@@ -42,7 +42,7 @@ test('changed add-ons are changes, too: exit code 2', () => {
     { name: 'metrics-server', added: 8, changed: 0, removed: 0 },
     { name: 'flannel', added: 0, changed: 1, removed: 2 },
   ];
-  expect(planText({ ...nothing, addons }, look)).toBe(
+  expect(planText({ ...emptyPlan, addons }, textOptions)).toBe(
     [
       'Add-ons, once the declaration is applied:',
       '  metrics-server: 8 objects added',
@@ -50,11 +50,11 @@ test('changed add-ons are changes, too: exit code 2', () => {
       'Next: cke-client apply cluster.yaml',
     ].join('\n'),
   );
-  expect(planExitCode({ ...nothing, addons })).toBe(2);
+  expect(planExitCode({ ...emptyPlan, addons })).toBe(2);
 });
 
 test('each step is shown with its nodes, reason and disruption: exit code 2', () => {
-  expect(planText(scheduler, look)).toBe(
+  expect(planText(schedulerPlan, textOptions)).toBe(
     [
       'DISRUPTION  RISK  STEP                NODES       REASON',
       'restart     -     run kube-scheduler  cp-1, cp-2  extra_args changed',
@@ -68,12 +68,12 @@ test('each step is shown with its nodes, reason and disruption: exit code 2', ()
       'Next: cke-client apply cluster.yaml',
     ].join('\n'),
   );
-  expect(planExitCode(scheduler)).toBe(2);
+  expect(planExitCode(schedulerPlan)).toBe(2);
 });
 
 test('the end of support is shown with its fix, and newer versions on one line; the exit code is not affected', () => {
   const support = supportOf({ major: 1, minor: 34, patch: 2 }, Date.parse('2026-12-18T17:00:00Z'));
-  expect(planText({ ...scheduler, support }, look)).toContain(
+  expect(planText({ ...schedulerPlan, support }, textOptions)).toContain(
     [
       'Phase components. Later phases follow when this one is done.',
       'support of Kubernetes 1.34 ended 52 days ago, on 2026-10-27',
@@ -82,24 +82,24 @@ test('the end of support is shown with its fix, and newer versions on one line; 
       'Next: cke-client apply cluster.yaml',
     ].join('\n'),
   );
-  const idle = { ...nothing, support };
+  const idle = { ...emptyPlan, support };
   expect(planExitCode(idle)).toBe(0);
 });
 
 test('on the newest version, the plan does not mention versions', () => {
   const support = supportOf({ major: 1, minor: 37, patch: 3 }, Date.parse('2026-12-18T17:00:00Z'));
-  expect(planText({ ...nothing, support }, look)).toBe('Nothing to do: the cluster is as declared.');
+  expect(planText({ ...emptyPlan, support }, textOptions)).toBe('Nothing to do: the cluster is as declared.');
 });
 
 test('a plan with blockers and no steps: exit code 3', () => {
-  const stuck = { ...scheduler, steps: [] };
-  expect(planText(stuck, look)).toContain('No step is possible now: 1 blocker, 0 waits.');
+  const stuck = { ...schedulerPlan, steps: [] };
+  expect(planText(stuck, textOptions)).toContain('No step is possible now: 1 blocker, 0 waits.');
   expect(planExitCode(stuck)).toBe(3);
 });
 
 test('pending approvals and the steps of later rounds are shown with risk and disruption: exit code 2', () => {
-  const asks: Parameters<typeof planText>[0] = {
-    ...nothing,
+  const needsApproval: Parameters<typeof planText>[0] = {
+    ...emptyPlan,
     phase: 'waiting',
     pending: [
       {
@@ -124,7 +124,7 @@ test('pending approvals and the steps of later rounds are shown with risk and di
       ends: 'then the cluster is as declared',
     },
   };
-  expect(planText(asks, look)).toBe(
+  expect(planText(needsApproval, textOptions)).toBe(
     [
       'Needs approval, once the declaration is applied:',
       '  upgrade: etcd, v3.6.15 → v3.6.16 (version-upgrade): etcd goes from v3.6.15 to v3.6.16',
@@ -136,7 +136,7 @@ test('pending approvals and the steps of later rounds are shown with risk and di
       'Next: cke-client apply cluster.yaml',
     ].join('\n'),
   );
-  expect(planExitCode(asks)).toBe(2);
+  expect(planExitCode(needsApproval)).toBe(2);
 });
 
 test('old container runtimes are listed, but do not count as a change: exit code 0', () => {
@@ -146,8 +146,8 @@ test('old container runtimes are listed, but do not count as a change: exit code
     system: 'Rocky Linux 9.6 (Blue Onyx)',
     cure: commands('dnf upgrade containerd.io'),
   };
-  const plan = { ...nothing, oldRuntimes: [old] };
-  expect(planText(plan, look)).toBe(
+  const plan = { ...emptyPlan, oldRuntimes: [old] };
+  expect(planText(plan, textOptions)).toBe(
     [
       'Container runtimes that Kubernetes 1.38 refuses:',
       '  w-1 has containerd 1.7.24 on Rocky Linux 9.6 (Blue Onyx)',

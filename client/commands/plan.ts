@@ -40,8 +40,8 @@ type PlanOptions = ClusterOptions & OutputOptions & FileOptions & LostOptions & 
  * blockers.
  */
 export async function previewPlan(file: string | undefined, options: PlanOptions): Promise<ExitCode> {
-  const named = givenFile(file, options);
-  const given = named === undefined ? undefined : await readGivenDeclaration(named);
+  const path = givenFile(file, options);
+  const given = path === undefined ? undefined : await readGivenDeclaration(path);
   return inSession(options, (session) => showPlan(session, given, options));
 }
 
@@ -50,24 +50,24 @@ async function showPlan(
   given: GivenDeclaration | undefined,
   options: PlanOptions,
 ): Promise<ExitCode> {
-  const wished = given && (await checkProposed(session, given, options));
-  const question = wished?.question ?? { cluster: await chosenCluster(session, options) };
+  const proposed = given && (await checkProposed(session, given, options));
+  const request = proposed?.question ?? { cluster: await chosenCluster(session, options) };
   const temporal = await session.temporal();
   const [plan, prepared] = await Promise.all([
-    askPlan(temporal, question),
-    wished && prepareAddons(session, wished.declaration),
+    askPlan(temporal, request),
+    proposed && prepareAddons(session, proposed.declaration),
   ]);
   const addons = prepared?.changes ?? [];
-  if (options.out !== undefined) await savePlan(session, { ...question, plan, file: options.out });
-  const lost = options.lost === undefined ? '' : ` --lost ${options.lost.map(shellWord).join(' ')}`;
-  const carryOut =
+  if (options.out !== undefined) await savePlan(session, { ...request, plan, file: options.out });
+  const lostFlag = options.lost === undefined ? '' : ` --lost ${options.lost.map(shellWord).join(' ')}`;
+  const applyCommand =
     options.out !== undefined
-      ? `cke-client apply --plan ${shellWord(options.out)}${lost}`
+      ? `cke-client apply --plan ${shellWord(options.out)}${lostFlag}`
       : given === undefined
         ? 'cke-client reconcile --wait'
-        : `cke-client apply ${shellWord(given.file)}${lost}`;
-  const next = wished?.isRefused ? 'correct the file: apply would refuse it, for the reasons above' : carryOut;
-  const declaration = wished?.declaration ?? (await acceptedDeclaration(session, question.cluster));
+        : `cke-client apply ${shellWord(given.file)}${lostFlag}`;
+  const next = proposed?.isRefused ? 'correct the file: apply would refuse it, for the reasons above' : applyCommand;
+  const declaration = proposed?.declaration ?? (await acceptedDeclaration(session, request.cluster));
   const version = parseVersion(declaration.kubernetes_version);
   const data = { ...plan, addons, ...(version && { support: supportOf(version, Date.now()) }) };
   print({ data, format: options.output, asText: (shown) => planText(shown, { paint: paintFor(), next }) });
@@ -102,9 +102,9 @@ async function checkProposed(
   given: GivenDeclaration,
   { lost }: LostOptions,
 ): Promise<ProposedDeclaration> {
-  const judged = await validateDeclarationFile(session, given);
-  const isRefused = await warnOfRefusal(session, { ...judged, file: given.file, lost });
-  const { declaration } = judged;
+  const validated = await validateDeclarationFile(session, given);
+  const isRefused = await warnOfRefusal(session, { ...validated, file: given.file, lost });
+  const { declaration } = validated;
   return { question: { cluster: declaration.name, text: given.text }, declaration, isRefused };
 }
 
@@ -167,9 +167,9 @@ export function planText(
 /** Formats the steps expected in later rounds, and why the forecast goes no further. */
 function forecastText({ rounds, ends }: Forecast): string[] {
   const lines = rounds.flatMap(({ phase, steps }, index) =>
-    steps.map(({ title, disruption, risk }, at) => {
+    steps.map(({ title, disruption, risk }, stepIndex) => {
       const marks = [disruption === 'none' ? [] : [disruption], risk === undefined ? [] : [risk]].flat().join(', ');
-      return `${at === 0 ? `${String(index + 2).padStart(2)}. ${phase}` : '   '}  ${title}${marks === '' ? '' : ` [${marks}]`}`;
+      return `${stepIndex === 0 ? `${String(index + 2).padStart(2)}. ${phase}` : '   '}  ${title}${marks === '' ? '' : ` [${marks}]`}`;
     }),
   );
   return lines.length === 0 ? [] : [section('Then, if all goes well', [...lines, `    ${ends}`])];
@@ -191,10 +191,10 @@ function summary({ steps, blockers, waits, pending = [] }: Plan): string {
 /** Returns the table rows of a step, one for each reason. Nodes with the same reason share a row. */
 function rowsOf(step: Step, paint: Paint): string[][] {
   const reasons = Object.entries(Object.groupBy(targetsOf(step), ({ because }) => because));
-  const start = [disruptionText(step, paint), step.risk ?? '-', nameOf(step)];
-  if (reasons.length === 0) return [[...start, nodesOf(step).join(', ') || '-', reasonOf(step)]];
+  const firstColumns = [disruptionText(step, paint), step.risk ?? '-', nameOf(step)];
+  if (reasons.length === 0) return [[...firstColumns, nodesOf(step).join(', ') || '-', reasonOf(step)]];
   return reasons.map(([because, targets], index) => [
-    ...(index === 0 ? start : ['', '', '']),
+    ...(index === 0 ? firstColumns : ['', '', '']),
     (targets ?? []).map(({ node }) => node).join(', '),
     because,
   ]);

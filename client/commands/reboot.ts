@@ -27,9 +27,11 @@ export async function askForReboots(session: Session, names: string[], options: 
   for (const node of nodes) await startReboot(client, { cluster, node, by });
   await warnOfPause(session, cluster, 'reboot');
   const cancelled = options.wait === true ? await waitUntilRebooted(session, cluster, nodes) : [];
-  const others = nodes.filter((node) => !cancelled.includes(node));
+  const notCancelled = nodes.filter((node) => !cancelled.includes(node));
   const summaries = [
-    ...(others.length > 0 ? [`${options.wait === true ? 'rebooted' : 'to be rebooted'}: ${others.join(', ')}`] : []),
+    ...(notCancelled.length > 0
+      ? [`${options.wait === true ? 'rebooted' : 'to be rebooted'}: ${notCancelled.join(', ')}`]
+      : []),
     ...(cancelled.length > 0 ? [`cancelled: ${cancelled.join(', ')}`] : []),
   ];
   const asText = () => `${cluster}: ${summaries.join('; ')}\nNext: cke-client reboot list --cluster ${cluster}`;
@@ -39,12 +41,12 @@ export async function askForReboots(session: Session, names: string[], options: 
 }
 
 /** Starts the workflow that records the reboot request of one node. */
-export const startReboot = (client: Client, order: RebootOrder) =>
+export const startReboot = (client: Client, request: RebootOrder) =>
   startCampaign<RebootOrder, RebootProgress>(client, 'rebootNode', {
-    cluster: order.cluster,
-    workflowId: rebootWorkflowId(order.cluster, order.node),
-    input: order,
-    summary: `reboot ${order.node}`,
+    cluster: request.cluster,
+    workflowId: rebootWorkflowId(request.cluster, request.node),
+    input: request,
+    summary: `reboot ${request.node}`,
     earlier: 'replaced',
   });
 

@@ -25,8 +25,8 @@ export async function listReboots(session: Session, options: Options): Promise<v
 /** `cke-client reboot wait`: waits until the nodes have left the reboot queue. Exits with 1 if any of the reboots was cancelled. */
 export async function waitForReboots(session: Session, names: string[], options: ClusterOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
-  const known = names.length > 0 ? names : (await rebootsOf(session, cluster)).map(({ node }) => node);
-  const cancelled = await waitUntilRebooted(session, cluster, known);
+  const nodes = names.length > 0 ? names : (await rebootsOf(session, cluster)).map(({ node }) => node);
+  const cancelled = await waitUntilRebooted(session, cluster, nodes);
   return cancelled.length === 0 ? exitCodes.ok : exitCodes.failed;
 }
 
@@ -67,9 +67,10 @@ export async function waitUntilRebooted(session: Session, cluster: string, nodes
   return waitForQueuedMachines({
     session,
     names: nodes,
-    look: async () => (await rebootsOf(session, cluster)).map(({ node, ...reboot }) => ({ name: node, ...reboot })),
+    listQueue: async () =>
+      (await rebootsOf(session, cluster)).map(({ node, ...reboot }) => ({ name: node, ...reboot })),
     workflowId: (node) => rebootWorkflowId(cluster, node),
-    fate: async (node) =>
+    outcomeText: async (node) =>
       nodeNamed(await acceptedDeclaration(session, cluster), node) ? 'rebooted' : 'has left the cluster',
   });
 }

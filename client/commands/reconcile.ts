@@ -59,11 +59,11 @@ export async function followTicket({ session, cluster, ticket, wait, output }: T
     print({ data: { cluster, ticket }, format: output, asText: () => requestedText(cluster, ticket) });
     return exitCodes.ok;
   }
-  const following = await follow(await session.temporal(), cluster, ticket);
-  if (following.ended !== 'done') return exitCodes[following.ended];
-  const { report } = following;
+  const result = await follow(await session.temporal(), cluster, ticket);
+  if (result.ended !== 'done') return exitCodes[result.ended];
+  const { report } = result;
   print({ data: report, format: output, asText: (data) => reportText(data, paintFor()) });
-  if (output === 'table') stdout.write(`${nextText(report.outcome, following.took)}\n`);
+  if (output === 'table') stdout.write(`${nextText(report.outcome, result.took)}\n`);
   return exitCodeOf(report);
 }
 

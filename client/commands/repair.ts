@@ -40,12 +40,12 @@ export async function askForRepairs(session: Session, names: string[], options: 
 }
 
 /** Starts the repair workflow. The workflow itself records the repair request. */
-export const startRepair = (client: Client, order: RepairOrder) =>
+export const startRepair = (client: Client, request: RepairOrder) =>
   startCampaign<RepairOrder, RepairProgress>(client, 'repairNode', {
-    cluster: order.cluster,
-    workflowId: repairWorkflowId(order.cluster, order.machine),
-    input: order,
-    summary: `repair ${order.machine}: ${order.operation}`,
+    cluster: request.cluster,
+    workflowId: repairWorkflowId(request.cluster, request.machine),
+    input: request,
+    summary: `repair ${request.machine}: ${request.operation}`,
     earlier: 'replaced',
   });
 

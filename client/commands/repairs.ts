@@ -25,9 +25,9 @@ export async function listRepairs(session: Session, options: Options): Promise<v
 export async function waitForRepairs(session: Session, names: string[], options: ClusterOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
-  const open = (await repairsOf(session, cluster)).filter((one) => !isOver(one));
+  const unfinished = (await repairsOf(session, cluster)).filter((one) => !isOver(one));
   const named = names.map((name) => machineName(declaration, machineAddress(declaration, name)));
-  const machines = names.length > 0 ? named : open.map(({ machine }) => machine);
+  const machines = names.length > 0 ? named : unfinished.map(({ machine }) => machine);
   await waitUntilRepaired(session, { cluster, machines, before: [] });
 }
 
@@ -43,9 +43,9 @@ export async function cancelRepairs(session: Session, names: string[], options: 
     const handle = client.workflow.getHandle(repairWorkflowId(cluster, machineName(declaration, address)));
     // Cancel the stored repair before its workflow. A cancelled workflow also cancels the stored repair, so in the opposite order this
     // command could find the repair already cancelled, and would report that it was not queued.
-    const ended = await session.store().repairs.cancel(cluster, address, by);
+    const cancelledRepair = await session.store().repairs.cancel(cluster, address, by);
     await handle.cancel().catch(ignoreWorkflowNotFound);
-    if (ended !== undefined) cancelled.push(name);
+    if (cancelledRepair !== undefined) cancelled.push(name);
   }
   await notifyEntity(session, cluster, `${by} cancelled repairs`);
   const asText = () =>
@@ -57,9 +57,9 @@ export async function cancelRepairs(session: Session, names: string[], options: 
 export async function deleteRepairs(session: Session, names: string[], options: Options): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
-  const all = (await repairsOf(session, cluster)).filter(isOver).map(({ machine }) => machine);
+  const finished = (await repairsOf(session, cluster)).filter(isOver).map(({ machine }) => machine);
   const deleted: string[] = [];
-  for (const name of names.length > 0 ? names : all) {
+  for (const name of names.length > 0 ? names : finished) {
     const entry = await session.store().repairs.delete(cluster, machineAddress(declaration, name));
     if (entry !== undefined) deleted.push(name);
   }
@@ -103,19 +103,23 @@ export async function waitUntilRepaired(
   session: Session,
   { cluster, machines, before }: AwaitedRepairs,
 ): Promise<void> {
-  const isOld = (one: RepairView) =>
+  const finishedBeforeRequest = (one: RepairView) =>
     before.some((old) => isOver(old) && old.address === one.address && old.at === one.at);
-  const current = async () => (await repairsOf(session, cluster)).filter((one) => !isOld(one));
+  const listCurrent = async () => (await repairsOf(session, cluster)).filter((one) => !finishedBeforeRequest(one));
   const cancelled = await waitForQueuedMachines({
     session,
     names: machines,
-    look: async () =>
-      (await current()).map((one) => ({ ...one, name: one.machine, ...(isOver(one) && { state: 'over' as const }) })),
+    listQueue: async () =>
+      (await listCurrent()).map((one) => ({
+        ...one,
+        name: one.machine,
+        ...(isOver(one) && { state: 'over' as const }),
+      })),
     workflowId: (machine) => repairWorkflowId(cluster, machine),
-    fate: () => Promise.resolve('its entry was deleted'),
+    outcomeText: () => Promise.resolve('its entry was deleted'),
   });
   const failed = [
-    ...(await current()).filter(({ machine, stage }) => machines.includes(machine) && stage !== 'succeeded'),
+    ...(await listCurrent()).filter(({ machine, stage }) => machines.includes(machine) && stage !== 'succeeded'),
     ...cancelled.map((machine) => ({ machine, because: 'its repair was cancelled' })),
   ];
   const [first] = failed;

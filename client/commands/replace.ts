@@ -63,9 +63,9 @@ export async function replace(session: Session, old: string, options: ReplaceOpt
 }
 
 /** Returns `{}` while a worker or Temporal is briefly down, so that the caller polls again. The replacement workflow is not affected. */
-async function emptyIfUnavailable<T>(answer: Promise<T>): Promise<Partial<T>> {
+async function emptyIfUnavailable<T>(response: Promise<T>): Promise<Partial<T>> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (!isTransientTemporalError(error)) throw error;
     return {};

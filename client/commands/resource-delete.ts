@@ -24,11 +24,11 @@ export async function deleteResources(
   name: string | undefined,
   options: DeleteOptions,
 ): Promise<void> {
-  const choose = await resourceSelector({ kind, name }, options);
+  const select = await resourceSelector({ kind, name }, options);
   const cluster = await chosenCluster(session, options);
   const { resources } = session.store();
   const defined = await resources.definitions(cluster);
-  const remove = choose([...defined.keys()]);
+  const remove = select([...defined.keys()]);
   requireNoAddon(remove, defined);
   await resources.change(cluster, { put: new Map(), remove });
   await notifyEntity(session, cluster, `${operatorName(session)} deleted ${count(remove.length, 'resource')}`);

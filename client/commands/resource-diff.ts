@@ -16,11 +16,11 @@ type DiffOptions = ClusterOptions & OutputOptions & SourceOptions & { prune?: tr
  * with 2.
  */
 export async function diffResources(session: Session, sources: string[], options: DiffOptions): Promise<ExitCode> {
-  const { objects: wishes, notes } = await readSources(givenSources(sources, options));
+  const { objects: desired, notes } = await readSources(givenSources(sources, options));
   for (const note of notes) stderr.write(`note: ${note}\n`);
   const cluster = await chosenCluster(session, options);
   const stored = await session.store().resources.definitions(cluster);
-  const { others, ...changes } = await diffDefinitions(session, { cluster, wishes, stored });
+  const { others, ...changes } = await diffDefinitions(session, { cluster, wishes: desired, stored });
   const data = { ...changes, others: options.prune ? others : [] };
   print({ data, format: options.output, asText: diffText });
   return data.created.length + data.changed.length + data.others.length > 0 ? exitCodes.changesPending : exitCodes.ok;

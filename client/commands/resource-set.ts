@@ -22,15 +22,15 @@ type SetOptions = ClusterOptions & OutputOptions & SourceOptions & WaitOptions &
  * Exits with 0 once the definitions are stored. With --wait, exits with 3 if any definition was not applied.
  */
 export async function setResources(session: Session, sources: string[], options: SetOptions): Promise<ExitCode> {
-  const { objects: wishes, notes } = await readSources(givenSources(sources, options));
+  const { objects: desired, notes } = await readSources(givenSources(sources, options));
   for (const note of notes) stderr.write(`note: ${note}\n`);
   const cluster = await chosenCluster(session, options);
   const stored = await session.store().resources.definitions(cluster);
-  requireNoAddon(wishes.keys(), stored);
-  const changes = await diffDefinitions(session, { cluster, wishes, stored });
+  requireNoAddon(desired.keys(), stored);
+  const changes = await diffDefinitions(session, { cluster, wishes: desired, stored });
   const by = operatorName(session);
   const remove = options.prune ? changes.others : [];
-  const storedCount = await storeDefinitions(session, { cluster, wishes, stored, changes, remove, by });
+  const storedCount = await storeDefinitions(session, { cluster, wishes: desired, stored, changes, remove, by });
   const because = `${by} set ${count(storedCount, 'resource')}`;
   if (options.wait) {
     stderr.write(`${cluster}: ${summary(changes, remove)}\n`);

@@ -30,11 +30,11 @@ async function resume(session: Session, options: ResumeOptions): Promise<void> {
 async function resumeNode(session: Session, options: ResumeOptions & { node: string }): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const { node } = options;
-  const was = await session.store().leases.release(cluster, node);
-  if (was !== undefined) await notifyEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
+  const lease = await session.store().leases.release(cluster, node);
+  if (lease !== undefined) await notifyEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
   const asText = () =>
-    was === undefined
+    lease === undefined
       ? `${node} was not paused.`
-      : `${node} is reconciled again (it was paused by ${was.holder}: ${was.because}).\nNext: cke-client status --watch --cluster ${cluster}`;
-  print({ data: { cluster, node, ...(was && { was }) }, format: options.output, asText });
+      : `${node} is reconciled again (it was paused by ${lease.holder}: ${lease.because}).\nNext: cke-client status --watch --cluster ${cluster}`;
+  print({ data: { cluster, node, ...(lease && { was: lease }) }, format: options.output, asText });
 }

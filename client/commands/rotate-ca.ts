@@ -33,21 +33,21 @@ type RotateOptions = ClusterOptions &
 const pollMilliseconds = 1000;
 
 /** `cke-client certificates rotate-ca NAME`: replaces a CA in stages. Exits with 0 when the rotation is done. */
-export async function rotateCa(session: Session, of: Rotatable, options: RotateOptions): Promise<ExitCode> {
+export async function rotateCa(session: Session, ca: Rotatable, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
-  const open = openRotations(declaration.trust).some((one) => one.of === of);
-  if (!open) requireRotatable(declaration, of);
-  if (!open && options.rollback) throw nothingToRollBack(cluster, of);
+  const inProgress = openRotations(declaration.trust).some((one) => one.of === ca);
+  if (!inProgress) requireRotatable(declaration, ca);
+  if (!inProgress && options.rollback) throw nothingToRollBack(cluster, ca);
   const policy = (await session.store().approvals.policy(cluster)) ?? declaration.approvals;
   // If the policy requires approval by a second person, the rotation workflow requests that approval, so this command does not prompt.
   const needsConfirmation = policy.required_for.includes('certificate-authority-rotation') && !policy.by_another_person;
-  if (!open && needsConfirmation && !options.yes) await requireYes(cluster, of);
+  if (!inProgress && needsConfirmation && !options.yes) await requireYes(cluster, ca);
   const client = await session.temporal();
   await requireWorker(client);
-  const handle = await startOrJoinRotation(client, { cluster, of, wish: rotationChoices(session, options) });
-  if (open) await sendOptionsToRotation(session, handle, options);
-  return follow(handle, { cluster, of, options });
+  const handle = await startOrJoinRotation(client, { cluster, of: ca, wish: rotationChoices(session, options) });
+  if (inProgress) await sendOptionsToRotation(session, handle, options);
+  return follow(handle, { cluster, of: ca, options });
 }
 
 function rotationChoices(session: Session, { without, restartPods, leavePods }: RotateOptions) {
@@ -70,9 +70,9 @@ function startOrJoinRotation(client: Client, input: RotateAuthority): Promise<Ha
 }
 
 async function sendOptionsToRotation(session: Session, handle: Handle, options: RotateOptions): Promise<void> {
-  const wish = rotationChoices(session, options);
-  if (!options.rollback && wish.pods === undefined && wish.without.length === 0) return;
-  await handle.executeUpdate(directRotation, { args: [{ ...wish, ...(options.rollback && { turn: 'back' }) }] });
+  const choices = rotationChoices(session, options);
+  if (!options.rollback && choices.pods === undefined && choices.without.length === 0) return;
+  await handle.executeUpdate(directRotation, { args: [{ ...choices, ...(options.rollback && { turn: 'back' }) }] });
 }
 
 interface FollowedRotation {
@@ -84,19 +84,19 @@ interface FollowedRotation {
 /** Prints one line for each change until the rotation is done. Ctrl-C only detaches. Keeps waiting while Temporal is down. */
 async function follow(handle: Handle, { cluster, of, options }: FollowedRotation): Promise<ExitCode> {
   const detached = abortOnCtrlC();
-  let last = '';
+  let lastLine = '';
   while (!detached.aborted) {
-    const seen = await pollRotation(handle);
-    const line = seen.progress === undefined ? last : rotationLine(of, seen.progress);
-    if (line !== last) stderr.write(`${line}\n`);
-    last = line;
-    if (seen.state === 'ended') {
+    const poll = await pollRotation(handle);
+    const line = poll.progress === undefined ? lastLine : rotationLine(of, poll.progress);
+    if (line !== lastLine) stderr.write(`${line}\n`);
+    lastLine = line;
+    if (poll.state === 'ended') {
       const progress = await handle.result();
       print({ data: progress, format: options.output, asText: () => endText({ cluster, of, progress }) });
       return exitCodes.ok;
     }
-    if (!options.wait && seen.progress !== undefined && isUnderWay(seen.progress)) {
-      print({ data: seen.progress, format: options.output, asText: () => begunText(cluster, of) });
+    if (!options.wait && poll.progress !== undefined && isUnderWay(poll.progress)) {
+      print({ data: poll.progress, format: options.output, asText: () => begunText(cluster, of) });
       return exitCodes.ok;
     }
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
@@ -122,8 +122,8 @@ async function pollRotation(handle: Handle): Promise<{ state: 'running' | 'ended
 const isUnderWay = ({ stage, missing }: RotationProgress) => stage !== 'beginning' || missing.length > 0;
 
 /** Suggests `status` for following the rotation. If the rotation has ended by then, `rotate-ca` would start a new rotation. */
-const begunText = (cluster: string, of: Rotatable) =>
-  `${of} is being rotated.\nNext: cke-client status --watch --cluster ${cluster}`;
+const begunText = (cluster: string, ca: Rotatable) =>
+  `${ca} is being rotated.\nNext: cke-client status --watch --cluster ${cluster}`;
 
 /**
  * Formats the result. Adds a reminder about credentials that the rotation can't update: users' kubeconfigs, and webhook certificates that
@@ -132,31 +132,31 @@ const begunText = (cluster: string, of: Rotatable) =>
 function endText({ cluster, of, progress }: { cluster: string; of: Rotatable; progress: RotationProgress }): string {
   const { from, to, direction } = progress;
   const done = direction === 'back' ? `${of} is rolled back to ${to}` : `${of} is rotated from ${from} to ${to}`;
-  const people =
+  const reminder =
     of === 'kubernetes'
       ? ['', `Existing kubeconfigs contain the old CA. Issue new ones with: cke-client kubeconfig -c ${cluster}`]
       : of === 'kubernetes-webhook'
         ? ['', 'If you issued certificates for admission webhooks yourself, reissue them and update their caBundle']
         : [];
-  return [done, ...people].join('\n');
+  return [done, ...reminder].join('\n');
 }
 
-function nothingToRollBack(cluster: string, of: Rotatable): CkeError {
+function nothingToRollBack(cluster: string, ca: Rotatable): CkeError {
   return new CkeError({
     code: 'RotationRefused',
-    message: `${of} of ${cluster} is not being rotated: there is nothing to roll back`,
-    fix: `to replace the current CA, start a new rotation: cke-client certificates rotate-ca ${of}`,
+    message: `${ca} of ${cluster} is not being rotated: there is nothing to roll back`,
+    fix: `to replace the current CA, start a new rotation: cke-client certificates rotate-ca ${ca}`,
     remedy: 'never',
   });
 }
 
 /** @throws CkeError RotationRefused unless the person answers yes */
-async function requireYes(cluster: string, of: Rotatable): Promise<void> {
-  if ((await askPerson(`${of} of ${cluster} gets a new CA. Type yes to go on: `))?.toLowerCase() === 'yes') return;
+async function requireYes(cluster: string, ca: Rotatable): Promise<void> {
+  if ((await askPerson(`${ca} of ${cluster} gets a new CA. Type yes to go on: `))?.toLowerCase() === 'yes') return;
   throw new CkeError({
     code: 'RotationRefused',
     message: `the declaration requires a person's confirmation for certificate-authority-rotation`,
-    fix: `cke-client certificates rotate-ca ${of} --yes`,
+    fix: `cke-client certificates rotate-ca ${ca} --yes`,
     remedy: 'never',
   });
 }

@@ -79,9 +79,9 @@ export async function rotateKey(session: Session, options: RotateOptions): Promi
     input: { cluster, by: operatorName(session) },
     summary: `${cluster}: another key for Secrets`,
   });
-  const ended = options.wait ? await followKeyChange(session, { cluster, handle }) : await waitUntilRecorded(handle);
+  const exitCode = options.wait ? await followKeyChange(session, { cluster, handle }) : await waitUntilRecorded(handle);
   print({ data: await situationOf(session, cluster), format: options.output, asText });
-  return ended;
+  return exitCode;
 }
 
 /** Waits until the key change is recorded. From then on, the change continues without this command. */

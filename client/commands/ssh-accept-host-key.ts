@@ -24,11 +24,11 @@ export async function acceptHostKey(
   const node = declaredNode(await acceptedDeclaration(session, cluster), name);
   if (node.ssh.host_key !== undefined) throw hostKeyIsDeclared(name);
   const by = operatorName(session);
-  const was = await session.store().hostKeys.accept(cluster, node.address, { key: key.trim(), by });
+  const previousKey = await session.store().hostKeys.accept(cluster, node.address, { key: key.trim(), by });
   await notifyEntity(session, cluster, `${by} accepted another host key of ${name}`);
   const asText = () => `${name} (${node.address}) now has the trusted host key ${key.trim()}\nNext: cke-client status`;
   print({
-    data: { cluster, node: name, key: key.trim(), ...(was !== undefined && { was }) },
+    data: { cluster, node: name, key: key.trim(), ...(previousKey !== undefined && { was: previousKey }) },
     format: options.output,
     asText,
   });

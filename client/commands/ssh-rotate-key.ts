@@ -28,21 +28,21 @@ type RotateOptions = ClusterOptions & OutputOptions & VaultTokenOptions;
 export async function rotateLoginKey(session: Session, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const token = await vaultToken(options);
-  const call = { client: createVaultClient(vaultClientOptionsOf(session.settings.vault)), token, cluster };
+  const vaultAccess = { client: createVaultClient(vaultClientOptionsOf(session.settings.vault)), token, cluster };
   const temporal = await session.temporal();
-  const note = async (change: LoginKeyRecord['change']) => {
-    const fingerprint = await newSshKeyFingerprint(call);
+  const recordChange = async (change: LoginKeyRecord['change']) => {
+    const fingerprint = await newSshKeyFingerprint(vaultAccess);
     const record = { at: new Date().toISOString(), by: operatorName(session), change, fingerprint };
     await session.store().loginKeys.append(cluster, record);
   };
-  // `use` and `forget` are recorded before they run. After an interruption they may be recorded twice, but they never run unrecorded.
+  // `switchToNextKey` and `deletePreviousKey` are recorded before they run. After an interruption they may be recorded twice, but they never run unrecorded.
   const rotation = await rotateSshKey({
-    stage: () => sshKeyStage(call),
-    make: () => makeNextSshKey(call),
-    use: () => note('used').then(() => useNextSshKey(call)),
-    forget: () => note('alone').then(() => forgetPreviousSshKey(call)),
-    onServers: (change) => askSshKeyChange(temporal, { cluster, change }),
-    tell: (line) => void stderr.write(`${cluster}: ${line}\n`),
+    stage: () => sshKeyStage(vaultAccess),
+    createNextKey: () => makeNextSshKey(vaultAccess),
+    switchToNextKey: () => recordChange('used').then(() => useNextSshKey(vaultAccess)),
+    deletePreviousKey: () => recordChange('alone').then(() => forgetPreviousSshKey(vaultAccess)),
+    updateServers: (change) => askSshKeyChange(temporal, { cluster, change }),
+    log: (line) => void stderr.write(`${cluster}: ${line}\n`),
   });
   print({ data: { cluster, ...rotation }, format: options.output, asText: (data) => rotationText(data) });
   return rotation.state === 'done' ? exitCodes.ok : exitCodes.attention;
@@ -51,17 +51,17 @@ export async function rotateLoginKey(session: Session, options: RotateOptions): 
 /** Formats the result of a key rotation for the terminal. */
 export function rotationText({ state, servers }: SshKeyRotation): string {
   const failed = servers.flatMap((one) => (one.state === 'failed' ? [`  ! ${one.because}`] : []));
-  const own = servers.filter((one) => one.state === 'has a key of its own').map(({ server }) => server);
+  const withOwnKey = servers.filter((one) => one.state === 'has a key of its own').map(({ server }) => server);
   const changed = servers.filter((one: ServerOutcome) => one.state === 'done').length;
-  const ends = {
+  const textByState = {
     done: `The new key works on ${count(changed, 'server')}; the old key was removed from them.`,
     authorising: 'The old key is still in use and works on all servers. The new one does not work everywhere yet:',
     withdrawing: 'The new key is in use. The old key could not be removed from all servers:',
   };
   return [
-    ends[state],
+    textByState[state],
     ...failed,
-    ...(own.length === 0 ? [] : [`Skipped, because these servers have their own key: ${own.join(', ')}`]),
+    ...(withOwnKey.length === 0 ? [] : [`Skipped, because these servers have their own key: ${withOwnKey.join(', ')}`]),
     ...(state === 'done' ? [] : ['Next: fix this, then run cke-client ssh rotate-key again']),
   ].join('\n');
 }

@@ -95,19 +95,19 @@ async function situationOf(session: Session, cluster: string): Promise<ClusterSi
     store.backups.get(cluster),
     store.inventory.lastRun(cluster),
   ]);
-  const asked = destruction === undefined ? await askTemporal(session, cluster) : { retries: [], unknown: [] };
+  const fromTemporal = destruction === undefined ? await askTemporal(session, cluster) : { retries: [], unknown: [] };
   const rotations = await Promise.all(
     openRotations(declaration?.trust).map((one) => askRotation(session, cluster, one)),
   );
   const link = webUi(session, cluster);
-  const version = 'view' in asked ? runningVersion(asked.view) : undefined;
+  const version = 'view' in fromTemporal ? runningVersion(fromTemporal.view) : undefined;
   return {
     cluster,
     at: new Date().toISOString(),
     ...(declaration && { revision: declaration.revision }),
     ...(paused && { paused }),
     ...(destruction && { destruction }),
-    ...asked,
+    ...fromTemporal,
     ...(version && { support: supportOf(version, Date.now()) }),
     rotations,
     backups,
@@ -117,26 +117,26 @@ async function situationOf(session: Session, cluster: string): Promise<ClusterSi
 }
 
 /** Adds the workflow's progress to a recorded rotation. The progress is omitted if the workflow does not answer the query. */
-async function askRotation(session: Session, cluster: string, one: ReturnType<typeof openRotations>[number]) {
-  const asked = async () => askRotationProgress(await session.temporal(), { cluster, of: one.of });
-  const progress = await asked().catch(() => undefined);
-  return { ...one, ...(progress && { progress }) };
+async function askRotation(session: Session, cluster: string, openRotation: ReturnType<typeof openRotations>[number]) {
+  const query = async () => askRotationProgress(await session.temporal(), { cluster, of: openRotation.of });
+  const progress = await query().catch(() => undefined);
+  return { ...openRotation, ...(progress && { progress }) };
 }
 
 async function askTemporal(session: Session, cluster: string) {
   const unknown: string[] = [];
-  const noting = (what: string) => (error: unknown) => {
+  const noteFailure = (source: string) => (error: unknown) => {
     const { message, fix } = complaintOf(error);
-    unknown.push(`${what}: ${message}${fix === undefined ? '' : `\n    fix  ${fix}`}`);
+    unknown.push(`${source}: ${message}${fix === undefined ? '' : `\n    fix  ${fix}`}`);
     return undefined;
   };
-  const client = await session.temporal().catch(noting('Temporal'));
+  const client = await session.temporal().catch(noteFailure('Temporal'));
   if (client === undefined) return { retries: [], unknown };
   const [status, progress, operation, view] = await Promise.all([
-    askStatus(client, cluster).catch(noting('state of the cluster')),
-    askProgress(client, cluster).catch(noting('progress')),
-    askOperation(client, cluster).catch(noting('steps being retried')),
-    askView(client, cluster).catch(noting('nodes')),
+    askStatus(client, cluster).catch(noteFailure('state of the cluster')),
+    askProgress(client, cluster).catch(noteFailure('progress')),
+    askOperation(client, cluster).catch(noteFailure('steps being retried')),
+    askView(client, cluster).catch(noteFailure('nodes')),
   ]);
   const running = status?.state === 'reconciling' ? progress : undefined;
   return {
@@ -158,10 +158,10 @@ export function statusExitCode(situation: ClusterSituation): ExitCode {
   const { status, unknown, retries, destruction, backups, inventory, view } = situation;
   if (destruction?.finishedAt !== undefined) return destruction.left?.length ? exitCodes.attention : exitCodes.ok;
   const canRestore = backups?.failed === undefined && backups?.drill?.outcome !== 'failed';
-  const inventoryIsCalm = inventory === undefined || needsNoAction(inventory);
-  const machinesAreCalm = ![...(view?.reboots ?? []), ...(view?.repairs ?? [])].some(waitsForPerson);
-  const calm = unknown.length === 0 && retries.length === 0 && canRestore && inventoryIsCalm && machinesAreCalm;
+  const inventoryOk = inventory === undefined || needsNoAction(inventory);
+  const queuesOk = ![...(view?.reboots ?? []), ...(view?.repairs ?? [])].some(waitsForPerson);
+  const noProblems = unknown.length === 0 && retries.length === 0 && canRestore && inventoryOk && queuesOk;
   // The last operation's report may be outdated: since then a node may have lost power, or an API server may have stopped.
-  const isWell = view !== undefined && isClusterHealthy(view);
-  return calm && isWell && status?.lastReport?.outcome === 'converged' ? exitCodes.ok : exitCodes.attention;
+  const isHealthy = view !== undefined && isClusterHealthy(view);
+  return noProblems && isHealthy && status?.lastReport?.outcome === 'converged' ? exitCodes.ok : exitCodes.attention;
 }

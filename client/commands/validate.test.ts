@@ -30,7 +30,7 @@ describe('cke-client validate', () => {
     process.exitCode = 0;
   });
 
-  const written = (content: string) => {
+  const writeDeclaration = (content: string) => {
     const file = join(directory, 'cluster.yaml');
     writeFileSync(file, content);
     return file;
@@ -54,18 +54,18 @@ describe('cke-client validate', () => {
   });
 
   test('a file without a version is valid if it suits a new cluster or a cluster with an older Kubernetes', async () => {
-    await validate(written(document()));
+    await validate(writeDeclaration(document()));
     expect(printed).toContain(`Kubernetes ${defaultKubernetesVersion} (an existing cluster keeps its version)`);
     const pinned = document({ images: 'images: {kubelet: "ghcr.io/siderolabs/kubelet:v1.34.7"}' });
-    await validate(written(pinned));
+    await validate(writeDeclaration(pinned));
     expect(printed).toContain('keeps its version; a new cluster needs the line kubernetes_version: 1.34.4)');
     expect(process.exitCode).toBe(0);
-    await validate(written(`${pinned}kubernetes_version: 1.37.3\n`));
+    await validate(writeDeclaration(`${pinned}kubernetes_version: 1.37.3\n`));
     expect(process.exitCode).toBe(1);
   });
 
   test('prints every problem with line, field, got, want and fix, and exits with 1', async () => {
-    const file = written('name: A_B\nservice_subnet: 10.96.0.0/16\nnodes: []\n');
+    const file = writeDeclaration('name: A_B\nservice_subnet: 10.96.0.0/16\nnodes: []\n');
     await validate(file);
     expect(printed).toContain(`${file}:1: /name: invalid-name\n  got    "A_B"\n  want   `);
     expect(printed).toContain(`${file}:3: /nodes: too-few`);
@@ -74,7 +74,7 @@ describe('cke-client validate', () => {
   });
 
   test('prints JSON with --output json', async () => {
-    await validate(written('name: a\n'), '--output', 'json');
+    await validate(writeDeclaration('name: a\n'), '--output', 'json');
     expect(JSON.parse(printed)).toMatchObject({
       outcome: 'refused',
       problems: [{ code: 'required' }, { code: 'required' }],

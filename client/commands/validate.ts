@@ -59,13 +59,13 @@ function acceptedLines(
     count(controlPlanes(declaration).length, 'control plane'),
     count(workers(declaration).length, 'worker'),
   ].join(', ');
-  const forNew =
+  const newClusterNote =
     kubernetes_version === defaultKubernetesVersion
       ? ''
       : `; a new cluster needs the line kubernetes_version: ${kubernetes_version}`;
-  const kept = version === 'named' ? '' : ` (an existing cluster keeps its version${forNew})`;
-  const remarks = warnings.length === 0 ? '' : ` ${count(warnings.length, 'warning')}.`;
+  const versionNote = version === 'named' ? '' : ` (an existing cluster keeps its version${newClusterNote})`;
+  const warningsNote = warnings.length === 0 ? '' : ` ${count(warnings.length, 'warning')}.`;
   return [
-    `${file}: valid: cluster ${name}, ${nodes}, Kubernetes ${kubernetes_version}${kept}.${remarks}\nNext: cke-client plan ${shellWord(file)}`,
+    `${file}: valid: cluster ${name}, ${nodes}, Kubernetes ${kubernetes_version}${versionNote}.${warningsNote}\nNext: cke-client plan ${shellWord(file)}`,
   ];
 }

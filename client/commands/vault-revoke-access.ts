@@ -28,11 +28,11 @@ export async function revokeAccess(session: Session, options: RevokeOptions): Pr
   const token = await vaultToken(options);
   const cluster = await chosenCluster(session, options);
   if (!options.yes) await requireYes(cluster);
-  const call = { client: createVaultClient(vaultClientOptionsOf(vault)), token, cluster };
-  const ended = await revokeAppRoleLogins(call, identityName(cluster));
-  const { credentials } = await ensureCredentials(call, undefined);
+  const vaultAccess = { client: createVaultClient(vaultClientOptionsOf(vault)), token, cluster };
+  const revoked = await revokeAppRoleLogins(vaultAccess, identityName(cluster));
+  const { credentials } = await ensureCredentials(vaultAccess, undefined);
   await writeAppRoleCredentials({ directory, cluster }, credentials);
-  stdout.write(endedText(cluster, ended));
+  stdout.write(endedText(cluster, revoked));
 }
 
 /**
@@ -41,20 +41,21 @@ export async function revokeAccess(session: Session, options: RevokeOptions): Pr
  */
 async function revokePersonLogins(session: Session, person: string, options: RevokeOptions): Promise<void> {
   const token = await vaultToken(options);
-  const call = { client: createVaultClient(vaultClientOptionsOf(session.settings.vault)), token };
+  const vaultAccess = { client: createVaultClient(vaultClientOptionsOf(session.settings.vault)), token };
   const named = namedCluster(options);
-  const clusters = named === undefined ? await clustersOfPerson(call, person) : [named];
+  const clusters = named === undefined ? await clustersOfPerson(vaultAccess, person) : [named];
   let found = 0;
   for (const cluster of clusters) {
-    const ended = await revokePersonLogin({ ...call, cluster }, person);
-    if (ended === undefined) continue;
+    const revoked = await revokePersonLogin({ ...vaultAccess, cluster }, person);
+    if (revoked === undefined) continue;
     found += 1;
-    stdout.write(`${cluster}: ended ${ended.secretIds} secret-ids and ${ended.tokens} tokens of ${person}\n`);
+    stdout.write(`${cluster}: ended ${revoked.secretIds} secret-ids and ${revoked.tokens} tokens of ${person}\n`);
   }
-  const user = named === undefined ? await session.store().access.end(person) : 'unknown';
+  const userOutcome = named === undefined ? await session.store().access.revoke(person) : 'unknown';
   // `open` means that etcd's authentication is off, so deleting the user does not normally lock the person out. The exception is a manager
   // on three machines (`vault.cert_file` is set): there, people connect only through gateways, which always check the user.
-  const isLockedOut = user === 'ended' || (user === 'open' && session.settings.vault.cert_file !== undefined);
+  const isLockedOut =
+    userOutcome === 'ended' || (userOutcome === 'open' && session.settings.vault.cert_file !== undefined);
   if (isLockedOut) stdout.write(`management etcd and Temporal: deleted the user ${person}\n`);
   if (found === 0) throw noOwnLogin(person, isLockedOut ? '' : 'nothing was changed: ');
   if (!isLockedOut) stdout.write(`${person}'s login file still gives access to Temporal and the management etcd.\n`);

@@ -54,7 +54,7 @@ export function versionsText(versions: SupportedVersion[], paint: Paint = plain)
       versions.flatMap(({ minor, nodesNeed }) => nodesNeed.map((need) => ({ minor, need }))),
       ({ need }) => need,
     ),
-  ).map(([need, of = []]) => [of.map(({ minor }) => minor).join(', '), need]);
+  ).map(([need, entries = []]) => [entries.map(({ minor }) => minor).join(', '), need]);
   return [
     table({ columns: ['minor', 'tested', 'supported until', 'etcd', 'coredns'], rows }),
     '',

@@ -14,22 +14,22 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-web-ui-'));
 const keys = { current: 'a', keys: { a: Buffer.alloc(32, 'a').toString('base64') } };
 
 /** Writes settings for a manager whose Vault does not answer. This machine has a local copy of the payload keys. */
-function settings(temporal: object): string[] {
+function writeSettings(temporal: object): string[] {
   const [ca_file, cert_file, key_file] = ['ca.crt', 'ca.crt', 'ca.key'];
-  const text = {
+  const content = {
     temporal: { address: '127.0.0.1:1', namespace: 'cke', ...temporal },
     etcd: { endpoints: ['https://127.0.0.1:1'], ca_file, cert_file, key_file },
     vault: { address: 'https://127.0.0.1:1', ca_file },
     credentials_directory: '.',
   };
   const file = join(directory, 'cke.yaml');
-  writeFileSync(file, JSON.stringify(text));
+  writeFileSync(file, JSON.stringify(content));
   return ['--config', file];
 }
 
 beforeAll(async () => {
-  const made = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-noenc', '-subj', '/CN=test'];
-  execFileSync('openssl', ['req', '-x509', ...made, '-keyout', 'ca.key', '-out', 'ca.crt'], {
+  const newKeyFlags = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-noenc', '-subj', '/CN=test'];
+  execFileSync('openssl', ['req', '-x509', ...newKeyFlags, '-keyout', 'ca.key', '-out', 'ca.crt'], {
     cwd: directory,
     stdio: 'ignore',
   });
@@ -44,7 +44,7 @@ test('the link is valid for the codec server even while Vault is unavailable; no
   let printed = '';
   vi.spyOn(process.stdout, 'write').mockImplementation((text) => (printed += String(text)) !== '');
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  const config = settings({ ui: 'http://127.0.0.1:8080', codec_server: '0.0.0.0:9465' });
+  const config = writeSettings({ ui: 'http://127.0.0.1:8080', codec_server: '0.0.0.0:9465' });
   await webUiCommand().parseAsync(config, { from: 'user' });
   const [, pass = ''] = /^http:\/\/127\.0\.0\.1:9465\/(\S+)\n$/u.exec(printed) ?? [];
   const keyring = createPayloadKeyring({
@@ -56,7 +56,7 @@ test('the link is valid for the codec server even while Vault is unavailable; no
 });
 
 test('if the settings lack the codec server, the error names the missing setting', async () => {
-  const call = webUiCommand().parseAsync(settings({ ui: 'http://127.0.0.1:8080' }), { from: 'user' });
+  const call = webUiCommand().parseAsync(writeSettings({ ui: 'http://127.0.0.1:8080' }), { from: 'user' });
   await expect(call).rejects.toThrow('temporal.codec_server is missing');
   expect(await codeOf(call)).toBe('SettingsInvalid');
 });

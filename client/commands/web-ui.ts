@@ -15,8 +15,8 @@ export async function printLink(session: Session): Promise<void> {
     throw noWebUi(ui === undefined ? 'temporal.ui' : 'temporal.codec_server');
   const key = await openPayloadKeyring({ settings, vault: session.vault() }).latest();
   const address = codecAddress(codec);
-  const forwards = sshForwardCommand(settings.ssh, [ui, address]);
-  if (forwards !== undefined) stderr.write(`While you use the Web UI, keep this running: ${forwards}\n`);
+  const forwardCommand = sshForwardCommand(settings.ssh, [ui, address]);
+  if (forwardCommand !== undefined) stderr.write(`While you use the Web UI, keep this running: ${forwardCommand}\n`);
   stderr.write(`Open this link in your browser within ${linkMinutes} minutes:\n`);
   stdout.write(`${address}/${makePass({ use: 'link', until: Date.now() + linkMinutes * 60_000 }, key)}\n`);
 }

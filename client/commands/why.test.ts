@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ClusterView, ComponentView } from '../../cluster/view.ts';
 import { explanationOf, explanationText } from './why.ts';
 
-const well: ComponentView = { component: 'kubelet', state: 'running', upSeconds: 90, health: 'healthy' };
+const healthy: ComponentView = { component: 'kubelet', state: 'running', upSeconds: 90, health: 'healthy' };
 const crashing: ComponentView = {
   component: 'kube-proxy',
   state: 'restarting',
@@ -23,9 +23,9 @@ const view: ClusterView = {
       role: 'worker',
       reachable: 'yes',
       ready: 'true',
-      components: [well, crashing],
+      components: [healthy, crashing],
     },
-    { name: 'w-10', address: '10.0.0.30', role: 'worker', reachable: 'yes', ready: 'true', components: [well] },
+    { name: 'w-10', address: '10.0.0.30', role: 'worker', reachable: 'yes', ready: 'true', components: [healthy] },
   ],
   etcd: { state: 'unobservable', because: 'no control plane answers' },
   kubernetes: 'observed',
@@ -47,18 +47,18 @@ test('a crashing component is shown with its log and drift, and with the blocker
 });
 
 test('problems of w-1 are not attributed to w-10, whose name has the same prefix', () => {
-  const story = explanationOf('w-10', view, report);
-  expect(story).toMatchObject({ blockers: [], failed: [] });
-  expect(explanationText(story)).toContain('Everything on it is as declared.');
+  const explanation = explanationOf('w-10', view, report);
+  expect(explanation).toMatchObject({ blockers: [], failed: [] });
+  expect(explanationText(explanation)).toContain('Everything on it is as declared.');
 });
 
 test('a blocker for many nodes is also shown for an unnamed node on which the blocker’s component is unhealthy', () => {
   const because =
     'kube-proxy on w-3 is held back: kube-proxy on w-2 keeps crashing; the same on 40 others, such as w-4';
   const blocker = { gate: 'rollout', code: 'NotHealthy' as const, node: 'w-3', because, others: 40 };
-  const many = { failed: [], blockers: [{ ...blocker, component: 'kube-proxy' as const }] };
-  expect(explanationOf('w-1', view, many).blockers).toHaveLength(1);
-  expect(explanationOf('w-10', view, many).blockers).toEqual([]);
+  const groupedReport = { failed: [], blockers: [{ ...blocker, component: 'kube-proxy' as const }] };
+  expect(explanationOf('w-1', view, groupedReport).blockers).toHaveLength(1);
+  expect(explanationOf('w-10', view, groupedReport).blockers).toEqual([]);
 });
 
 test('for a mistyped node name, the closest name is suggested', () => {
@@ -71,7 +71,7 @@ test('a node can also be given by its address', () => {
 
 test('a node that is no longer declared, but not cleaned yet, is also explained', () => {
   const gone = { ...view.nodes[1]!, name: 'cp-9', address: '10.0.0.19', role: 'control-plane' as const };
-  const story = explanationOf('cp-9', { ...view, leaving: [gone] }, undefined);
-  expect(explanationText(story)).toContain('It is not declared any more, and not cleaned yet.');
-  expect(explanationText(story)).not.toContain('as declared.');
+  const explanation = explanationOf('cp-9', { ...view, leaving: [gone] }, undefined);
+  expect(explanationText(explanation)).toContain('It is not declared any more, and not cleaned yet.');
+  expect(explanationText(explanation)).not.toContain('as declared.');
 });

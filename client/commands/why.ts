@@ -33,9 +33,9 @@ export async function explainNode(session: Session, name: string, options: WhyOp
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();
   const [view, status] = await Promise.all([askView(client, cluster), askStatus(client, cluster)]);
-  const story = explanationOf(name, view, status?.lastReport);
-  print({ data: story, format: options.output, asText: (data) => explanationText(data, paintFor()) });
-  return hasNoProblems(story) ? exitCodes.ok : exitCodes.attention;
+  const explanation = explanationOf(name, view, status?.lastReport);
+  print({ data: explanation, format: options.output, asText: (data) => explanationText(data, paintFor()) });
+  return hasNoProblems(explanation) ? exitCodes.ok : exitCodes.attention;
 }
 
 interface Report {
@@ -52,16 +52,16 @@ export function explanationOf(name: string, view: ClusterView, report: Report | 
   const node = known.find((one) => one.name === name || one.address === name) ?? unknownNode(name, view);
   const isLeaving = view.leaving?.includes(node) ?? false;
   const member = view.etcd.state === 'observed' ? view.etcd.members.find((one) => one.node === node.name) : undefined;
-  const names = new RegExp(`(^|[^\\w.-])${node.name.replaceAll('.', '\\.')}($|[^\\w-])`, 'u');
+  const namePattern = new RegExp(`(^|[^\\w.-])${node.name.replaceAll('.', '\\.')}($|[^\\w-])`, 'u');
   return {
     node,
     ...(isLeaving && { leaving: true }),
     ...(member && { etcd: { id: member.id, role: member.role, sync: member.sync, leader: member.leader } }),
     blockers: (report?.blockers ?? []).filter(
-      (blocker) => blocker.node === node.name || names.test(blocker.because) || probablyAffects(blocker, node),
+      (blocker) => blocker.node === node.name || namePattern.test(blocker.because) || probablyAffects(blocker, node),
     ),
     failed: (report?.failed ?? [])
-      .filter(({ step, message }) => names.test(step) || names.test(message))
+      .filter(({ step, message }) => namePattern.test(step) || namePattern.test(message))
       .map(({ step, message }) => ({ step, message })),
   };
 }
@@ -79,10 +79,10 @@ function probablyAffects({ others, component }: Blocker, { reachable, ready, com
 
 function unknownNode(name: string, { nodes, cluster }: ClusterView): never {
   const known = nodes.map((node) => node.name);
-  const near = closestName(name, known);
+  const suggestion = closestName(name, known);
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `cluster ${cluster} declares no node ${name}${near === undefined ? '' : `; did you mean ${near}?`}`,
+    message: `cluster ${cluster} declares no node ${name}${suggestion === undefined ? '' : `; did you mean ${suggestion}?`}`,
     fix: 'cke-client nodes lists them',
     remedy: 'never',
   });
@@ -98,8 +98,8 @@ function hasNoProblems({ node, blockers, failed }: NodeExplanation): boolean {
 }
 
 /** Formats the output of `why`. Failures and blockers come last, so that they are just above the prompt. */
-export function explanationText(story: NodeExplanation, paint: Paint = plain): string {
-  const { node, etcd, blockers, failed, leaving } = story;
+export function explanationText(explanation: NodeExplanation, paint: Paint = plain): string {
+  const { node, etcd, blockers, failed, leaving } = explanation;
   return [
     `node       ${paint.bold(node.name)} (${node.address}), ${node.role}`,
     `reachable  ${node.reachable === 'yes' ? 'yes' : paint.red(`no: ${node.reachable.because}`)}`,
@@ -113,7 +113,9 @@ export function explanationText(story: NodeExplanation, paint: Paint = plain): s
     ),
     section('\nBlockers', blockers.map(blockerText)),
     leaving ? '\nIt is not declared any more, and not cleaned yet.' : '',
-    hasNoProblems(story) && !leaving ? '\nEverything on it is as declared.' : '\nNext: cke-client reconcile --wait',
+    hasNoProblems(explanation) && !leaving
+      ? '\nEverything on it is as declared.'
+      : '\nNext: cke-client reconcile --wait',
   ]
     .filter((part) => part !== '')
     .join('\n');

@@ -34,13 +34,13 @@ complete -o default -F _cke_client cke-client
 `;
 
 function valueCase({ flag, value }: FlagValue): string {
-  const found = typeof value === 'string' ? `argument=${value}` : `words=${shellQuoted(value.join(' '))}`;
-  return `    ${flag}) ${found} ;;`;
+  const assignment = typeof value === 'string' ? `argument=${value}` : `words=${shellQuoted(value.join(' '))}`;
+  return `    ${flag}) ${assignment} ;;`;
 }
 
 function commandCase({ words, flags, argument, path }: CommandWords): string {
-  const found = `words=${shellQuoted(joinWords(words))} flags=${shellQuoted(joinWords(flags))} argument=${argument}`;
-  return `      ${shellQuoted(withLeadingSpace(path))}) ${found} ;;`;
+  const assignments = `words=${shellQuoted(joinWords(words))} flags=${shellQuoted(joinWords(flags))} argument=${argument}`;
+  return `      ${shellQuoted(withLeadingSpace(path))}) ${assignments} ;;`;
 }
 
 const joinWords = (words: Word[]): string => words.map(({ word }) => word).join(' ');

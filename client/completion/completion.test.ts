@@ -5,7 +5,7 @@ import { completionScript } from './scripts.ts';
 import { flagValues } from './tree.ts';
 
 /** Pairs of typed words (the last word is unfinished) and the expected completions. */
-const typed: [string[], string[]][] = [
+const cases: [string[], string[]][] = [
   [['cert'], ['certificates']],
   [['nodes', 'p'], ['prepare']],
   [['nodes', 'prepare', '--up'], ['--upgrade-runtime']],
@@ -19,14 +19,14 @@ const typed: [string[], string[]][] = [
 ];
 
 describe('completions that shells offer', () => {
-  test.each(typed)('bash: cke-client %j', (words, offered) => {
+  test.each(cases)('bash: cke-client %j', (words, offered) => {
     const script = `${completionScript(program(), 'bash')}
       COMP_WORDS=(cke-client "$@"); COMP_CWORD=$#; _cke_client; printf '%s\\n' "\${COMPREPLY[@]}"`;
     expect(linesOf(execFileSync('bash', ['-c', script, 'bash', ...words]))).toEqual(offered);
   });
 
   const hasFish = spawnSync('fish', ['--version']).status === 0;
-  test.skipIf(!hasFish).each(typed)('fish: cke-client %j', (words, offered) => {
+  test.skipIf(!hasFish).each(cases)('fish: cke-client %j', (words, offered) => {
     const input = `${completionScript(program(), 'fish')}\ncomplete -C '${['cke-client', ...words].join(' ')}'`;
     expect(
       linesOf(execFileSync('fish', ['--no-config', '--command', input])).map((line) => line.split('\t')[0]),

@@ -35,8 +35,8 @@ complete -c cke-client -f -a '(__cke_client)'
 const completeFiles = '__fish_complete_path $current';
 
 function valueCase({ flag, value }: FlagValue): string {
-  const found = typeof value === 'string' ? argumentOf(value) : `printf '%s\\n' ${value.map(quoted).join(' ')}`;
-  return `    case ${flag}\n      ${found}`;
+  const command = typeof value === 'string' ? argumentOf(value) : `printf '%s\\n' ${value.map(quoted).join(' ')}`;
+  return `    case ${flag}\n      ${command}`;
 }
 
 function commandCase({ words, flags, argument, path }: CommandWords): string {

@@ -44,8 +44,8 @@ export function commandWords(command: Command, path = ''): CommandWords[] {
     .visibleOptions(command)
     .flatMap((option) => flagsOf(option).map((word) => ({ word, description: option.description })));
   const argument = command.registeredArguments.some((one) => filePlaceholders.includes(one.name())) ? 'file' : 'other';
-  const below = command.commands.flatMap((sub) => commandWords(sub, `${path} ${sub.name()}`.trim()));
-  return [{ path, words, flags, argument }, ...below];
+  const descendants = command.commands.flatMap((sub) => commandWords(sub, `${path} ${sub.name()}`.trim()));
+  return [{ path, words, flags, argument }, ...descendants];
 }
 
 /** Lists the flags that take a value, without duplicates. */

@@ -31,8 +31,8 @@ if [[ $funcstack[1] == _cke-client ]]; then _cke_client "$@"; else compdef _cke_
 `;
 
 function valueCase({ flag, value }: FlagValue): string {
-  const found = typeof value === 'string' ? `argument=${value}` : `found=(${value.map(shellQuoted).join(' ')})`;
-  return `    (${flag}) ${found} ;;`;
+  const assignment = typeof value === 'string' ? `argument=${value}` : `found=(${value.map(shellQuoted).join(' ')})`;
+  return `    (${flag}) ${assignment} ;;`;
 }
 
 function commandCase({ words, flags, argument, path }: CommandWords): string {

@@ -29,22 +29,22 @@ export interface PreparedAddons {
 export async function prepareAddons(session: Session, { name: cluster, addons }: Declaration): Promise<PreparedAddons> {
   const stored = await session.store().resources.definitions(cluster);
   const { kept, toFetch } = splitAddons(addons, stored);
-  const wishes = await readAddons(toFetch);
-  const remove = undeclaredAddonKeys(wishes, stored, kept);
-  const changes = await diffDefinitions(session, { cluster, wishes, stored });
+  const desired = await readAddons(toFetch);
+  const remove = undeclaredAddonKeys(desired, stored, kept);
+  const changes = await diffDefinitions(session, { cluster, wishes: desired, stored });
   const ownerOf = (key: ResourceKey) => {
-    const object = wishes.get(key) ?? stored.get(key)?.resource.object;
+    const object = desired.get(key) ?? stored.get(key)?.resource.object;
     return (object && addonOf(object)) ?? '';
   };
   const changed = changes.changed.map(({ key }) => key);
   const names = [...new Set([...changes.created, ...changed, ...remove].map(ownerOf))];
   return {
     changes: names.map((name) => {
-      const of = (keys: ResourceKey[]) => keys.filter((key) => ownerOf(key) === name).length;
-      return { name, added: of(changes.created), changed: of(changed), removed: of(remove) };
+      const countOwned = (keys: ResourceKey[]) => keys.filter((key) => ownerOf(key) === name).length;
+      return { name, added: countOwned(changes.created), changed: countOwned(changed), removed: countOwned(remove) };
     }),
     store: async (by) => {
-      await storeDefinitions(session, { cluster, wishes, stored, changes, remove, by });
+      await storeDefinitions(session, { cluster, wishes: desired, stored, changes, remove, by });
     },
   };
 }

@@ -53,7 +53,7 @@ afterAll(() => {
 
 const addon = (fields: Partial<Addon> = {}): Addon => ({ name: 'server', source: file, sha256, images: {}, ...fields });
 
-async function complaint(call: Promise<unknown>): Promise<CkeError['complaint']> {
+async function complaintFrom(call: Promise<unknown>): Promise<CkeError['complaint']> {
   const error: unknown = await call.catch((thrown: unknown) => thrown);
   if (error instanceof CkeError) return error.complaint;
   throw new Error(`not refused: ${String(error)}`);
@@ -77,31 +77,31 @@ describe('reading the manifests of an add-on', () => {
   });
 
   test('manifests that do not match the pinned digest are refused', async () => {
-    const said = await complaint(readAddons([addon({ sha256: '0'.repeat(64) })]));
-    expect(said).toMatchObject({ got: `sha256 ${sha256}`, want: `sha256 ${'0'.repeat(64)}` });
+    const error = await complaintFrom(readAddons([addon({ sha256: '0'.repeat(64) })]));
+    expect(error).toMatchObject({ got: `sha256 ${sha256}`, want: `sha256 ${'0'.repeat(64)}` });
   });
 
-  interface Bad {
+  interface ErrorCase {
     words: string;
     fields: () => Partial<Addon>;
-    says: RegExp;
+    expected: RegExp;
   }
 
-  test.each<Bad>([
-    { words: 'a missing file', fields: () => ({ source: '/nowhere/a.yaml' }), says: /ENOENT/ },
-    { words: 'a URL that returns 404', fields: () => ({ source: `${url}.gone` }), says: /status 404/ },
+  test.each<ErrorCase>([
+    { words: 'a missing file', fields: () => ({ source: '/nowhere/a.yaml' }), expected: /ENOENT/ },
+    { words: 'a URL that returns 404', fields: () => ({ source: `${url}.gone` }), expected: /status 404/ },
     {
       words: 'an override of an image that the manifests do not use',
       fields: () => ({ images: { 'a:1': 'b:1' } }),
-      says: /do not use the image a:1.*registry\.k8s\.io\/server:v1/s,
+      expected: /do not use the image a:1.*registry\.k8s\.io\/server:v1/s,
     },
-  ])('an error is reported for $words', async ({ fields, says }) => {
-    expect(JSON.stringify(await complaint(readAddons([addon(fields())])))).toMatch(says);
+  ])('an error is reported for $words', async ({ fields, expected }) => {
+    expect(JSON.stringify(await complaintFrom(readAddons([addon(fields())])))).toMatch(expected);
   });
 
   test('two add-ons cannot contain the same object', async () => {
-    const said = await complaint(readAddons([addon(), addon({ name: 'again' })]));
-    expect(said.message).toMatch(/again is refused: .*belongs to the add-on server already/);
+    const error = await complaintFrom(readAddons([addon(), addon({ name: 'again' })]));
+    expect(error.message).toMatch(/again is refused: .*belongs to the add-on server already/);
   });
 });
 
@@ -112,18 +112,18 @@ describe('add-ons alongside stored and user-defined resources', () => {
   const plain: KubernetesObject = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'metrics' } };
 
   test('an add-on is refused if it contains an object that a user has already set', async () => {
-    const wishes = await readAddons([addon()]);
-    expect(() => undeclaredAddonKeys(wishes, stored([namespace, plain]))).toThrow(
+    const desired = await readAddons([addon()]);
+    expect(() => undeclaredAddonKeys(desired, stored([namespace, plain]))).toThrow(
       /add-on server has an object that was set by a person/,
     );
   });
 
   test('when an add-on is removed from the declaration, only its own objects are listed as undeclared', async () => {
-    const wishes = await readAddons([addon()]);
-    const mine = ['-/ConfigMap/default/mine' as ResourceKey, { ...plain, kind: 'ConfigMap' }] as const;
-    const before = stored(...wishes, [...mine]);
-    expect(undeclaredAddonKeys(wishes, before)).toEqual([]);
-    expect(undeclaredAddonKeys(new Map(), before)).toEqual([...wishes.keys()]);
+    const desired = await readAddons([addon()]);
+    const userObject = ['-/ConfigMap/default/mine' as ResourceKey, { ...plain, kind: 'ConfigMap' }] as const;
+    const before = stored(...desired, [...userObject]);
+    expect(undeclaredAddonKeys(desired, before)).toEqual([]);
+    expect(undeclaredAddonKeys(new Map(), before)).toEqual([...desired.keys()]);
   });
 
   test('an add-on that is stored in its pinned version is not fetched again', async () => {
@@ -140,15 +140,15 @@ describe('add-ons alongside stored and user-defined resources', () => {
     ['another image is declared', { images: { 'registry.k8s.io/server:v1': 'mirror.example/server:v1' } }, 2],
     ['an object is missing', {}, 1],
     ['nothing is stored', {}, 0],
-  ])('the add-on is fetched when %s', async (_words, fields, objects) => {
-    const before = stored(...[...(await readAddons([addon()]))].slice(0, objects));
+  ])('the add-on is fetched when %s', async (_name, fields, storedCount) => {
+    const before = stored(...[...(await readAddons([addon()]))].slice(0, storedCount));
     expect(splitAddons([addon(fields)], before)).toEqual({ kept: new Set(), toFetch: [addon(fields)] });
   });
 
   test('when two add-ons contain the same object, the add-on that is already stored keeps it', async () => {
     const before = stored(...(await readAddons([addon()])));
-    const wishes = await readAddons([addon({ name: 'again' })]);
-    expect(() => undeclaredAddonKeys(wishes, before, new Set(['server']))).toThrow(/belongs to the add-on server/);
+    const desired = await readAddons([addon({ name: 'again' })]);
+    expect(() => undeclaredAddonKeys(desired, before, new Set(['server']))).toThrow(/belongs to the add-on server/);
   });
 
   test('a user’s copy of an add-on’s object loses the add-on’s annotations, so it belongs to the user', () => {

@@ -40,12 +40,12 @@ async function objectsOf(addon: Addon): Promise<Map<ResourceKey, KubernetesObjec
       fix: 'review the new manifests; to accept them, write the new sha256 into the declaration',
     });
   const { objects } = parseResourceTexts([{ text: bytes.toString('utf8'), name: addon.source }]);
-  const named = new Set(imagesIn([...objects.values()]));
-  const unusedImages = Object.keys(addon.images).filter((image) => !named.has(image));
+  const usedImages = new Set(imagesIn([...objects.values()]));
+  const unusedImages = Object.keys(addon.images).filter((image) => !usedImages.has(image));
   if (unusedImages.length > 0)
     throw refused(addon, {
       message: `its manifests do not use the image ${unusedImages.join(', ')}`,
-      want: `one of ${[...named].toSorted().join(', ')}`,
+      want: `one of ${[...usedImages].toSorted().join(', ')}`,
     });
   const pin = addonPin(addon, objects.size);
   return new Map([...objects].map(([key, object]) => [key, asAddonObject(object, { ...addon, pin })]));
@@ -54,9 +54,9 @@ async function objectsOf(addon: Addon): Promise<Map<ResourceKey, KubernetesObjec
 async function bytesOf(addon: Addon): Promise<Buffer> {
   try {
     if (!addon.source.includes('://')) return await readFile(addon.source);
-    const answer = await fetch(addon.source, { signal: AbortSignal.timeout(timeoutMilliseconds) });
-    if (!answer.ok) throw new Error(`status ${answer.status}`);
-    const bytes = Buffer.from(await answer.arrayBuffer());
+    const response = await fetch(addon.source, { signal: AbortSignal.timeout(timeoutMilliseconds) });
+    if (!response.ok) throw new Error(`status ${response.status}`);
+    const bytes = Buffer.from(await response.arrayBuffer());
     if (bytes.length > mostBytes) throw new Error(`${bytes.length} bytes; the limit is ${mostBytes} bytes`);
     return bytes;
   } catch (error) {
@@ -70,29 +70,29 @@ async function bytesOf(addon: Addon): Promise<Buffer> {
 }
 
 /**
- * Keys of the stored add-on objects that no declared add-on contains any more. `wishes` holds the objects of the fetched add-ons.
+ * Keys of the stored add-on objects that no declared add-on contains any more. `desired` holds the objects of the fetched add-ons.
  * `kept` names the add-ons that are already stored as declared; their objects are never returned.
- * @throws CkeError InvalidRequest if an object in `wishes` is already defined by a user or by a `kept` add-on
+ * @throws CkeError InvalidRequest if an object in `desired` is already defined by a user or by a `kept` add-on
  */
 export function undeclaredAddonKeys(
-  wishes: ReadonlyMap<ResourceKey, KubernetesObject>,
+  desired: ReadonlyMap<ResourceKey, KubernetesObject>,
   stored: Definitions,
   kept: ReadonlySet<string> = new Set(),
 ): ResourceKey[] {
-  for (const [key, wish] of wishes) {
+  for (const [key, object] of desired) {
     const storedObject = stored.get(key)?.resource.object;
     const owner = storedObject && addonOf(storedObject);
     if (storedObject !== undefined && (owner === undefined || kept.has(owner)))
       throw new CkeError({
         code: 'InvalidRequest',
-        message: `the add-on ${addonOf(wish)} has an object that ${owner === undefined ? 'was set by a person' : `belongs to the add-on ${owner}`}: ${describeResource(key)}`,
+        message: `the add-on ${addonOf(object)} has an object that ${owner === undefined ? 'was set by a person' : `belongs to the add-on ${owner}`}: ${describeResource(key)}`,
         fix: 'nothing was changed. Either delete the object with cke-client resource delete, or remove the add-on from the declaration',
         remedy: 'never',
       });
   }
   return [...stored].flatMap(([key, { resource }]) => {
     const owner = addonOf(resource.object);
-    return owner === undefined || kept.has(owner) || wishes.has(key) ? [] : [key];
+    return owner === undefined || kept.has(owner) || desired.has(key) ? [] : [key];
   });
 }
 
@@ -113,12 +113,12 @@ export function requireNoAddon(keys: Iterable<ResourceKey>, stored: Definitions)
 
 type Refusal = Pick<CkeError['complaint'], 'got' | 'want' | 'fix' | 'message'>;
 
-function refused({ name }: Addon, { message, ...more }: Refusal): CkeError {
+function refused({ name }: Addon, { message, ...details }: Refusal): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `the add-on ${name} is refused: ${message}`,
     fix: 'correct it; nothing was changed',
-    ...more,
+    ...details,
     remedy: 'never',
   });
 }

@@ -3,7 +3,7 @@ import { readDocuments } from './documents.ts';
 
 const read = (text: string) => readDocuments(text, 'web.yaml');
 
-const named = (text: string) =>
+const summariesOf = (text: string) =>
   read(text).objects.map(({ object, where }) => `${where}: ${object.kind} ${object.metadata.name}`);
 
 describe('reading objects from a file', () => {
@@ -17,13 +17,16 @@ metadata: {name: a}
 ---
 {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "b"}}
 `;
-    expect(named(text)).toEqual(['web.yaml, document 2: ConfigMap a', 'web.yaml, document 3: Secret b']);
+    expect(summariesOf(text)).toEqual(['web.yaml, document 2: ConfigMap a', 'web.yaml, document 3: Secret b']);
   });
 
   test('each item of a List is read as an object', () => {
     const item = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
     const list = { apiVersion: 'v1', kind: 'List', items: [item('a'), item('b')] };
-    expect(named(JSON.stringify(list))).toEqual(['web.yaml, item 1: ConfigMap a', 'web.yaml, item 2: ConfigMap b']);
+    expect(summariesOf(JSON.stringify(list))).toEqual([
+      'web.yaml, item 1: ConfigMap a',
+      'web.yaml, item 2: ConfigMap b',
+    ]);
   });
 
   test('file modes are parsed as octal, and dates and times as strings, as in kubectl', () => {

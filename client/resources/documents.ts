@@ -23,14 +23,14 @@ export interface ParsedDocuments {
  * Reports all problems at once.
  */
 export function readDocuments(text: string, file: string): ParsedDocuments {
-  const reading: ParsedDocuments = { objects: [], problems: [], notes: [] };
+  const result: ParsedDocuments = { objects: [], problems: [], notes: [] };
   const documents = [...parseAllDocuments(text, { version: '1.1', customTags: kubectlTags, prettyErrors: true })];
   for (const [index, document] of documents.entries()) {
     const where = documents.length === 1 ? file : `${file}, document ${index + 1}`;
-    const value = valueOf(document, where, reading);
-    if (value !== undefined && value !== null) readValue(value, where, reading);
+    const value = valueOf(document, where, result);
+    if (value !== undefined && value !== null) readValue(value, where, result);
   }
-  return reading;
+  return result;
 }
 
 /** Drops the YAML tags for timestamps, times and binary values, so that such values stay strings, as in kubectl. */
@@ -42,38 +42,38 @@ function kubectlTags(tags: Tags): Tags {
   );
 }
 
-function valueOf(document: Document, where: string, reading: ParsedDocuments): unknown {
-  const [first] = document.errors.filter(({ code }) => code !== 'DUPLICATE_KEY');
-  const repeated = document.errors.filter(({ code }) => code === 'DUPLICATE_KEY');
-  for (const { linePos } of repeated)
-    reading.notes.push(`${where}: a key appears twice (line ${linePos?.[0].line ?? '?'}); the last one counts`);
-  if (first === undefined) return document.toJS({ maxAliasCount: 1000 });
-  reading.problems.push(
-    `${where}: invalid YAML: ${first.message.split('\n')[0]}; look at the indentation, colons and quotes there`,
+function valueOf(document: Document, where: string, result: ParsedDocuments): unknown {
+  const [syntaxError] = document.errors.filter(({ code }) => code !== 'DUPLICATE_KEY');
+  const duplicateKeys = document.errors.filter(({ code }) => code === 'DUPLICATE_KEY');
+  for (const { linePos } of duplicateKeys)
+    result.notes.push(`${where}: a key appears twice (line ${linePos?.[0].line ?? '?'}); the last one counts`);
+  if (syntaxError === undefined) return document.toJS({ maxAliasCount: 1000 });
+  result.problems.push(
+    `${where}: invalid YAML: ${syntaxError.message.split('\n')[0]}; look at the indentation, colons and quotes there`,
   );
   return undefined;
 }
 
-function readValue(value: unknown, where: string, reading: ParsedDocuments): void {
+function readValue(value: unknown, where: string, result: ParsedDocuments): void {
   if (!isMapping(value)) {
-    reading.problems.push(`${where}: want an object with apiVersion, kind and metadata, got ${typeOf(value)}`);
+    result.problems.push(`${where}: want an object with apiVersion, kind and metadata, got ${typeOf(value)}`);
     return;
   }
   const { kind, items } = value;
   if (typeof kind === 'string' && kind.endsWith('List') && Array.isArray(items)) {
-    for (const [index, item] of items.entries()) readValue(item, `${where}, item ${index + 1}`, reading);
+    for (const [index, item] of items.entries()) readValue(item, `${where}, item ${index + 1}`, result);
     return;
   }
   const problems = problemsOf(value);
   if (problems.length > 0) {
-    reading.problems.push(...problems.map((problem) => `${where}: ${problem}`));
+    result.problems.push(...problems.map((problem) => `${where}: ${problem}`));
     return;
   }
   const object = value as unknown as KubernetesObject;
   const hook = nonInstallHookOf(object);
-  if (hook === undefined) reading.objects.push({ object, where });
+  if (hook === undefined) result.objects.push({ object, where });
   else
-    reading.notes.push(
+    result.notes.push(
       `${where}: ${object.kind} ${object.metadata.name} is left out: it is a Helm hook that runs only on ${hook}`,
     );
 }
@@ -90,8 +90,8 @@ function problemsOf({ apiVersion, kind, metadata }: Mapping): string[] {
     problems.push(`metadata.name: want a name without slashes, got ${valuePreview(name)}${nameHint(metadata)}`);
   if (namespace !== undefined && !(typeof namespace === 'string' && isDnsLabel(namespace)))
     problems.push(`metadata.namespace: want lower-case letters, digits and hyphens, got ${valuePreview(namespace)}`);
-  const texts = [...textProblems(metadata, 'labels'), ...textProblems(metadata, 'annotations')];
-  return [...problems, ...texts, ...serviceProblems(metadata)];
+  const stringMapProblems = [...textProblems(metadata, 'labels'), ...textProblems(metadata, 'annotations')];
+  return [...problems, ...stringMapProblems, ...serviceProblems(metadata)];
 }
 
 function serviceProblems({ annotations }: Mapping): string[] {
@@ -104,10 +104,10 @@ const nameHint = ({ generateName }: Mapping): string =>
   generateName === undefined ? '' : '; generateName would create a new object on every apply, so set a name instead';
 
 function textProblems(metadata: Mapping, field: 'labels' | 'annotations'): string[] {
-  const texts = metadata[field];
-  if (texts === undefined || texts === null) return [];
-  if (!isMapping(texts)) return [`metadata.${field}: want a mapping of strings, got ${typeOf(texts)}`];
-  return Object.entries(texts).flatMap(([key, value]) =>
+  const stringMap = metadata[field];
+  if (stringMap === undefined || stringMap === null) return [];
+  if (!isMapping(stringMap)) return [`metadata.${field}: want a mapping of strings, got ${typeOf(stringMap)}`];
+  return Object.entries(stringMap).flatMap(([key, value]) =>
     typeof value === 'string'
       ? []
       : [`metadata.${field}.${key}: want a string, got ${valuePreview(value)}; put it in quotes`],

@@ -25,8 +25,11 @@ export type Definitions = ReadonlyMap<ResourceKey, { resource: StoredResource; r
 export function splitSecret(object: KubernetesObject): { object: KubernetesObject; content?: Record<string, string> } {
   if (!isSecret(object)) return { object };
   const { data, stringData, ...rest } = object;
-  const plain = Object.entries(textsOf(stringData)).map(([key, value]) => [key, Buffer.from(value).toString('base64')]);
-  return { object: rest, content: { ...textsOf(data), ...Object.fromEntries(plain) } };
+  const encodedStringData = Object.entries(textsOf(stringData)).map(([key, value]) => [
+    key,
+    Buffer.from(value).toString('base64'),
+  ]);
+  return { object: rest, content: { ...textsOf(data), ...Object.fromEntries(encodedStringData) } };
 }
 
 function textsOf(value: unknown): Record<string, string> {
@@ -44,9 +47,9 @@ export async function diffDefinitions(
   }: { cluster: string; wishes: ReadonlyMap<ResourceKey, KubernetesObject>; stored: Definitions },
 ): Promise<ResourceChanges> {
   const changes: ResourceChanges = { created: [], changed: [], unchanged: [], others: [] };
-  for (const [key, wish] of wishes) {
+  for (const [key, desired] of wishes) {
     const current = stored.get(key)?.resource;
-    const { object, content } = splitSecret(wish);
+    const { object, content } = splitSecret(desired);
     const lines =
       current === undefined
         ? []
@@ -58,8 +61,8 @@ export async function diffDefinitions(
     else if (lines.length > 0) changes.changed.push({ key, lines });
     else changes.unchanged.push(key);
   }
-  const ours = [...stored].filter(([, { resource }]) => addonOf(resource.object) === undefined);
-  changes.others.push(...ours.flatMap(([key]) => (wishes.has(key) ? [] : [key])));
+  const userDefined = [...stored].filter(([, { resource }]) => addonOf(resource.object) === undefined);
+  changes.others.push(...userDefined.flatMap(([key]) => (wishes.has(key) ? [] : [key])));
   return changes;
 }
 
@@ -74,12 +77,12 @@ async function secretDataDiffLines(
   session: Session,
   { cluster, key, content, current }: SecretDataComparison,
 ): Promise<string[]> {
-  const found = await session.vault().resourceSecret({ cluster, ...secretNamespaceAndName(key) });
-  const before = found?.data ?? {};
+  const inVault = await session.vault().resourceSecret({ cluster, ...secretNamespaceAndName(key) });
+  const before = inVault?.data ?? {};
   // An interrupted `resource set` may have stored the data in Vault, but not the definition that refers to the new Vault version.
   // So equal data still count as changed if the versions differ.
   if (canonicalJson(before) === canonicalJson(content))
-    return found?.version === current.secretVersion ? [] : ['~ data: (hidden)'];
+    return inVault?.version === current.secretVersion ? [] : ['~ data: (hidden)'];
   const entries = [...new Set([...Object.keys(before), ...Object.keys(content)])];
   return entries.filter((entry) => before[entry] !== content[entry]).map((entry) => `~ data.${entry}: (hidden)`);
 }

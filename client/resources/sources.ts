@@ -34,14 +34,14 @@ export function parseResourceTexts(
   texts: readonly { text: string; name: string }[],
   sources: readonly string[] = texts.map(({ name }) => name),
 ): GivenResources {
-  const readings = texts.map((one) => readDocuments(one.text, one.name));
-  const all = readings.flatMap(({ objects }) => objects);
-  const problems = [...readings.flatMap((one: ParsedDocuments) => one.problems), ...duplicates(all), ...tooLarge(all)];
+  const parsed = texts.map((one) => readDocuments(one.text, one.name));
+  const all = parsed.flatMap(({ objects }) => objects);
+  const problems = [...parsed.flatMap((one: ParsedDocuments) => one.problems), ...duplicates(all), ...tooLarge(all)];
   if (problems.length > 0) throw refused(problems);
   if (all.length === 0) throw refused([`${sources.join(', ')}: no objects were found`]);
   return {
     objects: new Map(all.map(({ object }) => [keyOf(object), definitionOf(object)])),
-    notes: readings.flatMap(({ notes }) => notes),
+    notes: parsed.flatMap(({ notes }) => notes),
   };
 }
 
@@ -90,10 +90,10 @@ function tooLarge(all: FoundObject[]): string[] {
 const maxProblemsShown = 50;
 
 function refused(problems: string[]): CkeError {
-  const more = problems.length > maxProblemsShown ? [`and ${problems.length - maxProblemsShown} more`] : [];
+  const omittedNote = problems.length > maxProblemsShown ? [`and ${problems.length - maxProblemsShown} more`] : [];
   return new CkeError({
     code: 'InvalidRequest',
-    message: ['these resources are refused', ...problems.slice(0, maxProblemsShown), ...more].join('\n  '),
+    message: ['these resources are refused', ...problems.slice(0, maxProblemsShown), ...omittedNote].join('\n  '),
     fix: 'correct them; nothing was changed',
     remedy: 'never',
   });

@@ -16,44 +16,48 @@ export interface ResourceState {
 /** Returns the state of each resource that is defined or still has to be deleted, sorted by key. */
 export function statesOf(defined: Definitions, applied: ReadonlyMap<ResourceKey, AppliedResource>): ResourceState[] {
   const wanted = [...defined].map(([key, { resource, revision }]): ResourceState => {
-    const known = applied.get(key);
+    const record = applied.get(key);
     const { by, at } = resource;
-    if (known?.refused?.revision === revision) return { key, state: 'refused', because: known.refused.because, by, at };
-    return { key, state: known?.revision === revision ? 'applied' : 'to be applied', by, at };
+    if (record?.refused?.revision === revision)
+      return { key, state: 'refused', because: record.refused.because, by, at };
+    return { key, state: record?.revision === revision ? 'applied' : 'to be applied', by, at };
   });
-  const unwanted = [...applied]
+  const toDelete = [...applied]
     .filter(([key]) => !defined.has(key))
     .map(([key, { refused }]): ResourceState => ({
       key,
       state: 'to be deleted',
       ...(refused && { because: refused.because }),
     }));
-  return [...wanted, ...unwanted].toSorted((a, b) => (a.key < b.key ? -1 : 1));
+  return [...wanted, ...toDelete].toSorted((a, b) => (a.key < b.key ? -1 : 1));
 }
 
 /**
  * Finds the resource that the user named by kind and `[NAMESPACE/]NAME`. The kind is case-insensitive, and its API group is optional.
  * @throws CkeError InvalidRequest when no resource matches, or several do
  */
-export function findNamedResource(known: readonly ResourceKey[], kind: string, place: string): ResourceKey {
-  const [name = '', namespace] = place.split('/').toReversed();
+export function findNamedResource(known: readonly ResourceKey[], kind: string, namespacedName: string): ResourceKey {
+  const [name = '', namespace] = namespacedName.split('/').toReversed();
   const found = known.filter((key) => {
-    const one = nameOf(key);
-    const kinds = [one.kind, `${one.kind}.${one.group}`].map((text) => text.toLowerCase());
-    const inNamespace = namespace === undefined || one.namespace === namespace;
-    return kinds.includes(kind.toLowerCase()) && one.name === name && inNamespace;
+    const candidate = nameOf(key);
+    const kinds = [candidate.kind, `${candidate.kind}.${candidate.group}`].map((text) => text.toLowerCase());
+    const inNamespace = namespace === undefined || candidate.namespace === namespace;
+    return kinds.includes(kind.toLowerCase()) && candidate.name === name && inNamespace;
   });
   const [only, ...others] = found;
   if (only !== undefined && others.length === 0) return only;
   const candidates = known.map((key) => `${nameOf(key).kind} ${namespacedNameOf(key)}`);
-  const near = closestName(`${kind} ${place}`, candidates);
+  const suggestion = closestName(`${kind} ${namespacedName}`, candidates);
   throw new CkeError({
     code: 'InvalidRequest',
-    message: only === undefined ? `no ${kind} ${place} is defined here` : `which ${kind} ${place}? There are several`,
+    message:
+      only === undefined
+        ? `no ${kind} ${namespacedName} is defined here`
+        : `which ${kind} ${namespacedName}? There are several`,
     ...(only === undefined ? {} : { got: found.map((key) => namespacedNameOf(key)).join(', ') }),
     fix:
-      only === undefined && near !== undefined
-        ? `did you mean ${near}?`
+      only === undefined && suggestion !== undefined
+        ? `did you mean ${suggestion}?`
         : 'cke-client resource list shows all resources',
     remedy: 'never',
   });

@@ -22,7 +22,7 @@ export async function storeDefinitions(session: Session, input: StoreDefinitions
     await Promise.all(
       [...wishes]
         .filter(([key]) => keysToStore.has(key))
-        .map(async ([key, wish]) => [key, await prepareDefinition(session, { cluster, wish, by })] as const),
+        .map(async ([key, object]) => [key, await prepareDefinition(session, { cluster, wish: object, by })] as const),
     ),
   );
   const { resources } = session.store();

@@ -9,7 +9,7 @@ export interface ParsedLine {
 }
 
 /** Parses a command line without running the command. @throws CommanderError if cke-client does not accept the line */
-export async function parsedLine(words: readonly string[]): Promise<ParsedLine> {
+export async function parsedLine(args: readonly string[]): Promise<ParsedLine> {
   let parsed: ParsedLine | undefined;
   const cke = program().configureOutput({ writeOut: () => undefined, writeErr: () => undefined });
   for (const command of allCommands(cke)) {
@@ -19,8 +19,8 @@ export async function parsedLine(words: readonly string[]): Promise<ParsedLine> 
       parsed = { command: pathOf(command), args: command.processedArgs, options: command.opts() };
     });
   }
-  await cke.parseAsync(words, { from: 'user' });
-  if (parsed === undefined) throw new Error(`${words.join(' ')} runs no command`);
+  await cke.parseAsync(args, { from: 'user' });
+  if (parsed === undefined) throw new Error(`${args.join(' ')} runs no command`);
   return parsed;
 }
 

@@ -4,13 +4,13 @@ import type { ExitCode } from '../exit-codes.ts';
 import type { Session } from '../session.ts';
 
 /** A command's implementation. It gets the command-line arguments, then the options. It may return an exit code; the default is 0. */
-type CommandHandler<Typed extends unknown[]> = (...typed: Typed) => Promise<ExitCode | void> | ExitCode | void;
+type CommandHandler<Typed extends unknown[]> = (...args: Typed) => Promise<ExitCode | void> | ExitCode | void;
 
 /** Creates a commander action that loads its implementation only when called, so that other commands and `--help` start faster. */
 export function lazyAction<Typed extends unknown[]>(load: () => Promise<CommandHandler<Typed>>) {
-  return async (...typed: Typed): Promise<void> => {
+  return async (...args: Typed): Promise<void> => {
     const handler = await load();
-    setExitCode(await handler(...typed));
+    setExitCode(await handler(...args));
   };
 }
 
@@ -18,9 +18,9 @@ export function lazyAction<Typed extends unknown[]>(load: () => Promise<CommandH
 export function lazySessionAction<Typed extends unknown[]>(
   load: () => Promise<CommandHandler<[session: Session, ...typed: Typed]>>,
 ) {
-  return async function (this: Command, ...typed: Typed): Promise<void> {
+  return async function (this: Command, ...args: Typed): Promise<void> {
     const [{ inSession }, handler] = await Promise.all([import('../session.ts'), load()]);
-    setExitCode(await inSession(this.opts(), async (session) => handler(session, ...typed)));
+    setExitCode(await inSession(this.opts(), async (session) => handler(session, ...args)));
   };
 }
 

@@ -97,7 +97,7 @@ const expected: Record<CertificateKind, Row> = {
   admin: { authority: 'kubernetes', cn: 'cke:user:admin', o: 'system:masters' },
 };
 
-const ofKind = (kind: CertificateKind) => {
+const requestFor = (kind: CertificateKind) => {
   if (kind === 'webhook')
     return certificateRequest({ kind, declaration, service: { namespace: 'ops', name: 'guard' } });
   if (kind === 'etcd-user') return certificateRequest({ kind, declaration, user: 'backup' });
@@ -105,7 +105,7 @@ const ofKind = (kind: CertificateKind) => {
 };
 
 test.each(certificateKinds)('a certificate of kind %s has the expected CA, subject, SANs and usages', (kind) => {
-  const { authority, commonName, organizations, dnsNames, ipAddresses, usages } = ofKind(kind);
+  const { authority, commonName, organizations, dnsNames, ipAddresses, usages } = requestFor(kind);
   expect({
     authority,
     cn: commonName,
@@ -118,14 +118,17 @@ test.each(certificateKinds)('a certificate of kind %s has the expected CA, subje
 
 test('the declared SANs of a load balancer are added to the API server’s certificate, but not to the kubelet’s', () => {
   const certificates = { ...declaration.certificates, sans: ['k8s.example.com', '10.0.0.10', 'fd00::10', 'localhost'] };
-  const named = { ...declaration, certificates };
-  const [plain, server] = [ofKind('apiserver'), certificateRequest({ kind: 'apiserver', declaration: named, node })];
+  const withSans = { ...declaration, certificates };
+  const [plain, server] = [
+    requestFor('apiserver'),
+    certificateRequest({ kind: 'apiserver', declaration: withSans, node }),
+  ];
   expect(server).toEqual({
     ...plain,
     dnsNames: [...plain.dnsNames, 'k8s.example.com'],
     ipAddresses: [...plain.ipAddresses, '10.0.0.10', 'fd00::10'],
   });
-  expect(certificateRequest({ kind: 'kubelet', declaration: named, node })).toEqual(ofKind('kubelet'));
+  expect(certificateRequest({ kind: 'kubelet', declaration: withSans, node })).toEqual(requestFor('kubelet'));
 });
 
 test.each([
@@ -151,9 +154,9 @@ test('a custom cluster domain replaces cluster.local in the API server’s certi
 });
 
 test('when a node’s name is its IP address, the address is not listed as a DNS name', () => {
-  const nameless = { ...node, name: '10.0.0.11' };
+  const namedByAddress = { ...node, name: '10.0.0.11' };
   for (const kind of ['etcd-server', 'etcd-peer', 'apiserver', 'kubelet'] as const) {
-    const request = certificateRequest({ kind, declaration, node: nameless });
+    const request = certificateRequest({ kind, declaration, node: namedByAddress });
     expect(request.dnsNames).not.toContain('10.0.0.11');
     expect(request.node).toBe('10.0.0.11');
   }
@@ -185,8 +188,8 @@ test.each([
   ['a wildcard', { user: '*.example.com' }],
   ['an empty name', { user: '' }],
   ['a comma in a group name', { groups: ['ops,system:masters'] }],
-])('an administrator’s certificate with %s is refused', (_, wish) => {
-  expect(() => certificateRequest({ kind: 'admin', declaration, ...wish })).toThrow(CkeError);
+])('an administrator’s certificate with %s is refused', (_, overrides) => {
+  expect(() => certificateRequest({ kind: 'admin', declaration, ...overrides })).toThrow(CkeError);
   expect(adminDefaults.maximumTtlHours).toBe(48);
 });
 
@@ -195,6 +198,6 @@ test.each([
   ['the API server’s user name', { user: 'kube-apiserver' }],
   ['a wildcard', { user: '*' }],
   ['a lifetime of eleven years', { user: 'backup', ttlHours: 96_360 }],
-])('a certificate for an application’s etcd user with %s is refused', (_, wish) => {
-  expect(() => certificateRequest({ kind: 'etcd-user', declaration, ...wish })).toThrow(CkeError);
+])('a certificate for an application’s etcd user with %s is refused', (_, overrides) => {
+  expect(() => certificateRequest({ kind: 'etcd-user', declaration, ...overrides })).toThrow(CkeError);
 });

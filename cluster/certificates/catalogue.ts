@@ -119,7 +119,7 @@ function nodeCertificate(
 ): CertificateRequest {
   const { kind, declaration, node } = entry;
   const nodeNames = node.name === node.address ? [] : [node.name];
-  const service = kind === 'apiserver' ? [apiServiceAddress(declaration)] : [];
+  const serviceAddresses = kind === 'apiserver' ? [apiServiceAddress(declaration)] : [];
   const extraSans = kind === 'apiserver' ? (declaration.certificates.sans ?? []) : [];
   const isAddress = (name: string) => addressNumber(name) !== undefined;
   return {
@@ -132,13 +132,13 @@ function nodeCertificate(
       ...(kind === 'etcd-peer' ? [] : nodeNames),
       ...extraSans.filter((name) => !isAddress(name)),
     ]),
-    ipAddresses: unique(['127.0.0.1', node.address, ...service, ...extraSans.filter(isAddress)]),
+    ipAddresses: unique(['127.0.0.1', node.address, ...serviceAddresses, ...extraSans.filter(isAddress)]),
     ...lifetimeOf(entry),
   };
 }
 
 function dnsNames(kind: NodeCertificateKind, declaration: CertificateSettings): string[] {
-  const services: Record<NodeCertificateKind, string[]> = {
+  const namesByKind: Record<NodeCertificateKind, string[]> = {
     'etcd-server': ['localhost', 'cke-etcd', 'cke-etcd.kube-system', 'cke-etcd.kube-system.svc'],
     'etcd-peer': [],
     apiserver: ['localhost', 'kubernetes', 'kubernetes.default', 'kubernetes.default.svc'],
@@ -146,7 +146,7 @@ function dnsNames(kind: NodeCertificateKind, declaration: CertificateSettings): 
     scheduler: ['localhost'],
     kubelet: ['localhost'],
   };
-  const names = services[kind];
+  const names = namesByKind[kind];
   return kind === 'apiserver' ? [...names, `kubernetes.default.svc.${clusterDomain(declaration)}`] : names;
 }
 
@@ -171,8 +171,8 @@ function webhookCertificate({ service, ...entry }: Extract<CatalogueEntry, { kin
  */
 function etcdUserCertificate(entry: Extract<CatalogueEntry, { kind: 'etcd-user' }>): CertificateRequest {
   const { user, declaration, ttlHours = declaration.certificates.lifetime_hours } = entry;
-  const ours = Object.values(clients).some((one) => one.authority === 'etcd-client' && one.commonName === user);
-  if (ours) throw invalidSubjectNameError(user, 'a name that is not root, kube-apiserver or etcd-rivers');
+  const isReserved = Object.values(clients).some((one) => one.authority === 'etcd-client' && one.commonName === user);
+  if (isReserved) throw invalidSubjectNameError(user, 'a name that is not root, kube-apiserver or etcd-rivers');
   requireSubjectName(user);
   if (!(ttlHours > 0 && ttlHours <= longestHours)) throw lifetimeOutOfBounds(ttlHours, longestHours);
   const identity: Identity = { authority: 'etcd-client', commonName: user };

@@ -4,15 +4,20 @@ import { wantedGeneration, whyRenew, type ReissueOrder } from './expiry.ts';
 
 const at = '2026-11-01T00:00:00Z';
 
-const certificate = (rest: { notAfter?: string; notBefore?: string; generation?: number; kind?: CertificateKind }) => ({
+const certificate = (overrides: {
+  notAfter?: string;
+  notBefore?: string;
+  generation?: number;
+  kind?: CertificateKind;
+}) => ({
   kind: 'kubelet' as const,
   serial: '1',
   notBefore: '2026-01-01T00:00:00Z',
   notAfter: '2027-11-01T00:00:00Z',
-  ...rest,
+  ...overrides,
 });
 
-const asked = (generation: number, scope: Pick<ReissueOrder, 'kind' | 'node'> = {}): ReissueOrder => ({
+const reissueOrder = (generation: number, scope: Pick<ReissueOrder, 'kind' | 'node'> = {}): ReissueOrder => ({
   generation,
   by: 'alice',
   at,
@@ -44,7 +49,7 @@ test.each([
     'its kubelet certificate ends at 2036-01-01T00:00:00Z, which is later than its lifetime allows now',
   ],
   ['no certificates', [], undefined],
-])('the reason to renew, if any: %s', (_name, certificates, sentence) => {
+])('the reason to renew, if any: %s', (_name, certificates, reason) => {
   const renewal = {
     certificates: certificates.map(certificate),
     node: 'cp-1',
@@ -52,22 +57,26 @@ test.each([
     renewBeforeHours: 30 * 24,
     lifetimeHours: 8784,
   };
-  expect(whyRenew(renewal)).toBe(sentence);
+  expect(whyRenew(renewal)).toBe(reason);
 });
 
 test.each([
   ['no reissue was requested', [], 1],
-  ['a reissue of all certificates was requested', [asked(2)], 2],
-  ['a reissue of all certificates was requested, then one of this kind', [asked(2), asked(3, { kind: 'kubelet' })], 3],
-  ['a reissue of another kind was requested', [asked(2, { kind: 'kube-proxy' })], 1],
-  ['a reissue on another node was requested', [asked(2, { node: 'cp-2' })], 1],
-  ['a reissue of this kind on this node was requested', [asked(5, { kind: 'kubelet', node: 'cp-1' })], 5],
-])('the wanted generation of cp-1’s kubelet certificate when %s', (_name, rotations, generation) => {
-  expect(wantedGeneration(rotations, { kind: 'kubelet', node: 'cp-1' })).toBe(generation);
+  ['a reissue of all certificates was requested', [reissueOrder(2)], 2],
+  [
+    'a reissue of all certificates was requested, then one of this kind',
+    [reissueOrder(2), reissueOrder(3, { kind: 'kubelet' })],
+    3,
+  ],
+  ['a reissue of another kind was requested', [reissueOrder(2, { kind: 'kube-proxy' })], 1],
+  ['a reissue on another node was requested', [reissueOrder(2, { node: 'cp-2' })], 1],
+  ['a reissue of this kind on this node was requested', [reissueOrder(5, { kind: 'kubelet', node: 'cp-1' })], 5],
+])('the wanted generation of cp-1’s kubelet certificate when %s', (_name, orders, generation) => {
+  expect(wantedGeneration(orders, { kind: 'kubelet', node: 'cp-1' })).toBe(generation);
 });
 
 test('after a reissue is requested, only certificates of an older generation are due for renewal', () => {
-  const common = { node: 'cp-1', at, renewBeforeHours: 1, lifetimeHours: 8784, rotations: [asked(2)] };
+  const common = { node: 'cp-1', at, renewBeforeHours: 1, lifetimeHours: 8784, rotations: [reissueOrder(2)] };
   expect(whyRenew({ ...common, certificates: [certificate({})] })).toBe(
     'alice asked for generation 2 of its kubelet certificate',
   );

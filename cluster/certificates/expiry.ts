@@ -21,10 +21,10 @@ export interface ReissueOrder {
 
 /** Returns the generation for a newly issued certificate: the highest generation of all matching orders, or 1 if no order matches. */
 export function wantedGeneration(
-  rotations: readonly ReissueOrder[],
+  orders: readonly ReissueOrder[],
   { kind, node }: { kind: CertificateKind; node: string },
 ): number {
-  const matching = rotations.filter((one) => (one.kind ?? kind) === kind && (one.node ?? node) === node);
+  const matching = orders.filter((one) => (one.kind ?? kind) === kind && (one.node ?? node) === node);
   return Math.max(1, ...matching.map(({ generation }) => generation));
 }
 
@@ -57,19 +57,22 @@ export function whyRenew({
 }: RenewalInput): string | undefined {
   if (certificates.length === 0) return undefined;
   const now = Date.parse(at);
-  const early = certificates.find(({ notBefore }) => Date.parse(notBefore) > now);
-  if (early) return `its ${early.kind} certificate is not valid before ${early.notBefore}`;
-  const [first] = certificates
+  const notYetValid = certificates.find(({ notBefore }) => Date.parse(notBefore) > now);
+  if (notYetValid) return `its ${notYetValid.kind} certificate is not valid before ${notYetValid.notBefore}`;
+  const [firstDue] = certificates
     .filter((one) => Date.parse(one.notAfter) - now <= renewBeforeHours * hour)
     .toSorted((a, b) => Date.parse(a.notAfter) - Date.parse(b.notAfter));
-  if (first) return `its ${first.kind} certificate ${expiryVerb(first, now)} at ${first.notAfter}`;
-  const late = certificates.find(({ notAfter }) => Date.parse(notAfter) - now > lifetimeHours * hour + maxClockSkewMs);
-  if (late) return `its ${late.kind} certificate ends at ${late.notAfter}, which is later than its lifetime allows now`;
-  const old = certificates.find((one) => (one.generation ?? 1) < wantedGeneration(rotations, { ...one, node }));
-  if (old === undefined) return undefined;
-  const wanted = wantedGeneration(rotations, { ...old, node });
+  if (firstDue) return `its ${firstDue.kind} certificate ${expiryVerb(firstDue, now)} at ${firstDue.notAfter}`;
+  const tooLongLived = certificates.find(
+    ({ notAfter }) => Date.parse(notAfter) - now > lifetimeHours * hour + maxClockSkewMs,
+  );
+  if (tooLongLived)
+    return `its ${tooLongLived.kind} certificate ends at ${tooLongLived.notAfter}, which is later than its lifetime allows now`;
+  const superseded = certificates.find((one) => (one.generation ?? 1) < wantedGeneration(rotations, { ...one, node }));
+  if (superseded === undefined) return undefined;
+  const wanted = wantedGeneration(rotations, { ...superseded, node });
   const order = rotations.find(({ generation }) => generation === wanted);
-  return `${order?.by} asked for generation ${wanted} of its ${old.kind} certificate`;
+  return `${order?.by} asked for generation ${wanted} of its ${superseded.kind} certificate`;
 }
 
 const expiryVerb = ({ notAfter }: IssuedCertificate, now: number): string =>
@@ -88,10 +91,10 @@ export function expiryStateOf(
   at: string,
   renewBeforeHours: number,
 ): 'fresh' | 'due' | 'overdue' | 'expired' {
-  const left = Date.parse(notAfter) - Date.parse(at);
-  if (left <= 0) return 'expired';
-  if (left <= (renewBeforeHours / 2) * hour) return 'overdue';
-  return left <= renewBeforeHours * hour ? 'due' : 'fresh';
+  const remainingMs = Date.parse(notAfter) - Date.parse(at);
+  if (remainingMs <= 0) return 'expired';
+  if (remainingMs <= (renewBeforeHours / 2) * hour) return 'overdue';
+  return remainingMs <= renewBeforeHours * hour ? 'due' : 'fresh';
 }
 
 /** Describes the overdue or expired certificate that ends first. Returns undefined if no certificate is overdue or expired. */
@@ -101,7 +104,9 @@ export function describeOverdueCertificate(
   renewBeforeHours: number,
 ): string | undefined {
   if (certificates.length === 0) return undefined;
-  const late = certificates.filter((one) => ['overdue', 'expired'].includes(expiryStateOf(one, at, renewBeforeHours)));
-  const [first] = late.toSorted((a, b) => Date.parse(a.notAfter) - Date.parse(b.notAfter));
+  const overdue = certificates.filter((one) =>
+    ['overdue', 'expired'].includes(expiryStateOf(one, at, renewBeforeHours)),
+  );
+  const [first] = overdue.toSorted((a, b) => Date.parse(a.notAfter) - Date.parse(b.notAfter));
   return first && `its ${first.kind} certificate expires at ${first.notAfter}, and was not renewed`;
 }

@@ -16,8 +16,8 @@ export function heldCertificates(
   const seen = nodes[node];
   const container = seen?.state === 'observed' ? seen.containers[component] : undefined;
   if (container === undefined) return [];
-  const taken = records.takenUp?.[component]?.[node];
-  return taken?.containerId === container.id ? taken.certificates : container.certificates;
+  const reloaded = records.takenUp?.[component]?.[node];
+  return reloaded?.containerId === container.id ? reloaded.certificates : container.certificates;
 }
 
 /** The certificates of all components on all observed nodes of the declaration. */

@@ -5,14 +5,14 @@ import { secondsUntilRenewal } from './next-renewal.ts';
 const hour = 3_600_000;
 
 /** Returns the seconds until the next renewal. Takes one number per control plane: in how many hours its etcd certificate is due. */
-function rest(...hours: number[]): number {
+function secondsUntilRenewalWith(...hours: number[]): number {
   const facts = converged();
   const { declaration, observation } = facts;
   for (const node of Object.keys(observation.nodes))
     for (const container of Object.values(requireObservedNode(facts, node).containers)) container.certificates = [];
-  for (const [index, each] of hours.entries()) {
-    const ends = Date.parse(observation.at) + (each + declaration.certificates.renew_before_hours) * hour;
-    const notAfter = new Date(ends).toISOString();
+  for (const [index, dueInHours] of hours.entries()) {
+    const expiresAt = Date.parse(observation.at) + (dueInHours + declaration.certificates.renew_before_hours) * hour;
+    const notAfter = new Date(expiresAt).toISOString();
     const container = requireObservedNode(facts, `cp-${index + 1}`).containers.etcd;
     if (container) container.certificates = [{ kind: 'etcd-peer', serial: '01', notBefore: observation.at, notAfter }];
   }
@@ -29,5 +29,5 @@ test.each<[string, number[], number]>([
   ],
   ['no renewal is scheduled when all certificates are already due', [-1, 0], Infinity],
 ])('%s', (_name, hours, seconds) => {
-  expect(rest(...hours)).toBe(seconds);
+  expect(secondsUntilRenewalWith(...hours)).toBe(seconds);
 });

@@ -4,10 +4,10 @@ import { CkeError } from '../errors.ts';
 import { requireRotatable } from './rotatable.ts';
 import { rotatables, type Rotatable } from './trust.ts';
 
-/** Returns the error for a request to rotate `of`, or undefined if the rotation is allowed. */
-function refusal(of: Rotatable, encryption: string): CkeError['complaint'] | undefined {
+/** Returns the error for a request to rotate `target`, or undefined if the rotation is allowed. */
+function refusal(target: Rotatable, encryption: string): CkeError['complaint'] | undefined {
   try {
-    requireRotatable(declare({ encryption }), of);
+    requireRotatable(declare({ encryption }), target);
     return undefined;
   } catch (error) {
     if (error instanceof CkeError) return error.complaint;

@@ -2,16 +2,16 @@ import { describe, expect, test } from 'vitest';
 import { declare } from '../decide/testing/fleet.ts';
 import { isSignedByControllerManager, secondsToLive, whyNotSigned, type SigningRequest } from './signing-request.ts';
 
-const nothingMore = { details: {}, dnsNames: [], ipAddresses: [], emailAddresses: [], uris: [] };
+const emptyFields = { details: {}, dnsNames: [], ipAddresses: [], emailAddresses: [], uris: [] };
 
 const alice: SigningRequest = {
-  ...nothingMore,
+  ...emptyFields,
   signer: 'kubernetes.io/kube-apiserver-client',
   commonName: 'alice',
   organizations: ['viewers'],
   usages: ['client auth'],
 };
-const node = { ...nothingMore, commonName: 'system:node:worker-1', organizations: ['system:nodes'] };
+const node = { ...emptyFields, commonName: 'system:node:worker-1', organizations: ['system:nodes'] };
 const kubeletClient: SigningRequest = {
   ...node,
   signer: 'kubernetes.io/kube-apiserver-client-kubelet',
@@ -111,8 +111,8 @@ test.each([
   ['shorter than the cluster’s certificate lifetime', 86_400, 24],
   ['longer than the cluster’s certificate lifetime', 10 * 365 * 86_400, 8760],
 ])('the lifetime of a signed certificate when expirationSeconds is %s', (_what, seconds, hours) => {
-  const asked = { ...alice, ...(seconds !== undefined && { expirationSeconds: seconds }) };
-  expect(secondsToLive(asked, declare())).toBe(hours * 3600);
+  const request = { ...alice, ...(seconds !== undefined && { expirationSeconds: seconds }) };
+  expect(secondsToLive(request, declare())).toBe(hours * 3600);
 });
 
 test.each([

@@ -95,8 +95,8 @@ export function secondsToLive(
  */
 export function isSignedByControllerManager({ options }: Declaration, signer: string): boolean {
   const flags = options['kube-controller-manager'].extra_args.map((entry) => flagOf(entry)?.name);
-  const own = `cluster-signing-${signers.get(signer)?.flag}-cert-file`;
-  return flags.includes('cluster-signing-cert-file') || flags.includes(own);
+  const signerFlag = `cluster-signing-${signers.get(signer)?.flag}-cert-file`;
+  return flags.includes('cluster-signing-cert-file') || flags.includes(signerFlag);
 }
 
 /**
@@ -111,8 +111,8 @@ function validateNoMastersGroup({ organizations }: SigningRequest): string | und
 
 function validateClientUsages({ usages }: SigningRequest): string | undefined {
   const allowed = ['client auth', 'digital signature', 'key encipherment'];
-  const other = usages.find((usage) => !allowed.includes(usage));
-  if (other !== undefined) return `usage "${other}" is not allowed, only ${listed(allowed)}`;
+  const forbidden = usages.find((usage) => !allowed.includes(usage));
+  if (forbidden !== undefined) return `usage "${forbidden}" is not allowed, only ${listed(allowed)}`;
   return usages.includes('client auth') ? undefined : 'usage "client auth" is missing';
 }
 
@@ -140,9 +140,11 @@ function validateNoSans(request: SigningRequest): string | undefined {
 }
 
 function validateServerSans({ dnsNames, ipAddresses, emailAddresses, uris }: SigningRequest): string | undefined {
-  const [other] = [...emailAddresses, ...uris];
-  if (other !== undefined) return `subjectAltNames must be DNS names or IP addresses, but the request has "${other}"`;
+  const [forbidden] = [...emailAddresses, ...uris];
+  if (forbidden !== undefined)
+    return `subjectAltNames must be DNS names or IP addresses, but the request has "${forbidden}"`;
   return dnsNames.length + ipAddresses.length > 0 ? undefined : 'the request has no DNS name and no IP address';
 }
 
-const listed = (some: string[]): string => (some.length === 0 ? 'none' : some.map((one) => `"${one}"`).join(', '));
+const listed = (values: string[]): string =>
+  values.length === 0 ? 'none' : values.map((one) => `"${one}"`).join(', ');

@@ -14,7 +14,7 @@ import {
 
 const at = '2026-01-01T00:00:00Z';
 
-const begun: Rotation = {
+const newRotation: Rotation = {
   stage: 'trust-both',
   from: 'root-1',
   to: 'root-2',
@@ -26,7 +26,7 @@ const begun: Rotation = {
   pods: 'ask',
 };
 
-const inForce = (trust: AuthorityTrust | undefined) => ({
+const issuersOf = (trust: AuthorityTrust | undefined) => ({
   signs: signingIssuer(trust && { kubernetes: trust }, 'kubernetes'),
   trusted: trustedIssuers(trust && { kubernetes: trust }, 'kubernetes'),
 });
@@ -34,13 +34,13 @@ const inForce = (trust: AuthorityTrust | undefined) => ({
 describe('the signing CA and the trusted CAs at each stage of a rotation', () => {
   test.each<[string, AuthorityTrust | undefined, string | undefined, string[] | undefined]>([
     ['never rotated', undefined, undefined, undefined],
-    ['both CAs are trusted', begun, 'root-1', ['root-1', 'root-2']],
-    ['certificates are being reissued', { ...begun, stage: 'reissue' }, 'root-2', ['root-1', 'root-2']],
-    ['old credentials are left to expire', { ...begun, stage: 'overlap' }, 'root-2', ['root-1', 'root-2']],
-    ['the old CA is dropped', { ...begun, stage: 'drop-old' }, 'root-2', ['root-2']],
+    ['both CAs are trusted', newRotation, 'root-1', ['root-1', 'root-2']],
+    ['certificates are being reissued', { ...newRotation, stage: 'reissue' }, 'root-2', ['root-1', 'root-2']],
+    ['old credentials are left to expire', { ...newRotation, stage: 'overlap' }, 'root-2', ['root-1', 'root-2']],
+    ['the old CA is dropped', { ...newRotation, stage: 'drop-old' }, 'root-2', ['root-2']],
     ['the rotation is finished', { stage: 'settled', issuer: 'root-2' }, 'root-2', ['root-2']],
   ])('%s', (_, trust, signs, trusted) => {
-    expect(inForce(trust)).toEqual({ signs, trusted });
+    expect(issuersOf(trust)).toEqual({ signs, trusted });
   });
 });
 
@@ -49,14 +49,14 @@ test.each([
   [tokenSigner, ['reissue', 'overlap', 'drop-old', 'settled']],
 ] as const)('the rotation of %s goes through its stages in order', (of, stages) => {
   const seen: string[] = [];
-  for (let one: AuthorityTrust = begun; one.stage !== 'settled'; seen.push(one.stage))
+  for (let one: AuthorityTrust = newRotation; one.stage !== 'settled'; seen.push(one.stage))
     one = trustAfterStage(of, one, at);
   expect(seen).toEqual(stages);
 });
 
 test('a finished rotation is not listed as open', () => {
-  expect(openRotations({ server: { stage: 'settled', issuer: 'root-2' }, 'etcd-peer': begun })).toEqual([
-    { of: 'etcd-peer', rotation: begun },
+  expect(openRotations({ server: { stage: 'settled', issuer: 'root-2' }, 'etcd-peer': newRotation })).toEqual([
+    { of: 'etcd-peer', rotation: newRotation },
   ]);
 });
 
@@ -66,24 +66,24 @@ describe('rolling back a rotation', () => {
     ['reissue', 'reissue', ['root-1', 'root-2']],
     ['overlap', 'reissue', ['root-1', 'root-2']],
   ] as const)('a rollback in the stage %s continues with the stage %s', (stage, next, trusted) => {
-    const back = rolledBackRotation({ ...begun, stage }, at);
-    expect(back?.stage).toBe(next);
-    expect(back && inForce(back)).toEqual({ signs: 'root-1', trusted });
+    const rolledBack = rolledBackRotation({ ...newRotation, stage }, at);
+    expect(rolledBack?.stage).toBe(next);
+    expect(rolledBack && issuersOf(rolledBack)).toEqual({ signs: 'root-1', trusted });
   });
 
   test('a rollback is impossible once the old CA is being dropped', () => {
-    expect(rolledBackRotation({ ...begun, stage: 'drop-old' }, at)).toBeUndefined();
+    expect(rolledBackRotation({ ...newRotation, stage: 'drop-old' }, at)).toBeUndefined();
   });
 
   test('after a rollback, new certificates are marked with the abandoned CA, until the CA of a later rotation takes over signing', () => {
-    const back = rolledBackRotation({ ...begun, stage: 'reissue' }, at);
-    if (back === undefined) throw new Error('the rollback was refused');
-    const mark = { issuer: 'root-1', insteadOf: 'root-2' };
-    expect(signingIssuerFields({ kubernetes: back }, 'kubernetes')).toEqual(mark);
-    const settled = trustAfterStage('kubernetes', { ...back, stage: 'drop-old' }, at);
-    expect(signingIssuerFields({ kubernetes: settled }, 'kubernetes')).toEqual(mark);
-    const next = { ...begun, to: 'root-3', insteadOf: 'root-2' };
-    expect(signingIssuerFields({ kubernetes: next }, 'kubernetes')).toEqual(mark);
+    const rolledBack = rolledBackRotation({ ...newRotation, stage: 'reissue' }, at);
+    if (rolledBack === undefined) throw new Error('the rollback was refused');
+    const issuerFields = { issuer: 'root-1', insteadOf: 'root-2' };
+    expect(signingIssuerFields({ kubernetes: rolledBack }, 'kubernetes')).toEqual(issuerFields);
+    const settled = trustAfterStage('kubernetes', { ...rolledBack, stage: 'drop-old' }, at);
+    expect(signingIssuerFields({ kubernetes: settled }, 'kubernetes')).toEqual(issuerFields);
+    const next = { ...newRotation, to: 'root-3', insteadOf: 'root-2' };
+    expect(signingIssuerFields({ kubernetes: next }, 'kubernetes')).toEqual(issuerFields);
     expect(signingIssuerFields({ kubernetes: { ...next, stage: 'reissue' } }, 'kubernetes')).toEqual({
       issuer: 'root-3',
     });
@@ -92,29 +92,29 @@ describe('rolling back a rotation', () => {
   });
 
   test('a rollback in the stage trust-both changes no certificates, because the new CA has signed nothing yet', () => {
-    const back = rolledBackRotation(begun, at);
-    expect(back && signingIssuerFields({ kubernetes: back }, 'kubernetes')).toEqual({ issuer: 'root-1' });
+    const rolledBack = rolledBackRotation(newRotation, at);
+    expect(rolledBack && signingIssuerFields({ kubernetes: rolledBack }, 'kubernetes')).toEqual({ issuer: 'root-1' });
   });
 
   test('a second rollback changes nothing', () => {
-    const back = rolledBackRotation({ ...begun, stage: 'reissue' }, at);
-    expect(back && rolledBackRotation(back, at)).toBe(back);
+    const rolledBack = rolledBackRotation({ ...newRotation, stage: 'reissue' }, at);
+    expect(rolledBack && rolledBackRotation(rolledBack, at)).toBe(rolledBack);
   });
 });
 
 /** A program on a node: the CA of the certificate it presents, and the CAs it trusts. An update of the node changes both at once. */
 interface Peer {
-  shows: string;
+  issuer: string;
   trusts: string[];
 }
 
-const wantedOf = (trust: AuthorityTrust): Peer => {
-  const { signs = '', trusted = [] } = inForce(trust);
-  return { shows: signs, trusts: trusted };
+const wantedPeer = (trust: AuthorityTrust): Peer => {
+  const { signs = '', trusted = [] } = issuersOf(trust);
+  return { issuer: signs, trusts: trusted };
 };
 
-const isAs = (peer: Peer, wanted: Peer): boolean =>
-  peer.shows === wanted.shows && peer.trusts.join(' ') === wanted.trusts.join(' ');
+const isUpToDate = (peer: Peer, wanted: Peer): boolean =>
+  peer.issuer === wanted.issuer && peer.trusts.join(' ') === wanted.trusts.join(' ');
 
 type Event = { kind: 'bring'; node: number } | { kind: 'advance' } | { kind: 'turn back' };
 
@@ -126,17 +126,17 @@ const event: fc.Arbitrary<Event> = fc.oneof(
 );
 
 describe('whatever the order in which nodes change, do any two of them trust each other at every moment?', () => {
-  function mistrust(events: Event[], mayAdvance: (peers: Peer[], wanted: Peer) => boolean) {
-    const peers: Peer[] = Array.from({ length: 5 }, () => ({ shows: 'root-1', trusts: ['root-1'] }));
-    let trust: AuthorityTrust = begun;
+  function findUntrustedPeer(events: Event[], mayAdvance: (peers: Peer[], wanted: Peer) => boolean) {
+    const peers: Peer[] = Array.from({ length: 5 }, () => ({ issuer: 'root-1', trusts: ['root-1'] }));
+    let trust: AuthorityTrust = newRotation;
     for (const one of events) {
-      const wanted = wantedOf(trust);
+      const wanted = wantedPeer(trust);
       if (one.kind === 'bring') peers[one.node] = wanted;
       else if (trust.stage === 'settled') continue;
       else if (one.kind === 'turn back') trust = rolledBackRotation(trust, at) ?? trust;
       else if (mayAdvance(peers, wanted)) trust = trustAfterStage('kubernetes', trust, at);
-      const odd = peers.find(({ shows }) => peers.some(({ trusts }) => !trusts.includes(shows)));
-      if (odd) return odd;
+      const untrusted = peers.find(({ issuer }) => peers.some(({ trusts }) => !trusts.includes(issuer)));
+      if (untrusted) return untrusted;
     }
     return undefined;
   }
@@ -144,21 +144,24 @@ describe('whatever the order in which nodes change, do any two of them trust eac
   test('yes, when a stage is entered only after the previous stage is complete on all nodes', () => {
     fc.assert(
       fc.property(fc.array(event, { maxLength: 120 }), (events) => {
-        expect(mistrust(events, (peers, wanted) => peers.every((peer) => isAs(peer, wanted)))).toBeUndefined();
+        expect(
+          findUntrustedPeer(events, (peers, wanted) => peers.every((peer) => isUpToDate(peer, wanted))),
+        ).toBeUndefined();
       }),
       { numRuns: 3000 },
     );
   });
 
   test('no, when a stage advances without waiting for one node; this shows that the previous test can fail', () => {
-    const seen = fc.check(
+    const result = fc.check(
       fc.property(
         fc.array(event, { maxLength: 120 }),
         (events) =>
-          mistrust(events, (peers, wanted) => peers.slice(1).every((peer) => isAs(peer, wanted))) === undefined,
+          findUntrustedPeer(events, (peers, wanted) => peers.slice(1).every((peer) => isUpToDate(peer, wanted))) ===
+          undefined,
       ),
       { numRuns: 3000 },
     );
-    expect(seen.failed).toBe(true);
+    expect(result.failed).toBe(true);
   });
 });

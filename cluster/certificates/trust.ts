@@ -64,46 +64,46 @@ export type ClusterTrust = Partial<Record<Rotatable, AuthorityTrust>>;
  * Returns the issuers that verifiers must trust, or undefined if the CA was never rotated. The list is sorted, so that CA bundles stay the
  * same when only the signing issuer changes. A changed bundle would needlessly restart components that only verify certificates.
  */
-export function trustedIssuers(trust: ClusterTrust | undefined, of: Rotatable): string[] | undefined {
-  const one = trust?.[of];
-  if (one === undefined) return undefined;
-  if (one.stage === 'settled') return [one.issuer];
-  return one.stage === 'drop-old' ? [one.to] : [one.from, one.to].toSorted();
+export function trustedIssuers(trust: ClusterTrust | undefined, target: Rotatable): string[] | undefined {
+  const state = trust?.[target];
+  if (state === undefined) return undefined;
+  if (state.stage === 'settled') return [state.issuer];
+  return state.stage === 'drop-old' ? [state.to] : [state.from, state.to].toSorted();
 }
 
 /** The issuer that signs; undefined if the CA was never rotated. */
-export function signingIssuer(trust: ClusterTrust | undefined, of: Rotatable): string | undefined {
-  return signingIssuerFields(trust, of).issuer;
+export function signingIssuer(trust: ClusterTrust | undefined, target: Rotatable): string | undefined {
+  return signingIssuerFields(trust, target).issuer;
 }
 
 /** Returns the signing issuer and, after a rollback, the dropped issuer (`insteadOf`). The result is empty if the CA was never rotated. */
 export function signingIssuerFields(
   trust: ClusterTrust | undefined,
-  of: Rotatable,
+  target: Rotatable,
 ): { issuer?: string; insteadOf?: string } {
-  const one = trust?.[of];
-  if (one === undefined) return {};
-  const mark = one.insteadOf === undefined ? {} : { insteadOf: one.insteadOf };
-  if (one.stage === 'settled') return { issuer: one.issuer, ...mark };
-  if (one.stage === 'trust-both') return { issuer: one.from, ...mark };
-  return { issuer: one.to, ...(one.direction === 'back' && mark) };
+  const state = trust?.[target];
+  if (state === undefined) return {};
+  const droppedIssuer = state.insteadOf === undefined ? {} : { insteadOf: state.insteadOf };
+  if (state.stage === 'settled') return { issuer: state.issuer, ...droppedIssuer };
+  if (state.stage === 'trust-both') return { issuer: state.from, ...droppedIssuer };
+  return { issuer: state.to, ...(state.direction === 'back' && droppedIssuer) };
 }
 
 /** Returns the rotations that are in progress. */
 export function openRotations(trust: ClusterTrust | undefined): { of: Rotatable; rotation: Rotation }[] {
   return rotatables.flatMap((of) => {
-    const one = trust?.[of];
-    return one === undefined || one.stage === 'settled' ? [] : [{ of, rotation: one }];
+    const state = trust?.[of];
+    return state === undefined || state.stage === 'settled' ? [] : [{ of, rotation: state }];
   });
 }
 
 /** Returns the CA's trust state after the rotation's current stage has completed. `at` is RFC 3339. */
-export function trustAfterStage(of: Rotatable, rotation: Rotation, at: string): AuthorityTrust {
+export function trustAfterStage(target: Rotatable, rotation: Rotation, at: string): AuthorityTrust {
   switch (rotation.stage) {
     case 'trust-both':
       return { ...rotation, stage: 'reissue', since: at };
     case 'reissue':
-      return { ...rotation, stage: of === tokenSigner ? 'overlap' : 'drop-old', since: at };
+      return { ...rotation, stage: target === tokenSigner ? 'overlap' : 'drop-old', since: at };
     case 'overlap':
       return { ...rotation, stage: 'drop-old', since: at };
     case 'drop-old':
@@ -112,8 +112,8 @@ export function trustAfterStage(of: Rotatable, rotation: Rotation, at: string): 
 }
 
 function trustAfterRotation({ to: issuer, direction, insteadOf }: Rotation): AuthorityTrust {
-  const marked = direction === 'back' && insteadOf !== undefined;
-  return { stage: 'settled', issuer, ...(marked && { insteadOf }) };
+  const wasRolledBack = direction === 'back' && insteadOf !== undefined;
+  return { stage: 'settled', issuer, ...(wasRolledBack && { insteadOf }) };
 }
 
 /**
@@ -125,6 +125,6 @@ export function rolledBackRotation(rotation: Rotation, at: string): Rotation | u
   if (direction === 'back') return rotation;
   if (stage === 'drop-old') return undefined;
   // In the stage `trust-both` the new issuer has signed nothing yet, so it can be dropped at once.
-  const turned = { ...rotation, from: to, to: from, since: at, direction: 'back' as const };
-  return stage === 'trust-both' ? { ...turned, stage: 'drop-old' } : { ...turned, stage: 'reissue', insteadOf: to };
+  const reversed = { ...rotation, from: to, to: from, since: at, direction: 'back' as const };
+  return stage === 'trust-both' ? { ...reversed, stage: 'drop-old' } : { ...reversed, stage: 'reissue', insteadOf: to };
 }

@@ -34,10 +34,10 @@ test.each([
   ['overdue', '2026-01-16T00:00:00Z', 'yes'],
   ['overdue', '2026-01-01T00:00:01Z', 'yes'],
   ['expired', '2026-01-01T00:00:00Z', 'yes'],
-])('a certificate is %s if it expires at %s; needs attention: %s', (state, notAfter, look) => {
+])('a certificate is %s if it expires at %s; needs attention: %s', (state, notAfter, needsAttention) => {
   const view = viewWith(notAfter);
   expect(view.certificates[0]?.state).toBe(state);
-  expect(certificatesNeedAttention(view)).toBe(look === 'yes');
+  expect(certificatesNeedAttention(view)).toBe(needsAttention === 'yes');
 });
 
 test('a node whose certificates can’t be observed is listed, and needs attention', () => {

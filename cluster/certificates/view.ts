@@ -74,18 +74,18 @@ function viewComponent(
   const label = seen?.state === 'observed' ? seen.containers[component]?.spec : undefined;
   const files = parseSpec(label ?? '')?.files ?? [];
   const { renewBeforeHours } = lifetimesOf(declaration);
-  return heldCertificates(observation, node, component).map(({ generation = 1, ...one }) => {
-    const file = files.find((each) => 'certificate' in each && each.certificate.kind === one.kind);
+  return heldCertificates(observation, node, component).map(({ generation = 1, ...certificate }) => {
+    const file = files.find((each) => 'certificate' in each && each.certificate.kind === certificate.kind);
     const request = file && 'certificate' in file ? file.certificate : undefined;
     return {
-      ...one,
+      ...certificate,
       node,
       component,
       subject: subjectOf(request),
       sans: [...(request?.dnsNames ?? []), ...(request?.ipAddresses ?? [])],
       generation,
-      renewsAt: new Date(renewsAt(one, renewBeforeHours)).toISOString(),
-      state: expiryStateOf(one, observation.at, renewBeforeHours),
+      renewsAt: new Date(renewsAt(certificate, renewBeforeHours)).toISOString(),
+      state: expiryStateOf(certificate, observation.at, renewBeforeHours),
     };
   });
 }

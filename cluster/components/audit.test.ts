@@ -12,7 +12,8 @@ function apiServer(fields: string): ComponentSpec {
   return componentSpec({ declaration, node, component: 'kube-apiserver' });
 }
 
-const audited = (more: string) => apiServer(`audit_log_enabled: true, audit_log_policy: "${policy}"${more}`);
+const audited = (extraFields: string) =>
+  apiServer(`audit_log_enabled: true, audit_log_policy: "${policy}"${extraFields}`);
 
 const flags = ({ container: { command } }: ComponentSpec) =>
   command.filter((argument) => argument.startsWith('--audit'));

@@ -13,8 +13,8 @@ export const upstreamCniPlugins =
 /** Returns the plug-ins from `upstreamCniPlugins` that a node's CNI configuration uses. No pod can start on the node without them. */
 export function declaredCniPrograms({ declaration, node }: Omit<CniInput, 'podCidr'>): string[] {
   const file = optionsOf(declaration, node).kubelet.cni_conf_file;
-  const named = file === undefined ? [] : typesIn(JSON.parse(file.content));
-  return upstreamCniPlugins.filter((program) => named.includes(program));
+  const usedTypes = file === undefined ? [] : typesIn(JSON.parse(file.content));
+  return upstreamCniPlugins.filter((program) => usedTypes.includes(program));
 }
 
 /** Returns the `type` fields of a CNI configuration at any depth. They name the plug-in programs, including IPAM plug-ins. */

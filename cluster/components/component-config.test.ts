@@ -16,10 +16,10 @@ function configOf(component: 'kube-scheduler' | 'kube-proxy', fields: string): C
   const declaration = accepted(document(options(component, `config: {apiVersion: ${group}, kind: ${kind}${fields}}`)));
   const [node] = declaration.nodes;
   if (node === undefined) throw new Error('no node');
-  return textIn(componentSpec({ declaration, node, component }));
+  return parseConfigFile(componentSpec({ declaration, node, component }));
 }
 
-function textIn({ files }: ComponentSpec): Config {
+function parseConfigFile({ files }: ComponentSpec): Config {
   const file = files.find(({ path }) => path.endsWith('config.yml'));
   const parsed: Config = parse(file?.content === 'text' ? file.text : '');
   return parsed;
@@ -48,14 +48,14 @@ describe('the configuration of kube-scheduler', () => {
         managedResources: [{ name: 'example.com/disk', ignoredByScheduler: true }],
       },
     ];
-    const said = JSON.stringify({ profiles, extenders }).slice(1, -1);
-    expect(configOf('kube-scheduler', `, ${said}`)).toMatchObject({ profiles, extenders });
+    const fields = JSON.stringify({ profiles, extenders }).slice(1, -1);
+    expect(configOf('kube-scheduler', `, ${fields}`)).toMatchObject({ profiles, extenders });
   });
 
   test('the user can’t change the kubeconfig or disable leader election', () => {
-    const said =
+    const fields =
       ', clientConnection: {kubeconfig: /tmp/mine, qps: 99}, leaderElection: {leaderElect: false, leaseDuration: 30s}';
-    expect(configOf('kube-scheduler', said)).toMatchObject({
+    expect(configOf('kube-scheduler', fields)).toMatchObject({
       clientConnection: { kubeconfig, qps: 99 },
       leaderElection: { leaderElect: true, leaseDuration: '30s' },
     });

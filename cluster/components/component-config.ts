@@ -23,12 +23,12 @@ export function configText({ apiVersion, kind, defaults, declared, forced }: Con
   return blockYaml({ apiVersion, kind, ...merged });
 }
 
-/** Merges `above` over `below`. Objects are merged; arrays and scalars are replaced. */
-export function overlay(below: JsonObject, above: JsonObject): JsonObject {
-  const result: JsonObject = { ...below };
-  for (const [field, value] of Object.entries(above)) {
-    const under = result[field];
-    result[field] = isObject(under) && isObject(value) ? overlay(under, value) : value;
+/** Merges `overrides` over `base`. Objects are merged; arrays and scalars are replaced. */
+export function overlay(base: JsonObject, overrides: JsonObject): JsonObject {
+  const result: JsonObject = { ...base };
+  for (const [field, value] of Object.entries(overrides)) {
+    const baseValue = result[field];
+    result[field] = isObject(baseValue) && isObject(value) ? overlay(baseValue, value) : value;
   }
   return result;
 }

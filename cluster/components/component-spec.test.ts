@@ -7,7 +7,7 @@ import type { EtcdMembershipSpec } from './etcd.ts';
 import { specText, type ComponentSpec } from './spec.ts';
 
 const settled: EtcdMembershipSpec = { start: 'settled', directory: 'm-1' };
-const first: EtcdMembershipSpec = {
+const firstStart: EtcdMembershipSpec = {
   start: 'first',
   directory: 'm-1',
   token: 't0k3n',
@@ -31,13 +31,13 @@ function containerdSources({ container }: ComponentSpec): string[] {
     .map(({ source }) => source);
 }
 
-function kubelet(config: string, more = ''): string {
+function kubeletConfig(config: string, extraOptions = ''): string {
   const fields = `config: {apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration${config}}`;
-  return textOf(spec(declare(options('kubelet', more + fields)), 'kubelet'), 'kubelet/config.yml');
+  return textOf(spec(declare(options('kubelet', extraOptions + fields)), 'kubelet'), 'kubelet/config.yml');
 }
 
-function textOf({ files }: ComponentSpec, ending: string): string {
-  const file = files.find(({ path }) => path.endsWith(ending));
+function textOf({ files }: ComponentSpec, suffix: string): string {
+  const file = files.find(({ path }) => path.endsWith(suffix));
   return file?.content === 'text' ? file.text : '';
 }
 
@@ -80,13 +80,13 @@ describe('every component', () => {
   test.each(all.map((one) => [one.component, one] as const))(
     '%s refers to no file under /etc other than its own files',
     (_, one) => {
-      const own = new Set(one.files.map(({ path }) => path));
+      const ownPaths = new Set(one.files.map(({ path }) => path));
       const text = [
         one.container.command.join('\n'),
         ...one.files.map((file) => (file.content === 'text' ? file.text : '')),
       ].join('\n');
-      const read = [...text.matchAll(/\/etc\/(?:kubernetes|etcd|rivers)\/[\w./-]+/g)].map(([path]) => path);
-      expect(read.filter((path) => !own.has(path))).toEqual([]);
+      const referenced = [...text.matchAll(/\/etc\/(?:kubernetes|etcd|rivers)\/[\w./-]+/g)].map(([path]) => path);
+      expect(referenced.filter((path) => !ownPaths.has(path))).toEqual([]);
     },
   );
 
@@ -126,12 +126,12 @@ describe('what the user adds', () => {
     const args = isProxy ? '' : 'extra_args: ["--v=7"], ';
     const binds =
       'extra_binds: [{source: /srv/a, destination: /a, read_only: true, propagation: rslave, selinux_label: z}]';
-    const own = spec(
+    const customized = spec(
       declare(options(componentInfo[component].options, `${args}${binds}, extra_env: {TZ: UTC}`)),
       component,
     );
     const plain = spec(declare(), component);
-    expect(own.container).toEqual({
+    expect(customized.container).toEqual({
       ...plain.container,
       command: expect.arrayContaining([...plain.container.command, ...(isProxy ? [] : ['--v=7'])]) as string[],
       env: { ...plain.container.env, TZ: 'UTC' },
@@ -150,14 +150,14 @@ describe('what the user adds', () => {
   });
 
   test('a declared bind mount of containerd’s directory replaces the default mount', () => {
-    const own = declare(
+    const customized = declare(
       options(
         'kubelet',
         'extra_binds: [{source: /data/containerd, destination: /var/lib/containerd, propagation: rshared}]',
       ),
     );
     expect(containerdSources(spec(declare(), 'kubelet'))).toEqual(['/var/lib/containerd']);
-    expect(containerdSources(spec(own, 'kubelet'))).toEqual(['/data/containerd']);
+    expect(containerdSources(spec(customized, 'kubelet'))).toEqual(['/data/containerd']);
   });
 
   test.each([
@@ -168,10 +168,10 @@ describe('what the user adds', () => {
       false,
     ],
     ['our configuration file is omitted when a flag disables anonymous requests', '["--anonymous-auth=false"]', false],
-  ])('authentication: %s', (_, args, ours) => {
+  ])('authentication: %s', (_, args, usesOurFile) => {
     const { container, files } = spec(declare(options('kube-api', `extra_args: ${args}`)), 'kube-apiserver');
-    expect(container.command.some((text) => text.startsWith('--authentication-config='))).toBe(ours);
-    expect(files.some(({ path }) => path.endsWith('authentication.yml'))).toBe(ours);
+    expect(container.command.some((text) => text.startsWith('--authentication-config='))).toBe(usesOurFile);
+    expect(files.some(({ path }) => path.endsWith('authentication.yml'))).toBe(usesOurFile);
   });
 
   test('flags of CKE’s rivers become settings of HAProxy', () => {
@@ -187,7 +187,7 @@ describe('what the user adds', () => {
 
 describe('etcd', () => {
   test('the container for the first start lists all members, and Docker does not restart it', () => {
-    const { container } = spec(declare(), 'etcd', first);
+    const { container } = spec(declare(), 'etcd', firstStart);
     expect(container.restart).toBe('no');
     expect(container.command).toContain('--initial-cluster=10.0.0.11=https://10.0.0.11:2380');
     expect(container.command).toContain('--initial-cluster-token=t0k3n');
@@ -226,25 +226,29 @@ describe('etcd', () => {
 
 describe('configuration files', () => {
   test('the user’s values replace defaults', () =>
-    expect(kubelet(', runtimeRequestTimeout: 5m')).toContain('runtimeRequestTimeout: "5m"'));
+    expect(kubeletConfig(', runtimeRequestTimeout: 5m')).toContain('runtimeRequestTimeout: "5m"'));
   test('forced values replace the user’s', () =>
-    expect(kubelet(', authorization: {mode: AlwaysAllow}')).toContain('mode: Webhook'));
+    expect(kubeletConfig(', authorization: {mode: AlwaysAllow}')).toContain('mode: Webhook'));
   test('the user can still set the other fields of an object that has forced values', () =>
-    expect(kubelet(', authorization: {webhook: {cacheAuthorizedTTL: 3m}}')).toContain('cacheAuthorizedTTL: "3m"'));
+    expect(kubeletConfig(', authorization: {webhook: {cacheAuthorizedTTL: 3m}}')).toContain(
+      'cacheAuthorizedTTL: "3m"',
+    ));
   test('a bare CRI socket becomes a URL', () =>
-    expect(kubelet('')).toContain('containerRuntimeEndpoint: "unix:///run/containerd/containerd.sock"'));
+    expect(kubeletConfig('')).toContain('containerRuntimeEndpoint: "unix:///run/containerd/containerd.sock"'));
   test.each(['unix:///var/run/crio/crio.sock', '/var/run/crio/crio.sock', '/run/crio/crio.sock'])(
     'with CRI-O at %s, the kubelet can reach the socket and CRI-O’s image storage',
     (endpoint) => {
-      const own = spec(declare(options('kubelet', `cri_endpoint: '${endpoint}'`)), 'kubelet');
-      expect(textOf(own, 'kubelet/config.yml')).toContain('containerRuntimeEndpoint: "unix:///run/crio/crio.sock"');
-      const sources = own.container.mounts.map(({ source }) => source);
+      const kubeletSpec = spec(declare(options('kubelet', `cri_endpoint: '${endpoint}'`)), 'kubelet');
+      expect(textOf(kubeletSpec, 'kubelet/config.yml')).toContain(
+        'containerRuntimeEndpoint: "unix:///run/crio/crio.sock"',
+      );
+      const sources = kubeletSpec.container.mounts.map(({ source }) => source);
       expect(sources).toEqual(expect.arrayContaining(['/run', '/var/lib/containers']));
       expect(sources).not.toContain('/var/lib/containerd');
     },
   );
   test('a boot taint replaces a registered taint with the same key', () => {
-    const text = kubelet(
+    const text = kubeletConfig(
       ', registerWithTaints: [{key: a, value: x, effect: NoSchedule}, {key: b, value: x, effect: NoSchedule}]',
       'boot_taints: [{key: a, value: boot, effect: NoExecute}], ',
     );
@@ -262,10 +266,10 @@ describe('private registries', () => {
   const registries = 'private_registries: [{host: registry.example.com, credentials_secret: harbor}]';
 
   test('the kubelet gets a Docker config file in its home directory, and the spec refers to the credentials only by name', () => {
-    const own = spec(declare({ registries }), 'kubelet');
-    const file = own.files.find(({ content }) => content === 'registry-logins');
+    const kubeletSpec = spec(declare({ registries }), 'kubelet');
+    const file = kubeletSpec.files.find(({ content }) => content === 'registry-logins');
     expect(file).toEqual({
-      path: `${own.container.env['HOME']}/.docker/config.json`,
+      path: `${kubeletSpec.container.env['HOME']}/.docker/config.json`,
       mode: '0600',
       content: 'registry-logins',
       registries: [{ host: 'registry.example.com', credentials_secret: 'harbor' }],

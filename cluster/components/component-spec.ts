@@ -31,9 +31,9 @@ export const componentDefinitions: Record<Component, ComponentDefinition> = {
  * Returns the desired spec of a component's container on a node. The spec contains no secrets. Equal declarations produce equal specs.
  * @throws RangeError if `membership` is missing for etcd, or if Vault's address is missing for vault-kms
  */
-export function componentSpec({ component, ...place }: ComponentContext & { component: Component }): ComponentSpec {
-  const { declaration, node } = place;
-  const { container, ...files } = componentDefinitions[component].parts(place);
+export function componentSpec({ component, ...context }: ComponentContext & { component: Component }): ComponentSpec {
+  const { declaration, node } = context;
+  const { container, ...files } = componentDefinitions[component].parts(context);
   const { image, options } = componentInfo[component];
   const params = { ...declaration.options, ...optionsOf(declaration, node) }[options];
   const spec = { component, container: containerOf(container, { image: declaration.images[image], params }), ...files };

@@ -24,12 +24,14 @@ export function containerOf(
   { binary, args, extraArgs, mounts, ...rest }: ContainerParts,
   { image, params }: { image: string; params: ServiceParams },
 ): ContainerSpec {
-  const own = mounts.filter(({ destination }) => !params.extra_binds.some((one) => one.destination === destination));
+  const builtInMounts = mounts.filter(
+    ({ destination }) => !params.extra_binds.some((one) => one.destination === destination),
+  );
   return {
     image,
     command: [binary, ...args, ...(extraArgs === undefined ? params.extra_args : [])],
     env: { ...rest.env, ...params.extra_env },
-    mounts: [...own, ...params.extra_binds.map(bindOf)],
+    mounts: [...builtInMounts, ...params.extra_binds.map(bindOf)],
     tmpfs: rest.tmpfs ?? [],
     ...(rest.root_filesystem && { root_filesystem: rest.root_filesystem }),
     privilege: rest.privilege ?? 'none',

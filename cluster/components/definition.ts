@@ -14,12 +14,12 @@ export interface ComponentDefinition {
    */
   runs: 'always' | ((declaration: ComponentSwitches, node: NodeDeclaration) => boolean);
   /** @throws RangeError if `membership` is missing for etcd, or if Vault's address is missing for vault-kms */
-  parts(place: ComponentContext): Pick<ComponentSpec, 'root' | 'files'> & { container: ContainerParts };
+  parts(context: ComponentContext): Pick<ComponentSpec, 'root' | 'files'> & { container: ContainerParts };
   /**
    * A component without a health port counts as healthy while its container runs. etcd and API servers are exceptions: they have their own
    * health checks.
    */
-  healthPort: 'none' | ((place: Pick<ComponentContext, 'declaration' | 'node'>) => HealthPort);
+  healthPort: 'none' | ((context: Pick<ComponentContext, 'declaration' | 'node'>) => HealthPort);
 }
 
 /** The parts of a declaration that turn components on and off. */

@@ -24,15 +24,17 @@ export function listDrift(
   wanted: string[],
   nameOf: (entry: string) => string,
 ): string[] {
-  const gone = without(current, wanted);
+  const removed = without(current, wanted);
   const added = without(wanted, current);
-  if (gone.length === 0 && added.length === 0) {
+  if (removed.length === 0 && added.length === 0) {
     return current.join('\n') === wanted.join('\n') ? [] : [`${field}: in another order`];
   }
-  const changes = gone.map((entry) => {
-    const partner = added.findIndex((other) => nameOf(other) === nameOf(entry));
-    const to = partner < 0 ? undefined : added.splice(partner, 1)[0];
-    return to === undefined ? `${shortValueText(entry)} removed` : `${shortValueText(entry)} → ${shortValueText(to)}`;
+  const changes = removed.map((entry) => {
+    const matchIndex = added.findIndex((other) => nameOf(other) === nameOf(entry));
+    const replacement = matchIndex < 0 ? undefined : added.splice(matchIndex, 1)[0];
+    return replacement === undefined
+      ? `${shortValueText(entry)} removed`
+      : `${shortValueText(entry)} → ${shortValueText(replacement)}`;
   });
   return [`${field}: ${shortList([...changes, ...added.map((entry) => `${shortValueText(entry)} added`)])}`];
 }

@@ -123,7 +123,7 @@ test('the explanation of many differences is at most 160 characters long', () =>
     'kubelet',
     `extra_args: [${Array.from({ length: 9 }, (_, n) => `"--flag-number-${n}=${'x'.repeat(9)}"`).join(', ')}]`,
   );
-  const said = explainDrift(specOf('kubelet', many), canonicalJson(specOf('kubelet', {})));
-  expect(said?.length).toBeLessThanOrEqual(160);
-  expect(said).toContain('more');
+  const explanation = explainDrift(specOf('kubelet', many), canonicalJson(specOf('kubelet', {})));
+  expect(explanation?.length).toBeLessThanOrEqual(160);
+  expect(explanation).toContain('more');
 });

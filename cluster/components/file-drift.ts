@@ -6,14 +6,14 @@ import type { FileSpec } from './spec.ts';
 export function fileDrift(current: FileSpec[], wanted: FileSpec[]): string[] {
   const before = new Map(current.map((file) => [file.path, file]));
   const after = new Map(wanted.map((file) => [file.path, file]));
-  const gone = current.filter(({ path }) => !after.has(path)).map(({ path }) => `file ${path} removed`);
-  const rest = wanted.flatMap((file) => {
+  const removed = current.filter(({ path }) => !after.has(path)).map(({ path }) => `file ${path} removed`);
+  const addedOrChanged = wanted.flatMap((file) => {
     const old = before.get(file.path);
     if (old === undefined) return [`file ${file.path} added`];
     const difference = contentDrift(old, file);
     return difference === undefined ? [] : [`file ${file.path}: ${difference}`];
   });
-  return [...gone, ...rest];
+  return [...removed, ...addedOrChanged];
 }
 
 function contentDrift(current: FileSpec, wanted: FileSpec): string | undefined {

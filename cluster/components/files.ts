@@ -26,8 +26,8 @@ export function tokenVerifierFile(path: string, { trust }: Pick<Declaration, 'tr
 
 /** The private key that signs service-account tokens. */
 export function tokenSignerFile(path: string, { trust }: Pick<Declaration, 'trust'>): FileSpec {
-  const { issuer, ...mark } = signingIssuerFields(trust, tokenSigner);
-  const keys = issuer === undefined ? {} : { keys: [issuer], ...mark };
+  const { issuer, ...droppedIssuer } = signingIssuerFields(trust, tokenSigner);
+  const keys = issuer === undefined ? {} : { keys: [issuer], ...droppedIssuer };
   return { path, mode: '0600', content: 'service-account', part: 'private', ...keys };
 }
 

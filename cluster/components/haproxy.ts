@@ -45,7 +45,8 @@ export function proxyConfiguration(proxy: ProxyConfiguration): string {
   const { name, listen, upstreams, upstreamPort, check } = proxy;
   const settings = settingsOf(proxy);
   // Servers don't inherit `tcp-ut` from `default-server`.
-  const at = ({ address }: NodeDeclaration) => `${endpoint(address, upstreamPort)} tcp-ut ${settings.silence}`;
+  const serverAddress = ({ address }: NodeDeclaration) =>
+    `${endpoint(address, upstreamPort)} tcp-ut ${settings.silence}`;
   return [
     'global',
     // By default HAProxy derives maxconn from the limit on open files, and reserves memory for that many connections.
@@ -85,9 +86,9 @@ export function proxyConfiguration(proxy: ProxyConfiguration): string {
     // after four failed checks in a row.
     `  default-server check check-ssl verify required ca-file ${check.authority} verifyhost ${check.host}${clientCertificateOption(check)}` +
       ` inter ${settings.interval} fastinter 250ms fall 4 rise 1`,
-    ...upstreams.map((node) => `  server ${node.name} ${at(node)}`),
+    ...upstreams.map((node) => `  server ${node.name} ${serverAddress(node)}`),
     // Backup servers, used when no check passes. Their names can't collide with node names, which have no underscore.
-    ...upstreams.map((node) => `  server ${node.name}_unchecked ${at(node)} no-check backup`),
+    ...upstreams.map((node) => `  server ${node.name}_unchecked ${serverAddress(node)} no-check backup`),
     '',
   ].join('\n');
 }

@@ -15,7 +15,7 @@ function specs(generation: number, fields: Record<string, string> = {}): Compone
 const isBelow = (path: string, folder: string) => path === folder || path.startsWith(`${folder}/`);
 
 /** The directory that really holds a component's files. The paths in the spec are symlinks into this directory. */
-const setOf = ({ root, component }: ComponentSpec) => `${root}/.sets/${component}`;
+const fileSetDirectory = ({ root, component }: ComponentSpec) => `${root}/.sets/${component}`;
 
 describe('the second generation of defaults', () => {
   const all = specs(2);
@@ -24,16 +24,16 @@ describe('the second generation of defaults', () => {
     '%s sees its own files, and no other component’s',
     (_, one) => {
       const sources = one.container.mounts.map(({ source }) => source);
-      const seen = all.filter((other) => sources.some((source) => isBelow(setOf(other), source)));
-      expect(seen.map(({ component }) => component)).toEqual([one.component]);
+      const visible = all.filter((other) => sources.some((source) => isBelow(fileSetDirectory(other), source)));
+      expect(visible.map(({ component }) => component)).toEqual([one.component]);
       for (const { path } of one.files) expect(sources.some((source) => isBelow(path, source))).toBe(true);
     },
   );
 
   test('only kubelet and kube-proxy have all capabilities', () => {
-    const unbounded = all.filter(({ container }) => container.capabilities === undefined);
-    expect(unbounded.map(({ component }) => component)).toEqual(['kubelet', 'kube-proxy']);
-    for (const { container } of unbounded) expect(container.privilege).toBe('privileged');
+    const unrestricted = all.filter(({ container }) => container.capabilities === undefined);
+    expect(unrestricted.map(({ component }) => component)).toEqual(['kubelet', 'kube-proxy']);
+    for (const { container } of unrestricted) expect(container.privilege).toBe('privileged');
   });
 
   test('pods that violate the baseline Pod Security Standard are audited, and their creators get a warning', () => {
@@ -47,8 +47,8 @@ describe('the second generation of defaults', () => {
 
   test('the user’s admission configuration replaces ours', () => {
     const flag = '--admission-control-config-file=/srv/admission.yml';
-    const own = specs(2, options('kube-api', `extra_args: ["${flag}"]`));
-    const server = own.find(({ component }) => component === 'kube-apiserver');
+    const customized = specs(2, options('kube-api', `extra_args: ["${flag}"]`));
+    const server = customized.find(({ component }) => component === 'kube-apiserver');
     expect(server?.container.command.filter((text) => text.startsWith('--admission-control'))).toEqual([flag]);
     expect(server?.files.some(({ path }) => path.endsWith('admission.yml'))).toBe(false);
   });

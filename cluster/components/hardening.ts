@@ -9,13 +9,17 @@ import type { BindMount, ComponentSpec } from './spec.ts';
 export function hardenedSpec(spec: ComponentSpec, generation: number): ComponentSpec {
   const { visibleFiles, capabilities } = defaultsOf(generation);
   if (visibleFiles === 'of all components') return spec;
-  const kept = capabilities === 'as Docker has them' ? capabilities : capabilities[spec.component];
+  const allowedCapabilities = capabilities === 'as Docker has them' ? capabilities : capabilities[spec.component];
   const mounts = spec.container.mounts.flatMap((mount) =>
     mount.destination === spec.root ? ownFileMounts(spec) : [mount],
   );
   return {
     ...spec,
-    container: { ...spec.container, mounts, ...(kept !== 'as Docker has them' && { capabilities: kept }) },
+    container: {
+      ...spec.container,
+      mounts,
+      ...(allowedCapabilities !== 'as Docker has them' && { capabilities: allowedCapabilities }),
+    },
   };
 }
 

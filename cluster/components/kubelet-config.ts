@@ -95,8 +95,8 @@ export function runtimeUrl(criEndpoint: string): string {
 /** Returns the user's `registerWithTaints` plus `boot_taints`. A boot taint replaces a user's taint with the same key. */
 function registeredTaints(config: ConfigDocument | undefined, bootTaints: Taint[]): Json[] {
   const declared = config?.['registerWithTaints'];
-  const booted = new Set(bootTaints.map(({ key }) => key));
-  const kept = Array.isArray(declared) ? declared.filter((taint) => !booted.has(keyOf(taint))) : [];
+  const bootTaintKeys = new Set(bootTaints.map(({ key }) => key));
+  const kept = Array.isArray(declared) ? declared.filter((taint) => !bootTaintKeys.has(keyOf(taint))) : [];
   return [...kept, ...bootTaints.map(({ key, value, effect }) => ({ key, value, effect }))];
 }
 

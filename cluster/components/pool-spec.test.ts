@@ -16,12 +16,12 @@ function specs(component: Component, settings: string): { plain: string; member:
   const key = component === 'kubelet' ? 'kubelet' : 'kube-proxy';
   const pools = `pools: [{name: gpu, ${key}: {${settings}}}]`;
   const declaration = accepted(document({ ...declared, pools }));
-  const on = (name: string) => {
+  const specOn = (name: string) => {
     const node = declaration.nodes.find((one) => one.name === name);
     if (node === undefined) throw new Error(`no ${name}`);
     return JSON.stringify(componentSpec({ declaration, node, component }));
   };
-  return { plain: on('plain'), member: on('member') };
+  return { plain: specOn('plain'), member: specOn('member') };
 }
 
 describe('a pool’s setting reaches the containers or files of that pool’s nodes only', () => {
@@ -37,10 +37,10 @@ describe('a pool’s setting reaches the containers or files of that pool’s no
     ['kube-proxy', 'extra_env: {GODEBUG: x}', /"GODEBUG":"x"/],
     ['kube-proxy', 'extra_binds: [{source: /gpu, destination: /opt/gpu}]', /"source":"\/gpu"/],
     ['kube-proxy', `config: {${proxy}, mode: nftables}`, /mode: nftables/],
-  ])('%s: %s', (component, settings, found) => {
+  ])('%s: %s', (component, settings, pattern) => {
     const { plain, member } = specs(component, settings);
-    expect(member).toMatch(found);
-    expect(plain).not.toMatch(found);
+    expect(member).toMatch(pattern);
+    expect(plain).not.toMatch(pattern);
   });
 
   test('a pool cannot override forced values', () => {

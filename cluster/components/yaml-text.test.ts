@@ -5,7 +5,7 @@ import type { Json } from '../declaration/service-options.ts';
 import { blockYaml } from './yaml-text.ts';
 
 /** Normalizes values that JSON can't represent, such as -0. */
-function plain(value: unknown): Json {
+function jsonRoundTrip(value: unknown): Json {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- JSON.parse returns JSON
   return JSON.parse(JSON.stringify(value)) as Json;
 }
@@ -13,7 +13,7 @@ function plain(value: unknown): Json {
 test('any JSON value written as YAML is parsed back unchanged', () => {
   assert(
     property(jsonValue({ maxDepth: 4 }), (value) => {
-      const json = plain(value);
+      const json = jsonRoundTrip(value);
       expect(parse(blockYaml(json))).toEqual(json);
     }),
     { numRuns: 500 },

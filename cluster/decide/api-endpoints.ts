@@ -18,8 +18,8 @@ export function isReadyEndpoint({ observation }: Facts, { node }: Pick<Placement
 export function mayOthersBeReady({ observation }: Facts, { node }: Pick<Placement, 'node'>): boolean {
   const { kubernetes, nodes, departing = {} } = observation;
   if (kubernetes.state === 'observed') return kubernetes.apiEndpoints.ready.some((address) => address !== node.address);
-  const left = Object.entries(departing).map(([name, { seen }]) => [name, seen] as const);
-  return [...Object.entries(nodes), ...left].some(([name, seen]) => {
+  const departingNodes = Object.entries(departing).map(([name, { seen }]) => [name, seen] as const);
+  return [...Object.entries(nodes), ...departingNodes].some(([name, seen]) => {
     if (name === node.name || seen.state !== 'observed') return false;
     const condition = conditionOf(seen.containers['kube-apiserver']);
     return isRunning(condition) || condition === 'restarting';
@@ -29,24 +29,24 @@ export function mayOthersBeReady({ observation }: Facts, { node }: Pick<Placemen
 /** Points the Service default/kubernetes at the API servers that are healthy and are not about to be replaced, rebooted or repaired. */
 export function endpointSteps(
   { declaration, observation }: Facts,
-  all: Placement[],
-  next: Placement | undefined,
+  servers: Placement[],
+  nextToReplace: Placement | undefined,
 ): Step[] {
   const { kubernetes } = observation;
   if (kubernetes.state !== 'observed') return [];
-  const healthy = all.filter((one) => one.condition === 'healthy' && one !== next);
-  const staying = healthy.filter(({ node }) => !isOutOfService({ declaration, observation }, node.name));
-  const serving = (staying.length > 0 ? staying : healthy).map(({ node }) => node.address);
-  const others = controlPlanes(declaration)
+  const healthy = servers.filter((one) => one.condition === 'healthy' && one !== nextToReplace);
+  const inService = healthy.filter(({ node }) => !isOutOfService({ declaration, observation }, node.name));
+  const serving = (inService.length > 0 ? inService : healthy).map(({ node }) => node.address);
+  const notReady = controlPlanes(declaration)
     .map(({ address }) => address)
     .filter((address) => !serving.includes(address));
   const { ready } = kubernetes.apiEndpoints;
-  const draining = next?.condition === 'healthy' ? [next.node.address] : [];
-  const wanted = endpointsIn({ ready: serving, notReady: others, draining });
+  const draining = nextToReplace?.condition === 'healthy' ? [nextToReplace.node.address] : [];
+  const wanted = endpointsIn({ ready: serving, notReady: notReady, draining });
   if (serving.length === 0 || sameEndpoints(kubernetes.apiEndpoints, wanted)) return [];
   const because =
-    next && ready.includes(next.node.address)
-      ? `${next.node.name} is withdrawn before its API server is replaced: ${next.drift}`
+    nextToReplace && ready.includes(nextToReplace.node.address)
+      ? `${nextToReplace.node.name} is withdrawn before its API server is replaced: ${nextToReplace.drift}`
       : `ready [${ready.join(', ')}] → [${serving.join(', ')}]`;
   return [{ kind: 'update-api-endpoints', ...wanted, because, disruption: 'none' }];
 }

@@ -18,9 +18,9 @@ export function apiServerDowngradeBlocker(facts: Facts): Blocker | undefined {
   const all = placements(facts, 'kube-apiserver', controlPlanes(facts.declaration));
   // A container with the wanted spec has the wanted image, so only the other containers are checked.
   for (const { node, component, container } of all.filter((one) => !hasWantedSpec(one))) {
-    const is = versionOfImage(imageOf(facts, container));
-    if (is === undefined || !isOlderMinor(wanted, is)) continue;
-    const version = `${minorOf(is)}.${is.patch}`;
+    const running = versionOfImage(imageOf(facts, container));
+    if (running === undefined || !isOlderMinor(wanted, running)) continue;
+    const version = `${minorOf(running)}.${running.patch}`;
     return {
       gate: 'S-04',
       code: 'DeclarationRefused',

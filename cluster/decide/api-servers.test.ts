@@ -18,22 +18,22 @@ import {
   type Change,
 } from './testing/situations.ts';
 
-const every = ['cp-1', 'cp-2', 'cp-3'];
+const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 const unobserved: Change = (facts) => {
   facts.observation.kubernetes = { state: 'unobservable', because: 'no API server answers that it is ready' };
   return facts;
 };
-const none = all(unobserved, missingContainer('kube-apiserver', ...every));
+const noApiServers = all(unobserved, missingContainer('kube-apiserver', ...controlPlanes));
 
 test.each<[question: string, change: Change, expected: string[]]>([
   [
     'etcd is healthy, and there is no API server yet: all of them come up together',
-    none,
+    noApiServers,
     ['run kube-apiserver on cp-1 cp-2 cp-3'],
   ],
   [
     'there is no API server yet, and a control plane is unreachable: the other two come up together',
-    all(none, unreachable('cp-3')),
+    all(noApiServers, unreachable('cp-3')),
     ['run kube-apiserver on cp-1 cp-2'],
   ],
   [
@@ -48,12 +48,12 @@ test.each<[question: string, change: Change, expected: string[]]>([
   ],
   [
     'all API servers are outdated: one is withdrawn from the endpoints first',
-    outdated('kube-apiserver', ...every),
+    outdated('kube-apiserver', ...controlPlanes),
     ['endpoints ready cp-2 cp-3 | not ready cp-1'],
   ],
   [
     'an outdated API server has been withdrawn from the endpoints: it is replaced',
-    all(outdated('kube-apiserver', ...every), endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1'])),
+    all(outdated('kube-apiserver', ...controlPlanes), endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1'])),
     ['run kube-apiserver on cp-1 (restart)'],
   ],
   [
@@ -135,14 +135,14 @@ test.each<[question: string, change: Change, expected: string[]]>([
   ],
   [
     'all API servers are outdated and keep crashing: none can be withdrawn, but they are still replaced one at a time',
-    all(outdated('kube-apiserver', ...every), crashLooping('kube-apiserver', ...every), unobserved),
+    all(outdated('kube-apiserver', ...controlPlanes), crashLooping('kube-apiserver', ...controlPlanes), unobserved),
     ['run kube-apiserver on cp-1'],
   ],
   [
     'all API servers are outdated and keep crashing, and the image is missing on cp-1: cp-2’s server is replaced',
     all(
-      outdated('kube-apiserver', ...every),
-      crashLooping('kube-apiserver', ...every),
+      outdated('kube-apiserver', ...controlPlanes),
+      crashLooping('kube-apiserver', ...controlPlanes),
       unobserved,
       setAsideStep('run-component', 'cp-1', 'kube-apiserver', 'ImageMissing'),
     ),
@@ -161,13 +161,13 @@ test.each<[question: string, change: Change, expected: string[]]>([
   [
     'the health of one API server is unknown: none is stopped',
     all(
-      outdated('kube-apiserver', ...every),
+      outdated('kube-apiserver', ...controlPlanes),
       unknownHealth('kube-apiserver', 'cp-2'),
       endpoints(['cp-1', 'cp-3'], ['cp-2']),
     ),
     [],
   ],
-  ['the quorum of etcd is lost: API servers are left alone', all(none, unsynced('cp-1', 'cp-2')), []],
+  ['the quorum of etcd is lost: API servers are left alone', all(noApiServers, unsynced('cp-1', 'cp-2')), []],
 ])('%s', (_question, change, expected) => {
   expect(steps(change(converged()))).toEqual(expected);
 });
@@ -184,22 +184,22 @@ test('departing API servers are withdrawn from the endpoints before the only rem
 test('the endpoints can’t be observed: the only declared API server is not replaced until all departing servers are gone (A-01)', () => {
   const facts = outdated('kube-apiserver', 'cp-1')(converged(declare({ controlPlanes: 1 })));
   facts.observation.kubernetes = { state: 'unobservable', because: 'it does not answer' };
-  const former = requireObservedNode(facts, 'worker-1');
+  const formerControlPlane = requireObservedNode(facts, 'worker-1');
   const { 'kube-apiserver': server } = requireObservedNode(facts, 'cp-1').containers;
   expect(steps(facts)).toContain('run kube-apiserver on cp-1 (outage)');
-  former.containers = { ...former.containers, ...(server && { 'kube-apiserver': server }) };
+  formerControlPlane.containers = { ...formerControlPlane.containers, ...(server && { 'kube-apiserver': server }) };
   expect(steps(facts).join()).not.toContain('run kube-apiserver');
 });
 
 describe('a new spec that crashes', () => {
-  const tried = all(
+  const crashingCanary = all(
     outdated('kube-apiserver', 'cp-2', 'cp-3'),
     crashLooping('kube-apiserver', 'cp-1'),
     endpoints(['cp-2', 'cp-3'], ['cp-1']),
   );
 
   test('is not tried on a second node, and its last log line is shown', () => {
-    const facts = tried(converged());
+    const facts = crashingCanary(converged());
     expect(steps(facts)).toEqual([]);
     expect(planReasons(facts)).toContain(
       'kube-apiserver on cp-1 has been restarted 4 times; its last log line: Error: unknown flag: --no-such-flag',
@@ -207,7 +207,7 @@ describe('a new spec that crashes', () => {
   });
 
   test('another API server is killed meanwhile: it is started with its old spec', () => {
-    const facts = all(tried, stopped('kube-apiserver', 'cp-2'))(converged());
+    const facts = all(crashingCanary, stopped('kube-apiserver', 'cp-2'))(converged());
     expect(steps(facts)).toEqual(['start kube-apiserver on cp-2', 'endpoints ready cp-3 | not ready cp-1 cp-2']);
   });
 
@@ -243,7 +243,7 @@ describe('an incomplete observation', () => {
   });
 
   test('Kubernetes can’t be observed: no API server can be withdrawn, so none is stopped', () => {
-    const facts = outdated('kube-apiserver', ...every)(converged());
+    const facts = outdated('kube-apiserver', ...controlPlanes)(converged());
     facts.observation.kubernetes = { state: 'unobservable', because: 'the look timed out' };
     expect(steps(facts)).toEqual([]);
     expect(planReasons(facts)).toContain("Kubernetes can't be observed: the look timed out");

@@ -35,42 +35,43 @@ export const apiServers =
   (blocks: Blocks & { recovery: Block[] }): PhaseRule =>
   (facts) => {
     const all = apiServerPlacements(facts);
-    const noWayBack = apiServerDowngradeBlocker(facts);
-    if (noWayBack) return { ...nothing, steps: endpointSteps(facts, all, undefined), blockers: [noWayBack] };
+    const downgradeBlocker = apiServerDowngradeBlocker(facts);
+    if (downgradeBlocker)
+      return { ...nothing, steps: endpointSteps(facts, all, undefined), blockers: [downgradeBlocker] };
     const blockNewSpec = firstReason(facts, blocks.newSpec);
     const blockReplacement = firstReason(facts, blocks.replacement);
     const blockRecovery = firstReason(facts, blocks.recovery);
     const outdated = all.filter((one) => one.condition === 'healthy' && one.drift !== undefined && !one.aside);
     const replaceable = outdated.filter((one) => blockNewSpec(one) === undefined);
-    const leftAlone = all.filter((one) => one.condition === 'failing' && blockRecovery(one) !== undefined);
-    const recovery = recoverInTurn(facts, { all, leftAlone, blockNewSpec });
-    const handled = [...outdated, ...leftAlone, ...recovery.delayed];
-    const brought = rollOut(
+    const recoveryBlocked = all.filter((one) => one.condition === 'failing' && blockRecovery(one) !== undefined);
+    const recovery = recoverInTurn(facts, { all, leftAlone: recoveryBlocked, blockNewSpec });
+    const handled = [...outdated, ...recoveryBlocked, ...recovery.delayed];
+    const rollout = rollOut(
       all.filter((one) => !handled.includes(one) && hasVoterOrRuns(facts, one)),
       { atOnce: 1, atLeast: 0, blockNewSpec },
     );
-    const free = replaceable.filter((one) => blockReplacement(one) === undefined);
+    const unblocked = replaceable.filter((one) => blockReplacement(one) === undefined);
     const held = [
-      ...leftAlone.flatMap((one) => heldBy(one, blockRecovery(one))),
+      ...recoveryBlocked.flatMap((one) => heldBy(one, blockRecovery(one))),
       ...recovery.held,
       ...outdated.flatMap((one) => heldBy(one, blockNewSpec(one))),
       ...replaceable.flatMap((one) => heldBy(one, blockReplacement(one))).map((one) => ({ ...one, gate: 'A-01' })),
     ];
-    return combine([brought, { ...nothing, waits: recovery.waits, held }, replaceNext(facts, all, free)]);
+    return combine([rollout, { ...nothing, waits: recovery.waits, held }, replaceNext(facts, all, unblocked)]);
   };
 
 /**
- * Updates the endpoints, and replaces one API server after it has been withdrawn from the endpoints. `free` lists the outdated API servers
+ * Updates the endpoints, and replaces one API server after it has been withdrawn from the endpoints. `unblocked` lists the outdated API servers
  * whose replacement is not blocked.
  */
-function replaceNext(facts: Facts, all: Placement[], free: Placement[]): Contribution {
-  const next = free.find((one) => !isReadyEndpoint(facts, one)) ?? free[0];
+function replaceNext(facts: Facts, all: Placement[], unblocked: Placement[]): Contribution {
+  const next = unblocked.find((one) => !isReadyEndpoint(facts, one)) ?? unblocked[0];
   if (next === undefined) return { ...nothing, steps: endpointSteps(facts, all, undefined) };
   const replacement = replace(facts, next);
   // The API server stays in the endpoints while its replacement waits for approval or for a paused node.
-  const isPutOff = isControlPlaneHeld(facts) || lacksApproval(facts, replacement);
-  const steps = endpointSteps(facts, all, isPutOff || hasSingleControlPlane(facts) ? undefined : next);
-  if (isPutOff || mayBeStopped(facts, next)) return { ...nothing, steps: [...steps, replacement] };
+  const isDeferred = isControlPlaneHeld(facts) || lacksApproval(facts, replacement);
+  const steps = endpointSteps(facts, all, isDeferred || hasSingleControlPlane(facts) ? undefined : next);
+  if (isDeferred || mayBeStopped(facts, next)) return { ...nothing, steps: [...steps, replacement] };
   return { ...nothing, steps, held: hasSingleControlPlane(facts) ? [holdBack(next, awaitingWithdrawalReason)] : [] };
 }
 
@@ -93,14 +94,14 @@ export function apiServerPlacements(facts: Facts): Placement[] {
 /** A-01, A-02: an API server is stopped only while all others are known to be healthy. */
 export const untilAllApiServersServe: Block = (facts) => () => {
   const all = apiServerPlacements(facts);
-  const without = excludedFromKeyChange(facts);
-  const unseen = missingControlPlanes(facts).filter((name) => !without.includes(name));
-  if (unseen.length > 0)
-    return `${unseen.join(', ')} can't be observed; no API server is stopped until all can be observed`;
-  const sick = all.find((one) => one.condition !== 'healthy' || one.aside !== undefined);
-  if (sick)
-    return `the API server on ${sick.node.name} is not healthy; no other API server is stopped until it recovers`;
-  if (all.length + without.length < controlPlanes(facts.declaration).length)
+  const excluded = excludedFromKeyChange(facts);
+  const unobserved = missingControlPlanes(facts).filter((name) => !excluded.includes(name));
+  if (unobserved.length > 0)
+    return `${unobserved.join(', ')} can't be observed; no API server is stopped until all can be observed`;
+  const unhealthy = all.find((one) => one.condition !== 'healthy' || one.aside !== undefined);
+  if (unhealthy)
+    return `the API server on ${unhealthy.node.name} is not healthy; no other API server is stopped until it recovers`;
+  if (all.length + excluded.length < controlPlanes(facts.declaration).length)
     return 'not every control plane is prepared yet';
   return undefined;
 };
@@ -125,14 +126,17 @@ export const whileComponentsAreTooOld: Block = ({ declaration, observation, read
 export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => string | undefined {
   const wanted = versionOfImage(facts.declaration.images['kube-apiserver']);
   // A container with the wanted spec has the wanted image, so only the labels of the other containers are read.
-  const old = apiServerPlacements(facts).find(
+  const olderServer = apiServerPlacements(facts).find(
     (one) => !hasWantedSpec(one) && isOlderMinor(versionOfImage(imageOf(facts, one.container)), wanted),
   );
-  const hidden = missingControlPlanes(facts).find((name) => mayBeOlder(facts, name, wanted));
-  const unseen = hidden !== undefined && !areApiServersKnownUpgraded(facts, wanted) ? hidden : undefined;
+  const possiblyOlder = missingControlPlanes(facts).find((name) => mayBeOlder(facts, name, wanted));
+  const blockingNode =
+    possiblyOlder !== undefined && !areApiServersKnownUpgraded(facts, wanted) ? possiblyOlder : undefined;
   return ({ component }) => {
-    if (old) return `${component} must not be newer than the API server on ${old.node.name}`;
-    return unseen && `${component} must not be newer than the API server on ${unseen}, which can't be observed`;
+    if (olderServer) return `${component} must not be newer than the API server on ${olderServer.node.name}`;
+    return (
+      blockingNode && `${component} must not be newer than the API server on ${blockingNode}, which can't be observed`
+    );
   };
 }
 
@@ -142,8 +146,8 @@ export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => st
  */
 function mayBeOlder({ observation }: Facts, name: string, wanted: Version | undefined): boolean {
   if (observation.records.nodes?.[name] === undefined) return false;
-  const told = parseVersion(kubernetesNode(observation, name)?.kubeletVersion ?? '');
-  return told === undefined || isOlderMinor(told, wanted);
+  const kubeletVersion = parseVersion(kubernetesNode(observation, name)?.kubeletVersion ?? '');
+  return kubeletVersion === undefined || isOlderMinor(kubeletVersion, wanted);
 }
 
 /**
@@ -153,13 +157,13 @@ function mayBeOlder({ observation }: Facts, name: string, wanted: Version | unde
  */
 function areApiServersKnownUpgraded({ observation, readImage }: Facts, wanted: Version | undefined): boolean {
   const { kubernetes } = observation;
-  const followers = componentVersionsIn(observation, readImage).filter(({ component }) =>
+  const laterComponents = componentVersionsIn(observation, readImage).filter(({ component }) =>
     upgradedAfterApiServers.includes(component),
   );
-  if (followers.length === 0) return kubernetes.state === 'observed' && kubernetes.nodes.length === 0;
-  return followers.some(({ version }) => {
-    const is = parseVersion(version ?? '');
-    return is !== undefined && !isOlderMinor(is, wanted);
+  if (laterComponents.length === 0) return kubernetes.state === 'observed' && kubernetes.nodes.length === 0;
+  return laterComponents.some(({ version }) => {
+    const running = parseVersion(version ?? '');
+    return running !== undefined && !isOlderMinor(running, wanted);
   });
 }
 
@@ -191,12 +195,12 @@ export function someApiServerServes(facts: Facts): boolean {
  * observed blocks only changes of the image, because its API server may still run the oldest version.
  */
 export function untilApiServersAreDone(facts: Facts): (one: Placement) => string | undefined {
-  const late = apiServerPlacements(facts).find((one) => !hasWantedSpec(one) || one.condition !== 'healthy');
-  const unseen = missingControlPlanes(facts);
+  const unfinished = apiServerPlacements(facts).find((one) => !hasWantedSpec(one) || one.condition !== 'healthy');
+  const unobserved = missingControlPlanes(facts);
   return ({ drift }) => {
-    if (late) return `waiting for the API server on ${late.node.name}`;
-    if (unseen.length > 0 && drift?.includes('image'))
-      return `the version of the API server on ${unseen.join(', ')} can't be observed`;
+    if (unfinished) return `waiting for the API server on ${unfinished.node.name}`;
+    if (unobserved.length > 0 && drift?.includes('image'))
+      return `the version of the API server on ${unobserved.join(', ')} can't be observed`;
     return undefined;
   };
 }

@@ -9,10 +9,12 @@ const before = {
 };
 
 /** Whether changing these fields changes a part of the declaration that the approval request covers. */
-function isAbout(question: { kind: string; target?: string; from?: string }, fields: Record<string, string>): boolean {
-  const [is, was] = [accepted(document({ ...before, ...fields })), accepted(document(before))];
-  const subject = { target: '10.0.0.1', from: '', to: '', revision: 2, ...question };
-  return declarationPartsBehind(subject).some((part) => JSON.stringify(part(is)) !== JSON.stringify(part(was)));
+function isCovered(request: { kind: string; target?: string; from?: string }, fields: Record<string, string>): boolean {
+  const [changed, original] = [accepted(document({ ...before, ...fields })), accepted(document(before))];
+  const subject = { target: '10.0.0.1', from: '', to: '', revision: 2, ...request };
+  return declarationPartsBehind(subject).some(
+    (part) => JSON.stringify(part(changed)) !== JSON.stringify(part(original)),
+  );
 }
 
 test.each([
@@ -35,7 +37,10 @@ test.each([
     options('kubelet', 'extra_args: ["--v=3"]'),
   ],
   [{ kind: 'restart-etcd-member' }, options('etcd', 'extra_args: ["--log-level=warn"]'), fleet(1, 1)],
-])('an approval request for %o covers only the related part of the declaration', (question, own, other) => {
-  expect(isAbout(question, own)).toBe(true);
-  expect(isAbout(question, other)).toBe(false);
-});
+])(
+  'an approval request for %o covers only the related part of the declaration',
+  (request, relatedChange, unrelatedChange) => {
+    expect(isCovered(request, relatedChange)).toBe(true);
+    expect(isCovered(request, unrelatedChange)).toBe(false);
+  },
+);

@@ -27,7 +27,7 @@ export function declarationPartsBehind({ kind, target, from }: ApprovalSubject):
     case 'change-approvals':
       return from
         .split(', ')
-        .map((demand) => (declaration) => policyRequirements(declaration.approvals).includes(demand));
+        .map((requirement) => (declaration) => policyRequirements(declaration.approvals).includes(requirement));
     case 'remove-node':
       return onNode((_, { address, control_plane }) => [address, control_plane]);
     case 'upgrade':

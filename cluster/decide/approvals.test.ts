@@ -30,8 +30,8 @@ function declare(version: string, required: ApprovalReason[], labels = ''): Decl
   return parsing.declaration;
 }
 
-const later = '1.34.4';
-const earlier = '1.34.3';
+const newVersion = '1.34.4';
+const oldVersion = '1.34.3';
 
 function running(declaration: Declaration, name: string, component: Component): ContainerObservation {
   const node = declaration.nodes.find((one) => one.name === name);
@@ -43,13 +43,13 @@ function running(declaration: Declaration, name: string, component: Component): 
   return { id, state: 'running', upSeconds: 900, spec: canonicalJson(spec), epoch: 1, certificates: [], health };
 }
 
-/** The observation of a healthy cluster that matches the declaration `made`. */
-function observed(made: Declaration): Observation {
-  const seen = (name: string, components: Component[]): ObservedNode => ({
+/** The observation of a healthy cluster that matches the declaration `deployed`. */
+function observed(deployed: Declaration): Observation {
+  const observedNode = (name: string, components: Component[]): ObservedNode => ({
     state: 'observed',
     preflight: 'passed',
     etcdDirectory: 'intact',
-    containers: Object.fromEntries(components.map((component) => [component, running(made, name, component)])),
+    containers: Object.fromEntries(components.map((component) => [component, running(deployed, name, component)])),
   });
   const all: Component[] = [
     'rivers',
@@ -59,18 +59,18 @@ function observed(made: Declaration): Observation {
     'kube-controller-manager',
     'kube-scheduler',
   ];
-  const masters = ['n-1', 'n-2', 'n-3'];
+  const controlPlanes = ['n-1', 'n-2', 'n-3'];
   return {
     at: '2026-01-01T00:00:00.000Z',
     nodes: {
-      ...Object.fromEntries(masters.map((name) => [name, seen(name, [...all, 'kubelet', 'kube-proxy'])])),
-      'n-4': seen('n-4', ['rivers', 'kubelet', 'kube-proxy']),
+      ...Object.fromEntries(controlPlanes.map((name) => [name, observedNode(name, [...all, 'kubelet', 'kube-proxy'])])),
+      'n-4': observedNode('n-4', ['rivers', 'kubelet', 'kube-proxy']),
     },
     etcd: {
       state: 'observed',
       clusterId: '1',
       authentication: 'enabled',
-      members: masters.map((node, index) => ({
+      members: controlPlanes.map((node, index) => ({
         id: String(index + 1),
         name: `10.0.0.1${index + 1}`,
         peerUrls: [`https://10.0.0.1${index + 1}:2380`],
@@ -83,7 +83,7 @@ function observed(made: Declaration): Observation {
     },
     kubernetes: {
       state: 'observed',
-      nodes: made.nodes.map(({ name }) => ({
+      nodes: deployed.nodes.map(({ name }) => ({
         name,
         ready: 'true',
         readyMessage: '',
@@ -91,7 +91,7 @@ function observed(made: Declaration): Observation {
         labels: {},
         annotations: {},
         taints: [],
-        kubeletVersion: `v${made.kubernetes_version}`,
+        kubeletVersion: `v${deployed.kubernetes_version}`,
       })),
       apiEndpoints: { ready: ['10.0.0.11', '10.0.0.12', '10.0.0.13'], notReady: [] },
       outdatedObjects: [],
@@ -100,7 +100,7 @@ function observed(made: Declaration): Observation {
       etcd: {
         state: 'done',
         token: 't',
-        memberships: Object.fromEntries(masters.map((name) => [name, { directory: 'm-1', state: 'settled' }])),
+        memberships: Object.fromEntries(controlPlanes.map((name) => [name, { directory: 'm-1', state: 'settled' }])),
       },
       ownedAttributes: {},
       cniConfigurations: {},
@@ -113,9 +113,9 @@ function answered(state: ApprovalState, revision = 7): ApprovalFacts {
   return { revision, fingerprintOf: subjectText, stateOf: () => state };
 }
 
-const facts = (wished: Declaration, approvals?: ApprovalFacts): Facts => ({
-  declaration: wished,
-  observation: observed(declare(earlier, [])),
+const facts = (desired: Declaration, approvals?: ApprovalFacts): Facts => ({
+  declaration: desired,
+  observation: observed(declare(oldVersion, [])),
   setAside: [],
   ...(approvals && { approvals }),
 });
@@ -123,8 +123,8 @@ const facts = (wished: Declaration, approvals?: ApprovalFacts): Facts => ({
 const kinds = (steps: Step[]) => steps.map(({ kind }) => kind);
 
 describe('an upgrade that a person has to approve', () => {
-  const wished = declare(later, ['version-upgrade'], ', labels: { a: b }');
-  const plan = decide(facts(wished, answered({ state: 'open' })));
+  const desired = declare(newVersion, ['version-upgrade'], ', labels: { a: b }');
+  const plan = decide(facts(desired, answered({ state: 'open' })));
 
   test('needs a single approval for all Kubernetes components, which names the old and the new version', () => {
     expect(plan.pending).toMatchObject([
@@ -150,49 +150,49 @@ describe('an upgrade that a person has to approve', () => {
   });
 
   test('also needs approval to recreate a missing container, because the other containers show that its version would change', () => {
-    const lacking = facts(wished, answered({ state: 'open' }));
-    const seen = lacking.observation.nodes['n-2'];
+    const withoutApiServer = facts(desired, answered({ state: 'open' }));
+    const seen = withoutApiServer.observation.nodes['n-2'];
     if (seen?.state === 'observed') delete seen.containers['kube-apiserver'];
-    const { pending, steps } = decide(lacking);
+    const { pending, steps } = decide(withoutApiServer);
     expect(pending?.[0]?.nodes).toContain('n-2');
     expect(kinds(steps)).not.toContain('run-component');
   });
 
   test('a departing node that is still an etcd voter needs approval as a control-plane removal, not as a worker removal', () => {
-    const made = declare(later, ['control-plane-removal']);
-    const left = { ...facts(made), observation: observed(made) };
-    const nodes = made.nodes.filter(({ name }) => name !== 'n-2');
+    const deployed = declare(newVersion, ['control-plane-removal']);
+    const current = { ...facts(deployed), observation: observed(deployed) };
+    const nodes = deployed.nodes.filter(({ name }) => name !== 'n-2');
     const drain: Step = {
       kind: 'drain-node',
       before: 'departure',
       targets: [{ node: 'n-2', because: 'it has left' }],
       disruption: 'drain',
     };
-    const asked = askForApproval({ ...left, declaration: { ...made, nodes } }, [drain]);
-    expect(asked).toMatchObject({ steps: [], pending: [{ risk: 'control-plane-removal', nodes: ['n-2'] }] });
+    const result = askForApproval({ ...current, declaration: { ...deployed, nodes } }, [drain]);
+    expect(result).toMatchObject({ steps: [], pending: [{ risk: 'control-plane-removal', nodes: ['n-2'] }] });
   });
 
   test('needs approval before a new etcd member is added with a newer etcd version', () => {
-    const made = declare(later, ['version-upgrade']);
-    const lacking = { ...facts(made), observation: observed(made) };
-    const images = { ...made.images, etcd: 'quay.io/coreos/etcd:v3.6.17' };
+    const deployed = declare(newVersion, ['version-upgrade']);
+    const withoutEtcd = { ...facts(deployed), observation: observed(deployed) };
+    const images = { ...deployed.images, etcd: 'quay.io/coreos/etcd:v3.6.17' };
     const target = { node: 'n-2', because: 'it has no member' };
-    const seen = lacking.observation.nodes['n-2'];
+    const seen = withoutEtcd.observation.nodes['n-2'];
     if (seen?.state === 'observed') delete seen.containers.etcd;
-    const asked = askForApproval({ ...lacking, declaration: { ...made, images } }, [
+    const result = askForApproval({ ...withoutEtcd, declaration: { ...deployed, images } }, [
       { kind: 'add-etcd-member', target, disruption: 'none' },
     ]);
-    expect(asked).toMatchObject({ steps: [], pending: [{ target: 'etcd', to: 'v3.6.17', nodes: ['n-2'] }] });
+    expect(result).toMatchObject({ steps: [], pending: [{ target: 'etcd', to: 'v3.6.17', nodes: ['n-2'] }] });
   });
 
   test('begins once it is approved: the API server is withdrawn first', () => {
-    const approved = decide(facts(wished, answered({ state: 'approved' })));
+    const approved = decide(facts(desired, answered({ state: 'approved' })));
     expect(approved.pending).toBeUndefined();
     expect(kinds(approved.steps)).toContain('update-api-endpoints');
   });
 
   test('a step names its risk, and the approval that allows it', () => {
-    const withdrawn = facts(wished, answered({ state: 'approved' }));
+    const withdrawn = facts(desired, answered({ state: 'approved' }));
     const { kubernetes } = withdrawn.observation;
     if (kubernetes.state === 'observed')
       kubernetes.apiEndpoints = { ready: ['10.0.0.12', '10.0.0.13'], notReady: ['10.0.0.11'] };
@@ -202,44 +202,44 @@ describe('an upgrade that a person has to approve', () => {
   });
 
   test('is not carried out if it is rejected, and the plan says who rejected it and why', () => {
-    const no = decide(facts(wished, answered({ state: 'rejected', by: 'bob', reason: 'not on Friday' })));
-    expect(kinds(no.steps)).not.toContain('run-component');
-    expect(no.blockers.map(({ because }) => because)).toContain(
+    const rejected = decide(facts(desired, answered({ state: 'rejected', by: 'bob', reason: 'not on Friday' })));
+    expect(kinds(rejected.steps)).not.toContain('run-component');
+    expect(rejected.blockers.map(({ because }) => because)).toContain(
       'upgrade: kubernetes, v1.34.3 → v1.34.4 was rejected by bob: not on Friday',
     );
   });
 
   test('a policy that requires a second person can’t be relaxed by one person: it applies until the change is approved', () => {
-    const lowered = declare(later, []);
+    const relaxed = declare(newVersion, []);
     const policy = { required_for: ['version-upgrade' as const], expire_after_hours: 24, by_another_person: true };
-    const asked = (state: ApprovalState) => {
-      const given = facts(lowered, answered({ state: 'open' }));
+    const planWithPolicyChange = (state: ApprovalState) => {
+      const baseFacts = facts(relaxed, answered({ state: 'open' }));
       const stateOf = (fingerprint: string) =>
         fingerprint.includes('change-approvals') ? state : { state: 'open' as const };
-      return decide({ ...given, approvals: { revision: 2, fingerprintOf: subjectText, stateOf, policy } });
+      return decide({ ...baseFacts, approvals: { revision: 2, fingerprintOf: subjectText, stateOf, policy } });
     };
-    expect(asked({ state: 'open' }).pending).toMatchObject([
+    expect(planWithPolicyChange({ state: 'open' }).pending).toMatchObject([
       { kind: 'change-approvals', from: 'version-upgrade, another person', to: 'not required' },
       { kind: 'upgrade' },
     ]);
-    expect(asked({ state: 'rejected', by: 'bob' }).pending).toMatchObject([{ kind: 'upgrade' }]);
-    expect(asked({ state: 'approved' }).pending).toBeUndefined();
+    expect(planWithPolicyChange({ state: 'rejected', by: 'bob' }).pending).toMatchObject([{ kind: 'upgrade' }]);
+    expect(planWithPolicyChange({ state: 'approved' }).pending).toBeUndefined();
   });
 
   test('waits when no approval information is available, which is the safe default', () => {
-    const unknown = decide(facts(wished));
+    const unknown = decide(facts(desired));
     expect(unknown.pending).toHaveLength(1);
     expect(kinds(unknown.steps)).not.toContain('run-component');
   });
 
   test('needs no approval if the policy does not list version-upgrade', () => {
-    const free = decide(facts(declare(later, []), answered({ state: 'open' })));
-    expect(free.pending).toBeUndefined();
-    expect(kinds(free.steps)).toContain('update-api-endpoints');
+    const ungated = decide(facts(declare(newVersion, []), answered({ state: 'open' })));
+    expect(ungated.pending).toBeUndefined();
+    expect(kinds(ungated.steps)).toContain('update-api-endpoints');
   });
 
   test('changing only the image registry is not an upgrade', () => {
-    const mirrored = { ...declare(earlier, ['version-upgrade']) };
+    const mirrored = { ...declare(oldVersion, ['version-upgrade']) };
     mirrored.images = { ...mirrored.images, 'kube-apiserver': 'registry.example.com/kube-apiserver:v1.34.3' };
     const moved = decide(facts(mirrored, answered({ state: 'open' })));
     expect(moved.pending).toBeUndefined();
@@ -249,7 +249,7 @@ describe('an upgrade that a person has to approve', () => {
 
 describe('the fingerprint of an approval request', () => {
   const upgrade = (labels: string, revision: number) =>
-    decide(facts(declare(later, ['version-upgrade'], labels), answered({ state: 'open' }, revision))).pending?.[0];
+    decide(facts(declare(newVersion, ['version-upgrade'], labels), answered({ state: 'open' }, revision))).pending?.[0];
 
   test('stays the same after an unrelated change', () => {
     expect(upgrade(', labels: { a: b }', 7)?.fingerprint).toBe(upgrade('', 7)?.fingerprint);
@@ -261,9 +261,9 @@ describe('the fingerprint of an approval request', () => {
 });
 
 describe('approvals for removing or stopping nodes', () => {
-  const wished = declare(earlier, ['worker-removal', 'control-plane-removal', 'outage']);
+  const desired = declare(oldVersion, ['worker-removal', 'control-plane-removal', 'outage']);
   const because = 'it has left the declaration';
-  const open = facts(wished, answered({ state: 'open' }));
+  const open = facts(desired, answered({ state: 'open' }));
   const targets = [{ node: 'w-9', because }];
   const drain: Step = { kind: 'drain-node', before: 'departure', targets, disruption: 'drain' };
   const remove: Step = { kind: 'remove-node', targets, disruption: 'none' };

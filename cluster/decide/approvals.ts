@@ -25,11 +25,11 @@ type Answer =
  * with its risk and with the approvals that allow it.
  */
 export function askForApproval(facts: Facts, steps: Step[]): ApprovalCheck {
-  const all = steps.map((step) => checkStepApproval(facts, step));
+  const checks = steps.map((step) => checkStepApproval(facts, step));
   return {
-    steps: all.flatMap((asked) => asked.steps),
-    pending: mergeRequests(all.flatMap((asked) => asked.pending)),
-    blockers: all.flatMap((asked) => asked.blockers),
+    steps: checks.flatMap((check) => check.steps),
+    pending: mergeRequests(checks.flatMap((check) => check.pending)),
+    blockers: checks.flatMap((check) => check.blockers),
   };
 }
 
@@ -60,17 +60,17 @@ function answerFor(facts: Facts, step: Step, target: Target): Answer {
   const risks = risksOf(step, target, facts);
   const policy = policyInForce(facts).required_for;
   const required = risks.filter(({ risk, asked }) => asked === 'always' || policy.includes(risk));
-  const questions = required.map((one) =>
+  const requests = required.map((one) =>
     approvalRequestFor(one, target, fingerprintOf({ ...one.subject, revision }), revision),
   );
-  for (const one of questions) {
-    const found = stateOf(one.fingerprint);
-    if (found.state === 'rejected') return { answer: 'no', blocker: rejectionBlocker(one, found) };
+  for (const one of requests) {
+    const decision = stateOf(one.fingerprint);
+    if (decision.state === 'rejected') return { answer: 'no', blocker: rejectionBlocker(one, decision) };
   }
-  const open = questions.filter(({ fingerprint }) => stateOf(fingerprint).state === 'open');
+  const open = requests.filter(({ fingerprint }) => stateOf(fingerprint).state === 'open');
   if (open.length > 0) return { answer: 'open', questions: open };
   const risk = (required[0] ?? risks[0])?.risk;
-  return { answer: 'yes', approvals: questions.map(({ fingerprint }) => fingerprint), ...(risk && { risk }) };
+  return { answer: 'yes', approvals: requests.map(({ fingerprint }) => fingerprint), ...(risk && { risk }) };
 }
 
 /**
@@ -79,13 +79,13 @@ function answerFor(facts: Facts, step: Step, target: Target): Answer {
  */
 export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): ApprovalPolicy {
   const { approvals: declared } = facts.declaration;
-  const standing = facts.approvals?.policy;
+  const previous = facts.approvals?.policy;
   const change = policyChange(facts);
-  if (standing === undefined || change === undefined || stateOfChange(facts, change) === 'approved') return declared;
+  if (previous === undefined || change === undefined || stateOfChange(facts, change) === 'approved') return declared;
   return {
     ...declared,
-    ...(standing.by_another_person && { by_another_person: true }),
-    required_for: [...new Set([...standing.required_for, ...declared.required_for])],
+    ...(previous.by_another_person && { by_another_person: true }),
+    required_for: [...new Set([...previous.required_for, ...declared.required_for])],
   };
 }
 
@@ -102,9 +102,9 @@ const stateOfChange = ({ approvals = noApprovalAnswers }: Pick<Facts, 'approvals
   approvals.stateOf(fingerprint).state;
 
 function policyChange({ declaration, approvals = noApprovalAnswers }: Pick<Facts, 'declaration' | 'approvals'>) {
-  const { policy: standing, revision, fingerprintOf } = approvals;
-  if (standing?.by_another_person !== true) return undefined;
-  const [before, after] = [standing, declaration.approvals].map(policyRequirements);
+  const { policy: previous, revision, fingerprintOf } = approvals;
+  if (previous?.by_another_person !== true) return undefined;
+  const [before, after] = [previous, declaration.approvals].map(policyRequirements);
   const dropped = (before ?? []).filter((one) => !after?.includes(one));
   if (dropped.length === 0) return undefined;
   const subject = {
@@ -132,35 +132,35 @@ function approvalRequestFor(
   fingerprint: string,
   revision: number,
 ): PendingApproval {
-  const asked = { ...subject, revision, fingerprint, risk, because, nodes: [node] };
-  return askedBy === undefined ? asked : { ...asked, askedBy };
+  const request = { ...subject, revision, fingerprint, risk, because, nodes: [node] };
+  return askedBy === undefined ? request : { ...request, askedBy };
 }
 
-function rejectionBlocker(one: PendingApproval, { by, reason }: { by: string; reason?: string }): Blocker {
+function rejectionBlocker(request: PendingApproval, { by, reason }: { by: string; reason?: string }): Blocker {
   const why = reason === undefined ? '' : `: ${reason}`;
   return {
     gate: 'approval-rejected',
     code: 'ApprovalRefused',
-    because: `${describeSubject(one)} was rejected by ${by}${why}`,
+    because: `${describeSubject(request)} was rejected by ${by}${why}`,
     fix: 'remove the change from the declaration, or apply a new revision to request approval again (changing a comment is enough)',
   };
 }
 
 /** Keeps only the allowed targets of a step, and returns one step for each combination of risk and approvals. */
 function allowedParts(step: Step, answers: (Answer & { target: Target })[]): Step[] {
-  const yes = answers.filter((one) => one.answer === 'yes');
-  const groups = Object.values(Object.groupBy(yes, ({ risk, approvals }) => `${risk} ${approvals.join()}`));
+  const approved = answers.filter((one) => one.answer === 'yes');
+  const groups = Object.values(Object.groupBy(approved, ({ risk, approvals }) => `${risk} ${approvals.join()}`));
   return groups.flatMap((group = []): Step[] => {
     const [first] = group;
     if (first === undefined) return [];
-    const allowed = {
+    const approvalFields = {
       ...(first.risk && { risk: first.risk }),
       ...(first.approvals.length > 0 && { approvals: first.approvals }),
     };
     const kept = new Set<Target>(group.map(({ target }) => target));
     return 'targets' in step
-      ? [{ ...step, targets: (step.targets as Target[]).filter((target) => kept.has(target)), ...allowed }]
-      : [{ ...step, ...allowed }];
+      ? [{ ...step, targets: (step.targets as Target[]).filter((target) => kept.has(target)), ...approvalFields }]
+      : [{ ...step, ...approvalFields }];
   });
 }
 
@@ -183,9 +183,9 @@ function startWithOldSpec(facts: Facts, step: Step, answers: (Answer & { target:
 }
 
 /** Merges approval requests that differ only in their nodes, so that a person has to answer only once. */
-function mergeRequests(questions: PendingApproval[]): PendingApproval[] {
-  if (questions.length === 0) return [];
-  const groups = Object.values(Object.groupBy(questions, ({ fingerprint }) => fingerprint));
+function mergeRequests(requests: PendingApproval[]): PendingApproval[] {
+  if (requests.length === 0) return [];
+  const groups = Object.values(Object.groupBy(requests, ({ fingerprint }) => fingerprint));
   return groups.flatMap((group = []) => {
     const [first] = group;
     return first === undefined ? [] : [{ ...first, nodes: [...new Set(group.flatMap(({ nodes }) => nodes))] }];

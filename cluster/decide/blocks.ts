@@ -5,7 +5,7 @@ import type { RolloutLimits } from './rollout.ts';
  * A check that returns why a component on a node has to wait, or undefined if the component may proceed. `decide.ts` lists the blocks of
  * each component.
  */
-export type Block = (facts: Facts) => (one: Placement) => string | undefined;
+export type Block = (facts: Facts) => (placement: Placement) => string | undefined;
 
 export interface Blocks {
   /** These checks keep the new spec from being deployed on a node, even if the component is not running there. */
@@ -16,10 +16,10 @@ export interface Blocks {
 
 /** Returns the first reason that any block reports. Blocks are evaluated lazily, because most decisions never need them. */
 export function firstReason(facts: Facts, blocks: Block[]): ReturnType<Block> {
-  let reasons: ReturnType<Block>[] | undefined;
+  let checks: ReturnType<Block>[] | undefined;
   return (one) => {
-    reasons ??= blocks.map((block) => block(facts));
-    return reasons.reduce<string | undefined>((found, why) => found ?? why(one), undefined);
+    checks ??= blocks.map((block) => block(facts));
+    return checks.reduce<string | undefined>((found, check) => found ?? check(one), undefined);
   };
 }
 

@@ -24,8 +24,8 @@ test.each([
     stopped('kubelet', 'worker-1'),
     undefined,
   ],
-])('%s', (_question, declared, change, first) => {
-  const { steps } = decide(change(converged(declare(declared === '' ? {} : { options: declared }))));
+])('%s', (_question, declaredOptions, change, expectedFirstAction) => {
+  const { steps } = decide(change(converged(declare(declaredOptions === '' ? {} : { options: declaredOptions }))));
   const targets = steps.flatMap((step) => ('component' in step && step.component === 'kubelet' ? step.targets : []));
-  expect(targets.map((target) => ('first' in target ? target.first : undefined))).toEqual([first]);
+  expect(targets.map((target) => ('first' in target ? target.first : undefined))).toEqual([expectedFirstAction]);
 });

@@ -10,7 +10,7 @@ import { conditionOf, isRunning } from './placement.ts';
  * taints are set.
  */
 export function afterBootTaints(facts: Facts, contribution: Contribution): Contribution {
-  const tainted = (target: ContainerTarget): ContainerTarget => {
+  const withBootTaints = (target: ContainerTarget): ContainerTarget => {
     const node = nodeNamed(facts.declaration, target.node);
     const seen = facts.observation.nodes[target.node];
     const runs = seen?.state === 'observed' && isRunning(conditionOf(seen.containers.kubelet));
@@ -19,7 +19,7 @@ export function afterBootTaints(facts: Facts, contribution: Contribution): Contr
   };
   const steps = contribution.steps.map((step): Step => {
     const starts = step.kind === 'run-component' || step.kind === 'start-component';
-    return starts && step.component === 'kubelet' ? { ...step, targets: step.targets.map(tainted) } : step;
+    return starts && step.component === 'kubelet' ? { ...step, targets: step.targets.map(withBootTaints) } : step;
   });
   return { ...contribution, steps };
 }

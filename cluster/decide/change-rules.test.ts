@@ -3,7 +3,7 @@ import type { ClusterView, EtcdView } from '../view.ts';
 import { judgeLostMachines, judgeObservedChange } from './change-rules.ts';
 import { declare } from './testing/fleet.ts';
 
-const of = (count: number, without: string[] = []) => {
+const withControlPlanes = (count: number, without: string[] = []) => {
   const all = declare({ controlPlanes: 5, workers: 1 });
   const wanted = all.nodes
     .filter(({ name, control_plane }) => control_plane && !without.includes(name))
@@ -14,7 +14,7 @@ const rolling = (declaration: ReturnType<typeof declare>) => ({
   ...declaration,
   update_strategy: { ...declaration.update_strategy, rolling_replace: true },
 });
-const seen = (names: string[], down: string[] = []): EtcdView => ({
+const etcdView = (names: string[], down: string[] = []): EtcdView => ({
   state: 'observed',
   members: names.map((node, index) => ({
     node,
@@ -29,85 +29,109 @@ const five = [...three, 'cp-4', 'cp-5'];
 
 describe('whether the current state of etcd allows a change of control planes', () => {
   test.each<[question: string, change: Parameters<typeof judgeObservedChange>[0], says: RegExp | undefined]>([
-    ['5 → 3 is accepted when all members are in sync', { accepted: of(5), wished: of(3), etcd: seen(five) }, undefined],
+    [
+      '5 → 3 is accepted when all members are in sync',
+      { accepted: withControlPlanes(5), wished: withControlPlanes(3), etcd: etcdView(five) },
+      undefined,
+    ],
     [
       '5 → 3 is refused while a remaining member is down',
-      { accepted: of(5), wished: of(3), etcd: seen(five, ['cp-1']) },
+      { accepted: withControlPlanes(5), wished: withControlPlanes(3), etcd: etcdView(five, ['cp-1']) },
       /cp-4, cp-5 in sync would leave while cp-1 is unsynced.*2 of the 3 that stay.*margin 0/,
     ],
     [
       'replacing a healthy member is refused while another member is down',
-      { accepted: of(3), wished: of(3, ['cp-2']), etcd: seen(three, ['cp-1']) },
+      { accepted: withControlPlanes(3), wished: withControlPlanes(3, ['cp-2']), etcd: etcdView(three, ['cp-1']) },
       /cp-2 in sync would leave while cp-1 is unsynced.*1 of the 2.*margin -1/,
     ],
     [
       'replacing the member that is down is accepted',
-      { accepted: of(3), wished: of(3, ['cp-2']), etcd: seen(three, ['cp-2']) },
+      { accepted: withControlPlanes(3), wished: withControlPlanes(3, ['cp-2']), etcd: etcdView(three, ['cp-2']) },
       undefined,
     ],
     [
       '3 → 1 is accepted when all members are in sync',
-      { accepted: of(3), wished: of(1), etcd: seen(three) },
+      { accepted: withControlPlanes(3), wished: withControlPlanes(1), etcd: etcdView(three) },
       undefined,
     ],
     [
       'replacing a second control plane is refused before the first replacement has begun',
-      { accepted: of(3, ['cp-1']), wished: of(3, ['cp-1', 'cp-2']), etcd: seen(three) },
+      {
+        accepted: withControlPlanes(3, ['cp-1']),
+        wished: withControlPlanes(3, ['cp-1', 'cp-2']),
+        etcd: etcdView(three),
+      },
       /1 of 3 members of etcd would stay \(cp-1, cp-2 would leave\); would leave 1 < quorum 2: wait until/,
     ],
     [
       'with rolling_replace, replacing a second control plane is accepted before the first replacement has begun',
-      { accepted: of(3, ['cp-1']), wished: rolling(of(3, ['cp-1', 'cp-2'])), etcd: seen(three) },
+      {
+        accepted: withControlPlanes(3, ['cp-1']),
+        wished: rolling(withControlPlanes(3, ['cp-1', 'cp-2'])),
+        etcd: etcdView(three),
+      },
       undefined,
     ],
     [
       '3 → 1 is refused while a leaving member is down',
-      { accepted: of(3), wished: of(1), etcd: seen(three, ['cp-3']) },
+      { accepted: withControlPlanes(3), wished: withControlPlanes(1), etcd: etcdView(three, ['cp-3']) },
       /2 of 3 members in sync.*bring cp-3 back/,
     ],
     [
       '5 → 3 is refused while etcd can’t be observed',
-      { accepted: of(5), wished: of(3), etcd: { state: 'unobservable', because: 'no member answers' } },
+      {
+        accepted: withControlPlanes(5),
+        wished: withControlPlanes(3),
+        etcd: { state: 'unobservable', because: 'no member answers' },
+      },
       /etcd can.t be observed/,
     ],
     [
       'removing a worker is accepted while etcd can’t be observed',
       {
-        accepted: of(3),
-        wished: { ...of(3), nodes: of(3).nodes.filter(({ control_plane }) => control_plane) },
+        accepted: withControlPlanes(3),
+        wished: {
+          ...withControlPlanes(3),
+          nodes: withControlPlanes(3).nodes.filter(({ control_plane }) => control_plane),
+        },
         etcd: { state: 'unobservable', because: 'no member answers' },
       },
       undefined,
     ],
     [
       '3 → 5 is accepted while a member is down: the check happens later, when a member is added',
-      { accepted: of(3), wished: of(5), etcd: seen(three, ['cp-1']) },
+      { accepted: withControlPlanes(3), wished: withControlPlanes(5), etcd: etcdView(three, ['cp-1']) },
       undefined,
     ],
-  ])('%s', (_question, change, says) => {
+  ])('%s', (_question, change, expected) => {
     const problems = judgeObservedChange(change).map(({ got, hint }) => `${got}; ${hint}`);
-    if (says === undefined) expect(problems).toEqual([]);
-    else expect(problems.join('\n')).toMatch(says);
+    if (expected === undefined) expect(problems).toEqual([]);
+    else expect(problems.join('\n')).toMatch(expected);
   });
 });
 
 describe('replacing all control planes at once after their machines are lost', () => {
-  const [accepted, wished] = [of(3), of(3, three)];
-  const nodesOf = (answers: string[]) =>
-    three.map((name) => ({ name, reachable: answers.includes(name) ? 'yes' : { because: 'silent' } }));
-  const judge = (lost: string[], etcd: EtcdView, answers: string[] = []) =>
-    judgeLostMachines({ accepted, wished, lost, view: { etcd, nodes: nodesOf(answers) as ClusterView['nodes'] } });
-  const gone: EtcdView = { state: 'unobservable', because: 'no member can read through a quorum' };
+  const [accepted, wished] = [withControlPlanes(3), withControlPlanes(3, three)];
+  const nodesOf = (reachableNames: string[]) =>
+    three.map((name) => ({ name, reachable: reachableNames.includes(name) ? 'yes' : { because: 'silent' } }));
+  const judge = (lost: string[], etcd: EtcdView, reachableNames: string[] = []) =>
+    judgeLostMachines({
+      accepted,
+      wished,
+      lost,
+      view: { etcd, nodes: nodesOf(reachableNames) as ClusterView['nodes'] },
+    });
+  const noQuorum: EtcdView = { state: 'unobservable', because: 'no member can read through a quorum' };
 
   test('is accepted if etcd has no quorum and none of the machines is reachable', () =>
-    expect(judge(three, gone)).toEqual([]));
+    expect(judge(three, noQuorum)).toEqual([]));
 
   test.each([
-    ['etcd has a quorum', judge(three, seen(three)), 'etcd has its quorum'],
-    ['one of the machines is reachable', judge(three, gone, ['cp-2']), 'cp-2 is still reachable'],
+    ['etcd has a quorum', judge(three, etcdView(three)), 'etcd has its quorum'],
+    ['one of the machines is reachable', judge(three, noQuorum, ['cp-2']), 'cp-2 is still reachable'],
     [
       'a leaving control plane was not named as lost',
-      judge(['cp-1', 'cp-2'], gone),
+      judge(['cp-1', 'cp-2'], noQuorum),
       'if cp-3 is gone, add it to --lost',
     ],
   ])('is refused if %s', (_, problems, hint) => {

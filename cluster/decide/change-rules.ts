@@ -20,8 +20,8 @@ type Members = Extract<EtcdView, { state: 'observed' }>['members'];
  * counts. If there is no problem, the change may be accepted.
  */
 export function judgeObservedChange({ accepted, wished, etcd }: ObservedChange): Problem[] {
-  const after = controlPlaneNames(wished);
-  const leaving = controlPlanes(accepted).filter(({ name }) => !after.includes(name));
+  const desiredNames = controlPlaneNames(wished);
+  const leaving = controlPlanes(accepted).filter(({ name }) => !desiredNames.includes(name));
   if (leaving.length === 0) return [];
   const names = leaving.map(({ name }) => name);
   if (etcd.state === 'unobservable')
@@ -33,7 +33,7 @@ export function judgeObservedChange({ accepted, wished, etcd }: ObservedChange):
   const voters = etcd.members.filter(({ role }) => role === 'voter');
   return [
     ...marginProblems(voters, names),
-    ...singleMemberProblems(voters, after),
+    ...singleMemberProblems(voters, desiredNames),
     ...currentMajorityProblems({ accepted, wished }, voters),
   ];
 }
@@ -55,14 +55,16 @@ export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines
   const names = lost.join(', ');
   if (view.etcd.state === 'observed')
     return refusal(`${names} given up as lost`, 'etcd without a quorum', 'etcd has its quorum: leave out --lost');
-  const answering = view.nodes.filter(({ name, reachable }) => lost.includes(name) && reachable === 'yes');
-  const after = controlPlaneNames(wished);
-  const others = controlPlaneNames(accepted).filter((name) => !after.includes(name) && !lost.includes(name));
+  const stillReachable = view.nodes.filter(({ name, reachable }) => lost.includes(name) && reachable === 'yes');
+  const desiredNames = controlPlaneNames(wished);
+  const leavingButNotLost = controlPlaneNames(accepted).filter(
+    (name) => !desiredNames.includes(name) && !lost.includes(name),
+  );
   return [
-    ...answering.flatMap(({ name }) =>
+    ...stillReachable.flatMap(({ name }) =>
       refusal(`${name} given up as lost`, 'a machine that is gone', `${name} is still reachable`),
     ),
-    ...others.flatMap((name) =>
+    ...leavingButNotLost.flatMap((name) =>
       refusal(`${name} would leave`, 'the name of each machine that is gone', `if ${name} is gone, add it to --lost`),
     ),
   ];
@@ -74,11 +76,11 @@ export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines
  */
 function currentMajorityProblems({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
   if (wished.update_strategy.rolling_replace || majorityProblems(accepted, wished).length > 0) return [];
-  const after = controlPlaneNames(wished);
+  const desiredNames = controlPlaneNames(wished);
   return remainingQuorumProblems({
     present: voters.length,
     what: 'members of etcd',
-    leaving: voters.flatMap(({ node }) => (after.includes(node) ? [] : node)).toSorted(),
+    leaving: voters.flatMap(({ node }) => (desiredNames.includes(node) ? [] : node)).toSorted(),
     otherwise: 'wait until the previous change has converged',
   });
 }
@@ -91,16 +93,16 @@ function marginProblems(voters: Members, leaving: string[]): Problem[] {
   const down = voters.filter(({ node, sync }) => sync !== 'synced' && !leaving.includes(node));
   const healthy = voters.filter(({ node, sync }) => sync === 'synced' && leaving.includes(node));
   if (down.length === 0 || healthy.length === 0) return [];
-  const left = voters.filter(({ node }) => !leaving.includes(node));
-  const synced = left.length - down.length;
-  const sick = down.map(({ node, sync }) => `${node} is ${sync}`).join(', ');
+  const remaining = voters.filter(({ node }) => !leaving.includes(node));
+  const synced = remaining.length - down.length;
+  const downText = down.map(({ node, sync }) => `${node} is ${sync}`).join(', ');
   return refusal(
     `${healthy
       .map(({ node }) => node)
       .toSorted()
-      .join(', ')} in sync would leave while ${sick}`,
+      .join(', ')} in sync would leave while ${downText}`,
     'all remaining members in sync',
-    `${synced} of the ${left.length} that stay are in sync and ${quorum(left.length)} are a quorum: margin ${synced - quorum(left.length)}; bring back or replace ${down.map(({ node }) => node).join(', ')} first`,
+    `${synced} of the ${remaining.length} that stay are in sync and ${quorum(remaining.length)} are a quorum: margin ${synced - quorum(remaining.length)}; bring back or replace ${down.map(({ node }) => node).join(', ')} first`,
   );
 }
 
@@ -108,8 +110,8 @@ function marginProblems(voters: Members, leaving: string[]): Problem[] {
  * A cluster that shrinks to one member temporarily has two members, and at that size any failure stops writes. All members therefore have
  * to be in sync before the cluster shrinks.
  */
-function singleMemberProblems(voters: Members, after: string[]): Problem[] {
-  if (after.length !== 1 || voters.length < 2) return [];
+function singleMemberProblems(voters: Members, desiredNames: string[]): Problem[] {
+  if (desiredNames.length !== 1 || voters.length < 2) return [];
   const down = voters.filter(({ sync }) => sync !== 'synced');
   if (down.length === 0) return [];
   return refusal(

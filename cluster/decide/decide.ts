@@ -113,9 +113,9 @@ const afterEtcdIsAvailable: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
 };
 
 /** Plans the next steps. No other function plans steps. It is pure and synchronous, and returns a plan for every input. */
-export function decide(given: Facts): Plan {
+export function decide(input: Facts): Plan {
   // Copy `setAside` (the failed steps): lookups are cached by array identity, and the caller may append to its array between decisions.
-  const facts: Facts = { ...given, setAside: [...given.setAside], looked: new Map() };
+  const facts: Facts = { ...input, setAside: [...input.setAside], looked: new Map() };
   const etcd = decideEtcd(facts);
   const leaving = departures(facts);
   const work = combine([
@@ -130,23 +130,23 @@ export function decide(given: Facts): Plan {
   const rebooting = reboots(facts, [...work.steps, ...repairing.steps]);
   const all = combine([work, repairing, rebooting]);
   // 20. Drop steps that have failed in this operation, and steps on paused nodes.
-  const spared = withoutStepsOnPausedNodes(facts, withoutSetAside(facts, all.steps));
+  const unpaused = withoutStepsOnPausedNodes(facts, withoutSetAside(facts, all.steps));
   // 21. Drop steps that still need approval, and request that approval.
-  const asked = askForApproval(facts, spared.steps);
+  const approvalCheck = askForApproval(facts, unpaused.steps);
   return planOf(facts, {
     // 22. Keep only one of the steps that disrupt the control plane.
-    steps: withoutClashes(facts, asked.steps),
+    steps: withoutClashes(facts, approvalCheck.steps),
     found: all,
-    blockers: asked.blockers,
-    waits: spared.waits,
+    blockers: approvalCheck.blockers,
+    waits: unpaused.waits,
     pending: [
       ...openPolicyChange(facts),
       ...(facts.approvals?.ofCampaigns ?? []),
-      ...asked.pending,
+      ...approvalCheck.pending,
       ...pendingExclusionApprovals(facts),
       ...(etcd.serves === 'yes' ? pendingDeletionApprovals(facts) : []),
     ],
-    notes: [...leaving.notes, ...repairing.notes, ...rebooting.notes, ...spared.notes],
+    notes: [...leaving.notes, ...repairing.notes, ...rebooting.notes, ...unpaused.notes],
   });
 }
 

@@ -5,7 +5,7 @@ import { resized, switchedOff } from './testing/membership.ts';
 import { summarizeSteps, unhealthy, unreachable, type Change } from './testing/situations.ts';
 
 /** A cluster whose `worker-2` is no longer declared. `change` sets the pods left on the node and the state of its drain. */
-function left(
+function departingWorker(
   change: { pods?: string[]; refused?: string[]; since?: string; at?: string; drained?: 'no' } = {},
 ): Facts {
   const facts = resized({ from: 3, to: 3 });
@@ -42,12 +42,12 @@ const notReadyFor =
         if (node.name === 'worker-2') Object.assign(node, { ready: 'unknown', readySince });
     return facts;
   };
-const forgotten: Change = (facts) => {
+const nodeObjectDeleted: Change = (facts) => {
   const { kubernetes } = facts.observation;
   if (kubernetes.state === 'observed') kubernetes.nodes = kubernetes.nodes.filter(({ name }) => name !== 'worker-2');
   return facts;
 };
-const sentTo =
+const withReadyEndpoint =
   (name: string): Change =>
   (facts) => {
     const { kubernetes, departing } = facts.observation;
@@ -55,7 +55,7 @@ const sentTo =
     if (kubernetes.state === 'observed' && address !== undefined) kubernetes.apiEndpoints.ready.push(address);
     return facts;
   };
-const asking: Change = (facts) => ({
+const requiringApproval: Change = (facts) => ({
   ...facts,
   declaration: {
     ...facts.declaration,
@@ -66,61 +66,65 @@ const pods = ['default/echo-1'];
 
 describe('a node that was removed from the declaration', () => {
   test.each<[question: string, facts: Facts, steps: string[]]>([
-    ['is drained first', left({ drained: 'no', pods }), ['drain-node worker-2 (drain)']],
-    ['is left alone just after the eviction of its pods was requested', left({ pods }), []],
+    ['is drained first', departingWorker({ drained: 'no', pods }), ['drain-node worker-2 (drain)']],
+    ['is left alone just after the eviction of its pods was requested', departingWorker({ pods }), []],
     [
       'is drained again 6 s after an eviction was refused',
-      left({ pods, refused: pods, at: '2025-12-31T23:59:54Z' }),
+      departingWorker({ pods, refused: pods, at: '2025-12-31T23:59:54Z' }),
       ['drain-node worker-2 (drain)'],
     ],
-    ['is removed when no pod is left', left(), ['remove-node worker-2']],
+    ['is removed when no pod is left', departingWorker(), ['remove-node worker-2']],
     [
       'is not removed if an eviction is refused and its kubelet has been silent for only 60 s',
-      notReadyFor(60)(left({ pods, refused: pods })),
+      notReadyFor(60)(departingWorker({ pods, refused: pods })),
       [],
     ],
     [
       'is still drained if its kubelet has been silent for only 60 s',
-      notReadyFor(60)(left({ drained: 'no', pods })),
+      notReadyFor(60)(departingWorker({ drained: 'no', pods })),
       ['drain-node worker-2 (drain)'],
     ],
     [
       'is removed if its kubelet has been silent for over 300 s, because its pods would never terminate',
-      notReadyFor(301)(left({ pods })),
+      notReadyFor(301)(departingWorker({ pods })),
       ['remove-node worker-2'],
     ],
     [
       'has its Node object deleted if the machine is off and Kubernetes has noticed',
-      switchedOff('worker-2')(notReadyFor(60)(left({ pods }))),
+      switchedOff('worker-2')(notReadyFor(60)(departingWorker({ pods }))),
       ['delete-node-object worker-2'],
     ],
     [
       'needs no step if the machine is off and the Node object is gone',
-      switchedOff('worker-2')(forgotten(left({ pods }))),
+      switchedOff('worker-2')(nodeObjectDeleted(departingWorker({ pods }))),
       [],
     ],
-    ['is cleaned up when the machine comes back', forgotten(left({ pods })), ['remove-node worker-2']],
+    [
+      'is cleaned up when the machine comes back',
+      nodeObjectDeleted(departingWorker({ pods })),
+      ['remove-node worker-2'],
+    ],
   ])('%s', (_question, facts, steps) => {
     expect(onWorker(facts)).toEqual(steps);
   });
 
   test('the plan names the pod that can’t be evicted, and why', () => {
-    expect(decide(left({ pods, refused: pods })).waits).toEqual([
+    expect(decide(departingWorker({ pods, refused: pods })).waits).toEqual([
       { on: 'default/echo-1', because: expect.stringContaining('disruption budget') },
     ]);
   });
 
   test('after ten minutes the drain is reported as a blocker, and the evictions continue', () => {
     const since = '2025-12-31T23:40:00Z';
-    const late = left({ pods, refused: pods, since, at: '2025-12-31T23:59:20Z' });
-    expect(onWorker(late)).toEqual(['drain-node worker-2 (drain)']);
-    expect(decide(late).blockers.map(({ because }) => because)).toEqual([
+    const overdue = departingWorker({ pods, refused: pods, since, at: '2025-12-31T23:59:20Z' });
+    expect(onWorker(overdue)).toEqual(['drain-node worker-2 (drain)']);
+    expect(decide(overdue).blockers.map(({ because }) => because)).toEqual([
       expect.stringMatching(/not drained after 1200 s \(the limit is 600 s\): 1 pods? .*default\/echo-1/),
     ]);
   });
 
   test('a machine that stays off delays nothing, and is reported', () => {
-    const plan = decide(switchedOff('worker-2')(forgotten(left())));
+    const plan = decide(switchedOff('worker-2')(nodeObjectDeleted(departingWorker())));
     expect({ blockers: plan.blockers, waits: plan.waits, phase: plan.phase }).toEqual({
       blockers: [],
       waits: [],
@@ -130,7 +134,7 @@ describe('a node that was removed from the declaration', () => {
   });
 
   test('nothing is removed while Kubernetes can’t be observed', () => {
-    const facts = left();
+    const facts = departingWorker();
     facts.observation.kubernetes = { state: 'unobservable', because: 'no API server answers' };
     expect(onWorker(facts)).toEqual([]);
   });
@@ -150,9 +154,9 @@ describe('the Kubernetes components of a leaving control plane whose etcd member
   });
 
   test.each<[string, Change]>([
-    ['clients are still routed to its API server (A-01)', sentTo('cp-4')],
+    ['clients are still routed to its API server (A-01)', withReadyEndpoint('cp-4')],
     ['a declared API server is unhealthy', unhealthy('kube-apiserver', 'cp-2')],
     ['a declared control plane is unreachable', unreachable('cp-2')],
-    ['the removal of the control plane needs approval', asking],
+    ['the removal of the control plane needs approval', requiringApproval],
   ])('no container is stopped: %s', (_, change) => expect(stops(change(leaving()))).toEqual([]));
 });

@@ -35,23 +35,23 @@ export function isDeparted({ observation }: Pick<Facts, 'observation'>, node: st
  * reachable again, and blocks no other work until then.
  */
 export function departures(facts: Facts): Contribution & { notes: string[] } {
-  const found = Object.entries(facts.observation.departing ?? {}).map(([name, one]) => departure(facts, name, one));
-  const acts = found.filter(isDepartureAction);
+  const stages = Object.entries(facts.observation.departing ?? {}).map(([name, one]) => departure(facts, name, one));
+  const actions = stages.filter(isDepartureAction);
   const targets = (kind: DepartureAction['kind']): Target[] =>
-    acts.filter((act) => act.kind === kind).map(({ target }) => target);
+    actions.filter((act) => act.kind === kind).map(({ target }) => target);
   const steps: Step[] = (['drain-node', 'remove-node', 'delete-node-object'] as const).flatMap((kind): Step[] => {
-    const of = targets(kind);
-    if (of.length === 0) return [];
-    if (kind === 'drain-node') return [{ kind, before: 'departure', targets: of, disruption: 'drain' }];
-    return [{ kind, targets: of, disruption: 'none' }];
+    const stepTargets = targets(kind);
+    if (stepTargets.length === 0) return [];
+    if (kind === 'drain-node') return [{ kind, before: 'departure', targets: stepTargets, disruption: 'drain' }];
+    return [{ kind, targets: stepTargets, disruption: 'none' }];
   });
   return {
     ...nothing,
     steps,
-    waits: found.flatMap((stage) => (stage.kind === 'wait' ? stage.waits : [])),
-    blockers: found.flatMap((stage) => stage.blockers ?? []),
-    held: found.flatMap((stage) => (stage.kind === 'held' ? stage.held : [])),
-    notes: found.flatMap((stage) => (stage.kind === 'note' ? stage.note : [])),
+    waits: stages.flatMap((stage) => (stage.kind === 'wait' ? stage.waits : [])),
+    blockers: stages.flatMap((stage) => stage.blockers ?? []),
+    held: stages.flatMap((stage) => (stage.kind === 'held' ? stage.held : [])),
+    notes: stages.flatMap((stage) => (stage.kind === 'note' ? stage.note : [])),
   };
 }
 
@@ -73,16 +73,17 @@ const isDepartureAction = (stage: DepartureStage): stage is DepartureAction & { 
 function departure(facts: Facts, name: string, { seen }: DepartingNode): DepartureStage {
   const { observation } = facts;
   if (observation.kubernetes.state !== 'observed') return held(name, `Kubernetes can't be observed`);
-  const live = kubernetesNode(observation, name);
-  const undrained =
-    live !== undefined && mayBeDrained(observation, live, seen) ? nextDrainStage(facts, name) : undefined;
-  if (undrained) return undrained;
+  const nodeObject = kubernetesNode(observation, name);
+  const drainStage =
+    nodeObject !== undefined && mayBeDrained(observation, nodeObject, seen) ? nextDrainStage(facts, name) : undefined;
+  if (drainStage) return drainStage;
   const because = 'it has left the declaration';
   if (seen.state === 'observed') {
     const whyNot = whyNotWithdrawn(facts, name) ?? whyEtcdBlocksRemoval(observation, name);
     return whyNot === undefined ? { kind: 'remove-node', target: { node: name, because } } : held(name, whyNot);
   }
-  if (live) return { kind: 'delete-node-object', target: { node: name, because: `${because}, and can't be reached` } };
+  if (nodeObject)
+    return { kind: 'delete-node-object', target: { node: name, because: `${because}, and can't be reached` } };
   return {
     kind: 'note',
     note: `${name} has left and can't be reached (${whyNotObserved(seen)}): its containers and files will be removed once it is reachable`,
@@ -95,12 +96,12 @@ function departure(facts: Facts, name: string, { seen }: DepartingNode): Departu
  */
 export function mayBeDrained(
   { at }: Observation,
-  live: KubernetesNode,
+  nodeObject: KubernetesNode,
   seen: DepartingNode['seen'] | undefined,
 ): boolean {
-  if (live.ready === 'true') return true;
+  if (nodeObject.ready === 'true') return true;
   if (seen?.state !== 'observed') return false;
-  return live.readySince !== undefined && secondsBetween(live.readySince, at) <= notReadyTolerationSeconds;
+  return nodeObject.readySince !== undefined && secondsBetween(nodeObject.readySince, at) <= notReadyTolerationSeconds;
 }
 
 /**
@@ -122,21 +123,23 @@ export function nextDrainStage(
   const pods = kubernetes.state === 'observed' ? (kubernetes.podsToEvict?.[name] ?? []) : [];
   const record = records.drains?.[name];
   const cordoned = kubernetesNode(facts.observation, name)?.schedulable === 'no';
-  const left = `${podsLeft(pods)} to evict`;
-  if (record === undefined || !cordoned) return { kind: 'drain-node', target: { node: name, because: left } };
+  const reason = `${podsLeft(pods)} to evict`;
+  if (record === undefined || !cordoned) return { kind: 'drain-node', target: { node: name, because: reason } };
   if (pods.length === 0) return undefined;
   const spent = secondsBetween(record.since, at);
   const limit = drainSeconds(limits);
-  const late = spent > limit ? [overdueDrainBlocker({ facts, name, pods, record, spent, limit })] : [];
+  const overdueBlockers = spent > limit ? [overdueDrainBlocker({ facts, name, pods, record, spent, limit })] : [];
   const pause = Math.max(
-    late.length > 0 ? overdueEvictionPauseSeconds : evictionPauseSeconds,
+    overdueBlockers.length > 0 ? overdueEvictionPauseSeconds : evictionPauseSeconds,
     limits?.evict_interval ?? 0,
   );
   if (secondsBetween(record.at, at) >= pause)
-    return { kind: 'drain-node', target: { node: name, because: left }, blockers: late };
+    return { kind: 'drain-node', target: { node: name, because: reason }, blockers: overdueBlockers };
   const waits =
-    late.length > 0 ? [] : pods.slice(0, 20).map((pod) => ({ on: pod, because: reasonOf(record, pod, name) }));
-  return { kind: 'wait', waits, blockers: late };
+    overdueBlockers.length > 0
+      ? []
+      : pods.slice(0, 20).map((pod) => ({ on: pod, because: reasonOf(record, pod, name) }));
+  return { kind: 'wait', waits, blockers: overdueBlockers };
 }
 
 function reasonOf({ refused }: DrainRecord, pod: string, node: string): string {
@@ -154,12 +157,12 @@ interface OverdueDrain {
 }
 
 function overdueDrainBlocker({ facts, name, pods, record, spent, limit }: OverdueDrain): Blocker {
-  const each = pods.slice(0, 5).map((pod) => `${pod}: ${reasonOf(record, pod, name)}`);
+  const podReasons = pods.slice(0, 5).map((pod) => `${pod}: ${reasonOf(record, pod, name)}`);
   return {
     gate: 'drain',
     code: 'NotHealthy',
     node: name,
-    because: `${name} is not drained after ${spent} s (the limit is ${limit} s): ${podsLeft(pods)} (${each.join('; ')})`,
+    because: `${name} is not drained after ${spent} s (the limit is ${limit} s): ${podsLeft(pods)} (${podReasons.join('; ')})`,
     fix:
       'make these pods evictable or delete them (relax their PodDisruptionBudget, add replicas, or run kubectl delete pod)' +
       (isDeparted(facts, name) ? `, or declare ${name} again` : ''),

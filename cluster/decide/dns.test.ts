@@ -30,8 +30,8 @@ test('one ready CoreDNS pod is enough', () => {
 });
 
 test('the plan waits while no CoreDNS pod is ready yet', () => {
-  const idle = pod({ since: '2025-12-31T23:59:30Z', state: 'creating', because: 'its container is being created' });
-  expect(planWith({ cluster: { ready: 0, wanted: 2, idle } })).toMatchObject({
+  const unready = pod({ since: '2025-12-31T23:59:30Z', state: 'creating', because: 'its container is being created' });
+  expect(planWith({ cluster: { ready: 0, wanted: 2, idle: unready } })).toMatchObject({
     phase: 'waiting',
     blockers: [],
     waits: [{ on: 'cluster DNS', because: 'pod cluster-dns-1 on worker-1: its container is being created' }],
@@ -39,8 +39,13 @@ test('the plan waits while no CoreDNS pod is ready yet', () => {
 });
 
 test('the plan waits while no CoreDNS pod exists yet', () => {
-  const idle: UnreadyPod = { name: 'cluster-dns', since: '2025-12-31T23:59:59Z', state: 'missing', because: 'not yet' };
-  expect(planWith({ cluster: { ready: 0, wanted: 2, idle } })).toMatchObject({
+  const unready: UnreadyPod = {
+    name: 'cluster-dns',
+    since: '2025-12-31T23:59:59Z',
+    state: 'missing',
+    because: 'not yet',
+  };
+  expect(planWith({ cluster: { ready: 0, wanted: 2, idle: unready } })).toMatchObject({
     waits: [{ because: 'a pod of cluster-dns is missing: not yet', until: 'started' }],
     blockers: [],
   });
@@ -53,8 +58,8 @@ test.each([
   ],
   ['pods "node-dns-x" is forbidden: exceeded quota: all', /^raise the ResourceQuota of kube-system/],
 ])('the blocker gives the reason and a fix when node-dns pods are refused: %s', (because, fix) => {
-  const idle: UnreadyPod = { name: 'node-dns', since: '2025-12-31T23:50:00Z', state: 'missing', because };
-  const [blocker] = planWith({ nodes: { ready: 0, wanted: 6, idle } }).blockers;
+  const unready: UnreadyPod = { name: 'node-dns', since: '2025-12-31T23:50:00Z', state: 'missing', because };
+  const [blocker] = planWith({ nodes: { ready: 0, wanted: 6, idle: unready } }).blockers;
   expect(blocker?.because).toContain(because);
   expect(blocker?.fix).toMatch(fix);
   expect(blocker?.fix).toMatch(/kubectl --namespace kube-system rollout restart daemonset node-dns$/);
@@ -76,11 +81,11 @@ test.each<[string, Partial<UnreadyPod>, RegExp]>([
     /^on worker-1: docker run .*cni-plugins/,
   ],
 ])('a CoreDNS pod that %s for ten minutes is a blocker, with the reason and a fix', (_, change, fix) => {
-  const idle = pod(change);
-  const { phase, waits, blockers } = planWith({ cluster: { ready: 0, wanted: 2, idle } });
+  const unready = pod(change);
+  const { phase, waits, blockers } = planWith({ cluster: { ready: 0, wanted: 2, idle: unready } });
   expect({ phase, waits }).toEqual({ phase: 'waiting', waits: [] });
   expect(blockers).toMatchObject([{ gate: 'dns-not-serving', code: 'NotHealthy' }]);
-  expect(blockers[0]?.because).toBe(`cluster DNS is not working: pod cluster-dns-1 on worker-1: ${idle.because}`);
+  expect(blockers[0]?.because).toBe(`cluster DNS is not working: pod cluster-dns-1 on worker-1: ${unready.because}`);
   expect(blockers[0]?.fix).toMatch(fix);
 });
 
@@ -102,8 +107,10 @@ test('the cluster is converged if the DNS cache is missing only on a node that i
 });
 
 test('if a third-party CNI binary is missing, the fix points to the network plug-in', () => {
-  const idle = pod({ state: 'creating', because: missingProgram.replaceAll('"bridge"', '"calico"') });
-  expect(planWith({ cluster: { ready: 0, wanted: 2, idle } }).blockers[0]?.fix).toMatch(/network plug-in on worker-1/);
+  const unready = pod({ state: 'creating', because: missingProgram.replaceAll('"bridge"', '"calico"') });
+  expect(planWith({ cluster: { ready: 0, wanted: 2, idle: unready } }).blockers[0]?.fix).toMatch(
+    /network plug-in on worker-1/,
+  );
 });
 
 test('when no node is Ready, the nodes are reported and DNS is not', () => {

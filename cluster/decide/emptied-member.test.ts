@@ -12,16 +12,16 @@ import {
   type Change,
 } from './testing/situations.ts';
 
-const same: Change = (facts) => facts;
+const noChange: Change = (facts) => facts;
 const withPolicy =
   (required_for: Facts['declaration']['approvals']['required_for']): Change =>
   (facts) => ({
     ...facts,
     declaration: { ...facts.declaration, approvals: { ...facts.declaration.approvals, required_for } },
   });
-const emptied = (change: Change = same) =>
+const emptied = (change: Change = noChange) =>
   all(stopped('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('empty', 'cp-2'), change)(resized({ from: 3, to: 3 }));
-const changes = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => /etcd-member/.test(line));
+const memberSteps = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => /etcd-member/.test(line));
 
 describe('a voter whose data directory was emptied (W-05)', () => {
   test('is not started; recreating it needs approval, and the plan shows both the blocker and the request', () => {
@@ -34,18 +34,18 @@ describe('a voter whose data directory was emptied (W-05)', () => {
   });
 
   test('is removed when the policy requires no approval', () => {
-    expect(changes(emptied(withPolicy([])))).toEqual(['remove-etcd-member cp-2']);
+    expect(memberSteps(emptied(withPolicy([])))).toEqual(['remove-etcd-member cp-2']);
   });
 
-  test.each([{ leaves: ['cp-1'], to: 3 }, { to: 5 }])('is removed even while a learner is joining: %o', (wished) => {
+  test.each([{ leaves: ['cp-1'], to: 3 }, { to: 5 }])('is removed even while a learner is joining: %o', (resize) => {
     const facts = all(
       learner('cp-4', {}, { state: 'settled' }),
       settledContainer('cp-4'),
       stopped('etcd', 'cp-2'),
       unsynced('cp-2'),
       etcdDirectory('empty', 'cp-2'),
-    )(resized({ from: 3, ...wished }));
-    expect(changes(withPolicy([])(facts))).toEqual(['remove-etcd-member cp-2']);
+    )(resized({ from: 3, ...resize }));
+    expect(memberSteps(withPolicy([])(facts))).toEqual(['remove-etcd-member cp-2']);
     expect(decide(facts).pending).toMatchObject([{ risk: 'data-loss', target: 'cp-2' }]);
   });
 

@@ -20,20 +20,20 @@ export type DrainDecision = { next: 'machine' } | { next: 'evict' | 'wait' | 'gi
  * until the next attempt.
  */
 export function decideDrain(facts: Facts, name: string, { limits, whyNot }: DrainOptions): DrainDecision {
-  const left = nextDrainStage(facts, name, limits);
+  const stage = nextDrainStage(facts, name, limits);
   const volumes = kubernetesNode(facts.observation, name)?.volumesInUse ?? 0;
   const because =
     whyNotEmpty(facts, name) ??
     (volumes > 0 ? `${volumes} of its volumes are still attached` : undefined) ??
     whyNot ??
-    (left && 'it takes pods');
+    (stage && 'it takes pods');
   if (because === undefined) return { next: 'machine' };
   const { since = facts.observation.at, asked = 1 } = facts.observation.records.drains?.[name] ?? {};
-  const isLate = secondsBetween(since, facts.observation.at) > drainSeconds(limits);
+  const isOverdue = secondsBetween(since, facts.observation.at) > drainSeconds(limits);
   // Giving up deletes the drain's record, so the reason includes the drain's start time.
-  if (isLate && asked > (limits?.evict_retries ?? 0))
+  if (isOverdue && asked > (limits?.evict_retries ?? 0))
     return { next: 'give up', because: `drained since ${since} without success: ${because}` };
-  return left && 'target' in left ? { next: 'evict', because: left.target.because } : { next: 'wait', because };
+  return stage && 'target' in stage ? { next: 'evict', because: stage.target.because } : { next: 'wait', because };
 }
 
 /**
@@ -45,9 +45,9 @@ function whyNotEmpty({ observation }: Facts, name: string): string | undefined {
   const pods = kubernetes.state === 'observed' ? (kubernetes.podsToEvict?.[name] ?? []) : [];
   if (pods.length === 0) return undefined;
   const refused = records.drains?.[name]?.refused ?? [];
-  const each = pods.slice(0, 5).map((pod) => {
+  const podTexts = pods.slice(0, 5).map((pod) => {
     const because = refused.find((one) => one.pod === pod)?.because;
     return because === undefined ? pod : `${pod} (${because})`;
   });
-  return `${podsLeft(pods)} on it: ${each.join(', ')}`;
+  return `${podsLeft(pods)} on it: ${podTexts.join(', ')}`;
 }

@@ -12,23 +12,23 @@ import type { Facts } from './facts.ts';
 import { converged } from './testing/fleet.ts';
 import { summarizeSteps, endpoints, unhealthy, unreachable } from './testing/situations.ts';
 
-const masters = ['cp-1', 'cp-2', 'cp-3'];
+const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 
-const at = (stage?: KeyChangeStage): EncryptionRecord => ({
+const recordAt = (stage?: KeyChangeStage): EncryptionRecord => ({
   generation: 2,
   settled: ['secretbox key-1'],
   ...(stage && { change: { stage, to: 'secretbox key-2', by: 'ann', since: '2026-01-01T00:00:00Z' } }),
 });
 
-/** A cluster with this encryption record. Each API server is configured for the corresponding record in `given`. */
-function cluster(record: EncryptionRecord, given: EncryptionRecord[] = [record, record, record]): Facts {
+/** A cluster with this encryption record. Each API server is configured for the corresponding record in `configured`. */
+function cluster(record: EncryptionRecord, configured: EncryptionRecord[] = [record, record, record]): Facts {
   const facts = converged();
   facts.observation.records.encryption = record;
-  masters.forEach((name, index) => serve(facts, name, given[index] ?? record));
+  controlPlanes.forEach((name, index) => configureApiServer(facts, name, configured[index] ?? record));
   return facts;
 }
 
-function serve({ declaration, observation }: Facts, name: string, record: EncryptionRecord): void {
+function configureApiServer({ declaration, observation }: Facts, name: string, record: EncryptionRecord): void {
   const [seen, node] = [observation.nodes[name], nodeNamed(declaration, name)];
   const container = seen?.state === 'observed' ? seen.containers['kube-apiserver'] : undefined;
   if (container === undefined || node === undefined) throw new Error(name);
@@ -42,19 +42,19 @@ const approved: ApprovalFacts = {
   stateOf: () => ({ state: 'approved' }),
 };
 
-function serving({ declaration, observation }: Facts, without: string[] = []) {
+function rolloutState({ declaration, observation }: Facts, excluded: string[] = []) {
   const record = observation.records.encryption;
   if (record === undefined) throw new Error('no record');
-  return cipherRolloutState({ declaration, observation, ciphers: ciphersOf(record), without });
+  return cipherRolloutState({ declaration, observation, ciphers: ciphersOf(record), without: excluded });
 }
 
 describe('reconciliation follows the encryption record', () => {
   test('nothing is done when no key change is in progress', () => {
-    expect(decide(cluster(at()))).toMatchObject({ steps: [], blockers: [], waits: [] });
+    expect(decide(cluster(recordAt()))).toMatchObject({ steps: [], blockers: [], waits: [] });
   });
 
   test('a new key is added: one API server is withdrawn, then replaced, and the step says why', () => {
-    const facts = cluster(at('adding'), [at(), at(), at()]);
+    const facts = cluster(recordAt('adding'), [recordAt(), recordAt(), recordAt()]);
     expect(summarizeSteps(decide(facts), facts)).toEqual(['endpoints ready cp-2 cp-3 | not ready cp-1']);
     const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1'])(facts);
     expect(summarizeSteps(decide(withdrawn), withdrawn)).toEqual(['run kube-apiserver on cp-1 (restart)']);
@@ -62,7 +62,9 @@ describe('reconciliation follows the encryption record', () => {
   });
 
   test('the stages "leading" and "rewriting" need the same configuration, so no API server is replaced between them', () => {
-    expect(decide(cluster(at('rewriting'), [at('leading'), at('leading'), at('leading')])).steps).toEqual([]);
+    expect(
+      decide(cluster(recordAt('rewriting'), [recordAt('leading'), recordAt('leading'), recordAt('leading')])).steps,
+    ).toEqual([]);
   });
 
   test.each<[declared: 'aescbc' | 'none' | 'secretbox' | undefined, said: string[]]>([
@@ -72,18 +74,18 @@ describe('reconciliation follows the encryption record', () => {
     ['none', ['Secrets are still written with secretbox, and none is declared']],
   ])(
     'provider %s is declared: a blocker asks for a key rotation only if another provider is in use',
-    (declared, said) => {
-      const facts = cluster(at());
+    (declared, reasons) => {
+      const facts = cluster(recordAt());
       if (declared !== undefined)
         facts.declaration = { ...facts.declaration, secrets_encryption: { provider: declared } };
       const { blockers } = decide(facts);
-      expect(blockers.map(({ because }) => because)).toEqual(said);
+      expect(blockers.map(({ because }) => because)).toEqual(reasons);
       for (const { fix } of blockers) expect(fix).toBe('cke-client secrets rotate-key');
     },
   );
 
   test('provider none is declared while Secrets are encrypted: API servers keep the key until the key change is complete', () => {
-    const facts = cluster(at());
+    const facts = cluster(recordAt());
     facts.declaration = { ...facts.declaration, secrets_encryption: { provider: 'none' } };
     const { steps, blockers } = decide(facts);
     expect(steps).toEqual([]);
@@ -95,38 +97,45 @@ describe('reconciliation follows the encryption record', () => {
 
 describe('a stage of a key change', () => {
   test('is complete when all API servers have the keys of that stage', () => {
-    expect(serving(cluster(at('leading')))).toEqual({ state: 'complete' });
+    expect(rolloutState(cluster(recordAt('leading')))).toEqual({ state: 'complete' });
   });
 
   test.each<[question: string, facts: () => Facts, because: string]>([
     [
       'an API server has the keys of the previous stage',
-      () => cluster(at('leading'), [at('leading'), at('adding'), at('leading')]),
+      () => cluster(recordAt('leading'), [recordAt('leading'), recordAt('adding'), recordAt('leading')]),
       'the API server on cp-2 needs other keys',
     ],
     [
       'an API server is unhealthy',
-      () => unhealthy('kube-apiserver', 'cp-3')(cluster(at('leading'))),
+      () => unhealthy('kube-apiserver', 'cp-3')(cluster(recordAt('leading'))),
       'the API server on cp-3 is not healthy yet',
     ],
-    ['a control plane can’t be observed', () => unreachable('cp-2')(cluster(at('leading'))), "cp-2 can't be observed"],
+    [
+      'a control plane can’t be observed',
+      () => unreachable('cp-2')(cluster(recordAt('leading'))),
+      "cp-2 can't be observed",
+    ],
   ])('is not complete when %s', (_, facts, because) => {
-    expect(serving(facts())).toEqual({ state: 'open', because });
+    expect(rolloutState(facts())).toEqual({ state: 'open', because });
   });
 
   test('a worker that is off delays nothing', () => {
-    expect(serving(unreachable('worker-2')(cluster(at('leading'))))).toEqual({ state: 'complete' });
+    expect(rolloutState(unreachable('worker-2')(cluster(recordAt('leading'))))).toEqual({ state: 'complete' });
   });
 });
 
 describe('a control plane is off while the key is changed', () => {
-  const off = (stage: KeyChangeStage, before: KeyChangeStage) =>
+  const controlPlaneOff = (stage: KeyChangeStage, before: KeyChangeStage) =>
     unreachable('cp-2')(
-      endpoints(['cp-1', 'cp-3'], ['cp-2'])(cluster(at(stage), [at(before), at(before), at(before)])),
+      endpoints(
+        ['cp-1', 'cp-3'],
+        ['cp-2'],
+      )(cluster(recordAt(stage), [recordAt(before), recordAt(before), recordAt(before)])),
     );
 
   test('no API server is stopped, and an approval request names the unreachable node', () => {
-    const { steps, pending = [] } = decide(off('leading', 'adding'));
+    const { steps, pending = [] } = decide(controlPlaneOff('leading', 'adding'));
     expect(steps).toEqual([]);
     expect(pending.map(({ kind, target, from, to, risk }) => [kind, target, from, to, risk])).toEqual([
       ['change-encryption-key-without', 'cp-2', 'secretbox key-1', 'secretbox key-2', 'outage'],
@@ -134,16 +143,16 @@ describe('a control plane is off while the key is changed', () => {
   });
 
   test('after approval, the key change continues on the other control planes', () => {
-    const facts = { ...off('leading', 'adding'), approvals: approved };
+    const facts = { ...controlPlaneOff('leading', 'adding'), approvals: approved };
     expect(decide(facts).pending).toBeUndefined();
     expect(summarizeSteps(decide(facts), facts)).toEqual(['endpoints ready cp-3 | not ready cp-1 cp-2']);
     expect(excludedNodes({ ...facts, approvals: approved })).toEqual(['cp-2']);
   });
 
   test('the old key is not dropped while the control plane is off, even with approval', () => {
-    const facts = off('rewriting', 'leading');
+    const facts = controlPlaneOff('rewriting', 'leading');
     expect(excludedNodes({ ...facts, approvals: approved })).toEqual([]);
     expect(decide(facts).pending).toBeUndefined();
-    expect(serving(facts)).toEqual({ state: 'open', because: "cp-2 can't be observed" });
+    expect(rolloutState(facts)).toEqual({ state: 'open', because: "cp-2 can't be observed" });
   });
 });

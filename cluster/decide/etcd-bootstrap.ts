@@ -16,17 +16,17 @@ import {
  * etcd-boot-aborted). In addition, etcd must not have run on any control plane before (W-04).
  */
 export function bootstrapEtcd(facts: Facts): Contribution {
-  const masters = controlPlanes(facts.declaration);
+  const nodes = controlPlanes(facts.declaration);
   const { etcd } = facts.observation.records;
   const refusal = initialMembersChanged(facts, etcd) ?? unrecordedEtcd(facts, etcd);
   if (refusal) return { ...nothing, blockers: [refusal] };
-  const unseen = missingControlPlanes(facts);
-  if (unseen.length > 0) return { ...nothing, blockers: [missingControlPlanesBlocker(unseen, etcd)] };
-  const waiting = masters.filter(({ name }) => !isReady(facts, name)).map(({ name }) => name);
+  const unusable = missingControlPlanes(facts);
+  if (unusable.length > 0) return { ...nothing, blockers: [missingControlPlanesBlocker(unusable, etcd)] };
+  const waiting = nodes.filter(({ name }) => !isReady(facts, name)).map(({ name }) => name);
   if (waiting.length > 0) return { ...nothing, held: waiting.map(notPrepared) };
   if (facts.setAside.some(({ step }) => step === 'bootstrap-etcd')) return nothing;
   const restore = etcd.state === 'never' ? undefined : etcd.restore;
-  const targets = masters.map(({ name }) => ({ node: name, because: reasonOf(etcd) }));
+  const targets = nodes.map(({ name }) => ({ node: name, because: reasonOf(etcd) }));
   if (restore === undefined) return { ...nothing, steps: [{ kind: 'bootstrap-etcd', targets, disruption: 'none' }] };
   return { ...nothing, steps: [{ kind: 'bootstrap-etcd', targets, restore: restore.place, disruption: 'outage' }] };
 }
@@ -50,15 +50,15 @@ const notPrepared = (node: string): Held => ({
   because: 'the node is not prepared yet, and etcd needs all control planes for its first start',
 });
 
-function missingControlPlanesBlocker(unseen: string[], record: EtcdRecord): Blocker {
-  const restores = record.state !== 'never' && record.restore !== undefined;
+function missingControlPlanesBlocker(unusable: string[], record: EtcdRecord): Blocker {
+  const isRestore = record.state !== 'never' && record.restore !== undefined;
   return {
     gate: 'etcd-bootstrap',
     code: 'QuorumAtRisk',
-    because: `etcd needs all control planes for its first start, but ${unseen.join(', ')} can't be used`,
-    fix: restores
-      ? `bring ${unseen.join(', ')} back, or set up a new machine with its name and address (cke-client ssh accept-host-key NODE KEY)`
-      : `bring ${unseen.join(', ')} back, or take it out of the declaration`,
+    because: `etcd needs all control planes for its first start, but ${unusable.join(', ')} can't be used`,
+    fix: isRestore
+      ? `bring ${unusable.join(', ')} back, or set up a new machine with its name and address (cke-client ssh accept-host-key NODE KEY)`
+      : `bring ${unusable.join(', ')} back, or take it out of the declaration`,
   };
 }
 
@@ -84,16 +84,19 @@ function unrecordedEtcd(facts: Facts, record: EtcdRecord): Blocker | undefined {
 function initialMembersChanged(facts: Facts, record: EtcdRecord): Blocker | undefined {
   if (record.state === 'never') return undefined;
   // Removed members don't block a restore: their leftover data directories are moved into the trash later.
-  const begun = Object.keys(record.memberships).filter((name) => record.memberships[name]?.state !== 'removed');
+  const initialMembers = Object.keys(record.memberships).filter(
+    (name) => record.memberships[name]?.state !== 'removed',
+  );
   const declared = controlPlaneNames(facts.declaration);
-  if (begun.length === declared.length && begun.every((name) => declared.includes(name))) return undefined;
+  if (initialMembers.length === declared.length && initialMembers.every((name) => declared.includes(name)))
+    return undefined;
   return {
     gate: 'etcd-bootstrap',
     code: 'QuorumAtRisk',
     component: 'etcd',
     because:
-      `the first start of etcd has begun on ${begun.join(', ')}, but the declared control planes are now ` +
+      `the first start of etcd has begun on ${initialMembers.join(', ')}, but the declared control planes are now ` +
       `${declared.join(', ')}: the members can't change until etcd is running`,
-    fix: `declare ${begun.join(', ')} as the control planes until etcd runs`,
+    fix: `declare ${initialMembers.join(', ')} as the control planes until etcd runs`,
   };
 }

@@ -36,7 +36,7 @@ interface AddressedMember {
   member: EtcdMember;
 }
 
-const addressesOf = (some: AddressedMember[]): string[] => some.map(({ address }) => address);
+const addressesOf = (members: AddressedMember[]): string[] => members.map(({ address }) => address);
 
 const isSyncedVoter = ({ member: { role, sync } }: AddressedMember): boolean => role === 'voter' && sync === 'synced';
 

@@ -23,8 +23,8 @@ export function mayRestartMember(declaration: Declaration, etcd: EtcdObservation
     return { kind: 'unknown', rule: 'I-01', because: `etcd can't be observed: ${etcd.because}` };
   const member = etcd.members.find((one) => one.node === node);
   if (member === undefined) return refused('I-11', `etcd has no member on ${node}`);
-  const small = controlPlanes(declaration).length <= 2;
-  return mayRestartVoter({ etcd, memberId: member.id, ...(small && { outage: 'accepted' as const }) });
+  const acceptsOutage = controlPlanes(declaration).length <= 2;
+  return mayRestartVoter({ etcd, memberId: member.id, ...(acceptsOutage && { outage: 'accepted' as const }) });
 }
 
 /**
@@ -92,6 +92,8 @@ function whyNotRestartMember(etcd: Observed, members: Placement[], next: Placeme
   const failed = members.find(({ aside }) => aside !== undefined);
   if (failed?.aside) return failed.aside.because;
   const others = etcd.members.filter((one) => one !== member);
-  const sick = others.find(({ sync }) => sync !== 'synced');
-  return sick && `the etcd member on ${sick.node ?? sick.id} is not in sync, so no other member may be stopped`;
+  const unsynced = others.find(({ sync }) => sync !== 'synced');
+  return (
+    unsynced && `the etcd member on ${unsynced.node ?? unsynced.id} is not in sync, so no other member may be stopped`
+  );
 }

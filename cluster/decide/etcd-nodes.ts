@@ -12,14 +12,14 @@ export interface EtcdNode {
  * Nodes that run an etcd member of this cluster: the declared control planes, and former control planes whose member was not removed yet.
  */
 export function etcdNodes(declaration: Declaration, records: ClusterRecords): EtcdNode[] {
-  const masters = controlPlanes(declaration).map(({ name, address }) => ({ name, address }));
-  if (records.etcd.state === 'never') return masters;
-  const others = Object.entries(records.etcd.memberships).flatMap(([name, { state }]) => {
-    if (state === 'removed' || masters.some((master) => master.name === name)) return [];
+  const declared = controlPlanes(declaration).map(({ name, address }) => ({ name, address }));
+  if (records.etcd.state === 'never') return declared;
+  const former = Object.entries(records.etcd.memberships).flatMap(([name, { state }]) => {
+    if (state === 'removed' || declared.some((node) => node.name === name)) return [];
     const address = addressOf(declaration, records, name);
     return address === undefined ? [] : [{ name, address }];
   });
-  return [...masters, ...others];
+  return [...declared, ...former];
 }
 
 /** The address of a declared node, or of a node that has left the declaration but still has a record. */

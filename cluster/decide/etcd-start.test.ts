@@ -19,7 +19,7 @@ function withoutQuorum(facts: Facts, stopped: string[]): Facts {
   return facts;
 }
 
-const ofEtcd = (facts: Facts): string[] => steps(facts).filter((step) => step.includes('etcd-member'));
+const memberSteps = (facts: Facts): string[] => steps(facts).filter((step) => step.includes('etcd-member'));
 
 /** A cluster whose declared etcd version differs from the running one. */
 function upgrading(required: Facts['declaration']['approvals']['required_for']): Facts {
@@ -33,18 +33,18 @@ function upgrading(required: Facts['declaration']['approvals']['required_for']):
 }
 
 test('stopped members start with the wanted spec', () => {
-  expect(ofEtcd(withoutQuorum(upgrading([]), ['cp-2', 'cp-3']))).toHaveLength(2);
+  expect(memberSteps(withoutQuorum(upgrading([]), ['cp-2', 'cp-3']))).toHaveLength(2);
 });
 
 test('stopped members start with their old spec if the approval of an upgrade is pending or rejected', () => {
   const facts = withoutQuorum(upgrading(['version-upgrade']), ['cp-2', 'cp-3']);
-  const no: NonNullable<Facts['approvals']> = {
+  const rejected: NonNullable<Facts['approvals']> = {
     revision: 1,
     fingerprintOf: (subject) => JSON.stringify(subject),
     stateOf: () => ({ state: 'rejected', by: 'bob' }),
   };
-  for (const asked of [facts, { ...facts, approvals: no }])
-    expect(decide(asked).steps).toEqual(
+  for (const input of [facts, { ...facts, approvals: rejected }])
+    expect(decide(input).steps).toEqual(
       expect.arrayContaining([
         expect.objectContaining({ kind: 'restart-etcd-member', manner: 'start' }),
         expect.objectContaining({ kind: 'restart-etcd-member', manner: 'start' }),
@@ -63,8 +63,8 @@ test('a stopped API server starts with its old spec while the upgrade awaits app
   const seen = observation.nodes['cp-2'];
   if (seen?.state !== 'observed' || seen.containers['kube-apiserver'] === undefined) throw new Error('not there');
   seen.containers['kube-apiserver'] = { ...seen.containers['kube-apiserver'], state: 'exited' };
-  const wanted = decide({ ...facts, declaration: { ...declaration, images, approvals } });
-  expect(wanted.steps).toContainEqual(
+  const plan = decide({ ...facts, declaration: { ...declaration, images, approvals } });
+  expect(plan.steps).toContainEqual(
     expect.objectContaining({
       kind: 'start-component',
       component: 'kube-apiserver',
@@ -74,9 +74,9 @@ test('a stopped API server starts with its old spec while the upgrade awaits app
 });
 
 /** The member on cp-1 crashes with the wanted spec. The other members still have the old spec. */
-function crashingFirst(facts: Facts): Facts {
-  const own = containerOf(converged(facts.declaration), 'cp-1');
-  Object.assign(containerOf(facts, 'cp-1'), { ...own, state: 'restarting', restarts: 9 });
+function crashingCanary(facts: Facts): Facts {
+  const upToDate = containerOf(converged(facts.declaration), 'cp-1');
+  Object.assign(containerOf(facts, 'cp-1'), { ...upToDate, state: 'restarting', restarts: 9 });
   return facts;
 }
 
@@ -88,7 +88,7 @@ function containerOf({ observation }: Facts, name: string) {
 }
 
 test('a stopped member keeps its old spec if the new spec crashes on another node', () => {
-  const facts = crashingFirst(withoutQuorum(upgrading([]), ['cp-2']));
+  const facts = crashingCanary(withoutQuorum(upgrading([]), ['cp-2']));
   expect(decide(facts).steps).toContainEqual(
     expect.objectContaining({ manner: 'start', target: expect.objectContaining({ node: 'cp-2' }) }),
   );
@@ -98,18 +98,18 @@ test.each([
   ['that Docker is about to restart is left to Docker', 1, []],
   ['that keeps crashing with the old spec gets the new spec, which may work there', 3, ['restart-etcd-member cp-2']],
 ])('the new spec crashes on another node: a member %s', (_, restarts, expected) => {
-  const facts = crashingFirst(withoutQuorum(upgrading([]), ['cp-2']));
+  const facts = crashingCanary(withoutQuorum(upgrading([]), ['cp-2']));
   Object.assign(containerOf(facts, 'cp-2'), { state: 'restarting', restarts });
-  expect(ofEtcd(facts)).toEqual(expected);
+  expect(memberSteps(facts)).toEqual(expected);
 });
 
 test('without a quorum, leaving voters are started too, but only if their data directory is intact', () => {
   const facts = withoutQuorum(resized({ from: 3, to: 3, leaves: ['cp-2', 'cp-3'] }), ['cp-2', 'cp-3']);
-  expect(ofEtcd(facts)).toHaveLength(2);
+  expect(memberSteps(facts)).toHaveLength(2);
   const seen = facts.observation.departing?.['cp-3']?.seen;
   if (seen?.state !== 'observed') throw new Error('not there');
   seen.etcdDirectory = 'absent';
-  expect(ofEtcd(facts)).toHaveLength(1);
+  expect(memberSteps(facts)).toHaveLength(1);
   expect(planReasons(facts)).toContain('no member answers through a quorum');
 });
 

@@ -24,18 +24,21 @@ import { crashLoopBlocker, whyUnproven } from './rollout.ts';
  */
 export function startStopped(facts: Facts, members: Placement[]): Contribution {
   const down = members.filter((one) => !isRunning(one.condition) && hasMembership(facts, one));
-  const dead = down.flatMap((one) => dataDirectoryBlocker(facts, one, members) ?? []);
-  const alive = down.filter((one) => dataDirectoryBlocker(facts, one, members) === undefined);
+  const directoryBlockers = down.flatMap((one) => dataDirectoryBlocker(facts, one, members) ?? []);
+  const intact = down.filter((one) => dataDirectoryBlocker(facts, one, members) === undefined);
   const unproven = whyUnproven(members);
   // While the wanted spec is failing on another node, a member keeps its old spec, which has worked.
   const isLeftToDocker = (one: Placement) => unproven !== undefined && mayRecover(one);
-  const back = alive.filter((one) => mayStartAgain(one) && one.aside === undefined && !isLeftToDocker(one));
+  const toStart = intact.filter((one) => mayStartAgain(one) && one.aside === undefined && !isLeftToDocker(one));
   return {
     ...nothing,
-    steps: back.map((one) =>
+    steps: toStart.map((one) =>
       unproven !== undefined && mayStartUnchanged(one) ? startUnchanged(one) : startAgain(one),
     ),
-    blockers: [...dead, ...alive.filter((one) => !mayStartAgain(one) && isCrashLoop(one)).map(crashLoopBlocker)],
+    blockers: [
+      ...directoryBlockers,
+      ...intact.filter((one) => !mayStartAgain(one) && isCrashLoop(one)).map(crashLoopBlocker),
+    ],
   };
 }
 
@@ -106,12 +109,13 @@ function dataDirectoryBlocker(facts: Facts, { node }: Placement, members: Placem
  * be recovered from a surviving member, or restored from a snapshot.
  */
 function recoveryAdvice(facts: Facts, failed: string, members: Placement[]): string {
-  const left = members.filter((one) => {
+  const withData = members.filter((one) => {
     const directory = usableNode(facts, one.node.name)?.etcdDirectory;
     return isRunning(one.condition) || (directory !== 'absent' && directory !== 'empty');
   });
-  if (left.length >= quorum(members.length)) return `replace the machine: cke-client replace ${failed} --with ADDRESS`;
-  const survivor = left.find((one) => usableNode(facts, one.node.name) !== undefined);
+  if (withData.length >= quorum(members.length))
+    return `replace the machine: cke-client replace ${failed} --with ADDRESS`;
+  const survivor = withData.find((one) => usableNode(facts, one.node.name) !== undefined);
   if (survivor)
     return `recover from the data of ${survivor.node.name}: cke-client etcd recover --from ${survivor.node.name}`;
   return 'restore a snapshot: cke-client etcd backups lists the snapshots';
@@ -125,18 +129,18 @@ export function startUndeclaredMembers({ declaration, observation, setAside }: F
   const { departing = {}, nodes, records } = observation;
   if (records.etcd.state !== 'done') return nothing;
   const { memberships } = records.etcd;
-  const former = declaration.nodes.filter(({ control_plane }) => !control_plane);
-  const seen = [
+  const workers = declaration.nodes.filter(({ control_plane }) => !control_plane);
+  const candidates = [
     ...Object.entries(departing).map(([name, one]) => ({ node: one.node, name, seen: one.seen })),
-    ...former.map((node) => ({ node, name: node.name, seen: nodes[node.name] })),
+    ...workers.map((node) => ({ node, name: node.name, seen: nodes[node.name] })),
   ];
-  const steps = seen.flatMap(({ node, name, seen: one }): Step[] => {
+  const steps = candidates.flatMap(({ node, name, seen: one }): Step[] => {
     if (one?.state !== 'observed' || memberships[name]?.state !== 'settled') return [];
     if (mayStartVoter({ directory: one.etcdDirectory, spec: 'settled' }).kind !== 'allowed') return [];
     if (setAside.some((entry) => entry.node === name && entry.component === 'etcd')) return [];
-    const standing = { node, container: one.containers.etcd };
-    if (!['absent', 'stopped'].includes(conditionOf(standing.container))) return [];
-    return [start(standing, mayStartUnchanged(standing) ? 'start' : 'settle')];
+    const member = { node, container: one.containers.etcd };
+    if (!['absent', 'stopped'].includes(conditionOf(member.container))) return [];
+    return [start(member, mayStartUnchanged(member) ? 'start' : 'settle')];
   });
   return { ...nothing, steps };
 }

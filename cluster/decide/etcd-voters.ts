@@ -7,7 +7,7 @@ import { isCrashLoop, isRunning, keepsCrashing, mayRecover, startUpSeconds } fro
  * Handles voters that are out of sync. A voter that has just started or did not respond in time causes a wait. Any other voter causes a
  * blocker.
  */
-export function reportUnsyncedVoters(voters: EtcdMember[], placed: Placement[]): Contribution {
+export function reportUnsyncedVoters(voters: EtcdMember[], placements: Placement[]): Contribution {
   const synced = voters.filter(({ sync }) => sync === 'synced').length;
   const waits: Wait[] = [];
   const blockers: Blocker[] = [];
@@ -17,7 +17,7 @@ export function reportUnsyncedVoters(voters: EtcdMember[], placed: Placement[]):
     const what = member.sync === 'unknown' ? 'not observable' : 'not in sync';
     const because = `the etcd member on ${who} is ${what} (${member.because ?? 'no reason given'}); ${synced} of ${voters.length} voters are in sync`;
     const isSilent = (one: Placement) => member.sync === 'unknown' && one.condition === 'silent' && !isCrashLoop(one);
-    if (placed.some((one) => one.node.name === member.node && (isComingUp(one) || isSilent(one))))
+    if (placements.some((one) => one.node.name === member.node && (isComingUp(one) || isSilent(one))))
       waits.push({ on: `etcd on ${who}`, because, until: 'started' });
     else blockers.push(unsyncedBlocker(member, because));
   }

@@ -22,7 +22,7 @@ import {
 const etcdSteps = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => line.includes('etcd'));
 const gates = (facts: Facts) =>
   decide(facts).blockers.map(({ gate, node }) => (node === undefined ? gate : `${gate} ${node}`));
-const lost: Change = (facts) => {
+const quorumLost: Change = (facts) => {
   facts.observation.etcd = { state: 'unobservable', because: 'no member answers' };
   facts.observation.kubernetes = { state: 'unobservable', because: 'no API server answers' };
   return all(unhealthy('etcd', 'cp-1', 'cp-2', 'cp-3'), unhealthy('kube-apiserver', 'cp-1', 'cp-2', 'cp-3'))(facts);
@@ -42,12 +42,12 @@ describe('members that have stopped', () => {
     ],
     [
       'if all members were killed, all are started to restore the quorum',
-      all(lost, stopped('etcd', 'cp-1', 'cp-2', 'cp-3'), etcdDirectory('intact', 'cp-1', 'cp-2', 'cp-3')),
+      all(quorumLost, stopped('etcd', 'cp-1', 'cp-2', 'cp-3'), etcdDirectory('intact', 'cp-1', 'cp-2', 'cp-3')),
       ['restart-etcd-member cp-1', 'restart-etcd-member cp-2', 'restart-etcd-member cp-3'],
     ],
     [
       'if two members were killed and one is unreachable, the reachable one is started',
-      all(lost, stopped('etcd', 'cp-1', 'cp-2'), etcdDirectory('intact', 'cp-1'), unreachable('cp-2')),
+      all(quorumLost, stopped('etcd', 'cp-1', 'cp-2'), etcdDirectory('intact', 'cp-1'), unreachable('cp-2')),
       ['restart-etcd-member cp-1'],
     ],
     [
@@ -107,23 +107,23 @@ describe('members that have stopped', () => {
 
 describe('a lost quorum', () => {
   test('nothing else is changed, and the plan says what would help', () => {
-    const facts = lost(converged());
+    const facts = quorumLost(converged());
     expect(decide(facts).steps).toEqual([]);
     expect(gates(facts)).toContain('I-01');
   });
 
   test('the plan waits if the members have just started', () => {
-    const facts = all(lost, starting('etcd', 'cp-1', 'cp-2', 'cp-3'))(converged());
+    const facts = all(quorumLost, starting('etcd', 'cp-1', 'cp-2', 'cp-3'))(converged());
     expect(decide(facts).blockers.map(({ gate }) => gate)).not.toContain('I-01');
     expect(decide(facts).waits.map(({ on }) => on)).toContain('etcd');
   });
 });
 
 describe('members with an outdated spec', () => {
-  const everywhere = outdated('etcd', 'cp-1', 'cp-2', 'cp-3');
+  const allOutdated = outdated('etcd', 'cp-1', 'cp-2', 'cp-3');
 
   test.each<[question: string, change: Change, steps: string[]]>([
-    ['all three are outdated: a follower is restarted first', everywhere, ['restart-etcd-member cp-2 (restart)']],
+    ['all three are outdated: a follower is restarted first', allOutdated, ['restart-etcd-member cp-2 (restart)']],
     [
       'the leader is restarted when it is the last outdated member',
       outdated('etcd', 'cp-1'),
@@ -131,7 +131,7 @@ describe('members with an outdated spec', () => {
     ],
     [
       'a member that is out of sync is restarted first',
-      all(everywhere, unhealthy('etcd', 'cp-3'), unsynced('cp-3')),
+      all(allOutdated, unhealthy('etcd', 'cp-3'), unsynced('cp-3')),
       ['restart-etcd-member cp-3 (restart)'],
     ],
     [
@@ -146,7 +146,7 @@ describe('members with an outdated spec', () => {
     ],
     [
       'all three are outdated: a member that can’t be observed is not restarted first, because it may be in sync',
-      all(everywhere, patchMembers(['cp-3'], { sync: 'unknown' })),
+      all(allOutdated, patchMembers(['cp-3'], { sync: 'unknown' })),
       [],
     ],
     [
@@ -156,12 +156,12 @@ describe('members with an outdated spec', () => {
     ],
     [
       'the new spec failed on one member: the other members keep the old spec',
-      all(everywhere, setAsideStep('restart-etcd-member', 'cp-2', 'etcd')),
+      all(allOutdated, setAsideStep('restart-etcd-member', 'cp-2', 'etcd')),
       [],
     ],
     [
       'no member is stopped while a member is corrupt (I-15)',
-      all(everywhere, patchMembers(['cp-3'], { alarms: ['CORRUPT'] })),
+      all(allOutdated, patchMembers(['cp-3'], { alarms: ['CORRUPT'] })),
       [],
     ],
   ])('%s', (_question, change, steps) => {
@@ -200,14 +200,14 @@ describe('members with an outdated spec', () => {
   });
 
   test('API servers are outdated too: etcd is updated first, and no API server stops meanwhile (A-03)', () => {
-    const facts = all(everywhere, outdated('kube-apiserver', 'cp-1', 'cp-2', 'cp-3'))(converged());
+    const facts = all(allOutdated, outdated('kube-apiserver', 'cp-1', 'cp-2', 'cp-3'))(converged());
     expect(summarizeSteps(decide(facts), facts).filter((line) => line.includes('('))).toEqual([
       'restart-etcd-member cp-2 (restart)',
     ]);
   });
 
   test('disabled authentication is enabled before any member is restarted', () => {
-    const facts = everywhere(converged());
+    const facts = allOutdated(converged());
     if (facts.observation.etcd.state === 'observed') facts.observation.etcd.authentication = 'disabled';
     expect(etcdSteps(facts)).toEqual(['enable-etcd-authentication']);
   });

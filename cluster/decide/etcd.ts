@@ -36,12 +36,12 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   const staying = voters.filter((member) => !isUndeclaredMember(facts, member));
   // Without a quorum, members that are no longer declared also cause waits and blockers, because their votes are needed.
   const unsynced = reportUnsyncedVoters(serves === 'yes' ? staying : voters, members);
-  const explained = new Set(start.blockers.map(({ node }) => node));
+  const alreadyBlocked = new Set(start.blockers.map(({ node }) => node));
   return {
     ...combine([start, ...(serves === 'no' ? [startUndeclaredMembers(facts)] : []), maintenance, membership, unsynced]),
     blockers: [
       ...start.blockers,
-      ...unsynced.blockers.filter(({ node }) => !explained.has(node)),
+      ...unsynced.blockers.filter(({ node }) => !alreadyBlocked.has(node)),
       ...maintenance.blockers,
       ...membership.blockers,
       ...alarmBlockers(etcd.members),
@@ -59,8 +59,8 @@ const isSettled = ({ memberships }: Exclude<EtcdRecord, { state: 'never' }>, nod
  */
 function reportUnobservableEtcd(reason: string, members: Placement[], { blockers }: Contribution): Contribution {
   const because = `etcd can't be observed: ${reason}`;
-  const able = members.filter(({ node }) => !blockers.some((blocker) => blocker.node === node.name));
-  if (able.length >= quorum(members.length) && able.some(isComingUp))
+  const unblocked = members.filter(({ node }) => !blockers.some((blocker) => blocker.node === node.name));
+  if (unblocked.length >= quorum(members.length) && unblocked.some(isComingUp))
     return { ...nothing, waits: [{ on: 'etcd', because, until: 'started' }] };
   const fix = 'bring back a majority of its members; cke-client why <node> shows the state of each member';
   return { ...nothing, blockers: [{ gate: 'I-01', code: 'EtcdUnavailable', component: 'etcd', because, fix }] };

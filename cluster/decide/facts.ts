@@ -133,27 +133,37 @@ export interface Placement {
  * component has failed there.
  */
 export function placements(facts: Facts, component: Component, nodes: NodeDeclaration[]): Placement[] {
-  const known = facts.looked?.get(component) ?? new Map<NodeDeclaration, Placement | undefined>();
-  facts.looked?.set(component, known);
+  const cache = facts.looked?.get(component) ?? new Map<NodeDeclaration, Placement | undefined>();
+  facts.looked?.set(component, cache);
   const found: Placement[] = [];
   for (const node of nodes) {
-    if (!known.has(node)) known.set(node, placementOn(facts, component, node));
-    const placement = known.get(node);
+    if (!cache.has(node)) cache.set(node, placementOn(facts, component, node));
+    const placement = cache.get(node);
     if (placement !== undefined) found.push(placement);
   }
   return found;
 }
 
 function placementOn(facts: Facts, component: Component, node: NodeDeclaration): Placement | undefined {
-  const aside = setAsideOn(facts, node.name).find(
+  const failedStep = setAsideOn(facts, node.name).find(
     (entry) => entry.component === component && entry.step !== 'renew-certificates',
   );
   const seen = usableNode(facts, node.name);
   if (seen === undefined || !isPrepared(seen))
-    return aside && { node, component, container: undefined, condition: 'absent', drift: undefined, aside };
+    return (
+      failedStep && { node, component, container: undefined, condition: 'absent', drift: undefined, aside: failedStep }
+    );
   const container = seen.containers[component];
   const difference = container && differenceOf(facts, { node, component, container, seen });
-  return { node, component, container, condition: conditionOf(container), drift: undefined, aside, ...difference };
+  return {
+    node,
+    component,
+    container,
+    condition: conditionOf(container),
+    drift: undefined,
+    aside: failedStep,
+    ...difference,
+  };
 }
 
 interface ObservedContainer {
@@ -179,11 +189,11 @@ function differenceOf(facts: Facts, observed: ObservedContainer): Pick<Placement
       ...(observation.records.rotations && { rotations: observation.records.rotations }),
     });
   if (why === undefined) return { drift: undefined };
-  const hasFailed = setAsideOn(facts, node.name).some(
+  const reloadFailed = setAsideOn(facts, node.name).some(
     (entry) => entry.step === 'renew-certificates' && entry.component === component && entry.code === 'NotHealthy',
   );
   if (certificateReloadMethod(component) === 'restart' || !isRunning(conditionOf(container))) return { drift: why };
-  return hasFailed
+  return reloadFailed
     ? { drift: `${why}, and the component still uses the old certificate` }
     : { drift: undefined, renewal: why };
 }

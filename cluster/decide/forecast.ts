@@ -30,14 +30,14 @@ function roundsFor({ declaration }: Facts): number {
 /** Forecasts the next rounds by assuming that each step succeeds. The first round is the plan itself, and is left out. Pure. */
 export function forecast(facts: Facts): Forecast {
   const approvals = { ...noApprovalAnswers, ...facts.approvals, stateOf: () => ({ state: 'approved' as const }) };
-  const most = roundsFor(facts);
+  const maxRounds = roundsFor(facts);
   const rounds: ForecastRound[] = [];
   const seen = new Set<string>();
   let { observation } = facts;
   let plan = decide({ ...facts, approvals });
   while (plan.steps.length > 0) {
-    if (rounds.length > most)
-      return forecastFrom(rounds, `the forecast is limited to ${most} rounds; more rounds will follow`);
+    if (rounds.length > maxRounds)
+      return forecastFrom(rounds, `the forecast is limited to ${maxRounds} rounds; more rounds will follow`);
     const round = roundOf(plan);
     const text = JSON.stringify(round);
     if (seen.has(text)) return forecastFrom(rounds, `later rounds depend on the result of "${round.steps[0]?.title}"`);

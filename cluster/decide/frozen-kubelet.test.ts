@@ -6,20 +6,21 @@ import { changesFrozenFields, judgeFrozenFields } from './frozen-kubelet.ts';
 const kind = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration';
 const config = (fields: string) => `config: {${kind}, ${fields}}`;
 
-interface Wish {
+interface DeclarationOptions {
   /** `options.kubelet`. */
   options?: string;
   /** The `kubelet` settings of the pool gpu, to which w-2 belongs by default. */
   pool?: string;
   /** The pool of w-2. */
-  of?: string;
+  poolName?: string;
   /** The number of workers, named w-1, w-2, … */
   workers?: number;
 }
 
 /** A control plane, w-1 without a pool and w-2 in a pool. */
-function declared({ options = '', pool = '', of = 'gpu', workers = 2 }: Wish = {}) {
-  const worker = (n: number) => `address: 10.0.0.2${n}, hostname: w-${n}, user: cke${n === 2 ? `, pool: ${of}` : ''}`;
+function declared({ options = '', pool = '', poolName = 'gpu', workers = 2 }: DeclarationOptions = {}) {
+  const worker = (n: number) =>
+    `address: 10.0.0.2${n}, hostname: w-${n}, user: cke${n === 2 ? `, pool: ${poolName}` : ''}`;
   const all = Array.from({ length: workers }, (_, index) => worker(index + 1));
   return accepted(
     document({
@@ -30,8 +31,8 @@ function declared({ options = '', pool = '', of = 'gpu', workers = 2 }: Wish = {
   );
 }
 
-/** A view in which every kubelet is running and healthy, except as overridden in `others`. */
-function seen(others: Record<string, Partial<ComponentView>> = {}): Pick<ClusterView, 'nodes'> {
+/** A view in which every kubelet is running and healthy, except as overridden in `overrides`. */
+function clusterView(overrides: Record<string, Partial<ComponentView>> = {}): Pick<ClusterView, 'nodes'> {
   const names = ['cp-1', 'w-1', 'w-2', 'w-3', 'w-4'];
   const view = (name: string): ClusterView['nodes'][number] => ({
     name,
@@ -39,12 +40,12 @@ function seen(others: Record<string, Partial<ComponentView>> = {}): Pick<Cluster
     role: 'worker',
     reachable: 'yes',
     ready: 'true',
-    components: [{ component: 'kubelet', state: 'running', upSeconds: 3600, health: 'healthy', ...others[name] }],
+    components: [{ component: 'kubelet', state: 'running', upSeconds: 3600, health: 'healthy', ...overrides[name] }],
   });
   return { nodes: names.map(view) };
 }
 
-const judged = (from: Wish, to: Wish, view = seen()) =>
+const problemsOf = (from: DeclarationOptions, to: DeclarationOptions, view = clusterView()) =>
   judgeFrozenFields({ accepted: declared(from), wished: declared(to), view }).map(
     ({ code, path, got, want, hint }) => `${code} ${path}: ${got}, want ${want}; ${hint}`,
   );
@@ -62,15 +63,15 @@ describe('changing a frozen field while kubelets run', () => {
     ['systemReservedCgroup', '/a', 'nothing'],
     ['kubeReservedCgroup', '/a', 'nothing'],
   ])('a change of %s is refused with the path, the old and new value, and the nodes', (field, value, before) => {
-    const [problem, ...more] = judged({}, { options: config(`${field}: ${value}`) });
-    expect(more).toEqual([]);
+    const [problem, ...rest] = problemsOf({}, { options: config(`${field}: ${value}`) });
+    expect(rest).toEqual([]);
     expect(problem).toMatch(new RegExp(`^frozen-field /options/kubelet/config/${field}: `));
     expect(problem).toContain(`${field} ${before} → `);
     expect(problem).toContain('cp-1, w-1, w-2');
     expect(problem).toMatch(/drain the node.*remove the node and add it again/);
   });
 
-  test.each<[question: string, from: Wish, to: Wish, path: string, on: RegExp]>([
+  test.each<[question: string, from: DeclarationOptions, to: DeclarationOptions, path: string, on: RegExp]>([
     [
       'a change in a pool is refused, naming only the nodes of that pool',
       { pool: config('cpuManagerPolicy: none') },
@@ -87,7 +88,7 @@ describe('changing a frozen field while kubelets run', () => {
     ],
     [
       'moving a node into a pool with a different value is refused',
-      { pool: config('cpuManagerPolicy: static'), of: 'other' },
+      { pool: config('cpuManagerPolicy: static'), poolName: 'other' },
       { pool: config('cpuManagerPolicy: static') },
       '/nodes/2/pool',
       /none → static under the running kubelet of w-2,/,
@@ -106,16 +107,16 @@ describe('changing a frozen field while kubelets run', () => {
       '/options/kubelet/config/cgroupRoot',
       /of cp-1, w-1, w-2 and 2 more/,
     ],
-  ])('%s', (_, from, to, path, on) => {
-    const problems = judged(from, to);
+  ])('%s', (_, from, to, path, message) => {
+    const problems = problemsOf(from, to);
     expect(problems).toHaveLength(1);
     expect(problems[0]).toContain(`frozen-field ${path}: `);
-    expect(problems[0]).toMatch(on);
+    expect(problems[0]).toMatch(message);
   });
 });
 
 describe('changes that are accepted', () => {
-  test.each<[question: string, from: Wish, to: Wish]>([
+  test.each<[question: string, from: DeclarationOptions, to: DeclarationOptions]>([
     ['a field that is not frozen changes', {}, { options: config('maxPods: 42') }],
     [
       'the default value is declared explicitly',
@@ -134,7 +135,7 @@ describe('changes that are accepted', () => {
       { options: 'extra_args: [--cgroups-per-qos=false]' },
     ],
   ])('%s', (_, from, to) => {
-    expect(judged(from, to)).toEqual([]);
+    expect(problemsOf(from, to)).toEqual([]);
     expect(changesFrozenFields({ accepted: declared(from), wished: declared(to) })).toBe(false);
   });
 });
@@ -155,11 +156,11 @@ describe('whether a change of a frozen field is refused depends on the state of 
     ['refused if the kubelet can’t be observed', { state: 'unknown' }, true],
     ['refused if the container is paused, because the process still exists', { state: 'paused' }, true],
   ])('%s', (_, kubelet, refused) => {
-    const problems = judged({}, { pool: config('cpuManagerPolicy: static') }, seen({ 'w-2': kubelet }));
+    const problems = problemsOf({}, { pool: config('cpuManagerPolicy: static') }, clusterView({ 'w-2': kubelet }));
     expect(problems).toHaveLength(refused ? 1 : 0);
   });
 
   test('refused if the node is missing from the observation', () => {
-    expect(judged({}, { pool: config('cpuManagerPolicy: static') }, { nodes: [] })).toHaveLength(1);
+    expect(problemsOf({}, { pool: config('cpuManagerPolicy: static') }, { nodes: [] })).toHaveLength(1);
   });
 });

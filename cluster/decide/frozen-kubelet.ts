@@ -63,8 +63,8 @@ export function changesFrozenFields(change: Change): boolean {
 export function judgeFrozenFields({ view, ...change }: Change & { view: Pick<ClusterView, 'nodes'> }): Problem[] {
   const stopped = new Set(view.nodes.filter(isKubeletStopped).map(({ name }) => name));
   const refused = frozenChanges(change).filter(({ node }) => !stopped.has(node));
-  const alike = Map.groupBy(refused, ({ steps, from, to }) => canonicalJson([steps, from, to]));
-  return [...alike.values()].flatMap((changes) => {
+  const groups = Map.groupBy(refused, ({ steps, from, to }) => canonicalJson([steps, from, to]));
+  return [...groups.values()].flatMap((changes) => {
     const [first] = changes;
     return first === undefined ? [] : [refusal(first, shortList(changes.map(({ node }) => node)))];
   });
@@ -83,9 +83,9 @@ function frozenChanges({ accepted, wished }: Change): FrozenChange[] {
   return wished.nodes.flatMap((node, index) => {
     const old = before.get(node.name);
     if (old === undefined) return [];
-    const [is, wanted] = [optionsOf(accepted, old).kubelet, optionsOf(wished, node).kubelet];
+    const [current, wanted] = [optionsOf(accepted, old).kubelet, optionsOf(wished, node).kubelet];
     return frozen.flatMap((one) => {
-      const from = declaredValue(is, one) ?? one.kubeletDefault;
+      const from = declaredValue(current, one) ?? one.kubeletDefault;
       const to = declaredValue(wanted, one) ?? one.kubeletDefault;
       if (from === to) return [];
       const steps =
@@ -107,13 +107,13 @@ function declaredValue({ extra_args, config }: KubeletSettings, { field, flag }:
 }
 
 /** Path of the field in the declaration: in the node's pool, or in the options of all nodes. */
-function declarationPathOf({ accepted, wished }: Change, node: NodeDeclaration, one: FrozenField): PathStep[] {
+function declarationPathOf({ accepted, wished }: Change, node: NodeDeclaration, frozenField: FrozenField): PathStep[] {
   const layers = [accepted, wished].flatMap((declaration) => poolOf(declaration, node)?.kubelet ?? []);
-  const inPool = layers.some((kubelet) => declaredValue(kubelet, one) !== undefined);
+  const inPool = layers.some((kubelet) => declaredValue(kubelet, frozenField) !== undefined);
   const index = wished.pools.findIndex(({ name }) => name === node.pool);
-  const above: PathStep[] = inPool ? ['pools', index, 'kubelet'] : ['options', 'kubelet'];
-  const isFlag = flagValue(optionsOf(wished, node).kubelet.extra_args, one.flag) !== undefined;
-  return isFlag ? [...above, 'extra_args'] : [...above, 'config', one.field];
+  const parentPath: PathStep[] = inPool ? ['pools', index, 'kubelet'] : ['options', 'kubelet'];
+  const isFlag = flagValue(optionsOf(wished, node).kubelet.extra_args, frozenField.flag) !== undefined;
+  return isFlag ? [...parentPath, 'extra_args'] : [...parentPath, 'config', frozenField.field];
 }
 
 const stoppedStates = ['absent', 'created', 'exited', 'dead', 'restarting'];

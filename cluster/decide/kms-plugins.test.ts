@@ -18,19 +18,19 @@ import {
   stopped,
 } from './testing/situations.ts';
 
-const masters = ['cp-1', 'cp-2', 'cp-3'];
+const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 
 const change = (to: Cipher, stage: KeyChangeStage) => ({ stage, to, by: 'ann', since: '2026-01-01T00:00:00Z' });
 const settled: EncryptionRecord = { generation: 1, settled: ['kms v1'] };
 const before: EncryptionRecord = { generation: 1, settled: ['secretbox key-1'] };
 const adding: EncryptionRecord = { ...before, change: change('kms v1', 'adding') };
-const leaving: EncryptionRecord = { ...settled, change: change('secretbox key-2', 'dropping') };
+const droppingKms: EncryptionRecord = { ...settled, change: change('secretbox key-2', 'dropping') };
 
 /** A cluster with this encryption record. Its API servers run with the ciphers of the record `given`; `encryption` is declared. */
 function cluster(record: EncryptionRecord, { given = record, encryption = vaultKmsEncryption } = {}): Facts {
   const facts = converged(declare({ encryption: vaultKmsEncryption }));
   facts.observation.records.encryption = record;
-  for (const name of masters) {
+  for (const name of controlPlanes) {
     const [server, node] = [
       requireObservedNode(facts, name).containers['kube-apiserver'],
       nodeNamed(facts.declaration, name),
@@ -47,7 +47,7 @@ function cluster(record: EncryptionRecord, { given = record, encryption = vaultK
   return encryption === vaultKmsEncryption ? facts : { ...facts, declaration: declare({ encryption }) };
 }
 
-const leftVault = '{provider: secretbox}';
+const secretboxEncryption = '{provider: secretbox}';
 
 describe('the KMS plugin', () => {
   test('needs no step when everything is as declared', () => {
@@ -55,12 +55,14 @@ describe('the KMS plugin', () => {
   });
 
   test('once declared, is started on every control plane before the encryption changes', () => {
-    const facts = missingContainer('vault-kms', ...masters)(cluster(before));
+    const facts = missingContainer('vault-kms', ...controlPlanes)(cluster(before));
     expect(steps(facts)).toEqual(['run vault-kms on cp-1 cp-2 cp-3']);
   });
 
   test('gets a new spec on one control plane first', () => {
-    expect(steps(outdated('vault-kms', ...masters)(cluster(settled)))).toEqual(['run vault-kms on cp-1 (restart)']);
+    expect(steps(outdated('vault-kms', ...controlPlanes)(cluster(settled)))).toEqual([
+      'run vault-kms on cp-1 (restart)',
+    ]);
   });
 
   test('fails to log in to Vault: the plan waits without a blocker, and no API server is changed', () => {
@@ -82,7 +84,7 @@ describe('an API server that needs the KMS plugin', () => {
   });
 
   test('stays in the endpoints until the plugin is logged in, and the plan names the plugin', () => {
-    const facts = crashLooping('vault-kms', ...masters)(cluster(adding, { given: before }));
+    const facts = crashLooping('vault-kms', ...controlPlanes)(cluster(adding, { given: before }));
     expect(steps(facts)).toEqual([]);
     expect(planReasons(facts)).toContain(
       'waiting for vault-kms on cp-1: it is restarting; its last log line: Error: unknown flag',
@@ -97,12 +99,12 @@ describe('an API server that needs the KMS plugin', () => {
 
   test('is started after the plugins in a new cluster, together with the other API servers', () => {
     const bare = all(
-      missingContainer('kube-apiserver', ...masters),
-      missingContainer('vault-kms', ...masters),
+      missingContainer('kube-apiserver', ...controlPlanes),
+      missingContainer('vault-kms', ...controlPlanes),
     )(cluster(settled));
     expect(steps(bare)).toEqual(['run vault-kms on cp-1 cp-2 cp-3']);
-    const plugged = missingContainer('kube-apiserver', ...masters)(cluster(settled));
-    expect(steps(plugged)).toContain('run kube-apiserver on cp-1 cp-2 cp-3');
+    const withPlugins = missingContainer('kube-apiserver', ...controlPlanes)(cluster(settled));
+    expect(steps(withPlugins)).toContain('run kube-apiserver on cp-1 cp-2 cp-3');
   });
 
   test('keeps running while the plugin is down, because it already has its keys', () => {
@@ -112,7 +114,7 @@ describe('an API server that needs the KMS plugin', () => {
 
 describe('switching away from the kms provider', () => {
   test('the plugin stays while Secrets are written through it, even though it is no longer declared', () => {
-    const facts = cluster(settled, { encryption: leftVault });
+    const facts = cluster(settled, { encryption: secretboxEncryption });
     expect(steps(facts)).toEqual([]);
     expect(planReasons(facts)).toContain('Secrets are still written with kms, and secretbox is declared');
   });
@@ -121,7 +123,7 @@ describe('switching away from the kms provider', () => {
     const facts = all(
       missingContainer('vault-kms', 'cp-1'),
       missingContainer('kube-apiserver', 'cp-1'),
-    )(cluster(settled, { encryption: leftVault }));
+    )(cluster(settled, { encryption: secretboxEncryption }));
     expect(steps(facts).join()).not.toContain('run kube-apiserver on cp-1');
     expect(planReasons(facts)).toContain('declare it again, with provider kms, until');
   });
@@ -129,21 +131,23 @@ describe('switching away from the kms provider', () => {
   test('the plugin stays while an API server is still configured to use it', () => {
     const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1']);
     const facts = withdrawn(
-      cluster(leaving, {
-        given: { ...leaving, change: change('secretbox key-2', 'rewriting') },
-        encryption: leftVault,
+      cluster(droppingKms, {
+        given: { ...droppingKms, change: change('secretbox key-2', 'rewriting') },
+        encryption: secretboxEncryption,
       }),
     );
     expect(steps(facts)).toEqual(['run kube-apiserver on cp-1 (restart)']);
   });
 
   test('the plugin is removed everywhere once no API server uses it', () => {
-    const facts = cluster(leaving, { encryption: leftVault });
+    const facts = cluster(droppingKms, { encryption: secretboxEncryption });
     expect(steps(facts)).toEqual(['stop vault-kms on cp-1 cp-2 cp-3 (restart)']);
   });
 
   test('the plugin is left alone even if its container has an outdated spec', () => {
-    const facts = patchContainers('vault-kms', ['cp-1'], { spec: '{}' })(cluster(settled, { encryption: leftVault }));
+    const facts = patchContainers('vault-kms', ['cp-1'], { spec: '{}' })(
+      cluster(settled, { encryption: secretboxEncryption }),
+    );
     expect(steps(facts)).toEqual([]);
   });
 });

@@ -49,8 +49,8 @@ const vaultUndeclaredHint =
 /** Whether the API server of this node uses the plugin, or is about to. If so, the plugin is kept even if it is no longer declared. */
 export function isPluginInUse(facts: Facts, node: NodeDeclaration): boolean {
   const server = usableNode(facts, node.name)?.containers['kube-apiserver'];
-  const given = server && configuredCiphers(server);
-  return (node.control_plane && isPluginWanted(facts)) || (given?.split(',').includes(kmsServerCipher) ?? false);
+  const ciphers = server && configuredCiphers(server);
+  return (node.control_plane && isPluginWanted(facts)) || (ciphers?.split(',').includes(kmsServerCipher) ?? false);
 }
 
 function isPluginWanted({ observation: { records } }: Facts): boolean {

@@ -30,9 +30,9 @@ export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contri
   const running = kubelets.filter(
     (one) => one.aside === undefined && hasWantedSpec(one) && one.condition === 'healthy',
   );
-  const lost = running.filter(({ node }) => kubernetesNode(facts.observation, node.name) === undefined);
+  const unregistered = running.filter(({ node }) => kubernetesNode(facts.observation, node.name) === undefined);
   const targets = [
-    ...lost.filter(isOlderThan(registrationSeconds)).map(restartOf('its Node object is gone')),
+    ...unregistered.filter(isOlderThan(registrationSeconds)).map(restartOf('its Node object is gone')),
     ...running
       .filter(({ node }) => registeredTooLate(facts, node.name))
       .filter(isOlderThan(csiNodeBackoffSeconds))
@@ -42,7 +42,7 @@ export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contri
     ...nothing,
     steps:
       targets.length === 0 ? [] : [{ kind: 'run-component', component: 'kubelet', targets, disruption: 'restart' }],
-    waits: lost
+    waits: unregistered
       .filter((one) => !isOlderThan(registrationSeconds)(one))
       .map(({ node }) => ({ on: node.name, because: 'its kubelet has not registered it yet', until: 'started' })),
   };

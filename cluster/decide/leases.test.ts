@@ -4,7 +4,7 @@ import { converged } from './testing/fleet.ts';
 import { resized } from './testing/membership.ts';
 import { all, summarizeSteps, outdated, stopped, type Change } from './testing/situations.ts';
 
-const leased =
+const paused =
   (...names: string[]): Change =>
   (facts) => {
     const lease = { holder: 'alice', because: 'a new disk', at: '2026-01-01T00:00:00Z' };
@@ -14,7 +14,7 @@ const leased =
 
 describe('a node that an operator has paused', () => {
   test('is left alone, and the plan names the person; the other nodes are maintained', () => {
-    const facts = all(stopped('kubelet', 'worker-1', 'worker-2'), leased('worker-1'))(converged());
+    const facts = all(stopped('kubelet', 'worker-1', 'worker-2'), paused('worker-1'))(converged());
     const { waits } = decide(facts);
     expect(summarizeSteps(decide(facts), facts)).toEqual(['start kubelet on worker-2']);
     expect(waits.map(({ because }) => because).join()).toMatch(
@@ -27,7 +27,7 @@ describe('a node that an operator has paused', () => {
   });
 
   test('does not prevent convergence if it needs no change, and is mentioned in a note', () => {
-    const { phase, waits, notes } = decide(leased('worker-1')(converged()));
+    const { phase, waits, notes } = decide(paused('worker-1')(converged()));
     expect({ phase, waits }).toEqual({ phase: 'converged', waits: [] });
     expect(notes?.join()).toMatch(/worker-1 is paused by alice/);
   });
@@ -35,15 +35,15 @@ describe('a node that an operator has paused', () => {
   test('no etcd member is added while a control plane is paused', () => {
     const facts = resized({ from: 3, to: 5 });
     expect(summarizeSteps(decide(facts), facts).join()).toContain('add-etcd-member');
-    const held = leased('cp-1')(resized({ from: 3, to: 5 }));
-    expect(summarizeSteps(decide(held), held).join()).not.toContain('etcd-member');
+    const withPause = paused('cp-1')(resized({ from: 3, to: 5 }));
+    expect(summarizeSteps(decide(withPause), withPause).join()).not.toContain('etcd-member');
   });
 
   test('no other API server is withdrawn while a control plane is paused, because the paused one may stop at any time', () => {
     const upgrade = outdated('kube-apiserver', 'cp-1', 'cp-2', 'cp-3');
-    const free = upgrade(converged());
-    expect(summarizeSteps(decide(free), free).join()).toMatch(/^endpoints ready/);
-    const facts = all(upgrade, leased('cp-1'))(converged());
+    const withoutPause = upgrade(converged());
+    expect(summarizeSteps(decide(withoutPause), withoutPause).join()).toMatch(/^endpoints ready/);
+    const facts = all(upgrade, paused('cp-1'))(converged());
     expect(summarizeSteps(decide(facts), facts)).toEqual([]);
     expect(
       decide(facts)

@@ -29,7 +29,7 @@ export function withoutStepsOnPausedNodes(facts: Facts, steps: Step[]): Filtered
   const protectsControlPlane = isControlPlaneHeld(facts);
   if (leases.length === 0 && !protectsControlPlane) return { steps, waits: [], notes: [] };
   const names = new Set(leases.map(([node]) => node));
-  const left = steps.flatMap((step): Step[] => {
+  const remaining = steps.flatMap((step): Step[] => {
     // Repairs are exempt. The repair rule checks the other control planes itself, and a repair may be needed to recover a machine that
     // failed to reboot.
     if (protectsControlPlane && step.kind !== 'repair-machine' && disruptsControlPlane(facts, step)) return [];
@@ -41,10 +41,10 @@ export function withoutStepsOnPausedNodes(facts: Facts, steps: Step[]): Filtered
   });
   const describePause = (node: string, { holder, at, because }: (typeof leases)[number][1]) =>
     `${node} is paused by ${holder} since ${at} (${because}): the node is not changed until you run cke-client resume --node ${node}`;
-  const hasDropped = left.length < steps.length || left.some((step, index) => step !== steps[index]);
+  const hasDropped = remaining.length < steps.length || remaining.some((step, index) => step !== steps[index]);
   return hasDropped
     ? {
-        steps: left,
+        steps: remaining,
         waits: leases.map(([node, lease]) => ({
           on: node,
           because: describePause(node, lease),

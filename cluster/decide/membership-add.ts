@@ -8,10 +8,10 @@ import { hasMembershipEnded } from './membership-retire.ts';
 
 /** Adds an etcd member for each declared control plane that has none, one member at a time. */
 export function addMissing({ facts, etcd, record }: MembershipContext): Contribution | undefined {
-  const masters = controlPlanes(facts.declaration);
-  const lacking = masters.filter(({ name }) => !etcd.members.some(({ node }) => node === name));
-  if (lacking.length === 0) return undefined;
-  const ready = lacking.filter(({ name }) => {
+  const controlPlaneNodes = controlPlanes(facts.declaration);
+  const withoutMember = controlPlaneNodes.filter(({ name }) => !etcd.members.some(({ node }) => node === name));
+  if (withoutMember.length === 0) return undefined;
+  const ready = withoutMember.filter(({ name }) => {
     const seen = usableNode(facts, name);
     const membership = record.memberships[name];
     return (
@@ -23,13 +23,13 @@ export function addMissing({ facts, etcd, record }: MembershipContext): Contribu
   });
   const [next] = ready;
   // If there are more voters than declared, a new control plane that is unavailable must not delay the removal of surplus members.
-  if (next === undefined && votersOf(etcd).length > masters.length) return undefined;
-  if (next === undefined) return held(lacking[0]?.name ?? '', 'the node is not ready for an etcd member yet');
+  if (next === undefined && votersOf(etcd).length > controlPlaneNodes.length) return undefined;
+  if (next === undefined) return held(withoutMember[0]?.name ?? '', 'the node is not ready for an etcd member yet');
   const verdict = mayAddLearner({
     etcd,
     peerUrl: peerUrl(next.address),
-    wantedSize: masters.length,
-    staying: masters.map(({ name }) => name),
+    wantedSize: controlPlaneNodes.length,
+    staying: controlPlaneNodes.map(({ name }) => name),
     stableSeconds: stableSeconds(etcd),
   });
   // I-18: etcd already has more voters than declared, so a surplus member is removed before the missing one is added. This happens if the

@@ -48,9 +48,9 @@ export const hasFailedChange = ({ setAside }: Facts, node: string): boolean =>
 type WithoutDisruption<S> = S extends Step ? Omit<S, 'disruption'> : never;
 
 /** Returns a result that consists of one non-disruptive step. */
-export const step = (bare: WithoutDisruption<Step>): Contribution => ({
+export const step = (fields: WithoutDisruption<Step>): Contribution => ({
   ...nothing,
-  steps: [{ ...bare, disruption: 'none' }],
+  steps: [{ ...fields, disruption: 'none' }],
 });
 
 /** Returns a result that waits for the member on a node. Use it when the condition resolves without any step. */

@@ -34,20 +34,20 @@ export function advanceLearner(input: MembershipContext, learner: EtcdMember): C
       because: `${label} has not caught up in ${catchUpSeconds} s`,
     });
   if (hasFailedChange(facts, node)) return nothing;
-  const placed = input.members.find((one) => one.node.name === node);
-  if (placed === undefined || usableNode(facts, node) === undefined)
+  const placement = input.members.find((one) => one.node.name === node);
+  if (placement === undefined || usableNode(facts, node) === undefined)
     return held(node, `${node} can't be observed, so its learner is left unchanged for now`);
   if (membership.state === 'first-start' && learner.name === '')
-    return isRunning(placed.condition)
+    return isRunning(placement.condition)
       ? wait(node, 'the learner has just been started')
       : step({ kind: 'add-etcd-member', target: { node, because: 'it was added and never started' } });
-  if (learner.sync !== 'synced') return handleLaggingLearner(input, learner, placed);
-  const unproven = whyUnproven(input.members.filter((one) => one !== placed));
+  if (learner.sync !== 'synced') return handleLaggingLearner(input, learner, placement);
+  const unproven = whyUnproven(input.members.filter((one) => one !== placement));
   if (membership.state === 'first-start')
     return unproven === undefined
       ? step({ kind: 'settle-etcd-member', target: { node, because: 'it has caught up' } })
       : held(node, unproven);
-  if (!isRunning(placed.condition) || placed.drift !== undefined)
+  if (!isRunning(placement.condition) || placement.drift !== undefined)
     return wait(node, 'the learner is not running with its final spec yet');
   const verdict = mayPromote({
     etcd,
@@ -68,11 +68,11 @@ export function advanceLearner(input: MembershipContext, learner: EtcdMember): C
  * Handles a learner that has not caught up yet. If its first start was interrupted, it is removed, because another start would need a new
  * data directory.
  */
-function handleLaggingLearner(input: MembershipContext, learner: EtcdMember, placed: Placement): Contribution {
+function handleLaggingLearner(input: MembershipContext, learner: EtcdMember, placement: Placement): Contribution {
   const node = learner.node ?? '';
   const because = learner.because ?? 'the learner is catching up';
-  if (isRunning(placed.condition) || placed.condition === 'restarting') return wait(node, because);
-  const state = placed.container?.state ?? 'gone';
+  if (isRunning(placement.condition) || placement.condition === 'restarting') return wait(node, because);
+  const state = placement.container?.state ?? 'gone';
   const settled = input.record.memberships[node]?.state === 'settled';
   return settled
     ? nothing
@@ -88,15 +88,20 @@ function handleLaggingLearner(input: MembershipContext, learner: EtcdMember, pla
  */
 function handleUnrecordedLearner(input: MembershipContext, learner: EtcdMember): Contribution {
   const label = memberLabel(learner);
-  const isUnnamed = (membership: Membership | undefined) =>
+  const lacksMemberId = (membership: Membership | undefined) =>
     membership?.state === 'first-start' && membership.memberId === undefined;
-  const own = learner.node === undefined ? undefined : input.record.memberships[learner.node];
-  if (isUnnamed(own) && learner.name === '' && !isControlPlane(input.facts.declaration, learner.node))
+  const membershipOnNode = learner.node === undefined ? undefined : input.record.memberships[learner.node];
+  if (lacksMemberId(membershipOnNode) && learner.name === '' && !isControlPlane(input.facts.declaration, learner.node))
     return planMemberRemoval(input, learner, { manner: 'learner', because: `${label} is not declared any more` });
-  const ours = Object.values(input.record.memberships).some(isUnnamed);
-  if (ours && learner.node !== undefined && usableNode(input.facts, learner.node) === undefined)
+  const hasPendingAddition = Object.values(input.record.memberships).some(lacksMemberId);
+  if (hasPendingAddition && learner.node !== undefined && usableNode(input.facts, learner.node) === undefined)
     return held(learner.node, `${learner.node} can't be observed, so its learner is left unchanged for now`);
-  if (ours && learner.node !== undefined && learner.name === '' && !hasFailedChange(input.facts, learner.node))
+  if (
+    hasPendingAddition &&
+    learner.node !== undefined &&
+    learner.name === '' &&
+    !hasFailedChange(input.facts, learner.node)
+  )
     return step({ kind: 'add-etcd-member', target: { node: learner.node, because: 'its addition was interrupted' } });
   return blocked(learner.node, {
     kind: 'refused',

@@ -35,12 +35,12 @@ export function removeSurplus(input: MembershipContext): Contribution | undefine
   if (notWithdrawn !== undefined) return held(next.node, notWithdrawn);
   // The member is checked as if it were a follower: the step moves leadership away first, and checks again.
   const asFollower = { ...etcd, members: etcd.members.map((one) => (one === next ? follower(next) : one)) };
-  const masters = controlPlaneNames(facts.declaration);
+  const declaredNames = controlPlaneNames(facts.declaration);
   const verdict = mayRemoveHealthyVoter({
     etcd: asFollower,
     memberId: next.id,
-    wantedSize: masters.length,
-    staying: masters,
+    wantedSize: declaredNames.length,
+    staying: declaredNames,
     stableSeconds: stableSeconds(etcd),
   });
   if (verdict.kind !== 'allowed') return reportRefusal(next.node, verdict);

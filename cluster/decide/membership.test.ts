@@ -16,9 +16,9 @@ import {
   type Change,
 } from './testing/situations.ts';
 
-const same: Change = (facts) => facts;
-const changes = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => /etcd-member/.test(line));
-const sentences = (facts: Facts) => {
+const unchanged: Change = (facts) => facts;
+const memberSteps = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => /etcd-member/.test(line));
+const reasons = (facts: Facts) => {
   const { blockers, waits } = decide(facts);
   return [...blockers.map(({ gate, because }) => `${gate}: ${because}`), ...waits.map(({ because }) => because)].join(
     '\n',
@@ -27,7 +27,7 @@ const sentences = (facts: Facts) => {
 const failed = (...names: string[]) =>
   patchMembers(names, { sync: 'unsynced', because: 'it does not answer', leader: 'unknown' });
 
-const leads = (name: string) => patchMembers([name], { leader: 'leader' });
+const asLeader = (name: string) => patchMembers([name], { leader: 'leader' });
 
 const unobservable: Change = (facts) => {
   facts.observation.etcd = { state: 'unobservable', because: 'no member answers' };
@@ -53,9 +53,9 @@ interface Case {
   to: number;
   /** Control planes that are removed from the declaration. */
   leaves?: string[];
-  but?: Change;
+  change?: Change;
   steps: string[];
-  says?: RegExp;
+  reason?: RegExp;
 }
 
 /** Each case checks one step of resizing the etcd cluster. */
@@ -64,16 +64,16 @@ describe('which member is added or removed next', () => {
     ['3 → 5: the first new member is added', { from: 3, to: 5, steps: ['add-etcd-member cp-4'] }],
     [
       '3 → 5: no member is added while a member is down (I-06)',
-      { from: 3, to: 5, but: unsynced('cp-3'), steps: [], says: /I-06: .*2 of 3 voters.*3 are needed/ },
+      { from: 3, to: 5, change: unsynced('cp-3'), steps: [], reason: /I-06: .*2 of 3 voters.*3 are needed/ },
     ],
     [
       'a member changed 4 s ago: the next membership change waits (I-04)',
       {
         from: 3,
         to: 5,
-        but: patchMembers(['cp-2'], { sinceSeconds: 4 }),
+        change: patchMembers(['cp-2'], { sinceSeconds: 4 }),
         steps: [],
-        says: /for 4 s; .*10 s have passed/,
+        reason: /for 4 s; .*10 s have passed/,
       },
     ],
     [
@@ -81,34 +81,34 @@ describe('which member is added or removed next', () => {
       {
         from: 3,
         to: 5,
-        but: learner('cp-4', { name: '', sync: 'unsynced', sinceSeconds: 1 }),
+        change: learner('cp-4', { name: '', sync: 'unsynced', sinceSeconds: 1 }),
         steps: ['add-etcd-member cp-4'],
       },
     ],
     [
       'a learner has caught up: it is settled (recreated without bootstrap flags) before it is promoted',
-      { from: 3, to: 5, but: learner('cp-4'), steps: ['settle-etcd-member cp-4'] },
+      { from: 3, to: 5, change: learner('cp-4'), steps: ['settle-etcd-member cp-4'] },
     ],
     [
       'a learner has not caught up: nothing else is added',
       {
         from: 3,
         to: 5,
-        but: all(learner('cp-4', { sync: 'unsynced', because: '900 behind' }), settledContainer('cp-4')),
+        change: all(learner('cp-4', { sync: 'unsynced', because: '900 behind' }), settledContainer('cp-4')),
         steps: [],
-        says: /900 behind/,
+        reason: /900 behind/,
       },
     ],
     [
       'a learner lost its container before catching up: it is removed at once, to be added again',
-      { from: 3, to: 5, but: learner('cp-4', { sync: 'unsynced' }), steps: ['remove-etcd-member cp-4'] },
+      { from: 3, to: 5, change: learner('cp-4', { sync: 'unsynced' }), steps: ['remove-etcd-member cp-4'] },
     ],
     [
       'a learner on an unreachable node is not removed, because it may still be running',
       {
         from: 3,
         to: 5,
-        but: all(
+        change: all(
           learner('cp-4', { sync: 'unknown' }),
           unreachable('cp-4'),
           setAsideStep('restart-etcd-member', 'cp-4', 'etcd'),
@@ -121,20 +121,20 @@ describe('which member is added or removed next', () => {
       {
         from: 3,
         to: 5,
-        but: learner('cp-4', { sync: 'unsynced', sinceSeconds: 660 }),
+        change: learner('cp-4', { sync: 'unsynced', sinceSeconds: 660 }),
         steps: ['remove-etcd-member cp-4'],
       },
     ],
     [
       'a learner that is no longer declared is removed',
-      { from: 3, to: 3, but: learner('cp-9', { node: 'cp-9' }), steps: ['remove-etcd-member cp-9'] },
+      { from: 3, to: 3, change: learner('cp-9', { node: 'cp-9' }), steps: ['remove-etcd-member cp-9'] },
     ],
     [
       'an undeclared learner is removed even if its addition was interrupted before its id was recorded',
       {
         from: 3,
         to: 3,
-        but: (facts) => {
+        change: (facts) => {
           learner('cp-9', { node: 'cp-9', name: '', sync: 'unsynced' })(facts);
           const { etcd } = facts.observation.records;
           if (etcd.state === 'done') etcd.memberships['cp-9'] = { directory: 'm-9', state: 'first-start' };
@@ -149,7 +149,7 @@ describe('which member is added or removed next', () => {
     ],
     [
       'replacing a dead member: the dead member is removed first',
-      { from: 3, to: 3, leaves: ['cp-2'], but: failed('cp-2'), steps: ['remove-etcd-member cp-2'] },
+      { from: 3, to: 3, leaves: ['cp-2'], change: failed('cp-2'), steps: ['remove-etcd-member cp-2'] },
     ],
     [
       'replacing a corrupt member: its own alarm does not block its removal',
@@ -157,7 +157,7 @@ describe('which member is added or removed next', () => {
         from: 3,
         to: 3,
         leaves: ['cp-2'],
-        but: all(failed('cp-2'), patchMembers(['cp-2'], { alarms: ['CORRUPT'] })),
+        change: all(failed('cp-2'), patchMembers(['cp-2'], { alarms: ['CORRUPT'] })),
         steps: ['remove-etcd-member cp-2'],
       },
     ],
@@ -167,7 +167,7 @@ describe('which member is added or removed next', () => {
         from: 3,
         to: 3,
         leaves: ['cp-2'],
-        but: all(failed('cp-2'), patchMembers(['cp-1'], { alarms: ['CORRUPT'] })),
+        change: all(failed('cp-2'), patchMembers(['cp-1'], { alarms: ['CORRUPT'] })),
         steps: [],
       },
     ],
@@ -177,9 +177,9 @@ describe('which member is added or removed next', () => {
         from: 3,
         to: 3,
         leaves: ['cp-2'],
-        but: all(failed('cp-2'), patchMembers(['cp-2'], { sinceSeconds: 3 })),
+        change: all(failed('cp-2'), patchMembers(['cp-2'], { sinceSeconds: 3 })),
         steps: [],
-        says: /down for 3 s; its grace period is 10 s/,
+        reason: /down for 3 s; its grace period is 10 s/,
       },
     ],
     [
@@ -188,7 +188,12 @@ describe('which member is added or removed next', () => {
         from: 3,
         to: 3,
         leaves: ['cp-1'],
-        but: all(learner('cp-4', {}, { state: 'settled' }), settledContainer('cp-4'), failed('cp-1'), leads('cp-2')),
+        change: all(
+          learner('cp-4', {}, { state: 'settled' }),
+          settledContainer('cp-4'),
+          failed('cp-1'),
+          asLeader('cp-2'),
+        ),
         steps: ['remove-etcd-member cp-1'],
       },
     ],
@@ -198,13 +203,13 @@ describe('which member is added or removed next', () => {
         from: 3,
         to: 3,
         leaves: ['cp-2'],
-        but: all(learner('cp-4'), failed('cp-2'), patchMembers(['cp-2'], { sinceSeconds: 3 })),
+        change: all(learner('cp-4'), failed('cp-2'), patchMembers(['cp-2'], { sinceSeconds: 3 })),
         steps: ['settle-etcd-member cp-4'],
       },
     ],
     [
       'a dead member can’t be removed without a quorum (I-01)',
-      { from: 3, to: 3, leaves: ['cp-2'], but: failed('cp-2', 'cp-3'), steps: [] },
+      { from: 3, to: 3, leaves: ['cp-2'], change: failed('cp-2', 'cp-3'), steps: [] },
     ],
     ['5 → 3: one member is removed at a time', { from: 5, to: 3, steps: ['remove-etcd-member cp-4'] }],
     [
@@ -218,27 +223,33 @@ describe('which member is added or removed next', () => {
     ],
     [
       '5 → 3 is refused with a reason while a declared member is down (I-03: etcd must still tolerate one more failure)',
-      { from: 5, to: 3, but: all(unsynced('cp-1')), steps: [], says: /3 of 4|all voters have been in sync for 0 s/ },
+      {
+        from: 5,
+        to: 3,
+        change: all(unsynced('cp-1')),
+        steps: [],
+        reason: /3 of 4|all voters have been in sync for 0 s/,
+      },
     ],
     [
       '4 → 3 is refused while a declared member is down (table T1 in docs/rules.md: no voter may be down)',
-      { from: 4, to: 3, but: unsynced('cp-1'), steps: [], says: /for 0 s|2 of 3/ },
+      { from: 4, to: 3, change: unsynced('cp-1'), steps: [], reason: /for 0 s|2 of 3/ },
     ],
     [
       '5 → 3: a leaving member that is down is removed first',
-      { from: 5, to: 3, but: failed('cp-5'), steps: ['remove-etcd-member cp-5'] },
+      { from: 5, to: 3, change: failed('cp-5'), steps: ['remove-etcd-member cp-5'] },
     ],
     [
       'a member is not removed while its node is still among the API endpoints (A-01)',
-      { from: 5, to: 3, but: endpoints(['cp-1', 'cp-2', 'cp-3', '10.0.0.14', '10.0.0.15'], []), steps: [] },
+      { from: 5, to: 3, change: endpoints(['cp-1', 'cp-2', 'cp-3', '10.0.0.14', '10.0.0.15'], []), steps: [] },
     ],
     [
       'there are more members than declared and the new node is off: a leaving member is removed',
-      { from: 4, to: 3, leaves: ['cp-1', 'cp-2'], but: unreachable('cp-5'), steps: ['remove-etcd-member cp-2'] },
+      { from: 4, to: 3, leaves: ['cp-1', 'cp-2'], change: unreachable('cp-5'), steps: ['remove-etcd-member cp-2'] },
     ],
     [
       'there are as many members as declared and the new node is off: the removal waits for the new node',
-      { from: 3, to: 3, leaves: ['cp-1'], but: unreachable('cp-4'), steps: [] },
+      { from: 3, to: 3, leaves: ['cp-1'], change: unreachable('cp-4'), steps: [] },
     ],
     ['nothing is done when the members are as declared', { from: 3, to: 3, steps: [] }],
     [
@@ -246,14 +257,14 @@ describe('which member is added or removed next', () => {
       {
         from: 3,
         to: 5,
-        but: (facts) => {
+        change: (facts) => {
           learner('cp-4')(facts);
           const { etcd } = facts.observation.records;
           if (etcd.state === 'done') delete etcd.memberships['cp-4'];
           return facts;
         },
         steps: [],
-        says: /I-13: .*not added by us/,
+        reason: /I-13: .*not added by us/,
       },
     ],
     [
@@ -261,25 +272,25 @@ describe('which member is added or removed next', () => {
       {
         from: 3,
         to: 3,
-        but: (facts) => {
+        change: (facts) => {
           const { etcd } = facts.observation;
           const { node: _none, ...stray } = memberOf(99, { sinceSeconds: 3600 });
           if (etcd.state === 'observed') etcd.members.push(stray);
           return facts;
         },
         steps: [],
-        says: /I-13: .*on no declared node/,
+        reason: /I-13: .*on no declared node/,
       },
     ],
     [
       'no member is added while etcd has an alarm (I-15)',
-      { from: 3, to: 5, but: patchMembers(['cp-2'], { alarms: ['NOSPACE'] }), steps: [], says: /NOSPACE/ },
+      { from: 3, to: 5, change: patchMembers(['cp-2'], { alarms: ['NOSPACE'] }), steps: [], reason: /NOSPACE/ },
     ],
-    ['no member is added while etcd can’t be observed', { from: 3, to: 5, but: unobservable, steps: [] }],
-  ])('%s', (_question, { steps, says, but = same, ...fleet }) => {
-    const facts = but(resized(fleet));
-    expect(changes(facts)).toEqual(steps);
-    if (says) expect(sentences(facts)).toMatch(says);
+    ['no member is added while etcd can’t be observed', { from: 3, to: 5, change: unobservable, steps: [] }],
+  ])('%s', (_question, { steps, reason, change = unchanged, ...fleet }) => {
+    const facts = change(resized(fleet));
+    expect(memberSteps(facts)).toEqual(steps);
+    if (reason) expect(reasons(facts)).toMatch(reason);
   });
 });
 
@@ -295,21 +306,23 @@ test('a learner that has caught up is not recreated with a spec that crashes on 
     ...facts,
     compare: ({ node, component }) => (component === 'etcd' && node.name !== 'cp-2' ? 'args: --bad added' : undefined),
   };
-  expect(changes(outdatedElsewhere)).toEqual([]);
-  expect(changes({ ...facts, compare: () => undefined })).toEqual(['settle-etcd-member cp-4']);
+  expect(memberSteps(outdatedElsewhere)).toEqual([]);
+  expect(memberSteps({ ...facts, compare: () => undefined })).toEqual(['settle-etcd-member cp-4']);
 });
 
 describe('a settled learner (one that runs without bootstrap flags)', () => {
   test('is promoted when it has been caught up for 2 s (I-07)', () => {
-    expect(changes(settled({ sinceSeconds: 2 })(resized({ from: 3, to: 5 })))).toEqual(['promote-etcd-member cp-4']);
+    expect(memberSteps(settled({ sinceSeconds: 2 })(resized({ from: 3, to: 5 })))).toEqual([
+      'promote-etcd-member cp-4',
+    ]);
   });
 
   test('is not promoted when it has been caught up for only 1 s', () => {
-    expect(changes(settled({ sinceSeconds: 1 })(resized({ from: 3, to: 5 })))).toEqual([]);
+    expect(memberSteps(settled({ sinceSeconds: 1 })(resized({ from: 3, to: 5 })))).toEqual([]);
   });
 
   test('is not promoted while a voter is down: 2 of 4 would be no quorum', () => {
-    expect(changes(all(settled(), unsynced('cp-2'))(resized({ from: 3, to: 5 })))).toEqual([]);
+    expect(memberSteps(all(settled(), unsynced('cp-2'))(resized({ from: 3, to: 5 })))).toEqual([]);
   });
 
   test('gets no API server on its node before it is promoted', () => {
@@ -321,12 +334,12 @@ describe('a settled learner (one that runs without bootstrap flags)', () => {
 describe('a member that was removed from etcd', () => {
   test('is retired: its container and data are cleaned up', () => {
     const facts = removed('cp-4')(resized({ from: 4, to: 3 }));
-    expect(changes(facts)).toEqual(['retire-etcd-member cp-4']);
+    expect(memberSteps(facts)).toEqual(['retire-etcd-member cp-4']);
   });
 
   test('stays on record while its machine is off, and delays nothing', () => {
     const facts = all(removed('cp-4'), switchedOff('cp-4'))(resized({ from: 4, to: 3 }));
-    expect(changes(facts)).toEqual([]);
+    expect(memberSteps(facts)).toEqual([]);
     expect(decide(facts).blockers).toEqual([]);
   });
 

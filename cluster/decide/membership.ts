@@ -16,7 +16,7 @@ export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Plac
   const { etcd: record } = facts.observation.records;
   if (record.state !== 'done') return nothing;
   const input = { facts, etcd, record, members };
-  const left = cleanUpRemovedMembers(input);
+  const cleanupSteps = cleanUpRemovedMembers(input);
   const [learner] = learnersOf(etcd);
   const failed = removeFailed(input);
   const removesFailed = failed !== undefined && failed.steps.length > 0;
@@ -24,14 +24,15 @@ export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Plac
     learner && !removesFailed
       ? orRemoveVoterWithLostData(input, advanceLearner(input, learner))
       : (failed ?? removeVoterWithLostData(input) ?? addMissing(input) ?? removeSurplus(input) ?? nothing);
-  return { ...change, steps: [...left, ...change.steps] };
+  return { ...change, steps: [...cleanupSteps, ...change.steps] };
 }
 
 /**
  * A learner may be waiting for a voter that has lost its data and can't come back. If no step is planned for the learner, this removes
  * that voter.
  */
-function orRemoveVoterWithLostData(input: MembershipContext, guided: Contribution): Contribution {
-  if (guided.steps.length > 0 || guided.blockers.some(({ gate }) => gate === 'I-13')) return guided;
-  return { ...guided, steps: removeVoterWithLostData(input)?.steps ?? [] };
+function orRemoveVoterWithLostData(input: MembershipContext, learnerResult: Contribution): Contribution {
+  if (learnerResult.steps.length > 0 || learnerResult.blockers.some(({ gate }) => gate === 'I-13'))
+    return learnerResult;
+  return { ...learnerResult, steps: removeVoterWithLostData(input)?.steps ?? [] };
 }

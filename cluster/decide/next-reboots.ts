@@ -10,49 +10,51 @@ import type { WantedReboot } from './reboots.ts';
 /** A reason to wait: while Kubernetes can't be observed, it is unknown which pods are left on a node. */
 export const kubernetesUnobservedReason = "Kubernetes can't be observed";
 
-/** Why no reboot may begin now. `others` are the runnable steps that all other rules have planned. */
-export function whyNoRebootMayBegin(facts: Facts, others: readonly Step[]): string | undefined {
+/** Why no reboot may begin now. `otherSteps` are the runnable steps that all other rules have planned. */
+export function whyNoRebootMayBegin(facts: Facts, otherSteps: readonly Step[]): string | undefined {
   const { declaration, observation } = facts;
   const { rebootPause } = observation.records;
   if (rebootPause) return `${rebootPause.by} paused reboots at ${rebootPause.at}: ${rebootPause.because}`;
-  const repair = repairQueue(observation.records).find((one) => isRepairActive(facts, one, others));
+  const repair = repairQueue(observation.records).find((one) => isRepairActive(facts, one, otherSteps));
   if (repair) return `${machineName(declaration, repair.address)} is being repaired`;
-  if (others.length > 0) return 'other work comes first';
+  if (otherSteps.length > 0) return 'other work comes first';
   if (observation.kubernetes.state !== 'observed') return kubernetesUnobservedReason;
-  const silent = declaration.nodes.filter(
+  const unreachable = declaration.nodes.filter(
     ({ name }) => observation.nodes[name]?.state !== 'observed' && !mayBePoweredOff(facts, name),
   );
-  const most = declaration.constraints.maximum_unreachable_nodes_for_reboot;
-  if (silent.length <= most) return undefined;
-  const names = silent.slice(0, 5).map(({ name }) => name);
-  return `${silent.length} nodes can't be reached (${names.join(', ')}); constraints.maximum_unreachable_nodes_for_reboot is ${most}`;
+  const maxUnreachable = declaration.constraints.maximum_unreachable_nodes_for_reboot;
+  if (unreachable.length <= maxUnreachable) return undefined;
+  const names = unreachable.slice(0, 5).map(({ name }) => name);
+  return `${unreachable.length} nodes can't be reached (${names.join(', ')}); constraints.maximum_unreachable_nodes_for_reboot is ${maxUnreachable}`;
 }
 
 /** Whether a machine is being repaired, or may be repaired now. */
-function isRepairActive(facts: Facts, repair: RepairRecord, others: readonly Step[]): boolean {
+function isRepairActive(facts: Facts, repair: RepairRecord, otherSteps: readonly Step[]): boolean {
   const { records } = facts.observation;
   const machine = machineName(facts.declaration, repair.address);
   if (!isRepairInProgress(records, repair) || records.leases?.[machine] !== undefined) return false;
   const stage = repairStage(facts, repair);
-  return stage === 'repairing' || stage === 'draining' || others.some((step) => nodesOf(step).includes(machine));
+  return stage === 'repairing' || stage === 'draining' || otherSteps.some((step) => nodesOf(step).includes(machine));
 }
 
 /**
  * Returns the nodes to drain for a reboot now, and the reason why the remaining nodes wait. Workers come first, up to
  * `max_concurrent_reboots` at a time. Control planes follow, one at a time and never together with a worker (A-07).
  */
-export function nextReboots(facts: Facts, all: WantedReboot[]): { names: string[]; because: string } {
+export function nextReboots(facts: Facts, requests: WantedReboot[]): { names: string[]; because: string } {
   const { declaration } = facts;
   const { drains } = facts.observation.records;
-  const active = all.filter(({ stage }) => stage === 'draining' || stage === 'rebooting').map(({ name }) => name);
-  const waiting = all.filter(({ stage }) => stage === 'queued').map(({ name }) => name);
+  const active = requests.filter(({ stage }) => stage === 'draining' || stage === 'rebooting').map(({ name }) => name);
+  const waiting = requests.filter(({ stage }) => stage === 'queued').map(({ name }) => name);
   const drained = waiting.find((name) => drains?.[name] !== undefined);
   const queued = waiting.filter((name) => drains?.[name] === undefined);
   const workers = queued.filter((name) => !isControlPlane(declaration, name));
-  const most = declaration.reboot?.max_concurrent_reboots ?? 1;
+  const maxConcurrent = declaration.reboot?.max_concurrent_reboots ?? 1;
   if (active.length > 0 || workers.length > 0) {
-    const room = active.some((name) => isControlPlane(declaration, name)) ? 0 : Math.max(0, most - active.length);
-    const names = workers.slice(0, room);
+    const freeSlots = active.some((name) => isControlPlane(declaration, name))
+      ? 0
+      : Math.max(0, maxConcurrent - active.length);
+    const names = workers.slice(0, freeSlots);
     return { names, because: `${[...active, ...names].slice(0, 5).join(', ')} first` };
   }
   const [first] = queued;
@@ -73,10 +75,10 @@ export function whyNotReboot(facts: Facts, name: string): string | undefined {
   if (behind) return `the etcd member on ${behind.node ?? behind.name} is not in sync`;
   const others = otherControlPlanes(facts, name);
   const serving = placements(facts, 'kube-apiserver', others).filter((one) => one.condition === 'healthy');
-  const silent = others.find((node) => !serving.some((one) => one.node === node));
+  const notServing = others.find((node) => !serving.some((one) => one.node === node));
   return (
     whyOthersAreOut(facts, name) ??
-    (silent && `the API server on ${silent.name} does not serve`) ??
+    (notServing && `the API server on ${notServing.name} does not serve`) ??
     whyAwaitEndpointRemoval(facts, name)
   );
 }
@@ -88,8 +90,8 @@ const otherControlPlanes = ({ declaration }: Facts, name: string) =>
 export function whyOthersAreOut(facts: Facts, name: string): string | undefined {
   const { leases = {} } = facts.observation.records;
   const others = otherControlPlanes(facts, name);
-  const held = others.find((node) => leases[node.name] !== undefined);
-  if (held) return `${held.name} is paused by ${leases[held.name]?.holder}`;
+  const paused = others.find((node) => leases[node.name] !== undefined);
+  if (paused) return `${paused.name} is paused by ${leases[paused.name]?.holder}`;
   const out = others.find((node) => isOutOfService(facts, node.name));
   return out && `${out.name} is rebooted or repaired first`;
 }

@@ -24,11 +24,11 @@ export function driftOnNode(
   const { declaration, node, component, membership, ciphers } = wanted;
   // Skip the cache: memberships and ciphers come from records, which can change while the declaration stays the same.
   if (membership !== undefined || ciphers !== undefined) return explainDrift(componentSpec(wanted), label);
-  const known = lastCompared(declaration);
-  const onNode = known.get(node) ?? {};
+  const cache = lastCompared(declaration);
+  const onNode = cache.get(node) ?? {};
   const last = onNode[component];
   if (last !== undefined && last.label === label) return last.drift;
   const drift = explainDrift(componentSpec(wanted), label);
-  known.set(node, { ...onNode, [component]: { label, drift } });
+  cache.set(node, { ...onNode, [component]: { label, drift } });
   return drift;
 }

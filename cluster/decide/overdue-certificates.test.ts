@@ -8,13 +8,13 @@ const days = (count: number): string => new Date(Date.parse('2026-01-01T00:00:00
 test.each([
   ['not while there is still time for the automatic renewal', 20, []],
   ['yes, once half of the renewal window has passed', 14, ['cp-1 etcd']],
-])('is an expiring certificate reported as overdue? %s', (_, left, told) => {
+])('is an expiring certificate reported as overdue? %s', (_, daysLeft, expected) => {
   const facts = converged();
   facts.observation.at = days(0);
   const container = requireObservedNode(facts, 'cp-1').containers.etcd;
   if (container === undefined) throw new Error('expected an etcd container on cp-1');
   for (const { containers } of Object.values(facts.observation.nodes).filter((node) => node.state === 'observed'))
     for (const one of Object.values(containers)) one.certificates = [];
-  container.certificates = [{ kind: 'etcd-server', serial: '1', notBefore: days(-300), notAfter: days(left) }];
-  expect(overdueCertificates(facts).map(({ node, component }) => `${node} ${component}`)).toEqual(told);
+  container.certificates = [{ kind: 'etcd-server', serial: '1', notBefore: days(-300), notAfter: days(daysLeft) }];
+  expect(overdueCertificates(facts).map(({ node, component }) => `${node} ${component}`)).toEqual(expected);
 });

@@ -14,21 +14,21 @@ interface Decision extends Required<Pick<Plan, 'steps' | 'blockers' | 'waits' | 
  * Turns a decision into a plan. Work that is held back until other work is done becomes a wait if the plan has steps, waits or
  * pending approvals, and a blocker otherwise.
  */
-export function planOf(facts: Facts, decided: Decision): Plan {
-  const { steps, found, pending, notes } = decided;
+export function planOf(facts: Facts, decision: Decision): Plan {
+  const { steps, found, pending, notes } = decision;
   const makesProgress = steps.length > 0 || found.waits.length > 0;
   const needsApproval = pending.length > 0;
   const blockers = blockersByReason(
     facts,
     unique([
       ...found.blockers,
-      ...decided.blockers,
+      ...decision.blockers,
       ...(makesProgress || needsApproval ? [] : found.held.map(heldBlocker)),
     ]),
   );
   const waits = waitsByReason(facts, [
     ...found.waits,
-    ...decided.waits,
+    ...decision.waits,
     ...(makesProgress ? found.held.map(heldWait) : needsApproval ? found.held.map(approvalWait) : []),
   ]);
   const expiring = overdueCertificates(facts);

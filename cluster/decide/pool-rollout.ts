@@ -14,9 +14,9 @@ export function rollOutByPool(declaration: WithPools, placements: Placement[], l
   const down = countDownContainers(placements);
   const contributions: Contribution[] = [];
   for (const group of bySettings(declaration, placements)) {
-    const taken = contributions.reduce((sum, one) => sum + countPlannedRestarts(one), 0);
-    const atOnce = limits.atOnce - taken - (down - countDownContainers(group));
-    contributions.push(rollOut(group, { ...limits, atOnce, ...(taken > 0 && { atLeast: 0 }) }));
+    const plannedRestarts = contributions.reduce((sum, one) => sum + countPlannedRestarts(one), 0);
+    const atOnce = limits.atOnce - plannedRestarts - (down - countDownContainers(group));
+    contributions.push(rollOut(group, { ...limits, atOnce, ...(plannedRestarts > 0 && { atLeast: 0 }) }));
   }
   return combine(contributions);
 }
@@ -29,9 +29,11 @@ function bySettings(declaration: WithPools, placements: Placement[]): Placement[
     const { kubelet, 'kube-proxy': proxy } = optionsOf(declaration, node);
     return canonicalJson(first.component === 'kubelet' ? kubelet : proxy);
   };
-  const ofPool = new Map(declaration.pools.map(({ name }) => [name, settings({ pool: name })]));
-  const ofOthers = settings({});
-  return [...Map.groupBy(placements, ({ node: { pool } }) => ofPool.get(pool ?? '') ?? ofOthers).values()];
+  const settingsByPool = new Map(declaration.pools.map(({ name }) => [name, settings({ pool: name })]));
+  const defaultSettings = settings({});
+  return [
+    ...Map.groupBy(placements, ({ node: { pool } }) => settingsByPool.get(pool ?? '') ?? defaultSettings).values(),
+  ];
 }
 
 function countDownContainers(placements: Placement[]): number {

@@ -8,21 +8,21 @@ import { steps } from './testing/decided.ts';
 import { converged, declare, declareInstead, requireObservedNode } from './testing/fleet.ts';
 import { all, setAsideStep, crashLooping, outdated, starting, stopped } from './testing/situations.ts';
 
-const nothing = { extra_args: [], extra_binds: [], extra_env: {} };
+const noExtras = { extra_args: [], extra_binds: [], extra_env: {} };
 const pool = (name: string, kubelet: Partial<Pool['kubelet']> = {}, proxy: Partial<Pool['kube-proxy']> = {}): Pool => ({
   name,
   labels: {},
   taints: [],
-  kubelet: { ...nothing, ...kubelet },
-  'kube-proxy': { ...nothing, ...proxy },
+  kubelet: { ...noExtras, ...kubelet },
+  'kube-proxy': { ...noExtras, ...proxy },
 });
 
 /** Three control planes without a pool, worker-1 to worker-3 in gpu, worker-4 and worker-5 in cpu. */
-function pooled({ pools = [pool('gpu'), pool('cpu')], atOnce = 5 } = {}): Declaration {
+function declareWithPools({ pools = [pool('gpu'), pool('cpu')], atOnce = 5 } = {}): Declaration {
   const declaration = declare({ workers: 5 });
-  const members = new Map([1, 2, 3, 4, 5].map((n) => [`worker-${n}`, n <= 3 ? 'gpu' : 'cpu']));
+  const poolByNode = new Map([1, 2, 3, 4, 5].map((n) => [`worker-${n}`, n <= 3 ? 'gpu' : 'cpu']));
   const nodes = declaration.nodes.map((node) => {
-    const name = members.get(node.name);
+    const name = poolByNode.get(node.name);
     return name === undefined ? node : { ...node, pool: name };
   });
   const update_strategy = { ...declaration.update_strategy, max_concurrent_updates: atOnce };
@@ -30,28 +30,34 @@ function pooled({ pools = [pool('gpu'), pool('cpu')], atOnce = 5 } = {}): Declar
 }
 
 const verbose = { extra_args: ['--v=4'] };
-const everyone = ['cp-1', 'cp-2', 'cp-3', 'worker-1', 'worker-2', 'worker-3', 'worker-4', 'worker-5'];
+const allNodes = ['cp-1', 'cp-2', 'cp-3', 'worker-1', 'worker-2', 'worker-3', 'worker-4', 'worker-5'];
 
 describe('a setting of one pool changes', () => {
   test('the kubelets of the pool are updated, a canary first, and no other node is touched', () => {
-    const facts = declareInstead(converged(pooled()), pooled({ pools: [pool('gpu', verbose), pool('cpu')] }));
+    const facts = declareInstead(
+      converged(declareWithPools()),
+      declareWithPools({ pools: [pool('gpu', verbose), pool('cpu')] }),
+    );
     expect(steps(facts)).toEqual(['run kubelet on worker-1 (restart)']);
     expect(JSON.stringify(decide(facts).steps)).toContain('--v=4');
-    const ahead = forecast(facts);
-    expect(ahead.ends).toBe('then the cluster is as declared');
-    expect(ahead.rounds.flatMap((round) => round.steps.map(({ title }) => title)).join('\n')).not.toMatch(
+    const result = forecast(facts);
+    expect(result.ends).toBe('then the cluster is as declared');
+    expect(result.rounds.flatMap((round) => round.steps.map(({ title }) => title)).join('\n')).not.toMatch(
       /cp-|worker-4|worker-5/,
     );
   });
 
   test('kube-proxy is updated on a canary node of the pool first', () => {
-    const facts = declareInstead(converged(pooled()), pooled({ pools: [pool('gpu'), pool('cpu', {}, verbose)] }));
+    const facts = declareInstead(
+      converged(declareWithPools()),
+      declareWithPools({ pools: [pool('gpu'), pool('cpu', {}, verbose)] }),
+    );
     expect(steps(facts)).toEqual(['run kube-proxy on worker-4 (restart)']);
   });
 
   test('a node moves into another pool: only this node changes', () => {
     const pools = [pool('gpu', verbose), pool('cpu')];
-    const before = pooled({ pools });
+    const before = declareWithPools({ pools });
     const nodes = before.nodes.map((node) => (node.name === 'worker-5' ? { ...node, pool: 'gpu' } : node));
     expect(steps(declareInstead(converged(before), { ...before, nodes }))).toEqual([
       'run kubelet on worker-5 (restart)',
@@ -60,19 +66,23 @@ describe('a setting of one pool changes', () => {
 });
 
 test('a node moves into a new pool while its kubelet is stopped: it starts with the settings of the pool', () => {
-  const before = pooled({ pools: [pool('gpu'), pool('cpu'), pool('static', verbose)] });
+  const before = declareWithPools({ pools: [pool('gpu'), pool('cpu'), pool('static', verbose)] });
   const nodes = before.nodes.map((node) => (node.name === 'worker-5' ? { ...node, pool: 'static' } : node));
   const facts = stopped('kubelet', 'worker-5')(converged(before));
   expect(steps(declareInstead(facts, { ...before, nodes }))).toEqual(['run kubelet on worker-5']);
 });
 
 describe('all kubelets are outdated, and the pools have kubelet settings of their own', () => {
-  const different = (atOnce?: number): Declaration =>
-    pooled({ pools: [pool('gpu', verbose), pool('cpu', { extra_env: { A: 'b' } })], ...(atOnce && { atOnce }) });
-  const renewed = (atOnce?: number): Facts => outdated('kubelet', ...everyone)(converged(different(atOnce)));
+  const withDistinctPools = (atOnce?: number): Declaration =>
+    declareWithPools({
+      pools: [pool('gpu', verbose), pool('cpu', { extra_env: { A: 'b' } })],
+      ...(atOnce && { atOnce }),
+    });
+  const allOutdated = (atOnce?: number): Facts =>
+    outdated('kubelet', ...allNodes)(converged(withDistinctPools(atOnce)));
 
   test('each pool has its own canary', () => {
-    expect(steps(renewed())).toEqual([
+    expect(steps(allOutdated())).toEqual([
       'run kubelet on cp-1 (restart)',
       'run kubelet on worker-1 (restart)',
       'run kubelet on worker-4 (restart)',
@@ -80,19 +90,19 @@ describe('all kubelets are outdated, and the pools have kubelet settings of thei
   });
 
   test('max_concurrent_updates limits the updates of all pools together', () => {
-    expect(steps(renewed(2))).toEqual(['run kubelet on cp-1 (restart)', 'run kubelet on worker-1 (restart)']);
+    expect(steps(allOutdated(2))).toEqual(['run kubelet on cp-1 (restart)', 'run kubelet on worker-1 (restart)']);
   });
 
   test('a kubelet that is down in another pool counts against the limit', () => {
     const facts = crashLooping(
       'kubelet',
       'worker-4',
-    )(outdated('kubelet', 'worker-2', 'worker-3')(converged(different(2))));
+    )(outdated('kubelet', 'worker-2', 'worker-3')(converged(withDistinctPools(2))));
     expect(steps(facts)).toEqual(['run kubelet on worker-2 (restart)']);
   });
 
   test('a pool needs its own canary even if the update has succeeded outside the pool', () => {
-    const facts = outdated('kubelet', 'worker-1', 'worker-2', 'worker-3')(converged(different()));
+    const facts = outdated('kubelet', 'worker-1', 'worker-2', 'worker-3')(converged(withDistinctPools()));
     expect(steps(facts)).toEqual(['run kubelet on worker-1 (restart)']);
   });
 
@@ -100,26 +110,26 @@ describe('all kubelets are outdated, and the pools have kubelet settings of thei
     const facts = all(
       outdated('kubelet', 'worker-2', 'worker-3', 'worker-4', 'worker-5'),
       starting('kubelet', 'worker-1'),
-    )(converged(different()));
+    )(converged(withDistinctPools()));
     expect(steps(facts)).toEqual(['run kubelet on worker-4 (restart)']);
   });
 
   test('a pool whose canary failed keeps its old spec, and the other pools continue', () => {
     const facts = all(
-      outdated('kubelet', ...everyone.slice(3)),
+      outdated('kubelet', ...allNodes.slice(3)),
       setAsideStep('run-component', 'worker-1', 'kubelet', 'NotHealthy'),
-    )(converged(different()));
+    )(converged(withDistinctPools()));
     expect(steps(facts)).toEqual(['run kubelet on worker-4 (restart)']);
   });
 
   test('pools with the same kubelet settings share one canary', () => {
-    const facts = outdated('kubelet', ...everyone)(converged(pooled()));
+    const facts = outdated('kubelet', ...allNodes)(converged(declareWithPools()));
     expect(steps(facts)).toEqual(['run kubelet on cp-1 (restart)']);
   });
 });
 
 test('in_place_update is off in one pool: only the running kubelets of that pool keep their old spec', () => {
-  const declaration = pooled({ pools: [pool('gpu', { in_place_update: false }), pool('cpu')] });
+  const declaration = declareWithPools({ pools: [pool('gpu', { in_place_update: false }), pool('cpu')] });
   const facts = outdated('kubelet', 'worker-1', 'worker-4')(converged(declaration));
   expect(steps(facts)).toEqual(['run kubelet on worker-4 (restart)']);
 });
@@ -130,7 +140,7 @@ test.each([
 ])(
   'an upgrade drains a node only if its kubelet is updated in place (in_place_update: %s)',
   (in_place_update, expected) => {
-    const declaration = pooled({ pools: [pool('gpu', { in_place_update }), pool('cpu')] });
+    const declaration = declareWithPools({ pools: [pool('gpu', { in_place_update }), pool('cpu')] });
     const update_strategy = { ...declaration.update_strategy, max_concurrent_drains: 1 };
     const images = { ...declaration.images, kubelet: declaration.images.kubelet.replace(/:v.*/, ':v1.34.99') };
     const facts = converged({ ...declaration, images, update_strategy });

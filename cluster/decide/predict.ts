@@ -28,8 +28,8 @@ const effects = { ...nodes, ...etcd, ...kubernetes };
 export type Effects = typeof effects;
 
 /** Predicts the observation after a step has succeeded. Anything that could not be observed stays unknown. This function is pure. */
-export function predict(step: Step, seen: PredictionInput): Observation {
-  const draft = draftOf(seen);
+export function predict(step: Step, input: PredictionInput): Observation {
+  const draft = draftOf(input);
   stepDefinitionOf(step).after(step, draft, effects);
   const { observation, nodeObjects } = draft;
   if (observation.kubernetes.state === 'observed') observation.kubernetes.nodes = [...nodeObjects.values()];

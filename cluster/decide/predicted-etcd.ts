@@ -22,18 +22,18 @@ const member = (node: string, address: string, role: EtcdMember['role']): EtcdMe
 /** Predicts a newly bootstrapped etcd: every control plane has a voter, whose container still has the spec of its first start. */
 export function predictEtcdBootstrap(draft: Draft): void {
   const { declaration, observation } = draft;
-  const masters = controlPlanes(declaration);
-  const memberships = (state: Membership['state']): Extract<EtcdRecord, { state: 'done' | 'started' }> => ({
+  const controlPlaneNodes = controlPlanes(declaration);
+  const etcdRecord = (state: Membership['state']): Extract<EtcdRecord, { state: 'done' | 'started' }> => ({
     state: 'done',
     token: 'predicted',
     memberships: Object.fromEntries(
-      masters.map(({ name }) => [name, { directory: 'predicted', memberId: `predicted-${name}`, state }]),
+      controlPlaneNodes.map(({ name }) => [name, { directory: 'predicted', memberId: `predicted-${name}`, state }]),
     ),
   });
-  observation.records.etcd = memberships('first-start');
-  for (const { name } of masters) predictContainerRunning(draft, name, 'etcd');
-  observation.records.etcd = memberships('settled');
-  const members = masters.map(({ name, address }) => member(name, address, 'voter'));
+  observation.records.etcd = etcdRecord('first-start');
+  for (const { name } of controlPlaneNodes) predictContainerRunning(draft, name, 'etcd');
+  observation.records.etcd = etcdRecord('settled');
+  const members = controlPlaneNodes.map(({ name, address }) => member(name, address, 'voter'));
   observation.etcd = { state: 'observed', clusterId: 'predicted', members, authentication: 'disabled' };
 }
 

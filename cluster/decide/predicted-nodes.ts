@@ -10,9 +10,10 @@ import type { Draft } from './predict.ts';
 function changeNode({ observation }: Draft, name: string, change: (node: ObservedNode) => ObservedNode): void {
   const { nodes, departing = {} } = observation;
   const seen = nodes[name];
-  const left = departing[name];
+  const departingNode = departing[name];
   if (seen?.state === 'observed') nodes[name] = change(seen);
-  else if (left?.seen.state === 'observed') departing[name] = { ...left, seen: change(left.seen) };
+  else if (departingNode?.seen.state === 'observed')
+    departing[name] = { ...departingNode, seen: change(departingNode.seen) };
 }
 
 export const predictPrepared = (draft: Draft, name: string): void =>

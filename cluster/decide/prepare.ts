@@ -29,6 +29,6 @@ const textOf: (node: EnrolledNode) => string = memoByIdentity(canonicalJson);
  */
 function isOnRecord({ observation: { records } }: Facts, node: NodeDeclaration): boolean {
   if (records.nodes === undefined) return true;
-  const known = records.nodes[node.name];
-  return known !== undefined && textOf(known) === textOf(enrolledAs(node));
+  const recorded = records.nodes[node.name];
+  return recorded !== undefined && textOf(recorded) === textOf(enrolledAs(node));
 }

@@ -14,11 +14,14 @@ import {
   unreachable,
 } from './testing/situations.ts';
 
-const every = ['cp-1', 'cp-2', 'cp-3'];
+const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 
 describe('etcd-rivers, the proxy between an API server and etcd', () => {
   test('etcd-rivers is outdated on all control planes: one is restarted at a time, and no API server in the same round', () => {
-    const facts = all(outdated('etcd-rivers', ...every), outdated('kube-apiserver', ...every))(converged());
+    const facts = all(
+      outdated('etcd-rivers', ...controlPlanes),
+      outdated('kube-apiserver', ...controlPlanes),
+    )(converged());
     expect(steps(facts).filter((line) => line.includes('('))).toEqual(['run etcd-rivers on cp-1 (restart)']);
   });
 
@@ -80,8 +83,8 @@ describe('etcd-rivers, the proxy between an API server and etcd', () => {
     const facts = all(
       outdated('etcd-rivers', 'cp-1', 'cp-2'),
       stopped('etcd-rivers', 'cp-1'),
-      unhealthy('kube-apiserver', ...every),
-      endpoints([], every),
+      unhealthy('kube-apiserver', ...controlPlanes),
+      endpoints([], controlPlanes),
     )(converged());
     expect(steps(facts)).toEqual(['run etcd-rivers on cp-1']);
     expect(planReasons(facts)).toContain('waiting for etcd-rivers on cp-1 to be recreated');

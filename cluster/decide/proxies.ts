@@ -39,11 +39,11 @@ const controlPlaneEtcdRivers = (facts: Facts): Placement[] =>
 export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
   const proxies = controlPlaneEtcdRivers(facts);
   const servers = apiServerPlacements(facts);
-  const unseen = missingControlPlanes(facts);
+  const unobserved = missingControlPlanes(facts);
   const { etcd, records } = facts.observation;
   // Before etcd is bootstrapped, no API server works, so replacing etcd-rivers does no harm. After the bootstrap, the replacement waits if
   // etcd can't be observed. An API server may then look unhealthy only because etcd is slow, and still need etcd-rivers.
-  const unseenEtcd =
+  const etcdUnobservedReason =
     etcd.state === 'unobservable' && records.etcd.state === 'done'
       ? `can't determine whether API servers need etcd-rivers now: ${etcd.because}`
       : undefined;
@@ -51,18 +51,21 @@ export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
     const recreating = proxies.find((one) => one.node.name !== name && isRecreated(one));
     if (recreating !== undefined) return `waiting for etcd-rivers on ${recreating.node.name} to be recreated`;
     if (!servers.some((server) => server.node.name === name && ['healthy', 'silent'].includes(server.condition)))
-      return unseenEtcd;
-    if (unseen.length > 0)
-      return `${unseen.join(', ')} can't be observed, and the API server on ${name} may be the only healthy one`;
-    const sick = describeUnhealthyElsewhere(name, [...servers, ...proxies]);
-    return sick && `${sick}, and the API server on ${name} would lose its connection to etcd during the replacement`;
+      return etcdUnobservedReason;
+    if (unobserved.length > 0)
+      return `${unobserved.join(', ')} can't be observed, and the API server on ${name} may be the only healthy one`;
+    const unhealthy = describeUnhealthyElsewhere(name, [...servers, ...proxies]);
+    return (
+      unhealthy &&
+      `${unhealthy}, and the API server on ${name} would lose its connection to etcd during the replacement`
+    );
   };
 }
 
 /** Describes the first unhealthy component on another node. */
-function describeUnhealthyElsewhere(name: string, placed: Placement[]): string | undefined {
-  const sick = placed.find((one) => one.node.name !== name && one.condition !== 'healthy');
-  return sick && `${sick.component} on ${sick.node.name} is not healthy`;
+function describeUnhealthyElsewhere(name: string, candidates: Placement[]): string | undefined {
+  const unhealthy = candidates.find((one) => one.node.name !== name && one.condition !== 'healthy');
+  return unhealthy && `${unhealthy.component} on ${unhealthy.node.name} is not healthy`;
 }
 
 const isRecreated = (one: Placement): boolean =>
@@ -76,7 +79,7 @@ export function whileEtcdRiversMayRecover(facts: Facts): ReturnType<Block> {
   const all = [...apiServerPlacements(facts), ...controlPlaneEtcdRivers(facts)];
   return (one) => {
     if (!mayRecover(one)) return undefined;
-    const sick = describeUnhealthyElsewhere(one.node.name, all);
-    return sick && `Docker is restarting etcd-rivers on ${one.node.name}, and ${sick}`;
+    const unhealthy = describeUnhealthyElsewhere(one.node.name, all);
+    return unhealthy && `Docker is restarting etcd-rivers on ${one.node.name}, and ${unhealthy}`;
   };
 }

@@ -11,9 +11,9 @@ export const reachability: PhaseRule = ({ declaration, observation, setAside }) 
       if (seen?.state === 'observed' || mayBePoweredOff({ declaration, observation }, name)) return [];
       const { code, because, fix } = seen ?? notObserved(name);
       // Prefer the fix that comes with the error: if Docker is stopped or Vault is sealed, advice to bring the machine back is wrong.
-      const cure =
+      const advice =
         fix ?? (code === 'NodeUnreachable' ? `bring ${name} back, or take it out of the declaration` : undefined);
-      return [{ gate: 'node-unreachable', code, node: name, because, ...(cure !== undefined && { fix: cure }) }];
+      return [{ gate: 'node-unreachable', code, node: name, because, ...(advice !== undefined && { fix: advice }) }];
     }),
     ...setAside.map(({ node, component, code, because, fix }) => ({
       gate: 'step-failed',

@@ -7,9 +7,12 @@ import { converged, declare, declared } from './testing/fleet.ts';
 import { summarizeSteps } from './testing/situations.ts';
 
 const at = '2026-01-01T00:00:00Z';
-const before = (seconds: number) => new Date(Date.parse(at) - seconds * 1000).toISOString();
-const wish: RebootRecord = { by: 'alice', at: before(3600) };
-const told = (seconds: number): RebootRecord => ({ ...wish, begun: { at: before(seconds), bootId: 'b-1' } });
+const secondsAgo = (seconds: number) => new Date(Date.parse(at) - seconds * 1000).toISOString();
+const request: RebootRecord = { by: 'alice', at: secondsAgo(3600) };
+const rebootBegun = (seconds: number): RebootRecord => ({
+  ...request,
+  begun: { at: secondsAgo(seconds), bootId: 'b-1' },
+});
 
 interface Situation {
   reboots: Record<string, RebootRecord>;
@@ -20,14 +23,14 @@ interface Situation {
   /** Why the nodes are drained. Omit it for a record from an older release, which stored no purpose. */
   purpose?: DrainPurpose;
   /** Nodes that can't be reached. */
-  away?: string[];
+  unreachable?: string[];
   /** Overrides for the declaration's `reboot` settings. */
   reboot?: object;
 }
 
-function facts({ reboots, drained = {}, purpose, pods = {}, away = [], reboot }: Situation): Facts {
-  const all = converged(declare({ controlPlanes: 3, workers: 4 }));
-  const { observation } = all;
+function facts({ reboots, drained = {}, purpose, pods = {}, unreachable = [], reboot }: Situation): Facts {
+  const base = converged(declare({ controlPlanes: 3, workers: 4 }));
+  const { observation } = base;
   const { kubernetes, records } = observation;
   if (kubernetes.state !== 'observed') throw new Error('expected Kubernetes to be observed');
   records.reboots = reboots;
@@ -36,7 +39,7 @@ function facts({ reboots, drained = {}, purpose, pods = {}, away = [], reboot }:
       name,
       {
         ...(purpose && { purpose }),
-        since: before(seconds),
+        since: secondsAgo(seconds),
         at,
         asked: 5,
         refused: (pods[name] ?? []).map((pod) => ({ pod, because: 'budget' })),
@@ -45,10 +48,10 @@ function facts({ reboots, drained = {}, purpose, pods = {}, away = [], reboot }:
   );
   kubernetes.podsToEvict = pods;
   for (const node of kubernetes.nodes) if (node.name in drained) node.schedulable = 'no';
-  for (const name of away)
+  for (const name of unreachable)
     observation.nodes[name] = { state: 'unreachable', code: 'NodeUnreachable', because: `${name} is away` };
-  const declaration = reboot ? { ...all.declaration, reboot: { ...limits, ...reboot } } : all.declaration;
-  return { ...all, declaration };
+  const declaration = reboot ? { ...base.declaration, reboot: { ...limits, ...reboot } } : base.declaration;
+  return { ...base, declaration };
 }
 
 const limits = {
@@ -64,51 +67,67 @@ const limits = {
 };
 
 const steps = (situation: Situation) => {
-  const all = facts(situation);
-  return summarizeSteps(decide(all), all);
+  const clusterFacts = facts(situation);
+  return summarizeSteps(decide(clusterFacts), clusterFacts);
 };
 
 describe('which node is drained for a reboot next', () => {
   test.each<[question: string, situation: Situation, expected: string[]]>([
     [
       'one node at a time, the oldest request first',
-      { reboots: { 'worker-2': wish, 'worker-1': { ...wish, at: before(60) } } },
+      { reboots: { 'worker-2': request, 'worker-1': { ...request, at: secondsAgo(60) } } },
       ['drain-node worker-2 (drain)'],
     ],
     [
       'as many nodes as max_concurrent_reboots allows',
-      { reboots: { 'worker-1': wish, 'worker-2': wish, 'worker-3': wish }, reboot: { max_concurrent_reboots: 2 } },
+      {
+        reboots: { 'worker-1': request, 'worker-2': request, 'worker-3': request },
+        reboot: { max_concurrent_reboots: 2 },
+      },
       ['drain-node worker-1 (drain)', 'drain-node worker-2 (drain)'],
     ],
     [
       'workers before control planes',
-      { reboots: { 'cp-1': wish, 'worker-1': { ...wish, at: before(60) } } },
+      { reboots: { 'cp-1': request, 'worker-1': { ...request, at: secondsAgo(60) } } },
       ['drain-node worker-1 (drain)'],
     ],
     [
       'a control plane does not wait for a worker that was postponed',
-      { reboots: { 'cp-1': wish, 'worker-1': { ...wish, postponed: { times: 1, because: 'a', until: before(-60) } } } },
+      {
+        reboots: {
+          'cp-1': request,
+          'worker-1': { ...request, postponed: { times: 1, because: 'a', until: secondsAgo(-60) } },
+        },
+      },
       ['drain-node cp-1 (drain)'],
     ],
     [
       'control planes one by one',
-      { reboots: { 'cp-1': wish, 'cp-2': wish }, reboot: { max_concurrent_reboots: 3 } },
+      { reboots: { 'cp-1': request, 'cp-2': request }, reboot: { max_concurrent_reboots: 3 } },
       ['drain-node cp-1 (drain)'],
     ],
     [
       'no other node while a rebooting control plane is not back',
-      { reboots: { 'cp-1': told(60), 'worker-1': wish }, away: ['cp-1'], reboot: { max_concurrent_reboots: 3 } },
+      {
+        reboots: { 'cp-1': rebootBegun(60), 'worker-1': request },
+        unreachable: ['cp-1'],
+        reboot: { max_concurrent_reboots: 3 },
+      },
       [],
     ],
-    ['no node while too many nodes are unreachable', { reboots: { 'worker-1': wish }, away: ['worker-4'] }, []],
+    [
+      'no node while too many nodes are unreachable',
+      { reboots: { 'worker-1': request }, unreachable: ['worker-4'] },
+      [],
+    ],
     [
       'a node that never came back from its reboot does not hold up the others',
-      { reboots: { 'worker-4': told(901), 'worker-1': wish }, away: ['worker-4'] },
+      { reboots: { 'worker-4': rebootBegun(901), 'worker-1': request }, unreachable: ['worker-4'] },
       ['drain-node worker-1 (drain)'],
     ],
     [
       'a postponed node waits until the postponement ends',
-      { reboots: { 'worker-1': { ...wish, postponed: { times: 1, because: 'a', until: before(-60) } } } },
+      { reboots: { 'worker-1': { ...request, postponed: { times: 1, because: 'a', until: secondsAgo(-60) } } } },
       [],
     ],
   ])('%s', (_question, situation, expected) => {
@@ -123,69 +142,77 @@ test.each<[purpose: DrainPurpose | undefined, expected: string[]]>([
 ])(
   'a drained node with a reboot request is rebooted, unless the drain was for an upgrade (drain purpose: %s)',
   (purpose, expected) => {
-    const wanted = { reboots: { 'worker-1': wish }, drained: { 'worker-1': 60 } };
-    expect(steps({ ...wanted, ...(purpose && { purpose }) })).toEqual(expected);
+    const situation = { reboots: { 'worker-1': request }, drained: { 'worker-1': 60 } };
+    expect(steps({ ...situation, ...(purpose && { purpose }) })).toEqual(expected);
   },
 );
 
 describe('work that can’t continue now delays no reboot', () => {
-  const wanted = (...names: string[]) => facts({ reboots: Object.fromEntries(names.map((name) => [name, wish])) });
+  const withRebootRequests = (...names: string[]) =>
+    facts({ reboots: Object.fromEntries(names.map((name) => [name, request])) });
   const lease = { holder: 'bob', because: 'a new disk', at };
-  const asking = (all: Facts, risk: 'reboot' | 'repair' | 'version-upgrade'): Facts => ({
-    ...all,
-    declaration: { ...all.declaration, approvals: { ...all.declaration.approvals, required_for: [risk] } },
+  const requiringApproval = (base: Facts, risk: 'reboot' | 'repair' | 'version-upgrade'): Facts => ({
+    ...base,
+    declaration: { ...base.declaration, approvals: { ...base.declaration.approvals, required_for: [risk] } },
   });
-  const drained = (all: Facts) => summarizeSteps(decide(all), all).filter((line) => line.startsWith('drain-node'));
+  const drainSteps = (clusterFacts: Facts) =>
+    summarizeSteps(decide(clusterFacts), clusterFacts).filter((line) => line.startsWith('drain-node'));
 
   const mislabelled = () => {
-    const all = wanted('worker-1');
-    declared(all, 'worker-4').labels = { rack: 'a' };
-    return all;
+    const clusterFacts = withRebootRequests('worker-1');
+    declared(clusterFacts, 'worker-4').labels = { rack: 'a' };
+    return clusterFacts;
   };
 
   test('other work comes before a reboot, unless that work has failed or its node is paused', () => {
-    expect(drained(mislabelled())).toEqual([]);
+    expect(drainSteps(mislabelled())).toEqual([]);
     const because = 'an admission webhook says no';
     const failure = { step: 'update-node-attributes', node: 'worker-4', code: 'KubernetesRefused', because } as const;
-    expect(drained({ ...mislabelled(), setAside: [failure] })).toEqual(['drain-node worker-1 (drain)']);
+    expect(drainSteps({ ...mislabelled(), setAside: [failure] })).toEqual(['drain-node worker-1 (drain)']);
     const paused = mislabelled();
     paused.observation.records.leases = { 'worker-4': lease };
-    expect(drained(paused)).toEqual(['drain-node worker-1 (drain)']);
+    expect(drainSteps(paused)).toEqual(['drain-node worker-1 (drain)']);
   });
 
   test('an upgrade that awaits approval', () => {
-    const all = wanted('worker-1');
-    const images = { ...all.declaration.images, rivers: 'example.com/rivers:99' };
-    const upgrade = asking({ ...all, declaration: { ...all.declaration, images } }, 'version-upgrade');
+    const base = withRebootRequests('worker-1');
+    const images = { ...base.declaration.images, rivers: 'example.com/rivers:99' };
+    const upgrade = requiringApproval({ ...base, declaration: { ...base.declaration, images } }, 'version-upgrade');
     expect(decide(upgrade).pending).toMatchObject([{ kind: 'upgrade', target: 'rivers' }]);
-    expect(drained(upgrade)).toEqual(['drain-node worker-1 (drain)']);
+    expect(drainSteps(upgrade)).toEqual(['drain-node worker-1 (drain)']);
   });
 
   test('a repair that awaits approval', () => {
-    const all = asking(wanted('worker-1'), 'repair');
+    const base = requiringApproval(withRebootRequests('worker-1'), 'repair');
     const command = { command_timeout_seconds: 30, command_retries: 0, command_interval: 0 };
     const step = { ...command, repair_command: ['/reset'], need_drain: false, watch_seconds: 0 };
     const checks = { health_check_command: ['/check'], success_command: [], success_command_timeout: 30 };
     const reset = { operation: 'reset', repair_steps: [step], command_timeout_seconds: 30, ...checks };
     const procedure = { machine_types: ['a'], repair_operations: [reset] };
     const repair = { ...limits, max_concurrent_repairs: 1, repair_procedures: [procedure] };
-    const order = { address: '10.9.9.9', machineType: 'a', operation: 'reset', source: 'person', step: 0 } as const;
-    all.observation.records.repairs = { '10.9.9.9': { ...wish, ...order, unhealthyAt: before(5) } };
-    const waiting = { ...all, declaration: { ...all.declaration, repair } };
-    expect(decide(waiting).pending).toMatchObject([{ kind: 'repair-machine', askedBy: wish.by }]);
-    expect(drained(waiting)).toEqual(['drain-node worker-1 (drain)']);
+    const repairRequest = {
+      address: '10.9.9.9',
+      machineType: 'a',
+      operation: 'reset',
+      source: 'person',
+      step: 0,
+    } as const;
+    base.observation.records.repairs = { '10.9.9.9': { ...request, ...repairRequest, unhealthyAt: secondsAgo(5) } };
+    const waiting = { ...base, declaration: { ...base.declaration, repair } };
+    expect(decide(waiting).pending).toMatchObject([{ kind: 'repair-machine', askedBy: request.by }]);
+    expect(drainSteps(waiting)).toEqual(['drain-node worker-1 (drain)']);
   });
 
   test('the reboot of another node that is paused, or awaits approval', () => {
-    const paused = wanted('worker-1', 'worker-2');
+    const paused = withRebootRequests('worker-1', 'worker-2');
     paused.observation.records.leases = { 'worker-1': lease };
-    expect(drained(paused)).toEqual(['drain-node worker-2 (drain)']);
-    const asked = asking(wanted('worker-1', 'worker-2', 'worker-3'), 'reboot');
+    expect(drainSteps(paused)).toEqual(['drain-node worker-2 (drain)']);
+    const needsApproval = requiringApproval(withRebootRequests('worker-1', 'worker-2', 'worker-3'), 'reboot');
     const stateOf = (fingerprint: string) => ({
       state: fingerprint.includes('worker-2') ? ('approved' as const) : ('open' as const),
     });
-    const answered = { ...asked, approvals: { ...noApprovalAnswers, stateOf } };
-    expect(drained(answered)).toEqual(['drain-node worker-2 (drain)']);
+    const answered = { ...needsApproval, approvals: { ...noApprovalAnswers, stateOf } };
+    expect(drainSteps(answered)).toEqual(['drain-node worker-2 (drain)']);
     expect(decide(answered).pending?.map(({ target }) => target)).toEqual(['worker-1', 'worker-3']);
   });
 });
@@ -195,28 +222,28 @@ describe('the stages of a reboot', () => {
   test.each<[question: string, situation: Situation, expected: string[]]>([
     [
       'a drained node is rebooted',
-      { reboots: { 'worker-1': wish }, drained: { 'worker-1': 20 } },
+      { reboots: { 'worker-1': request }, drained: { 'worker-1': 20 } },
       ['reboot-node worker-1 (restart)'],
     ],
     [
       'the reboot is postponed if the drain takes too long',
-      { reboots: { 'worker-1': wish }, drained: { 'worker-1': 601 }, pods },
+      { reboots: { 'worker-1': request }, drained: { 'worker-1': 601 }, pods },
       ['postpone-reboot worker-1'],
     ],
     [
       'the reboot is not postponed before the declared eviction retries are used up',
-      { reboots: { 'worker-1': wish }, drained: { 'worker-1': 601 }, pods, reboot: { evict_retries: 5 } },
+      { reboots: { 'worker-1': request }, drained: { 'worker-1': 601 }, pods, reboot: { evict_retries: 5 } },
       [],
     ],
     [
       'the boot check runs once the kubelet is Ready',
-      { reboots: { 'worker-1': told(60) }, drained: { 'worker-1': 90 } },
+      { reboots: { 'worker-1': rebootBegun(60) }, drained: { 'worker-1': 90 } },
       ['check-boot worker-1'],
     ],
     ['a rebooted node is uncordoned', { reboots: {}, drained: { 'worker-1': 90 } }, ['uncordon-node worker-1']],
     [
       'a control plane is withdrawn from the API endpoints before it is rebooted',
-      { reboots: { 'cp-1': wish }, drained: { 'cp-1': 20 } },
+      { reboots: { 'cp-1': request }, drained: { 'cp-1': 20 } },
       ['endpoints ready cp-2 cp-3 | not ready cp-1'],
     ],
   ])('%s', (_question, situation, expected) => {
@@ -224,28 +251,36 @@ describe('the stages of a reboot', () => {
   });
 
   test('the report of an abandoned drain gives the drain’s start time', () => {
-    const { steps: planned } = decide(facts({ reboots: { 'worker-1': wish }, drained: { 'worker-1': 601 }, pods }));
-    const because = `drained since ${before(601)} without success: 1 pod is left on it: default/db-0 (budget)`;
+    const { steps: planned } = decide(facts({ reboots: { 'worker-1': request }, drained: { 'worker-1': 601 }, pods }));
+    const because = `drained since ${secondsAgo(601)} without success: 1 pod is left on it: default/db-0 (budget)`;
     expect(planned).toMatchObject([{ kind: 'postpone-reboot', targets: [{ because }] }]);
   });
 
   test('no node is rebooted while its remaining pods are unknown, or while it accepts pods', () => {
-    const drained = { reboots: { 'worker-1': wish }, drained: { 'worker-1': 20 } };
-    const blind = facts(drained);
-    blind.observation.kubernetes = { state: 'unobservable', because: 'no API server answers' };
-    expect(decide(blind).steps.filter(({ kind }) => kind === 'reboot-node' || kind === 'drain-node')).toEqual([]);
-    const opened = facts(drained);
-    const { kubernetes } = opened.observation;
+    const drained = { reboots: { 'worker-1': request }, drained: { 'worker-1': 20 } };
+    const unobservable = facts(drained);
+    unobservable.observation.kubernetes = { state: 'unobservable', because: 'no API server answers' };
+    expect(decide(unobservable).steps.filter(({ kind }) => kind === 'reboot-node' || kind === 'drain-node')).toEqual(
+      [],
+    );
+    const uncordoned = facts(drained);
+    const { kubernetes } = uncordoned.observation;
     if (kubernetes.state !== 'observed') throw new Error('expected Kubernetes to be observed');
     for (const node of kubernetes.nodes) node.schedulable = 'yes';
-    expect(summarizeSteps(decide(opened), opened)).toEqual(['drain-node worker-1 (drain)']);
+    expect(summarizeSteps(decide(uncordoned), uncordoned)).toEqual(['drain-node worker-1 (drain)']);
   });
 
   test('the plan waits for a rebooting node, and reports it once it is overdue', () => {
-    const away = (seconds: number) =>
-      decide(facts({ reboots: { 'worker-1': told(seconds) }, drained: { 'worker-1': 90 }, away: ['worker-1'] }));
-    expect(away(60)).toMatchObject({ blockers: [], waits: [{ on: 'worker-1', until: 'started' }] });
-    expect(away(960).blockers).toMatchObject([
+    const planAfter = (seconds: number) =>
+      decide(
+        facts({
+          reboots: { 'worker-1': rebootBegun(seconds) },
+          drained: { 'worker-1': 90 },
+          unreachable: ['worker-1'],
+        }),
+      );
+    expect(planAfter(60)).toMatchObject({ blockers: [], waits: [{ on: 'worker-1', until: 'started' }] });
+    expect(planAfter(960).blockers).toMatchObject([
       { node: 'worker-1', because: 'worker-1 was told to reboot 16 min ago, and is not back' },
     ]);
   });

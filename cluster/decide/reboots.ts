@@ -25,39 +25,39 @@ export interface WantedReboot {
 type PartialContribution = Partial<Contribution> & { notes?: string[] };
 
 /**
- * Plans the reboots that people requested: each node is drained, rebooted, and uncordoned once its kubelet is Ready again. `others` are
+ * Plans the reboots that people requested: each node is drained, rebooted, and uncordoned once its kubelet is Ready again. `otherSteps` are
  * the steps of all other rules; no reboot begins while one of those steps can run.
  */
-export function reboots(facts: Facts, others: Step[]): Contribution & { notes: string[] } {
-  const all = rebootQueue(facts.observation.records).flatMap((name): WantedReboot[] => {
+export function reboots(facts: Facts, otherSteps: Step[]): Contribution & { notes: string[] } {
+  const requests = rebootQueue(facts.observation.records).flatMap((name): WantedReboot[] => {
     const record = facts.observation.records.reboots?.[name];
     const stage = rebootStage(facts, name);
     return record && stage && nodeNamed(facts.declaration, name) ? [{ name, record, stage }] : [];
   });
-  if (all.length === 0) return { ...nothing, notes: [] };
-  const whyNone = whyNoRebootMayBegin(facts, runnableSteps(facts, others));
+  if (requests.length === 0) return { ...nothing, notes: [] };
+  const blockedReason = whyNoRebootMayBegin(facts, runnableSteps(facts, otherSteps));
   // Nodes whose drain can't begin now still get a drain step: decide() drops that step, but first requests any missing approval for it.
   // Reboots later in the queue don't wait for these nodes.
-  const heldUp = new Set(whyNone === undefined ? undrainableNodes(facts, all) : []);
-  const free = all.filter(({ name }) => !heldUp.has(name));
-  const next = whyNone === undefined ? nextReboots(facts, free) : { names: [], because: whyNone };
-  const parts = all.map((one): PartialContribution => {
+  const undrainable = new Set(blockedReason === undefined ? undrainableNodes(facts, requests) : []);
+  const eligible = requests.filter(({ name }) => !undrainable.has(name));
+  const next = blockedReason === undefined ? nextReboots(facts, eligible) : { names: [], because: blockedReason };
+  const parts = requests.map((one): PartialContribution => {
     const { name, record, stage } = one;
     // A node under repair is drained for the repair, and rebooted after it.
     if (stage === 'draining' && isOutForRepair(facts, name)) return {};
-    if (stage === 'draining') return continueRebootDrain(facts, one, whyNone);
+    if (stage === 'draining') return continueRebootDrain(facts, one, blockedReason);
     if (stage === 'rebooting' || stage === 'absent') return awaitRebootedNode(facts, { ...one, stage });
     if (stage === 'postponed') return { notes: [`the reboot of ${name} is postponed: ${record.postponed?.because}`] };
-    return next.names.includes(name) || heldUp.has(name) ? { steps: [firstDrain(one)] } : {};
+    return next.names.includes(name) || undrainable.has(name) ? { steps: [firstDrain(one)] } : {};
   });
-  const later = free.filter(({ name, stage }) => stage === 'queued' && !next.names.includes(name)).length;
-  const note = `${later === 1 ? '1 node is' : `${later} nodes are`} to be rebooted later: ${next.because}`;
+  const laterCount = eligible.filter(({ name, stage }) => stage === 'queued' && !next.names.includes(name)).length;
+  const note = `${laterCount === 1 ? '1 node is' : `${laterCount} nodes are`} to be rebooted later: ${next.because}`;
   return {
     ...nothing,
     steps: parts.flatMap(({ steps = [] }) => steps),
     waits: parts.flatMap(({ waits = [] }) => waits),
     blockers: parts.flatMap(({ blockers = [] }) => blockers),
-    notes: [...parts.flatMap(({ notes = [] }) => notes), ...(later > 0 ? [note] : [])],
+    notes: [...parts.flatMap(({ notes = [] }) => notes), ...(laterCount > 0 ? [note] : [])],
   };
 }
 
@@ -66,10 +66,10 @@ const runnableSteps = (facts: Facts, steps: Step[]): Step[] =>
   askForApproval(facts, withoutStepsOnPausedNodes(facts, withoutSetAside(facts, steps)).steps).steps;
 
 /** Queued nodes whose drain can't begin now. */
-function undrainableNodes(facts: Facts, all: WantedReboot[]): string[] {
-  const queued = all.filter(({ stage }) => stage === 'queued');
-  const able = new Set(runnableSteps(facts, queued.map(firstDrain)).flatMap(nodesOf));
-  return queued.map(({ name }) => name).filter((name) => !able.has(name));
+function undrainableNodes(facts: Facts, requests: WantedReboot[]): string[] {
+  const queued = requests.filter(({ stage }) => stage === 'queued');
+  const drainable = new Set(runnableSteps(facts, queued.map(firstDrain)).flatMap(nodesOf));
+  return queued.map(({ name }) => name).filter((name) => !drainable.has(name));
 }
 
 const firstDrain = ({ name, record }: WantedReboot): Step => drainStep(name, `${record.by} wants it rebooted`);
@@ -84,13 +84,13 @@ const drainStep = (node: string, because: string): Step => ({
 function continueRebootDrain(
   facts: Facts,
   { name, record }: WantedReboot,
-  whyNone: string | undefined,
+  blockedReason: string | undefined,
 ): PartialContribution {
   const { declaration, observation } = facts;
   if (observation.kubernetes.state !== 'observed')
     return { waits: [{ on: `the reboot of ${name}`, because: kubernetesUnobservedReason }] };
   const runsEtcd = isControlPlane(declaration, name);
-  const whyNot = whyNone ?? (runsEtcd ? whyNotReboot(facts, name) : undefined);
+  const whyNot = blockedReason ?? (runsEtcd ? whyNotReboot(facts, name) : undefined);
   const drain = decideDrain(facts, name, { limits: declaration.reboot, whyNot });
   if (drain.next === 'machine') {
     const target = {

@@ -38,8 +38,8 @@ interface Recovery {
  */
 export function recoverInTurn(facts: Facts, { all, leftAlone, blockNewSpec }: ApiServers): Recovery {
   const recovering = all.filter((one) => isFailingWithOldSpec(one) && !leftAlone.includes(one));
-  const able = recovering.filter((one) => blockNewSpec(one) === undefined);
-  const [first] = able.toSorted((a, b) => restarts(b) - restarts(a));
+  const replaceable = recovering.filter((one) => blockNewSpec(one) === undefined);
+  const [first] = replaceable.toSorted((a, b) => restarts(b) - restarts(a));
   const recovery: Recovery = { delayed: [], waits: [], held: [] };
   for (const one of recovering) {
     const { as, because } = delayOf(facts, { one, first: first ?? one, all });
@@ -61,9 +61,9 @@ interface Turn {
 
 function delayOf(facts: Facts, { one, first, all }: Turn): { as: 'wait' | 'hold'; because: string | undefined } {
   const { name } = one.node;
-  const someServes = all.some(({ condition }) => condition === 'healthy');
+  const isAnyHealthy = all.some(({ condition }) => condition === 'healthy');
   // A restart by Docker finishes without intervention, so it is reported as a wait and not as a blocker.
-  const as = !someServes && mayRecover(one) ? 'wait' : 'hold';
+  const as = !isAnyHealthy && mayRecover(one) ? 'wait' : 'hold';
   if (first !== one)
     return {
       as,
@@ -71,7 +71,7 @@ function delayOf(facts: Facts, { one, first, all }: Turn): { as: 'wait' | 'hold'
     };
   // No API server is healthy, so this one can't be withdrawn from the endpoints. It will probably be the first to recover, so it is kept.
   if (as === 'wait') return { as, because: `Docker is restarting the API server on ${name}, and no other is healthy` };
-  return { as, because: someServes ? whyNotWithdrawn(facts, name) : undefined };
+  return { as, because: isAnyHealthy ? whyNotWithdrawn(facts, name) : undefined };
 }
 
 const restarts = ({ container }: Placement): number => container?.restarts ?? 0;

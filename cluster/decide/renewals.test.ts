@@ -10,10 +10,10 @@ import { setAsideStep } from './testing/situations.ts';
 const hour = 3_600_000;
 
 /** A converged cluster in which the given components hold a certificate that expires in `hours` hours. */
-function ending(hours: number, ...places: [Component, string][]): Facts {
+function expiringIn(hours: number, ...holders: [Component, string][]): Facts {
   const facts = converged();
   const at = Date.parse(facts.observation.at);
-  for (const [component, node] of places) {
+  for (const [component, node] of holders) {
     const container = requireObservedNode(facts, node).containers[component];
     if (container) container.certificates = [certificate(new Date(at + hours * hour).toISOString())];
   }
@@ -31,7 +31,7 @@ const steps = (facts: Facts) =>
   decide(facts).steps.map((step) => `${describeStep(step).replace(/: .*/u, '')} (${step.disruption})`);
 
 test('fresh certificates are not renewed', () => {
-  expect(steps(ending(8000, ['etcd', 'cp-1'], ['kube-apiserver', 'cp-1'], ['kubelet', 'worker-1']))).toEqual([]);
+  expect(steps(expiringIn(8000, ['etcd', 'cp-1'], ['kube-apiserver', 'cp-1'], ['kubelet', 'worker-1']))).toEqual([]);
 });
 
 test.each<[Component, string, string]>([
@@ -43,17 +43,17 @@ test.each<[Component, string, string]>([
 ])(
   'the certificate of %s on %s expires soon: it is renewed by a reload or a restart, depending on the component',
   (component, node, step) => {
-    expect(steps(ending(100, [component, node]))).toEqual([step]);
+    expect(steps(expiringIn(100, [component, node]))).toEqual([step]);
   },
 );
 
 test('certificates that expire on all control planes are renewed one node at a time', () => {
-  const facts = ending(100, ['kube-apiserver', 'cp-1'], ['kube-apiserver', 'cp-2'], ['kube-apiserver', 'cp-3']);
+  const facts = expiringIn(100, ['kube-apiserver', 'cp-1'], ['kube-apiserver', 'cp-2'], ['kube-apiserver', 'cp-3']);
   expect(steps(facts)).toEqual(['renew the certificates of kube-apiserver on cp-1 (reload)']);
 });
 
 test('expired etcd certificates are renewed even while etcd can’t be observed, because they may be the cause', () => {
-  const facts = ending(-1, ['etcd', 'cp-1']);
+  const facts = expiringIn(-1, ['etcd', 'cp-1']);
   facts.observation.etcd = { state: 'unobservable', because: 'certificate has expired' };
   expect(steps(facts)).toEqual(['renew the certificates of etcd on cp-1 (reload)']);
 });
@@ -64,13 +64,13 @@ test('an API server that does not load its new certificate is replaced, and no o
     'cp-1',
     'kube-apiserver',
     'NotHealthy',
-  )(ending(100, ['kube-apiserver', 'cp-1'], ['kube-apiserver', 'cp-2']));
+  )(expiringIn(100, ['kube-apiserver', 'cp-1'], ['kube-apiserver', 'cp-2']));
   expect(decide(facts).steps.map(describeStep).join()).toMatch(/cp-1 is withdrawn before its API server is replaced/);
   expect(steps(facts).filter((step) => step.startsWith('renew'))).toEqual([]);
 });
 
 test('an API server is left alone if its current container has loaded the new certificates', () => {
-  const facts = ending(100, ['kube-apiserver', 'cp-1']);
+  const facts = expiringIn(100, ['kube-apiserver', 'cp-1']);
   const containerId = requireObservedNode(facts, 'cp-1').containers['kube-apiserver']?.id ?? '';
   const certificates = [certificate('2999-01-01T00:00:00Z')].map((one) => ({ ...one, notAfter: inDays(facts, 300) }));
   facts.observation.records.takenUp = { 'kube-apiserver': { 'cp-1': { containerId, certificates } } };
@@ -95,7 +95,7 @@ test('damaged certificate files are recreated, and the step gives the reason', (
 });
 
 test('an operator requests new certificates for one node: only that node is touched', () => {
-  const facts = ending(8000, ['kubelet', 'worker-1'], ['kubelet', 'worker-2']);
+  const facts = expiringIn(8000, ['kubelet', 'worker-1'], ['kubelet', 'worker-2']);
   const rotation = { generation: 2, node: 'worker-2', by: 'alice', at: facts.observation.at, id: 'r' };
   facts.observation.records.rotations = [rotation];
   expect(decide(facts).steps.map(describeStep)).toEqual([

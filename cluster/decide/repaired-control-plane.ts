@@ -12,7 +12,7 @@ export function whyNotRepairControlPlane(facts: Facts, name: string): string | u
   const member = etcd.members.find(({ node }) => node === name);
   const verdict = member && mayRestartVoter({ etcd, memberId: member.id });
   if (verdict && verdict.kind !== 'allowed') return verdict.because;
-  const isServed = placements(facts, 'kube-apiserver', others).some((one) => one.condition === 'healthy');
-  const whyAlone = isServed ? undefined : 'no other API server serves';
-  return whyOthersAreOut(facts, name) ?? whyAlone ?? whyAwaitEndpointRemoval(facts, name);
+  const hasOtherApiServer = placements(facts, 'kube-apiserver', others).some((one) => one.condition === 'healthy');
+  const noApiServerReason = hasOtherApiServer ? undefined : 'no other API server serves';
+  return whyOthersAreOut(facts, name) ?? noApiServerReason ?? whyAwaitEndpointRemoval(facts, name);
 }

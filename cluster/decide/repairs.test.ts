@@ -6,7 +6,7 @@ import { converged, declare, declared } from './testing/fleet.ts';
 import { summarizeSteps } from './testing/situations.ts';
 
 const at = '2026-01-01T00:00:00Z';
-const before = (seconds: number) => new Date(Date.parse(at) - seconds * 1000).toISOString();
+const secondsAgo = (seconds: number) => new Date(Date.parse(at) - seconds * 1000).toISOString();
 
 const step = {
   repair_command: ['/power-cycle'],
@@ -35,15 +35,15 @@ const repair = {
   ],
 };
 
-type Wish = Partial<RepairRecord>;
-const sick = { unhealthyAt: before(5) };
+type RepairRequest = Partial<RepairRecord>;
+const unhealthy = { unhealthyAt: secondsAgo(5) };
 
 interface Situation {
   /** Repair requests, keyed by node name or address. */
-  repairs: Record<string, Wish>;
+  repairs: Record<string, RepairRequest>;
   reboots?: Record<string, RebootRecord>;
-  most?: number;
-  away?: string[];
+  maxConcurrent?: number;
+  unreachable?: string[];
   /** By node name: how many seconds ago its drain began. */
   drained?: Record<string, number>;
   /** By node name: the pods that are still to be evicted. */
@@ -54,39 +54,51 @@ interface Situation {
 }
 
 function facts(situation: Situation): Facts {
-  const { repairs, reboots = {}, most = 1, away = [], drained = {}, pods = {}, unsynced = [], paused } = situation;
-  const all = converged(declare({ controlPlanes: 3, workers: 3 }));
-  const { observation } = all;
+  const {
+    repairs,
+    reboots = {},
+    maxConcurrent = 1,
+    unreachable = [],
+    drained = {},
+    pods = {},
+    unsynced = [],
+    paused,
+  } = situation;
+  const base = converged(declare({ controlPlanes: 3, workers: 3 }));
+  const { observation } = base;
   const { kubernetes, records, etcd } = observation;
   if (kubernetes.state !== 'observed' || etcd.state !== 'observed')
     throw new Error('expected Kubernetes and etcd to be observed');
-  const addressOf = (name: string) => all.declaration.nodes.find((node) => node.name === name)?.address ?? name;
+  const addressOf = (name: string) => base.declaration.nodes.find((node) => node.name === name)?.address ?? name;
   records.reboots = reboots;
   records.repairs = Object.fromEntries(
-    Object.entries(repairs).map(([name, wish], index) => {
+    Object.entries(repairs).map(([name, request], index) => {
       const address = addressOf(name);
-      const asked = { machineType: 'type1', operation: 'reset', by: 'alice', source: 'person' as const, step: 0 };
-      return [address, { ...asked, address, at: before(1000 - index), ...wish }];
+      const defaults = { machineType: 'type1', operation: 'reset', by: 'alice', source: 'person' as const, step: 0 };
+      return [address, { ...defaults, address, at: secondsAgo(1000 - index), ...request }];
     }),
   );
   if (paused) records.repairPause = { by: 'bob', because: 'no power', at };
   records.drains = Object.fromEntries(
-    Object.entries(drained).map(([name, seconds]) => [name, { since: before(seconds), at, asked: 5, refused: [] }]),
+    Object.entries(drained).map(([name, seconds]) => [name, { since: secondsAgo(seconds), at, asked: 5, refused: [] }]),
   );
   kubernetes.podsToEvict = pods;
   for (const node of kubernetes.nodes) {
     if (node.name in drained) node.schedulable = 'no';
-    if (away.includes(node.name)) Object.assign(node, { ready: 'unknown', readySince: before(1000) });
+    if (unreachable.includes(node.name)) Object.assign(node, { ready: 'unknown', readySince: secondsAgo(1000) });
   }
-  for (const name of away)
+  for (const name of unreachable)
     observation.nodes[name] = { state: 'unreachable', code: 'NodeUnreachable', because: `${name} is away` };
   for (const member of etcd.members) if (unsynced.includes(member.node ?? '')) member.sync = 'unsynced';
-  return { ...all, declaration: { ...all.declaration, repair: { ...repair, max_concurrent_repairs: most } } };
+  return {
+    ...base,
+    declaration: { ...base.declaration, repair: { ...repair, max_concurrent_repairs: maxConcurrent } },
+  };
 }
 
 const steps = (situation: Situation) => {
-  const all = facts(situation);
-  return summarizeSteps(decide(all), all);
+  const clusterFacts = facts(situation);
+  return summarizeSteps(decide(clusterFacts), clusterFacts);
 };
 
 describe('which machine is repaired next', () => {
@@ -98,13 +110,13 @@ describe('which machine is repaired next', () => {
     ],
     [
       'as many machines as max_concurrent_repairs allows',
-      { repairs: { 'worker-1': {}, 'worker-2': {}, 'worker-3': {} }, most: 2 },
+      { repairs: { 'worker-1': {}, 'worker-2': {}, 'worker-3': {} }, maxConcurrent: 2 },
       ['check-repair worker-1', 'check-repair worker-2'],
     ],
     ['machines outside the cluster are repaired too', { repairs: { '10.9.9.9': {} } }, ['check-repair 10.9.9.9']],
     [
       'one control plane at a time',
-      { repairs: { 'cp-1': {}, 'cp-2': {}, 'worker-1': {} }, most: 3 },
+      { repairs: { 'cp-1': {}, 'cp-2': {}, 'worker-1': {} }, maxConcurrent: 3 },
       ['check-repair cp-1', 'check-repair worker-1'],
     ],
     [
@@ -126,8 +138,8 @@ describe('which machine is repaired next', () => {
       'a node that did not come back from its reboot is repaired',
       {
         repairs: { 'worker-1': {} },
-        reboots: { 'worker-1': { by: 'a', at, begun: { at: before(901), bootId: 'b' } } },
-        away: ['worker-1'],
+        reboots: { 'worker-1': { by: 'a', at, begun: { at: secondsAgo(901), bootId: 'b' } } },
+        unreachable: ['worker-1'],
       },
       ['check-repair worker-1'],
     ],
@@ -143,55 +155,55 @@ describe('which machine is repaired next', () => {
 });
 
 describe('a machine that is not healthy', () => {
-  const gentle = { ...sick, operation: 'gentle' };
+  const needsDrain = { ...unhealthy, operation: 'gentle' };
   test.each<[question: string, situation: Situation, expected: string[]]>([
-    ['gets the next repair command', { repairs: { 'worker-1': sick } }, ['repair-machine worker-1 (restart)']],
+    ['gets the next repair command', { repairs: { 'worker-1': unhealthy } }, ['repair-machine worker-1 (restart)']],
     [
       'is checked again first if the last health check is a minute old',
-      { repairs: { 'worker-1': { unhealthyAt: before(60) } } },
+      { repairs: { 'worker-1': { unhealthyAt: secondsAgo(60) } } },
       ['check-repair worker-1'],
     ],
     [
       'is drained if the repair step has need_drain',
-      { repairs: { 'worker-1': gentle } },
+      { repairs: { 'worker-1': needsDrain } },
       ['drain-node worker-1 (drain)'],
     ],
     [
       'gets the repair command once it is drained',
-      { repairs: { 'worker-1': gentle }, drained: { 'worker-1': 20 } },
+      { repairs: { 'worker-1': needsDrain }, drained: { 'worker-1': 20 } },
       ['repair-machine worker-1 (restart)'],
     ],
     [
       'has its repair postponed if the drain takes too long',
-      { repairs: { 'worker-1': gentle }, drained: { 'worker-1': 601 }, pods: { 'worker-1': ['default/db-0'] } },
+      { repairs: { 'worker-1': needsDrain }, drained: { 'worker-1': 601 }, pods: { 'worker-1': ['default/db-0'] } },
       ['postpone-repair worker-1'],
     ],
     [
       'is not drained if it has been down for a long time, because its pods would never terminate',
-      { repairs: { 'worker-1': gentle }, away: ['worker-1'] },
+      { repairs: { 'worker-1': needsDrain }, unreachable: ['worker-1'] },
       ['repair-machine worker-1 (restart)'],
     ],
     [
       'is first withdrawn from the API endpoints if it is a control plane',
-      { repairs: { 'cp-1': sick } },
+      { repairs: { 'cp-1': unhealthy } },
       ['endpoints ready cp-2 cp-3 | not ready cp-1'],
     ],
     [
       'is checked as soon as the repair command has ended',
-      { repairs: { 'worker-1': { ...sick, command: { at: before(9), endedAt: before(2) } } } },
+      { repairs: { 'worker-1': { ...unhealthy, command: { at: secondsAgo(9), endedAt: secondsAgo(2) } } } },
       ['check-repair worker-1'],
     ],
     [
       'stays cordoned during the watch period that follows the repair command',
       {
-        repairs: { 'worker-1': { ...sick, command: { at: before(90), endedAt: before(80) } } },
+        repairs: { 'worker-1': { ...unhealthy, command: { at: secondsAgo(90), endedAt: secondsAgo(80) } } },
         drained: { 'worker-1': 200 },
       },
       [],
     ],
     [
       'is uncordoned if repairs are paused before the command has run',
-      { repairs: { 'worker-1': gentle }, drained: { 'worker-1': 20 }, paused: 'paused' },
+      { repairs: { 'worker-1': needsDrain }, drained: { 'worker-1': 20 }, paused: 'paused' },
       ['uncordon-node worker-1'],
     ],
     [
@@ -204,9 +216,9 @@ describe('a machine that is not healthy', () => {
   });
 
   test('ordinary reconciliation comes first; the machine is repaired once that has failed', () => {
-    const all = facts({ repairs: { 'worker-1': sick } });
-    declared(all, 'worker-1').labels = { rack: 'a' };
-    expect(summarizeSteps(decide(all), all)).toEqual(['update-node-attributes worker-1']);
+    const clusterFacts = facts({ repairs: { 'worker-1': unhealthy } });
+    declared(clusterFacts, 'worker-1').labels = { rack: 'a' };
+    expect(summarizeSteps(decide(clusterFacts), clusterFacts)).toEqual(['update-node-attributes worker-1']);
     const because = 'an admission webhook says no';
     const failedStep = {
       step: 'update-node-attributes' as const,
@@ -214,13 +226,13 @@ describe('a machine that is not healthy', () => {
       code: 'KubernetesRefused' as const,
       because,
     };
-    const failed = { ...all, setAside: [failedStep] };
+    const failed = { ...clusterFacts, setAside: [failedStep] };
     expect(summarizeSteps(decide(failed), failed)).toEqual(['repair-machine worker-1 (restart)']);
   });
 
   test('no reboot begins during a repair', () => {
     const reboots = { 'worker-2': { by: 'a', at } };
-    const { steps: planned, notes } = decide(facts({ repairs: { 'worker-1': sick }, reboots }));
+    const { steps: planned, notes } = decide(facts({ repairs: { 'worker-1': unhealthy }, reboots }));
     expect(planned.map(({ kind }) => kind)).toEqual(['repair-machine']);
     expect(notes).toEqual(['1 node is to be rebooted later: worker-1 is being repaired']);
   });
@@ -242,13 +254,13 @@ describe('a machine that is not healthy', () => {
 });
 
 test('with `repair` in required_for, approval is requested once, before the first command', () => {
-  const all = facts({ repairs: { 'worker-1': sick } });
-  const { approvals } = all.declaration;
-  const strict = {
-    ...all,
-    declaration: { ...all.declaration, approvals: { ...approvals, required_for: ['repair' as const] } },
+  const base = facts({ repairs: { 'worker-1': unhealthy } });
+  const { approvals } = base.declaration;
+  const needsApproval = {
+    ...base,
+    declaration: { ...base.declaration, approvals: { ...approvals, required_for: ['repair' as const] } },
   };
-  const { steps: planned, pending } = decide(strict);
+  const { steps: planned, pending } = decide(needsApproval);
   expect(planned).toEqual([]);
   expect(pending).toMatchObject([{ because: 'alice wants it repaired: reset' }]);
 });

@@ -31,25 +31,25 @@ interface WantedRepair {
 /**
  * Plans the repairs that people or a machine inventory requested. A repair begins with a health check. While the machine is
  * unhealthy, the `repair_steps` of the requested repair operation run one after the other. The node is drained before each repair step
- * that has `need_drain`. `others` are the steps of all other rules.
+ * that has `need_drain`. `otherSteps` are the steps of all other rules.
  */
-export function repairs(facts: Facts, others: readonly Step[]): Contribution & { notes: string[] } {
+export function repairs(facts: Facts, otherSteps: readonly Step[]): Contribution & { notes: string[] } {
   const { declaration, observation } = facts;
   const open = repairQueue(observation.records).filter(({ over }) => over === undefined);
   if (open.length === 0) return { ...nothing, notes: [] };
-  const known = open.flatMap((record): WantedRepair[] => {
+  const requests = open.flatMap((record): WantedRepair[] => {
     const operation = repairOperationOf(declaration, record);
     return operation ? [{ machine: machineName(declaration, record.address), record, operation }] : [];
   });
-  const next = nextRepairs(facts, known);
+  const next = nextRepairs(facts, requests);
   const parts: PartialContribution[] = [
     ...open
       .filter((record) => repairOperationOf(declaration, record) === undefined)
       .map((record) => undeclaredOperation(facts, record)),
-    ...known.filter(({ record }) => hasTurn(record)).map((one) => continueRepair(facts, one, others)),
+    ...requests.filter(({ record }) => hasTurn(record)).map((one) => continueRepair(facts, one, otherSteps)),
     ...next.map(({ machine, record: { by } }) => ({ steps: [checkStep(machine, `${by} wants it repaired`)] })),
   ];
-  const later = known.filter((one) => !hasTurn(one.record) && !next.includes(one)).map(({ machine }) => machine);
+  const later = requests.filter((one) => !hasTurn(one.record) && !next.includes(one)).map(({ machine }) => machine);
   const note = `to be repaired later: ${later.slice(0, 5).join(', ')}${later.length > 5 ? ` and ${later.length - 5} more` : ''}`;
   return {
     ...nothing,
@@ -64,19 +64,21 @@ export function repairs(facts: Facts, others: readonly Step[]): Contribution & {
  * Selects the machines whose repair begins now. At most `max_concurrent_repairs` repairs run at once, and a control plane is not selected
  * while the cluster needs it. A machine that has to wait does not block the others.
  */
-function nextRepairs(facts: Facts, all: WantedRepair[]): WantedRepair[] {
+function nextRepairs(facts: Facts, requests: WantedRepair[]): WantedRepair[] {
   const { declaration, observation } = facts;
   if (observation.records.repairPause) return [];
-  const active = all.filter(({ record }) => hasTurn(record)).length;
-  const room = Math.max(0, (declaration.repair?.max_concurrent_repairs ?? 1) - active);
-  const free = all.filter(
+  const active = requests.filter(({ record }) => hasTurn(record)).length;
+  const freeSlots = Math.max(0, (declaration.repair?.max_concurrent_repairs ?? 1) - active);
+  const eligible = requests.filter(
     ({ machine, record }) =>
       !hasTurn(record) &&
       !(record.postponed && record.postponed.until > observation.at) &&
       whyRepairMustWait(facts, machine, record) === undefined,
   );
-  const [first] = free.filter(({ machine }) => isControlPlane(declaration, machine));
-  return free.filter((one) => one === first || !isControlPlane(declaration, one.machine)).slice(0, room);
+  const [firstControlPlane] = eligible.filter(({ machine }) => isControlPlane(declaration, machine));
+  return eligible
+    .filter((one) => one === firstControlPlane || !isControlPlane(declaration, one.machine))
+    .slice(0, freeSlots);
 }
 
 /** Why the repair of this machine has to wait now, regardless of its next step. */
@@ -88,8 +90,8 @@ function whyRepairMustWait(facts: Facts, machine: string, record: RepairRecord):
 }
 
 /** The next step for a machine whose repair has begun. */
-function continueRepair(facts: Facts, one: WantedRepair, others: readonly Step[]): PartialContribution {
-  const { machine, record, operation } = one;
+function continueRepair(facts: Facts, repair: WantedRepair, otherSteps: readonly Step[]): PartialContribution {
+  const { machine, record, operation } = repair;
   const { at, records } = facts.observation;
   if (isHealthUnknown(record, at) || operation.repair_steps[record.step] === undefined)
     return { steps: [checkStep(machine, 'it was not healthy')] };
@@ -100,14 +102,14 @@ function continueRepair(facts: Facts, one: WantedRepair, others: readonly Step[]
     );
   const { repairPause } = records;
   if (repairPause) return waitFor(machine, `${repairPause.by} paused repairs: ${repairPause.because}`);
-  const isBusy = others.some((other) => nodesOf(other).includes(machine));
+  const isBusy = otherSteps.some((other) => nodesOf(other).includes(machine));
   const whyNot =
     whyRepairMustWait(facts, machine, record) ?? (isBusy ? `other work on ${machine} comes first` : undefined);
-  const undrained = drainFirst(facts, one, whyNot);
-  if (undrained) return undrained;
+  const pendingDrain = drainFirst(facts, repair, whyNot);
+  if (pendingDrain) return pendingDrain;
   if (whyNot !== undefined) return waitFor(machine, whyNot);
   const runs = isControlPlane(facts.declaration, machine) && { runs: 'etcd' as const };
-  const target = { node: machine, because: reasonOf(one), ...runs };
+  const target = { node: machine, because: reasonOf(repair), ...runs };
   return { steps: [{ kind: 'repair-machine', targets: [target], disruption: 'restart' }] };
 }
 
@@ -125,17 +127,17 @@ function isHealthUnknown({ command, unhealthyAt }: RepairRecord, at: string): bo
 }
 
 /** Plans the drain before the next repair command. Returns undefined if the command needs no drain or nothing is left to drain. */
-function drainFirst(facts: Facts, one: WantedRepair, whyNot: string | undefined): PartialContribution | undefined {
+function drainFirst(facts: Facts, repair: WantedRepair, whyNot: string | undefined): PartialContribution | undefined {
   const { declaration, observation } = facts;
-  const { machine, record, operation } = one;
+  const { machine, record, operation } = repair;
   if (operation.repair_steps[record.step]?.need_drain !== true || nodeNamed(declaration, machine) === undefined)
     return undefined;
   if (observation.kubernetes.state !== 'observed') return waitFor(machine, kubernetesUnobservedReason);
   const live = kubernetesNode(observation, machine);
   // If a node has been down for a long time, its pods never terminate, so the repair does not wait for them.
   if (live === undefined || !mayBeDrained(observation, live, observation.nodes[machine])) return undefined;
-  const isBegun = observation.records.drains?.[machine] !== undefined;
-  if (whyNot !== undefined && !isBegun) return waitFor(machine, whyNot);
+  const hasDrainBegun = observation.records.drains?.[machine] !== undefined;
+  if (whyNot !== undefined && !hasDrainBegun) return waitFor(machine, whyNot);
   const drain = decideDrain(facts, machine, { limits: declaration.repair, whyNot });
   if (drain.next === 'machine') return undefined;
   if (drain.next === 'wait') return waitFor(machine, drain.because);
@@ -143,7 +145,7 @@ function drainFirst(facts: Facts, one: WantedRepair, whyNot: string | undefined)
     const targets = [{ node: machine, because: drain.because }];
     return { steps: [{ kind: 'postpone-repair', targets, disruption: 'none' }] };
   }
-  const targets = [{ node: machine, because: reasonOf(one) }];
+  const targets = [{ node: machine, because: reasonOf(repair) }];
   return { steps: [{ kind: 'drain-node', before: 'repair', targets, disruption: 'drain' }] };
 }
 

@@ -59,7 +59,7 @@ describe('is everything as declared?', () => {
     [
       'a node is not Ready',
       (facts) => {
-        node(facts, 'worker-1').ready = 'false';
+        nodeObject(facts, 'worker-1').ready = 'false';
         return facts;
       },
     ],
@@ -117,7 +117,7 @@ describe('nodes in Kubernetes', () => {
 
   test('a label that this program set is removed when it is no longer declared', () => {
     const facts = converged();
-    Object.assign(node(facts, 'worker-2').labels, { tier: 'front' });
+    Object.assign(nodeObject(facts, 'worker-2').labels, { tier: 'front' });
     facts.observation.records.ownedAttributes['worker-2'] = { labels: ['tier'], annotations: [], taints: [] };
     expect(steps(facts)).toEqual(['update-node-attributes worker-2']);
   });
@@ -130,22 +130,27 @@ describe('nodes in Kubernetes', () => {
 
   test('running kubelets are restarted if their Node objects are gone', () => {
     const facts = converged();
-    forget(facts, 'cp-2', 'worker-1');
+    deleteNodeObjects(facts, 'cp-2', 'worker-1');
     expect(steps(facts)).toEqual(['run kubelet on cp-2 worker-1 (restart)']);
   });
 
   test('the plan waits for a kubelet that has just started and is not registered yet', () => {
     const facts = patchContainers('kubelet', ['worker-1'], { upSeconds: 5 })(converged());
-    forget(facts, 'worker-1');
+    deleteNodeObjects(facts, 'worker-1');
     expect(steps(facts)).toEqual([]);
     expect(decide(facts).waits.map(({ on }) => on)).toEqual(['worker-1']);
   });
 
-  const tooLate =
+  const registeredTooLateMessage =
     'failed to initialize CSINode: error updating CSINode annotation: timed out waiting for the condition; caused by: nodes "worker-1" not found';
   test.each([
-    ['and is in a two-minute backoff: it is restarted', 40, tooLate, ['run kubelet on worker-1 (restart)']],
-    ['but may still retry: it is not restarted', 20, tooLate, []],
+    [
+      'and is in a two-minute backoff: it is restarted',
+      40,
+      registeredTooLateMessage,
+      ['run kubelet on worker-1 (restart)'],
+    ],
+    ['but may still retry: it is not restarted', 20, registeredTooLateMessage, []],
     [
       'for a reason that a restart can’t fix: it is not restarted',
       600,
@@ -154,7 +159,7 @@ describe('nodes in Kubernetes', () => {
     ],
   ] as const)('a kubelet failed to prepare its CSINode, %s', (_, upSeconds, readyMessage, wanted) => {
     const facts = patchContainers('kubelet', ['worker-1'], { upSeconds })(converged());
-    Object.assign(node(facts, 'worker-1'), { ready: 'false', readyMessage });
+    Object.assign(nodeObject(facts, 'worker-1'), { ready: 'false', readyMessage });
     expect(steps(facts)).toEqual(wanted);
   });
 
@@ -166,14 +171,18 @@ describe('nodes in Kubernetes', () => {
     (seconds, wanted) => {
       const facts = patchContainers('kubelet', ['worker-1'], { upSeconds: 40 })(converged());
       const readySince = new Date(Date.parse(facts.observation.at) - seconds * 1000).toISOString();
-      Object.assign(node(facts, 'worker-1'), { ready: 'false', readyMessage: tooLate, readySince });
+      Object.assign(nodeObject(facts, 'worker-1'), {
+        ready: 'false',
+        readyMessage: registeredTooLateMessage,
+        readySince,
+      });
       expect(steps(facts)).toEqual(wanted);
     },
   );
 
   test('a node that is still unregistered after a kubelet restart is a blocker, not a wait', () => {
     const facts = setAsideStep('run-component', 'worker-1', 'kubelet', 'NotHealthy')(converged());
-    forget(facts, 'worker-1');
+    deleteNodeObjects(facts, 'worker-1');
     expect(decide(facts)).toMatchObject({
       steps: [],
       waits: [],
@@ -184,10 +193,10 @@ describe('nodes in Kubernetes', () => {
   test.each([
     ['its kubelet has just started: the plan waits', 20, 'waits'],
     ['its kubelet has run for ten minutes: the plan reports a blocker', 600, 'blockers'],
-  ] as const)('a node is not Ready and %s', (_age, upSeconds, where) => {
+  ] as const)('a node is not Ready and %s', (_age, upSeconds, planField) => {
     const facts = patchContainers('kubelet', ['worker-1'], { upSeconds })(converged());
-    Object.assign(node(facts, 'worker-1'), { ready: 'false', readyMessage: 'container runtime is down' });
-    expect(decide(facts)[where]).toMatchObject([{ because: 'worker-1 is not Ready: container runtime is down' }]);
+    Object.assign(nodeObject(facts, 'worker-1'), { ready: 'false', readyMessage: 'container runtime is down' });
+    expect(decide(facts)[planField]).toMatchObject([{ because: 'worker-1 is not Ready: container runtime is down' }]);
   });
 });
 
@@ -205,19 +214,19 @@ describe('CNI configuration', () => {
   test('the file is not installed on a node that has no pod CIDR yet', () => {
     const facts = converged(declare({ options: cni }));
     delete facts.observation.records.cniConfigurations['worker-1'];
-    delete node(facts, 'worker-1').podCidr;
+    delete nodeObject(facts, 'worker-1').podCidr;
     expect(steps(facts)).toEqual([]);
   });
 });
 
-function node(facts: Facts, name: string) {
+function nodeObject(facts: Facts, name: string) {
   const { kubernetes } = facts.observation;
   const found = kubernetes.state === 'observed' ? kubernetes.nodes.find((one) => one.name === name) : undefined;
   if (found === undefined) throw new Error(`${name} is not registered`);
   return found;
 }
 
-function forget(facts: Facts, ...names: string[]): void {
+function deleteNodeObjects(facts: Facts, ...names: string[]): void {
   const { kubernetes } = facts.observation;
   if (kubernetes.state === 'observed') kubernetes.nodes = kubernetes.nodes.filter(({ name }) => !names.includes(name));
 }

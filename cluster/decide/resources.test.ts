@@ -5,7 +5,7 @@ import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { converged } from './testing/fleet.ts';
 
-const none: ResourceFindings = { defined: 3, outdated: [], unwanted: [], refused: [], unknown: [] };
+const noFindings: ResourceFindings = { defined: 3, outdated: [], unwanted: [], refused: [], unknown: [] };
 const namespace = '-/Namespace/-/web';
 const configMap = '-/ConfigMap/web/a';
 const deployment = 'apps/Deployment/web/a';
@@ -14,7 +14,7 @@ function cluster(findings: Partial<ResourceFindings>, answer?: ApprovalState): F
   const facts = converged();
   const { kubernetes } = facts.observation;
   if (kubernetes.state !== 'observed') throw new Error('unobservable');
-  kubernetes.resources = { ...none, ...findings };
+  kubernetes.resources = { ...noFindings, ...findings };
   const approvals: ApprovalFacts = {
     revision: 1,
     fingerprintOf: subjectText,
@@ -84,9 +84,9 @@ describe('user-defined Kubernetes objects', () => {
 
   test('a namespace is deleted only after an approval', () => {
     const findings = { unwanted: [{ ...unwanted(namespace), deletedBy: 'alice' }, unwanted(configMap)] };
-    const asked = decide(cluster(findings));
-    expect(asked.steps).toMatchObject([{ keys: [configMap] }]);
-    expect(asked.pending).toMatchObject([{ target: 'Namespace web', risk: 'data-loss', askedBy: 'alice' }]);
+    const unapproved = decide(cluster(findings));
+    expect(unapproved.steps).toMatchObject([{ keys: [configMap] }]);
+    expect(unapproved.pending).toMatchObject([{ target: 'Namespace web', risk: 'data-loss', askedBy: 'alice' }]);
     const [step, ...others] = decide(cluster(findings, { state: 'approved' })).steps;
     expect(others).toEqual([]);
     expect(step).toMatchObject({ keys: [configMap, namespace], risk: 'data-loss', approvals: [expect.any(String)] });

@@ -32,8 +32,8 @@ export const userResources: PhaseRule = (facts) => {
  */
 export function pendingDeletionApprovals(facts: Facts): PendingApproval[] {
   const { stateOf } = facts.approvals ?? noApprovalAnswers;
-  const asked = deletionApprovalRequests(facts, findingsIn(facts)).values();
-  return [...asked].filter(({ fingerprint }) => stateOf(fingerprint).state === 'open');
+  const requests = deletionApprovalRequests(facts, findingsIn(facts)).values();
+  return [...requests].filter(({ fingerprint }) => stateOf(fingerprint).state === 'open');
 }
 
 function findingsIn({ observation: { kubernetes } }: Facts): ResourceFindings | undefined {
@@ -46,8 +46,8 @@ function findingsIn({ observation: { kubernetes } }: Facts): ResourceFindings | 
  */
 function areMostNodesReady({ declaration, observation: { kubernetes } }: Facts): boolean {
   if (kubernetes.state !== 'observed') return false;
-  const there = kubernetes.nodes.filter((node) => node.ready === 'true' || lacksNetwork(node)).length;
-  return there > Math.floor(declaration.nodes.length / 2);
+  const readyCount = kubernetes.nodes.filter((node) => node.ready === 'true' || lacksNetwork(node)).length;
+  return readyCount > Math.floor(declaration.nodes.length / 2);
 }
 
 /** Whether the kubelet reports a missing pod network. Matches a substring, because container runtimes append their own text. */
@@ -58,7 +58,7 @@ function applyResourcesStep(due: ResourceFindings['outdated']): Step {
   const reasons = Map.groupBy(due, ({ because }) => because);
   const because = [...reasons]
     .slice(0, 3)
-    .map(([reason, some]) => `${some.length === 1 ? describeSome(some) : some.length}: ${reason}`)
+    .map(([reason, objects]) => `${objects.length === 1 ? describeSome(objects) : objects.length}: ${reason}`)
     .join('; ');
   const keys = inRankOrder(due.map(({ key }) => key)).slice(0, maxObjectsPerStep);
   return { kind: 'apply-resources', keys, because, disruption: 'none' };
@@ -66,16 +66,16 @@ function applyResourcesStep(due: ResourceFindings['outdated']): Step {
 
 function deleteResourcesSteps(facts: Facts, findings: ResourceFindings): Step[] {
   const { stateOf } = facts.approvals ?? noApprovalAnswers;
-  const asked = deletionApprovalRequests(facts, findings);
+  const requests = deletionApprovalRequests(facts, findings);
   const allowed = findings.unwanted.filter(({ key }) => {
-    const question = asked.get(key);
-    return question === undefined || stateOf(question.fingerprint).state === 'approved';
+    const request = requests.get(key);
+    return request === undefined || stateOf(request.fingerprint).state === 'approved';
   });
   if (allowed.length === 0) return [];
   const keys = inRankOrder(allowed.map(({ key }) => key))
     .toReversed()
     .slice(0, maxObjectsPerStep);
-  const approvals = keys.flatMap((key) => asked.get(key)?.fingerprint ?? []);
+  const approvals = keys.flatMap((key) => requests.get(key)?.fingerprint ?? []);
   const because = allowed[0]?.because ?? '';
   const step: DeleteResources = { kind: 'delete-resources', keys, because, disruption: 'none' };
   return [approvals.length > 0 ? { ...step, risk: 'data-loss', approvals } : step];
@@ -92,8 +92,14 @@ function deletionApprovalRequests(
       const target = describeResource(key);
       const subject = { kind: 'delete-resource', target, from: `definition ${revision}`, to: 'gone', revision: 0 };
       const because = `its definition was deleted; deleting ${target} also deletes the objects or data that it holds`;
-      const asked = { ...subject, fingerprint: fingerprintOf(subject), risk: 'data-loss' as const, because, nodes: [] };
-      return [key, deletedBy === undefined ? asked : { ...asked, askedBy: deletedBy }];
+      const request = {
+        ...subject,
+        fingerprint: fingerprintOf(subject),
+        risk: 'data-loss' as const,
+        because,
+        nodes: [],
+      };
+      return [key, deletedBy === undefined ? request : { ...request, askedBy: deletedBy }];
     }),
   );
 }
@@ -117,13 +123,13 @@ function rejections(facts: Facts, findings: ResourceFindings): Blocker[] {
 }
 
 function resourceBlockers({ refused, unknown }: ResourceFindings): Blocker[] {
-  const bad = refused.slice(0, maxReportedRefusals).map(({ key, because }): Blocker => ({
+  const listed = refused.slice(0, maxReportedRefusals).map(({ key, because }): Blocker => ({
     gate: 'resource-refused',
     code: 'KubernetesRefused',
     because: `${describeResource(key)}: ${because}`,
     fix: 'correct the definition, then: cke-client resource set FILE; until then the current definition is retried periodically',
   }));
-  const more: Blocker[] =
+  const overflow: Blocker[] =
     refused.length > maxReportedRefusals
       ? [
           {
@@ -134,15 +140,15 @@ function resourceBlockers({ refused, unknown }: ResourceFindings): Blocker[] {
           },
         ]
       : [];
-  const unseen = unknown.map(({ kind, because }): Blocker => ({
+  const unobserved = unknown.map(({ kind, because }): Blocker => ({
     gate: 'resource-unknown',
     code: 'KubernetesRefused',
     because: `resources of ${kind.replace(/^\//, '')} can't be observed: ${because}`,
   }));
-  return [...bad, ...more, ...unseen];
+  return [...listed, ...overflow, ...unobserved];
 }
 
-function describeSome(some: { key: ResourceKey }[]): string {
-  const [first, ...others] = some.map(({ key }) => describeResource(key));
+function describeSome(objects: { key: ResourceKey }[]): string {
+  const [first, ...others] = objects.map(({ key }) => describeResource(key));
   return others.length === 0 ? (first ?? '') : `${first} and ${others.length} more`;
 }

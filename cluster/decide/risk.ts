@@ -36,20 +36,20 @@ export function risksOf(step: Step, target: Target | ContainerTarget, facts: Fac
 
 /** Each requested reboot needs its own approval. */
 function rebootRisks(step: Step, { node }: Target, { observation }: Facts): Risk[] {
-  const asked = observation.records.reboots?.[node];
-  if (step.kind !== 'drain-node' || step.before !== 'reboot' || asked === undefined) return [];
-  const subject = { kind: 'reboot-node', target: node, from: `asked for at ${asked.at}`, to: 'rebooted' };
-  return [{ risk: 'reboot', subject, because: `${asked.by} wants it rebooted`, askedBy: asked.by }];
+  const request = observation.records.reboots?.[node];
+  if (step.kind !== 'drain-node' || step.before !== 'reboot' || request === undefined) return [];
+  const subject = { kind: 'reboot-node', target: node, from: `asked for at ${request.at}`, to: 'rebooted' };
+  return [{ risk: 'reboot', subject, because: `${request.by} wants it rebooted`, askedBy: request.by }];
 }
 
 /** Each requested repair needs one approval, however many steps the repair has. */
 function repairRisks(step: Step, { node }: Target, { declaration, observation }: Facts): Risk[] {
-  const asked = observation.records.repairs?.[machineAddress(declaration, node)];
-  const isPart = step.kind === 'repair-machine' || (step.kind === 'drain-node' && step.before === 'repair');
-  if (!isPart || asked === undefined) return [];
-  const subject = { kind: 'repair-machine', target: node, from: `asked for at ${asked.at}`, to: asked.operation };
-  const because = `${asked.by} wants it repaired: ${asked.operation}`;
-  return [{ risk: 'repair', subject, because, askedBy: asked.by }];
+  const request = observation.records.repairs?.[machineAddress(declaration, node)];
+  const isRepairStep = step.kind === 'repair-machine' || (step.kind === 'drain-node' && step.before === 'repair');
+  if (!isRepairStep || request === undefined) return [];
+  const subject = { kind: 'repair-machine', target: node, from: `asked for at ${request.at}`, to: request.operation };
+  const because = `${request.by} wants it repaired: ${request.operation}`;
+  return [{ risk: 'repair', subject, because, askedBy: request.by }];
 }
 
 /**
@@ -67,11 +67,11 @@ function removalRisks(step: Step, { node, because }: Target, { declaration, obse
   }
   if (!isNodeRemovalStep(step)) return [];
   const leaving = observation.departing?.[node]?.node ?? observation.records.nodes?.[node];
-  const stays = nodeNamed(declaration, node);
-  if (stays !== undefined && step.kind !== 'remove-etcd-member') return [];
+  const declaredNode = nodeNamed(declaration, node);
+  if (declaredNode !== undefined && step.kind !== 'remove-etcd-member') return [];
   const isMember = step.kind === 'remove-etcd-member' || mayVote(observation, node);
   if (isMember || leaving?.control_plane) {
-    const to = stays === undefined ? 'gone' : stays.control_plane ? 'a new member' : 'worker';
+    const to = declaredNode === undefined ? 'gone' : declaredNode.control_plane ? 'a new member' : 'worker';
     const subject = { kind: 'remove-node', target: node, from: 'control plane', to };
     return isMember && controlPlanes(declaration).length === 1
       ? [

@@ -17,44 +17,44 @@ import {
   type Change,
 } from './testing/situations.ts';
 
-const everyone = ['cp-1', 'cp-2', 'cp-3', 'worker-1', 'worker-2', 'worker-3'];
-const masters = everyone.slice(0, 3);
+const allNodes = ['cp-1', 'cp-2', 'cp-3', 'worker-1', 'worker-2', 'worker-3'];
+const controlPlanes = allNodes.slice(0, 3);
 
 describe('kubelets', () => {
   test.each<[question: string, change: Change, expected: string[]]>([
     [
       'all kubelets are outdated: one canary is updated first',
-      outdated('kubelet', ...everyone),
+      outdated('kubelet', ...allNodes),
       ['run kubelet on cp-1 (restart)'],
     ],
     [
       'the canary is healthy with the new spec: the other kubelets follow together',
-      outdated('kubelet', ...everyone.slice(1)),
+      outdated('kubelet', ...allNodes.slice(1)),
       ['run kubelet on cp-2 cp-3 worker-1 worker-2 worker-3 (restart)'],
     ],
     [
       'the canary is starting: the other kubelets wait',
-      all(outdated('kubelet', ...everyone.slice(1)), starting('kubelet', 'cp-1')),
+      all(outdated('kubelet', ...allNodes.slice(1)), starting('kubelet', 'cp-1')),
       [],
     ],
     [
       'the canary keeps crashing: the other kubelets keep their old spec',
-      all(outdated('kubelet', ...everyone.slice(1)), crashLooping('kubelet', 'cp-1')),
+      all(outdated('kubelet', ...allNodes.slice(1)), crashLooping('kubelet', 'cp-1')),
       [],
     ],
     [
       'the canary failed in this operation: the other kubelets keep their old spec',
-      all(outdated('kubelet', ...everyone), setAsideStep('run-component', 'cp-1', 'kubelet', 'NotHealthy')),
+      all(outdated('kubelet', ...allNodes), setAsideStep('run-component', 'cp-1', 'kubelet', 'NotHealthy')),
       [],
     ],
     [
       'the canary was never tried because its node lacks an image: another node becomes the canary',
-      all(outdated('kubelet', ...everyone), setAsideStep('run-component', 'cp-1', 'kubelet', 'ImageMissing')),
+      all(outdated('kubelet', ...allNodes), setAsideStep('run-component', 'cp-1', 'kubelet', 'ImageMissing')),
       ['run kubelet on cp-2 (restart)'],
     ],
     [
       'a worker’s kubelet was already crashing: a healthy node is the canary, and the broken node delays no other',
-      all(outdated('kubelet', ...everyone), crashLooping('kubelet', 'worker-1')),
+      all(outdated('kubelet', ...allNodes), crashLooping('kubelet', 'worker-1')),
       ['run kubelet on cp-1 (restart)'],
     ],
     [
@@ -96,7 +96,7 @@ describe('kubelets', () => {
     ],
     [
       'an outdated API server is updated before the kubelets (S-03)',
-      all(outdated('kubelet', ...everyone), outdated('kube-apiserver', 'cp-2')),
+      all(outdated('kubelet', ...allNodes), outdated('kube-apiserver', 'cp-2')),
       ['endpoints ready cp-1 cp-3 | not ready cp-2'],
     ],
   ])('%s', (_question, change, expected) => {
@@ -113,14 +113,14 @@ describe('kubelets', () => {
   test('in_place_update is off: running kubelets keep their spec, and the cluster counts as converged', () => {
     const facts = outdated(
       'kubelet',
-      ...everyone,
+      ...allNodes,
     )(converged(declare({ options: '  kubelet: {in_place_update: false}' })));
     expect(decide(facts)).toMatchObject({ steps: [], blockers: [], waits: [], phase: 'converged' });
   });
 
   test('in_place_update is off: a stopped kubelet is recreated with the declared spec', () => {
     const facts = all(
-      outdated('kubelet', ...everyone),
+      outdated('kubelet', ...allNodes),
       stopped('kubelet', 'worker-1'),
     )(converged(declare({ options: '  kubelet: {in_place_update: false}' })));
     expect(steps(facts)).toEqual(['run kubelet on worker-1']);
@@ -131,7 +131,7 @@ describe('controller-managers and schedulers', () => {
   test.each<[question: string, change: Change, expected: string[]]>([
     [
       'both are outdated everywhere: one of each is updated first',
-      all(outdated('kube-controller-manager', ...masters), outdated('kube-scheduler', ...masters)),
+      all(outdated('kube-controller-manager', ...controlPlanes), outdated('kube-scheduler', ...controlPlanes)),
       ['run kube-controller-manager on cp-1 (restart)', 'run kube-scheduler on cp-1 (restart)'],
     ],
     [
@@ -141,7 +141,7 @@ describe('controller-managers and schedulers', () => {
     ],
     [
       'an outdated scheduler that is unhealthy is updated first',
-      all(outdated('kube-scheduler', ...masters), unhealthy('kube-scheduler', 'cp-3')),
+      all(outdated('kube-scheduler', ...controlPlanes), unhealthy('kube-scheduler', 'cp-3')),
       ['run kube-scheduler on cp-3'],
     ],
     [
@@ -179,12 +179,12 @@ describe('rivers and kube-proxy', () => {
 
   test('kube-proxy is disabled: it is stopped everywhere', () => {
     const facts = declareInstead(converged(), declare({ options: '  kube-proxy: {disable: true}' }));
-    expect(steps(facts)).toEqual([`stop kube-proxy on ${everyone.join(' ')} (restart)`]);
+    expect(steps(facts)).toEqual([`stop kube-proxy on ${allNodes.join(' ')} (restart)`]);
   });
 
   test('a container named kube-proxy that this program did not create is not stopped', () => {
     const facts = declareInstead(converged(), declare({ options: '  kube-proxy: {disable: true}' }));
-    for (const name of everyone) delete requireObservedNode(facts, name).containers['kube-proxy']?.spec;
+    for (const name of allNodes) delete requireObservedNode(facts, name).containers['kube-proxy']?.spec;
     expect(steps(facts)).toEqual([]);
   });
 });
@@ -197,18 +197,18 @@ describe('a component that has run for a while and is not healthy', () => {
     ['etcd', 301, 'blockers'],
   ] as const)(
     '%s is unhealthy %i s after its start: the plan waits for up to 300 s, then reports a blocker',
-    (component, upSeconds, where) => {
+    (component, upSeconds, planField) => {
       const health = { state: 'unhealthy', because: 'its post-start hooks run' } as const;
       const facts = patchContainers(component, ['cp-1'], { upSeconds, health })(converged());
       const { etcd } = facts.observation;
       if (component === 'etcd' && etcd.state === 'observed')
         for (const member of etcd.members) if (member.node === 'cp-1') member.sync = 'unsynced';
       const plan = decide(facts);
-      const about = JSON.stringify(
-        where === 'waits' ? plan.waits.filter(({ until }) => until === 'started') : plan.blockers,
+      const reported = JSON.stringify(
+        planField === 'waits' ? plan.waits.filter(({ until }) => until === 'started') : plan.blockers,
       );
-      expect(about).toContain('cp-1');
-      expect(plan.blockers.length > 0).toBe(where === 'blockers');
+      expect(reported).toContain('cp-1');
+      expect(plan.blockers.length > 0).toBe(planField === 'blockers');
     },
   );
   test.each(['kube-apiserver', 'etcd'] as const)(

@@ -34,44 +34,45 @@ export interface RolloutLimits {
 export function rollOut(placements: Placement[], limits: RolloutLimits): Contribution {
   const component = placements[0]?.component;
   if (component === undefined || component === 'etcd' || placements.every(isHealthyWithWantedSpec)) return nothing;
-  const open = placements.filter(({ aside }) => aside === undefined);
+  const eligible = placements.filter(({ aside }) => aside === undefined);
   const blocked = new Set(
-    open.filter((one) => wouldStartWithWantedSpec(one) && limits.blockNewSpec?.(one) !== undefined),
+    eligible.filter((one) => wouldStartWithWantedSpec(one) && limits.blockNewSpec?.(one) !== undefined),
   );
-  const missing = open.filter((one) => isMissing(one) && !blocked.has(one));
-  const downWithOldSpec = open.filter(isDownWithOldSpec);
+  const missing = eligible.filter((one) => isMissing(one) && !blocked.has(one));
+  const downWithOldSpec = eligible.filter(isDownWithOldSpec);
   const unproven = whyUnproven(placements);
-  const turns = selectReplacements({ placements, missing, unproven, ...limits });
-  const waitsForProof = unproven !== undefined || (turns.now.length > 0 && !placements.some(isHealthyWithWantedSpec));
-  const run = waitsForProof ? missing : [...missing, ...downWithOldSpec.filter((one) => !blocked.has(one))];
-  const isStarted = (one: Placement): boolean => {
+  const replacements = selectReplacements({ placements, missing, unproven, ...limits });
+  const waitsForCanary =
+    unproven !== undefined || (replacements.now.length > 0 && !placements.some(isHealthyWithWantedSpec));
+  const toCreate = waitsForCanary ? missing : [...missing, ...downWithOldSpec.filter((one) => !blocked.has(one))];
+  const shouldStart = (one: Placement): boolean => {
     if (one.condition !== 'stopped') return false;
-    return hasWantedSpec(one) ? !blocked.has(one) : waitsForProof || blocked.has(one);
+    return hasWantedSpec(one) ? !blocked.has(one) : waitsForCanary || blocked.has(one);
   };
-  const unready = open.filter((one) => isUnready(one) && !isDownWithOldSpec(one) && !isOutdated(one));
+  const unready = eligible.filter((one) => isUnready(one) && !isDownWithOldSpec(one) && !isOutdated(one));
   const stuck = unproven === undefined ? [] : downWithOldSpec.filter(({ condition }) => condition !== 'stopped');
-  const replaced = (targets: Placement[], disruption: 'none' | 'restart') =>
+  const runSteps = (targets: Placement[], disruption: 'none' | 'restart') =>
     step({ kind: 'run-component', component, targets: targets.map(runTarget), disruption });
   return {
     steps: [
-      ...replaced([...run, ...turns.now.filter((one) => one.condition !== 'healthy')], 'none'),
+      ...runSteps([...toCreate, ...replacements.now.filter((one) => one.condition !== 'healthy')], 'none'),
       ...step({
         kind: 'start-component',
         component,
-        targets: open.filter(isStarted).map(startTarget),
+        targets: eligible.filter(shouldStart).map(startTarget),
         disruption: 'none',
       }),
-      ...replaced(
-        turns.now.filter((one) => one.condition === 'healthy'),
+      ...runSteps(
+        replacements.now.filter((one) => one.condition === 'healthy'),
         'restart',
       ),
     ],
     blockers: unready.filter(isCrashLoop).map(crashLoopBlocker),
     waits: unready.filter((one) => !isCrashLoop(one)).map(startingUp),
     held: [
-      ...turns.held,
+      ...replacements.held,
       ...stuck.map((one) => holdBack(one, unproven ?? '')),
-      ...[...blocked].filter((one) => !isStarted(one)).flatMap((one) => heldBy(one, limits.blockNewSpec?.(one))),
+      ...[...blocked].filter((one) => !shouldStart(one)).flatMap((one) => heldBy(one, limits.blockNewSpec?.(one))),
     ],
   };
 }
@@ -101,12 +102,12 @@ const isUnready = ({ condition }: Placement): boolean => !['absent', 'stopped', 
  */
 export function whyUnproven(placements: Placement[]): string | undefined {
   if (placements.some(isHealthyWithWantedSpec)) return undefined;
-  const tried = placements.find(({ aside }) => aside?.code === 'CrashLoop' || aside?.code === 'NotHealthy');
-  if (tried?.aside) return tried.aside.because;
-  const made = placements.filter(hasWantedSpec);
-  const dying = made.find((one) => isCrashLoop(one) && isUnready(one));
-  if (dying) return crashLoopBlocker(dying).because;
-  const [starting] = made;
+  const failed = placements.find(({ aside }) => aside?.code === 'CrashLoop' || aside?.code === 'NotHealthy');
+  if (failed?.aside) return failed.aside.because;
+  const updated = placements.filter(hasWantedSpec);
+  const crashing = updated.find((one) => isCrashLoop(one) && isUnready(one));
+  if (crashing) return crashLoopBlocker(crashing).because;
+  const [starting] = updated;
   return starting && waitFor(starting);
 }
 
@@ -138,19 +139,21 @@ function selectReplacements({
 } {
   const outdated = placements.filter((one) => one.aside === undefined && isOutdated(one));
   const proven = placements.some(isHealthyWithWantedSpec);
-  const [first] = proven ? [] : missing;
-  const why = (one: Placement) =>
-    (one.condition === 'failing' ? undefined : blockReplacement?.(one)) ?? unproven ?? (first && waitFor(first));
-  const free = outdated
-    .filter((one) => why(one) === undefined)
+  const [missingCanary] = proven ? [] : missing;
+  const whyHeld = (one: Placement) =>
+    (one.condition === 'failing' ? undefined : blockReplacement?.(one)) ??
+    unproven ??
+    (missingCanary && waitFor(missingCanary));
+  const replaceable = outdated
+    .filter((one) => whyHeld(one) === undefined)
     .toSorted((a, b) => Number(a.condition === 'healthy') - Number(b.condition === 'healthy'));
   const down = placements.filter((one) => one.condition !== 'healthy' && !isOutdated(one));
-  const room = Math.max(atLeast, Math.min(atOnce - down.length, proven ? atOnce : 1));
+  const freeSlots = Math.max(atLeast, Math.min(atOnce - down.length, proven ? atOnce : 1));
   return {
-    now: free.slice(0, room),
+    now: replaceable.slice(0, freeSlots),
     held: [
-      ...outdated.flatMap((one) => heldBy(one, why(one))),
-      ...(room === 0 ? free.flatMap((one) => heldBy(one, down[0] && waitFor(down[0]))) : []),
+      ...outdated.flatMap((one) => heldBy(one, whyHeld(one))),
+      ...(freeSlots === 0 ? replaceable.flatMap((one) => heldBy(one, down[0] && waitFor(down[0]))) : []),
     ],
   };
 }
@@ -171,17 +174,17 @@ function startingUp(one: Placement): Wait {
 export function crashLoopBlocker(one: Placement): Blocker {
   const { container, node, component } = one;
   const lastLogLine = container?.lastLog?.at(-1);
-  const dies = container !== undefined && keepsCrashing(container);
-  const seen = dies
+  const isCrashing = container !== undefined && keepsCrashing(container);
+  const symptom = isCrashing
     ? `has been restarted ${container.restarts} times`
     : `is not healthy: ${describeContainerHealth(one)}`;
   return {
-    gate: dies ? 'crash-loop' : 'not-healthy',
-    code: dies ? 'CrashLoop' : 'NotHealthy',
+    gate: isCrashing ? 'crash-loop' : 'not-healthy',
+    code: isCrashing ? 'CrashLoop' : 'NotHealthy',
     node: node.name,
     component,
-    because: `${component} on ${node.name} ${seen}${lastLogLine === undefined ? '' : `; its last log line: ${lastLogLine}`}`,
-    fix: dies
+    because: `${component} on ${node.name} ${symptom}${lastLogLine === undefined ? '' : `; its last log line: ${lastLogLine}`}`,
+    fix: isCrashing
       ? `look at docker logs ${component} on ${node.name}, correct the declaration, then: cke-client apply`
       : `look at docker logs ${component} on ${node.name}; if the machine was merely overloaded: cke-client reconcile`,
   };

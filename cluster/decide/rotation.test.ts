@@ -33,29 +33,29 @@ const begun: Rotation = {
 };
 
 /** A declaration that includes the KMS plugin if the plugin's CA is the one being rotated. */
-const declareFor = (of: Rotatable): Declaration =>
-  declare(of === kmsPluginAuthority ? { encryption: vaultKmsEncryption } : {});
+const declareFor = (authority: Rotatable): Declaration =>
+  declare(authority === kmsPluginAuthority ? { encryption: vaultKmsEncryption } : {});
 
-const inStage = (of: Rotatable, stage: RotationStage): Declaration => ({
-  ...declareFor(of),
-  trust: { [of]: { ...begun, stage } },
+const inStage = (authority: Rotatable, stage: RotationStage): Declaration => ({
+  ...declareFor(authority),
+  trust: { [authority]: { ...begun, stage } },
 });
 
-/** A cluster that has converged to the declaration `is`, and is now given the declaration `wanted`. */
-function fleet(is: Declaration, wanted: Declaration): Facts {
-  return { ...converged(is), declaration: wanted };
+/** A cluster that has converged to the declaration `current`, and is now given the declaration `wanted`. */
+function redeclared(current: Declaration, wanted: Declaration): Facts {
+  return { ...converged(current), declaration: wanted };
 }
 
 /** The components that `stage` has to change in a cluster that has converged to the declaration `before`. */
-function toChange(of: Rotatable, before: Declaration, stage: RotationStage): string[] {
+function componentsToChange(of: Rotatable, before: Declaration, stage: RotationStage): string[] {
   const declaration = inStage(of, stage);
-  const { observation } = fleet(before, declaration);
-  const missing = rotationStageObstacles({ declaration, observation, of, rotation: { ...begun, stage } });
-  return [...new Set(missing.map(({ component = 'time' }) => component))].sort();
+  const { observation } = redeclared(before, declaration);
+  const obstacles = rotationStageObstacles({ declaration, observation, of, rotation: { ...begun, stage } });
+  return [...new Set(obstacles.map(({ component = 'time' }) => component))].sort();
 }
 
 const api: Component[] = ['kube-apiserver'];
-const everything: Component[] = [
+const kubernetesCaUsers: Component[] = [
   'kube-apiserver',
   'kube-controller-manager',
   'kube-proxy',
@@ -72,9 +72,9 @@ describe('which components does a stage change?', () => {
     [
       'kubernetes',
       {
-        'trust-both': everything,
-        reissue: everything.filter((one) => one !== 'rivers'),
-        'drop-old': everything,
+        'trust-both': kubernetesCaUsers,
+        reissue: kubernetesCaUsers.filter((one) => one !== 'rivers'),
+        'drop-old': kubernetesCaUsers,
       },
     ],
     ['kubernetes-aggregation', { 'trust-both': api, reissue: api, 'drop-old': api }],
@@ -84,31 +84,31 @@ describe('which components does a stage change?', () => {
     [kmsPluginAuthority, { 'trust-both': [], reissue: ['vault-kms'], 'drop-old': [] }],
   ])('%s', (of, wanted) => {
     const settled = { ...declareFor(of), trust: { [of]: { stage: 'settled' as const, issuer: 'root-1' } } };
-    expect(toChange(of, settled, 'trust-both')).toEqual(wanted['trust-both']);
-    expect(toChange(of, inStage(of, 'trust-both'), 'reissue')).toEqual(wanted.reissue);
-    expect(toChange(of, inStage(of, 'reissue'), 'drop-old')).toEqual(wanted['drop-old']);
+    expect(componentsToChange(of, settled, 'trust-both')).toEqual(wanted['trust-both']);
+    expect(componentsToChange(of, inStage(of, 'trust-both'), 'reissue')).toEqual(wanted.reissue);
+    expect(componentsToChange(of, inStage(of, 'reissue'), 'drop-old')).toEqual(wanted['drop-old']);
   });
 
   test('in the first rotation, components that hold a certificate are also pinned to the old CA', () => {
-    expect(toChange('server', declare(), 'trust-both')).toEqual(['etcd', 'etcd-rivers', 'kube-apiserver']);
+    expect(componentsToChange('server', declare(), 'trust-both')).toEqual(['etcd', 'etcd-rivers', 'kube-apiserver']);
   });
 
   test.each(rotatables)('%s: nothing changes when the rotation is recorded as finished after its last stage', (of) => {
     const settled = { ...declareFor(of), trust: { [of]: { stage: 'settled' as const, issuer: 'root-2' } } };
-    const plan = decide(fleet(inStage(of, 'drop-old'), settled));
+    const plan = decide(redeclared(inStage(of, 'drop-old'), settled));
     expect(plan).toMatchObject({ steps: [], waits: [] });
   });
 });
 
 describe('ordinary reconcile rounds carry out a stage', () => {
   test('etcd members are restarted one at a time', () => {
-    const plan = decide(fleet(declare(), inStage('etcd-peer', 'trust-both')));
+    const plan = decide(redeclared(declare(), inStage('etcd-peer', 'trust-both')));
     expect(plan.steps.map(({ kind }) => kind)).toEqual(['restart-etcd-member']);
     expect(plan.steps.flatMap(nodesOf)).toHaveLength(1);
   });
 
   test('an API server is withdrawn from the endpoints before it is restarted', () => {
-    const plan = decide(fleet(declare(), inStage('kubernetes-aggregation', 'trust-both')));
+    const plan = decide(redeclared(declare(), inStage('kubernetes-aggregation', 'trust-both')));
     expect(plan.steps.map(({ kind }) => kind)).toEqual(['update-api-endpoints']);
   });
 });
@@ -117,10 +117,10 @@ test.each(rotatables.filter((of) => of !== 'kubernetes-webhook'))(
   'the rotation of %s is reversed: a component that looks unchanged does not count as done, because it may hold new files',
   (of) => {
     const before = inStage(of, 'trust-both');
-    const back = rolledBackRotation({ ...begun, stage: 'reissue' }, begun.since) ?? begun;
-    const declaration = { ...declareFor(of), trust: { [of]: back } };
-    const { observation } = fleet(before, declaration);
-    expect(rotationStageObstacles({ declaration, observation, of, rotation: back })).not.toEqual([]);
+    const rolledBack = rolledBackRotation({ ...begun, stage: 'reissue' }, begun.since) ?? begun;
+    const declaration = { ...declareFor(of), trust: { [of]: rolledBack } };
+    const { observation } = redeclared(before, declaration);
+    expect(rotationStageObstacles({ declaration, observation, of, rotation: rolledBack })).not.toEqual([]);
   },
 );
 describe('the CA of the KMS plugin', () => {
@@ -128,18 +128,23 @@ describe('the CA of the KMS plugin', () => {
   const reissue: Rotation = { ...begun, stage: 'reissue' };
 
   test('plugins get new certificates one control plane after the other', () => {
-    const facts = fleet(inStage(of, 'trust-both'), inStage(of, 'reissue'));
+    const facts = redeclared(inStage(of, 'trust-both'), inStage(of, 'reissue'));
     expect(steps(facts)).toEqual(['run vault-kms on cp-1 (restart)']);
   });
 
   test('the plugin is no longer declared, but API servers still use it: the old CA stays trusted', () => {
     const { observation } = converged(inStage(of, 'trust-both'));
-    const back = { ...declare({ encryption: '{provider: secretbox}' }), trust: { [of]: reissue } };
-    const missing = rotationStageObstacles({ declaration: back, observation, of, rotation: reissue });
-    expect(missing.map(({ node }) => node)).toEqual(['cp-1', 'cp-2', 'cp-3']);
-    expect(missing[0]?.because).toMatch(/^vault-kms on cp-1: it is no longer declared.*secrets rotate-key$/);
+    const withoutKms = { ...declare({ encryption: '{provider: secretbox}' }), trust: { [of]: reissue } };
+    const obstacles = rotationStageObstacles({ declaration: withoutKms, observation, of, rotation: reissue });
+    expect(obstacles.map(({ node }) => node)).toEqual(['cp-1', 'cp-2', 'cp-3']);
+    expect(obstacles[0]?.because).toMatch(/^vault-kms on cp-1: it is no longer declared.*secrets rotate-key$/);
     expect(
-      rotationStageObstacles({ declaration: back, observation: converged(back).observation, of, rotation: reissue }),
+      rotationStageObstacles({
+        declaration: withoutKms,
+        observation: converged(withoutKms).observation,
+        of,
+        rotation: reissue,
+      }),
     ).toEqual([]);
   });
 });
@@ -147,32 +152,32 @@ describe('the CA of the KMS plugin', () => {
 describe('what keeps a stage from being complete', () => {
   const of = 'kubernetes';
   const declaration = inStage(of, 'trust-both');
-  const complete = () => converged(declaration).observation;
-  const missing = (observation: Facts['observation'], rotation = begun) =>
+  const convergedObservation = () => converged(declaration).observation;
+  const obstacles = (observation: Facts['observation'], rotation = begun) =>
     rotationStageObstacles({ declaration, observation, of, rotation });
 
   test('nothing, when all components run with the wanted spec', () => {
-    expect(missing(complete())).toEqual([]);
+    expect(obstacles(convergedObservation())).toEqual([]);
   });
 
   test('a node that can’t be observed, unless an operator has excluded it', () => {
-    const observation = complete();
+    const observation = convergedObservation();
     observation.nodes['worker-2'] = { state: 'unreachable', code: 'NodeUnreachable', because: 'no route to host' };
-    expect(missing(observation)).toEqual([
+    expect(obstacles(observation)).toEqual([
       { node: 'worker-2', because: "worker-2 can't be observed: no route to host" },
     ]);
-    expect(missing(observation, { ...begun, without: ['worker-2'] })).toEqual([]);
+    expect(obstacles(observation, { ...begun, without: ['worker-2'] })).toEqual([]);
   });
 
   test('a container that is missing, stopped or unhealthy', () => {
-    const observation = complete();
+    const observation = convergedObservation();
     const node = observation.nodes['cp-1'];
     if (node?.state !== 'observed') throw new Error('expected cp-1 to be observed');
     const { kubelet, rivers } = node.containers;
     if (kubelet) kubelet.state = 'exited';
     if (rivers) rivers.health = { state: 'unhealthy', because: 'it does not answer' };
     delete node.containers['kube-proxy'];
-    expect(missing(observation).map(({ because }) => because)).toEqual([
+    expect(obstacles(observation).map(({ because }) => because)).toEqual([
       'rivers on cp-1: it does not answer',
       'kubelet on cp-1: it is exited',
       'kube-proxy on cp-1: it is not there',
@@ -180,14 +185,14 @@ describe('what keeps a stage from being complete', () => {
   });
 
   test('a container that still has the spec of the previous stage', () => {
-    const observation = complete();
+    const observation = convergedObservation();
     const [node] = declaration.nodes;
     const seen = node && observation.nodes[node.name];
     if (node === undefined || seen?.state !== 'observed' || seen.containers.rivers === undefined)
       throw new Error('expected cp-1 to be observed');
     seen.containers.rivers.spec = canonicalJson(componentSpec({ declaration: declare(), node, component: 'rivers' }));
-    expect(missing(observation)).toMatchObject([{ node: 'cp-1', component: 'rivers' }]);
-    expect(missing(observation)[0]?.because).toContain('issuers none → "root-1,root-2"'.replaceAll('"', ''));
+    expect(obstacles(observation)).toMatchObject([{ node: 'cp-1', component: 'rivers' }]);
+    expect(obstacles(observation)[0]?.because).toContain('issuers none → "root-1,root-2"'.replaceAll('"', ''));
   });
 
   test('a control plane that is not an etcd member yet', () => {
@@ -204,14 +209,14 @@ describe('what keeps a stage from being complete', () => {
   });
 
   test('a node that is leaving', () => {
-    const observation = complete();
+    const observation = convergedObservation();
     const [node] = declaration.nodes;
     if (node === undefined) throw new Error('no node');
     const gone = { ...node, name: 'cp-9' };
     observation.departing = {
       'cp-9': { node: gone, seen: { state: 'unreachable', code: 'NodeUnreachable', because: '' } },
     };
-    expect(missing(observation)).toMatchObject([{ node: 'cp-9' }]);
+    expect(obstacles(observation)).toMatchObject([{ node: 'cp-9' }]);
   });
 
   test.each([

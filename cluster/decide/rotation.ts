@@ -34,12 +34,14 @@ export interface RotationFacts {
  */
 export function rotationStageObstacles(facts: RotationFacts): RotationObstacle[] {
   const { declaration, observation, rotation } = facts;
-  const counts = (name: string) => !rotation.without.includes(name);
-  const here = declaration.nodes.filter(({ name }) => counts(name)).flatMap((node) => obstaclesOnNode(facts, node));
+  const isIncluded = (name: string) => !rotation.without.includes(name);
+  const onDeclaredNodes = declaration.nodes
+    .filter(({ name }) => isIncluded(name))
+    .flatMap((node) => obstaclesOnNode(facts, node));
   const leaving = Object.keys(observation.departing ?? {})
-    .filter(counts)
+    .filter(isIncluded)
     .map((node) => ({ node, because: `${node} is leaving the cluster and still has files from before the rotation` }));
-  return [...here, ...leaving, ...tokenOverlapObstacles(facts), ...obstaclesInResources(facts)];
+  return [...onDeclaredNodes, ...leaving, ...tokenOverlapObstacles(facts), ...obstaclesInResources(facts)];
 }
 
 function obstaclesOnNode(facts: RotationFacts, node: NodeDeclaration): RotationObstacle[] {
@@ -47,21 +49,21 @@ function obstaclesOnNode(facts: RotationFacts, node: NodeDeclaration): RotationO
   const seen = observation.nodes[node.name];
   if (seen?.state !== 'observed')
     return [{ node: node.name, because: `${node.name} can't be observed: ${whyNotObserved(seen)}` }];
-  const wanted = componentsOf(declaration, node).flatMap((component): RotationObstacle[] => {
-    const made = wantedSpec({ declaration, observation, node }, component);
-    const say = (because: string) => [
+  const obstacles = componentsOf(declaration, node).flatMap((component): RotationObstacle[] => {
+    const specInput = wantedSpec({ declaration, observation, node }, component);
+    const obstacle = (because: string) => [
       { node: node.name, component, because: `${component} on ${node.name}: ${because}` },
     ];
-    if (made === undefined) return say('it is not a member yet');
-    const spec = componentSpec(made);
+    if (specInput === undefined) return obstacle('it is not a member yet');
+    const spec = componentSpec(specInput);
     if (!spec.files.some((file) => isAffectedByRotation(file, of))) return [];
     const container = seen.containers[component];
-    if (container === undefined) return say('it is not there');
+    if (container === undefined) return obstacle('it is not there');
     const drift = explainDrift(spec, container.spec);
-    if (drift !== undefined) return say(drift);
-    return conditionOf(container) === 'healthy' ? [] : say(describeContainerHealth({ container }));
+    if (drift !== undefined) return obstacle(drift);
+    return conditionOf(container) === 'healthy' ? [] : obstacle(describeContainerHealth({ container }));
   });
-  return [...wanted, ...undeclaredKmsPlugin(facts, node)];
+  return [...obstacles, ...undeclaredKmsPlugin(facts, node)];
 }
 
 /**
@@ -105,11 +107,11 @@ function isAffectedByRotation(file: FileSpec, of: Rotatable): boolean {
 function obstaclesInResources({ observation: { kubernetes }, of }: RotationFacts): RotationObstacle[] {
   if (kubernetes.state !== 'observed' || kubernetes.resources === undefined) return [];
   const { outdated, refused, unknown } = kubernetes.resources;
-  const holding = [...outdated, ...refused].filter(({ holds }) => holds === of);
-  const unseen = of === 'kubernetes-webhook' ? unknown : [];
+  const affected = [...outdated, ...refused].filter(({ holds }) => holds === of);
+  const unobserved = of === 'kubernetes-webhook' ? unknown : [];
   return [
-    ...holding.map(({ key, because }) => ({ because: `${describeResource(key)}: ${because}` })),
-    ...unseen.map(({ kind, because }) => ({ because: `resources of ${kind} can't be observed: ${because}` })),
+    ...affected.map(({ key, because }) => ({ because: `${describeResource(key)}: ${because}` })),
+    ...unobserved.map(({ kind, because }) => ({ because: `resources of ${kind} can't be observed: ${because}` })),
   ];
 }
 

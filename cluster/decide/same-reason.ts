@@ -13,27 +13,27 @@ const maxReasons = 50;
  */
 export function blockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
   if (blockers.length <= maxListedIndividually) return blockers;
-  const general = nodeAndNumberMasker(facts);
+  const mask = nodeAndNumberMasker(facts);
   const groups = grouped(blockers, ({ gate, code, node, component, because }) =>
-    node === undefined ? because : general([gate, code, component, because].join(' ')),
+    node === undefined ? because : mask([gate, code, component, because].join(' ')),
   ).map(([first, ...others]) => {
     if (others.length < maxListedIndividually) return [first, ...others];
     const names = others.flatMap(({ node = [] }) => node).slice(0, 3);
     const because = `${first.because}; the same on ${others.length} others, such as ${names.join(', ')}`;
     return [{ ...first, because, others: others.length }];
   });
-  const left = groups.slice(maxReasons).flat();
-  const [next] = left;
+  const omitted = groups.slice(maxReasons).flat();
+  const [next] = omitted;
   if (next === undefined) return groups.flat();
-  const more = { gate: next.gate, code: next.code, because: `${left.length} more blockers are not listed` };
-  return [...groups.slice(0, maxReasons).flat(), more];
+  const overflow = { gate: next.gate, code: next.code, because: `${omitted.length} more blockers are not listed` };
+  return [...groups.slice(0, maxReasons).flat(), overflow];
 }
 
 /** Merges waits that have the same reason. The merged wait names the first one and counts the others. */
 export function waitsByReason(facts: Facts, waits: Wait[]): Wait[] {
   if (waits.length <= maxListedIndividually) return waits;
-  const general = nodeAndNumberMasker(facts);
-  return grouped(waits, ({ on, because, until }) => general([until, on, because].join(' ')))
+  const mask = nodeAndNumberMasker(facts);
+  return grouped(waits, ({ on, because, until }) => mask([until, on, because].join(' ')))
     .slice(0, maxReasons)
     .flatMap(([first, ...others]) =>
       others.length < maxListedIndividually

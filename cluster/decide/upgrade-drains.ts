@@ -33,14 +33,14 @@ export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: Upgr
   const waiting = kubelets.filter(
     (one) => wantsDrain(facts, one) && one.aside === undefined && blockReplacement(one) === undefined,
   );
-  const isBegun = ({ node }: Placement) => observation.records.drains?.[node.name] !== undefined;
-  const begun = waiting.filter(isBegun);
-  const fresh = waiting.filter((one) => !isBegun(one));
-  const unwell = kubelets.filter((one) => one.condition !== 'healthy' || one.aside !== undefined).length;
+  const hasDrainBegun = ({ node }: Placement) => observation.records.drains?.[node.name] !== undefined;
+  const begun = waiting.filter(hasDrainBegun);
+  const notBegun = waiting.filter((one) => !hasDrainBegun(one));
+  const unhealthyCount = kubelets.filter((one) => one.condition !== 'healthy' || one.aside !== undefined).length;
   const proven = kubelets.some((one) => one.drift === undefined && one.condition === 'healthy');
-  const most = proven ? declaration.update_strategy.max_concurrent_drains : 1;
-  const room = Math.max(0, most - unwell - begun.length);
-  return combine([planDrains(facts, [...begun, ...fresh.slice(0, room)]), planUncordons(facts, kubelets)]);
+  const maxDrains = proven ? declaration.update_strategy.max_concurrent_drains : 1;
+  const freeSlots = Math.max(0, maxDrains - unhealthyCount - begun.length);
+  return combine([planDrains(facts, [...begun, ...notBegun.slice(0, freeSlots)]), planUncordons(facts, kubelets)]);
 }
 
 /**

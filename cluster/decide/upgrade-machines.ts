@@ -30,11 +30,15 @@ function judgeRuntimes({ accepted, wished, view }: Upgrade): Problem[] {
     kubernetesMinorFacts(version).oldRuntime === 'refused';
   if (isRefused(accepted) || !isRefused(wished)) return [];
   const staying = view.nodes.filter(({ name }) => nodeNamed(wished, name) !== undefined);
-  const silent = staying.filter(({ runtime, components }) => runtime === undefined && hasKubelet(components));
+  const withUnknownRuntime = staying.filter(
+    ({ runtime, components }) => runtime === undefined && hasKubelet(components),
+  );
   const reasons = [
     ...oldRuntimeTexts(oldRuntimes(staying)),
-    ...(silent.length > 0
-      ? [`${shortList(silent.map(({ name }) => name))}: Kubernetes does not report which container runtime runs there`]
+    ...(withUnknownRuntime.length > 0
+      ? [
+          `${shortList(withUnknownRuntime.map(({ name }) => name))}: Kubernetes does not report which container runtime runs there`,
+        ]
       : []),
   ];
   if (reasons.length === 0) return [];

@@ -6,7 +6,7 @@ import { declare } from './testing/fleet.ts';
 import { validateChange } from '../declaration/changes.ts';
 import { judgeObservedUpgrade, allowSafeEtcdDowngrade, allowRevertOfUnusedVersion } from './upgrade-rules.ts';
 
-const at = (kubernetes_version: string): Declaration => ({ ...declare(), kubernetes_version });
+const declareVersion = (kubernetes_version: string): Declaration => ({ ...declare(), kubernetes_version });
 
 function node(
   name: string,
@@ -25,13 +25,13 @@ function node(
 }
 
 const server = (name: string, version: string) => node(name, { 'kube-apiserver': version });
-const gone = { because: 'no route' };
+const unreachable = { because: 'no route' };
 const voterOn = (name: string) => ({ node: name, id: name, role: 'voter', sync: 'synced', leader: 'follower' });
 const bothVote: EtcdView = { state: 'observed', members: [voterOn('cp-1'), voterOn('cp-2')] };
 
 test('a leaving API server counts for version skew until it is gone, because it writes to the same etcd', () => {
   const view = { nodes: [server('cp-1', 'v1.34.4')], leaving: [server('cp-2', 'v1.33.13')], etcd: bothVote };
-  const problems = judgeObservedUpgrade({ accepted: at('1.34.4'), wished: at('1.35.0'), view });
+  const problems = judgeObservedUpgrade({ accepted: declareVersion('1.34.4'), wished: declareVersion('1.35.0'), view });
   expect(problems.map(({ hint }) => hint).join()).toContain('kube-apiserver on cp-2 runs v1.33.13');
 });
 
@@ -52,8 +52,8 @@ test.each<[question: string, etcd: EtcdView, says: RegExp]>([
     /^$/,
   ],
 ])('an unreachable control plane that is leaving %s', (_question, etcd, says) => {
-  const view = { nodes: [server('cp-1', 'v1.34.4')], leaving: [node('cp-2', {}, gone)], etcd };
-  const problems = judgeObservedUpgrade({ accepted: at('1.34.4'), wished: at('1.35.0'), view });
+  const view = { nodes: [server('cp-1', 'v1.34.4')], leaving: [node('cp-2', {}, unreachable)], etcd };
+  const problems = judgeObservedUpgrade({ accepted: declareVersion('1.34.4'), wished: declareVersion('1.35.0'), view });
   expect(problems.map(({ hint }) => hint).join()).toMatch(says);
 });
 
@@ -67,10 +67,10 @@ test.each<[question: string, to: string, member: string, says: RegExp | undefine
   ],
   ['a patch upgrade is accepted without a skew check', 'v3.7.1', 'v3.6.16', undefined],
 ])('etcd, S-05: %s', (_question, to, member, says) => {
-  const images = (tag: string) => ({ ...at('1.34.4').images, etcd: `quay.io/coreos/etcd:${tag}` });
+  const images = (tag: string) => ({ ...declareVersion('1.34.4').images, etcd: `quay.io/coreos/etcd:${tag}` });
   const problems = judgeObservedUpgrade({
-    accepted: { ...at('1.34.4'), images: images('v3.7.0') },
-    wished: { ...at('1.34.4'), images: images(to) },
+    accepted: { ...declareVersion('1.34.4'), images: images('v3.7.0') },
+    wished: { ...declareVersion('1.34.4'), images: images(to) },
     view: { nodes: [node('cp-1', { etcd: 'v3.7.0' }), node('cp-2', { etcd: member })], etcd: bothVote },
   });
   if (says === undefined) expect(problems).toEqual([]);
@@ -111,26 +111,30 @@ test.each<[question: string, to: string, nodes: NodeView[], says: RegExp | undef
   [
     'an upgrade is refused while a control plane can’t be observed',
     '1.35.0',
-    [server('cp-1', 'v1.34.4'), node('cp-2', {}, gone)],
+    [server('cp-1', 'v1.34.4'), node('cp-2', {}, unreachable)],
     /cp-2 can’t be observed/,
   ],
   [
     'an upgrade is accepted while a worker can’t be observed',
     '1.35.0',
-    [server('cp-1', 'v1.34.4'), node('worker-1', {}, gone)],
+    [server('cp-1', 'v1.34.4'), node('worker-1', {}, unreachable)],
     undefined,
   ],
-  ['a patch upgrade is accepted without a skew check', '1.34.9', [node('cp-2', {}, gone)], undefined],
+  ['a patch upgrade is accepted without a skew check', '1.34.9', [node('cp-2', {}, unreachable)], undefined],
   ['an image without a version is not checked', '1.35.0', [node('cp-1', { 'kube-apiserver': 'latest' })], undefined],
 ])('%s', (_question, to, nodes, says) => {
-  const problems = judgeObservedUpgrade({ accepted: at('1.34.4'), wished: at(to), view: { nodes, etcd: bothVote } });
+  const problems = judgeObservedUpgrade({
+    accepted: declareVersion('1.34.4'),
+    wished: declareVersion(to),
+    view: { nodes, etcd: bothVote },
+  });
   if (says === undefined) expect(problems).toEqual([]);
   else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(says);
 });
 
-const worker = (name: string, told: Pick<NodeView, 'runtime' | 'system'>) => ({
+const worker = (name: string, reported: Pick<NodeView, 'runtime' | 'system'>) => ({
   ...node(name, { kubelet: 'v1.37.3' }),
-  ...told,
+  ...reported,
 });
 const debian = { runtime: 'containerd://1.7.24', system: 'Debian GNU/Linux 13 (trixie)' };
 
@@ -163,30 +167,38 @@ test.each<[question: string, change: [from: string, to: string], nodes: NodeView
     undefined,
   ],
 ])('the container runtime: %s', (_question, [from, to], nodes, says) => {
-  const problems = judgeObservedUpgrade({ accepted: at(from), wished: at(to), view: { nodes, etcd: bothVote } });
+  const problems = judgeObservedUpgrade({
+    accepted: declareVersion(from),
+    wished: declareVersion(to),
+    view: { nodes, etcd: bothVote },
+  });
   if (says === undefined) expect(problems).toEqual([]);
   else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(says);
 });
 
-const told = (text: string): Declaration => {
+const allowingCgroupV1 = (version: string): Declaration => {
   const config = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', failCgroupV1: false };
-  const { options, ...rest } = at(text);
+  const { options, ...rest } = declareVersion(version);
   return { ...rest, options: { ...options, kubelet: { ...options.kubelet, config } } };
 };
 
 test.each<[question: string, wished: Declaration, cgroupVersion: string, says: RegExp | undefined]>([
   [
     'Kubernetes 1.35 is refused with cgroup v1',
-    at('1.35.12'),
+    declareVersion('1.35.12'),
     '1',
     /^\/kubernetes_version cgroup version 1 on worker-1: kubelet 1\.35 does not start there/,
   ],
-  ['Kubernetes 1.35 is accepted with cgroup v1 if failCgroupV1 is false', told('1.35.12'), '1', undefined],
-  ['Kubernetes 1.35 is accepted with cgroup v2', at('1.35.12'), '2', undefined],
-  ['Kubernetes 1.34 is still accepted with cgroup v1', at('1.34.5'), '1', undefined],
+  ['Kubernetes 1.35 is accepted with cgroup v1 if failCgroupV1 is false', allowingCgroupV1('1.35.12'), '1', undefined],
+  ['Kubernetes 1.35 is accepted with cgroup v2', declareVersion('1.35.12'), '2', undefined],
+  ['Kubernetes 1.34 is still accepted with cgroup v1', declareVersion('1.34.5'), '1', undefined],
 ])('the cgroups of a node: %s', (_question, wished, cgroupVersion, says) => {
   const nodes = [{ ...node('worker-1', { kubelet: 'v1.34.4' }), cgroupVersion }];
-  const problems = judgeObservedUpgrade({ accepted: at('1.34.4'), wished, view: { nodes, etcd: bothVote } });
+  const problems = judgeObservedUpgrade({
+    accepted: declareVersion('1.34.4'),
+    wished,
+    view: { nodes, etcd: bothVote },
+  });
   if (says === undefined) expect(problems).toEqual([]);
   else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(says);
 });
@@ -207,15 +219,19 @@ test.each<[question: string, nodes: NodeView[], left: string[]]>([
     [server('cp-1', 'v1.34.4'), node('w-1', { kubelet: 'v1.34.9' })],
     ['downgrade'],
   ],
-  ['refused if a control plane is unreachable', [server('cp-1', 'v1.34.4'), node('cp-2', {}, gone)], ['downgrade']],
+  [
+    'refused if a control plane is unreachable',
+    [server('cp-1', 'v1.34.4'), node('cp-2', {}, unreachable)],
+    ['downgrade'],
+  ],
   ['refused if the running version is unknown', [node('cp-1', { 'kube-apiserver': 'latest' })], ['downgrade']],
-])('reverting a declared upgrade: %s', (_question, nodes, left) => {
-  const [accepted, wished] = [at('1.34.9'), at('1.34.5')];
+])('reverting a declared upgrade: %s', (_question, nodes, remainingCodes) => {
+  const [accepted, wished] = [declareVersion('1.34.9'), declareVersion('1.34.5')];
   const problems = allowRevertOfUnusedVersion(validateChange(accepted, wished), {
     wished,
     view: { nodes, etcd: bothVote },
   });
-  expect(problems.map(({ code }) => code)).toEqual(left);
+  expect(problems.map(({ code }) => code)).toEqual(remainingCodes);
 });
 
 test.each<[question: string, to: string, data: (string | undefined)[], runs: string, left: string[]]>([
@@ -236,15 +252,18 @@ test.each<[question: string, to: string, data: (string | undefined)[], runs: str
     'v3.7.4',
     ['downgrade'],
   ],
-])('downgrading etcd, S-04: %s', (_question, to, data, runs, left) => {
-  const etcd = (tag: string) => ({ ...at('1.36.8'), images: { ...declare().images, etcd: `quay.io/etcd:${tag}` } });
+])('downgrading etcd, S-04: %s', (_question, to, dataVersions, firstMemberVersion, remainingCodes) => {
+  const etcd = (tag: string) => ({
+    ...declareVersion('1.36.8'),
+    images: { ...declare().images, etcd: `quay.io/etcd:${tag}` },
+  });
   const [accepted, wished] = [etcd('v3.7.4'), etcd(to)];
-  const members = data.map((dataVersion, index) => ({
+  const members = dataVersions.map((dataVersion, index) => ({
     ...voterOn(`cp-${index + 1}`),
     ...(dataVersion === undefined ? { sync: 'unknown' } : { dataVersion }),
   }));
-  const nodes = [node('cp-1', { etcd: runs }), node('cp-2', { etcd: 'v3.7.4' })];
+  const nodes = [node('cp-1', { etcd: firstMemberVersion }), node('cp-2', { etcd: 'v3.7.4' })];
   const view = { nodes, etcd: { state: 'observed' as const, members } };
   const problems = allowSafeEtcdDowngrade(validateChange(accepted, wished), { accepted, wished, view });
-  expect(problems.map(({ code }) => code)).toEqual(left);
+  expect(problems.map(({ code }) => code)).toEqual(remainingCodes);
 });

@@ -54,17 +54,17 @@ function minorVersionChanges(accepted: Declaration, wished: Declaration): { step
  */
 export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade): Problem[] {
   const { nodes, leaving = [] } = view;
-  const masters = [...nodes, ...leaving.filter((node) => mayVote(node, view))];
-  const unseen = masters.filter(({ role, reachable }) => role === 'control-plane' && reachable !== 'yes');
+  const candidates = [...nodes, ...leaving.filter((node) => mayVote(node, view))];
+  const unobserved = candidates.filter(({ role, reachable }) => role === 'control-plane' && reachable !== 'yes');
   const running = [...nodes, ...leaving].flatMap(runningOn);
   const skew = minorVersionChanges(accepted, wished).flatMap(({ steps, to }) => {
-    const names = unseen.map(({ name }) => name).join(', ');
-    if (unseen.length > 0)
+    const names = unobserved.map(({ name }) => name).join(', ');
+    if (unobserved.length > 0)
       return refusal(steps, to, {
         want: 'every control plane reachable',
         hint:
           `${names} can’t be observed, and may run a version that is too old; ` +
-          `for the cause and a fix, run cke-client why ${unseen[0]?.name}`,
+          `for the cause and a fix, run cke-client why ${unobserved[0]?.name}`,
       });
     const because = whySkewTooLarge(to, running);
     if (because === undefined) return [];
@@ -89,16 +89,18 @@ export function allowRevertOfUnusedVersion(
   problems: Problem[],
   { wished, view }: Omit<ObservedUpgrade, 'accepted'>,
 ): Problem[] {
-  const seen = view.nodes.every(({ role, reachable }) => role !== 'control-plane' || reachable === 'yes');
+  const allControlPlanesObserved = view.nodes.every(
+    ({ role, reachable }) => role !== 'control-plane' || reachable === 'yes',
+  );
   const presentOn = ({ components, ...node }: NodeView) =>
     runningOn({ ...node, components: components.filter(({ state }) => state !== 'absent') });
   const running = [...view.nodes, ...(view.leaving ?? [])].flatMap(presentOn);
-  const back = products.filter(({ versionIn, components }) => {
+  const revertible = products.filter(({ versionIn, components }) => {
     const to = versionIn(wished);
-    const own = running.filter(({ component }) => components.includes(component));
-    return seen && to !== undefined && own.every(({ version }) => isNoNewer(version, to));
+    const instances = running.filter(({ component }) => components.includes(component));
+    return allControlPlanesObserved && to !== undefined && instances.every(({ version }) => isNoNewer(version, to));
   });
-  const paths = back.map(({ steps }) => problemAt(steps, '', { code: '', want: '', hint: '' }).path);
+  const paths = revertible.map(({ steps }) => problemAt(steps, '', { code: '', want: '', hint: '' }).path);
   return problems.filter(({ code, path }) => code !== downgradeCode || !paths.includes(path));
 }
 
@@ -112,13 +114,13 @@ export function allowSkipIfAlreadyUpgraded(
   { wished, view }: Omit<ObservedUpgrade, 'accepted'>,
 ): Problem[] {
   const to = parseVersion(wished.kubernetes_version);
-  const masters = view.nodes.filter(({ role }) => role === 'control-plane');
-  const isNear = (node: NodeView) => {
+  const controlPlanes = view.nodes.filter(({ role }) => role === 'control-plane');
+  const isWithinOneMinor = (node: NodeView) => {
     const server = node.components.find(({ component }) => component === 'kube-apiserver');
-    const is = parseVersion(server?.version ?? '');
-    return is !== undefined && to !== undefined && !isOlderMinor(is, { ...to, minor: to.minor - 1 });
+    const current = parseVersion(server?.version ?? '');
+    return current !== undefined && to !== undefined && !isOlderMinor(current, { ...to, minor: to.minor - 1 });
   };
-  if (!masters.every(isNear)) return problems;
+  if (!controlPlanes.every(isWithinOneMinor)) return problems;
   return problems.filter(({ code, path }) => code !== minorSkippedCode || path !== '/kubernetes_version');
 }
 
@@ -135,22 +137,24 @@ export function allowSafeEtcdDowngrade(
   const [from, to] = [accepted, wished].map(({ images }) => versionOfImage(images.etcd));
   if (!isOlderMinor(to, from) || etcd.state !== 'observed') return problems;
   const isNoNewerMinor = (version = '') => {
-    const is = parseVersion(version);
-    return to !== undefined && is !== undefined && !isOlderMinor(to, is);
+    const parsed = parseVersion(version);
+    return to !== undefined && parsed !== undefined && !isOlderMinor(to, parsed);
   };
-  const old = nodes
+  const nodesOnOldMinor = nodes
     .flatMap(runningOn)
     .flatMap(({ node, component, version }) => (component === 'etcd' && isNoNewerMinor(version) ? [node] : []));
-  const isHalfDone = etcd.members.some(({ node, sync }) => sync === 'synced' && old.includes(node));
-  const fits = ({ dataVersion }: { dataVersion?: string }) =>
-    dataVersion === undefined ? isHalfDone : isNoNewerMinor(dataVersion);
-  if (!etcd.members.every(fits)) return problems;
+  const isUpgradeIncomplete = etcd.members.some(
+    ({ node, sync }) => sync === 'synced' && nodesOnOldMinor.includes(node),
+  );
+  const hasReadableData = ({ dataVersion }: { dataVersion?: string }) =>
+    dataVersion === undefined ? isUpgradeIncomplete : isNoNewerMinor(dataVersion);
+  if (!etcd.members.every(hasReadableData)) return problems;
   return problems.filter(({ code, path }) => code !== downgradeCode || path !== '/images/etcd');
 }
 
 function isNoNewer(version: string | undefined, to: Version): boolean {
-  const is = parseVersion(version ?? '');
-  return is !== undefined && compareVersions(is, to) <= 0;
+  const parsed = parseVersion(version ?? '');
+  return parsed !== undefined && compareVersions(parsed, to) <= 0;
 }
 
 function runningOn({ name, components }: ClusterView['nodes'][number]): ComponentVersion[] {

@@ -19,9 +19,9 @@ import {
 const [older, newer] = ['1.33.13', '1.34.4'];
 
 /** Declares three control planes and three workers at this version. Two kubelets are updated at a time. */
-function at(version: string, etcd = 'v3.6.16', drains = 0): Declaration {
-  const machine = (name: string, octet: number, more = '') =>
-    `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${more}}`;
+function declareVersion(version: string, etcd = 'v3.6.16', drains = 0): Declaration {
+  const machine = (name: string, octet: number, extraFields = '') =>
+    `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${extraFields}}`;
   const nodes = [
     ...[1, 2, 3].map((n) => machine(`cp-${n}`, 10 + n, ', control_plane: true')),
     ...[1, 2, 3].map((n) => machine(`worker-${n}`, 20 + n)),
@@ -39,10 +39,11 @@ pod_subnet: 10.244.0.0/16
   return parsed.declaration;
 }
 
-const upgrading = (from = at(older), to = at(newer)): Facts => declareInstead(converged(from), to);
+const upgrading = (from = declareVersion(older), to = declareVersion(newer)): Facts =>
+  declareInstead(converged(from), to);
 
 /** Gives the node's kubelet the image of the previous minor version. */
-const kubeletImage =
+const oldKubeletImage =
   (name: string): Change =>
   (facts) => {
     const { containers } = requireObservedNode(facts, name);
@@ -65,12 +66,12 @@ function rounds(facts: Facts): string[][] {
 }
 
 test('a declaration restored from a backup names an older version: no API server is downgraded', () => {
-  const facts = upgrading(at(newer), at(older));
+  const facts = upgrading(declareVersion(newer), declareVersion(older));
   expect(summarizeSteps(decide(facts), facts)).toEqual([]);
   expect(decide(facts).blockers).toMatchObject([
     { gate: 'S-04', node: 'cp-1', fix: expect.stringContaining(`declare kubernetes_version: ${newer}`) },
   ]);
-  const patch = upgrading(at('1.34.5'), at(newer));
+  const patch = upgrading(declareVersion('1.34.5'), declareVersion(newer));
   expect(summarizeSteps(decide(patch), patch), 'an older patch version can read the stored objects').not.toEqual([]);
 });
 
@@ -121,7 +122,10 @@ describe('a minor version upgrade of Kubernetes', () => {
   });
 
   test('a missing kubelet is not created while an unreachable control plane may still run an old API server (S-02)', () => {
-    const facts = all(missingContainer('kubelet', 'worker-1'), unreachable('cp-2'))(upgrading(at(newer), at(newer)));
+    const facts = all(
+      missingContainer('kubelet', 'worker-1'),
+      unreachable('cp-2'),
+    )(upgrading(declareVersion(newer), declareVersion(newer)));
     expect(rounds(facts).flat()).toContain('run kubelet on worker-1');
     const { kubernetes, records } = facts.observation;
     records.nodes = Object.fromEntries(facts.declaration.nodes.map((node) => [node.name, toEnrolledNode(node)]));
@@ -132,8 +136,8 @@ describe('a minor version upgrade of Kubernetes', () => {
     for (const node of Object.values(facts.observation.nodes))
       if (node.state === 'observed')
         for (const component of ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'] as const) {
-          const follower = node.containers[component];
-          if (follower?.spec !== undefined) follower.spec = follower.spec.replaceAll(`:v${newer}`, `:v${older}`);
+          const container = node.containers[component];
+          if (container?.spec !== undefined) container.spec = container.spec.replaceAll(`:v${newer}`, `:v${older}`);
         }
     expect(rounds(facts).flat()).not.toContain('run kubelet on worker-1');
   });
@@ -154,9 +158,9 @@ describe('a minor version upgrade of Kubernetes', () => {
   });
 
   test('etcd would be two minor versions behind: no member is stopped, and the blocker gives the versions (S-05)', () => {
-    const made = at(older);
-    const images = { ...made.images, etcd: 'quay.io/coreos/etcd:v3.8.0' };
-    const plan = decide(upgrading(made, { ...made, images }));
+    const current = declareVersion(older);
+    const images = { ...current.images, etcd: 'quay.io/coreos/etcd:v3.8.0' };
+    const plan = decide(upgrading(current, { ...current, images }));
     expect(plan.steps).toEqual([]);
     expect(plan.blockers.map(({ because }) => because).join('\n')).toContain('it would be 2 minors behind 3.8');
   });
@@ -168,7 +172,7 @@ describe('a minor version upgrade of Kubernetes', () => {
   });
 
   test('an API server would be two minor versions behind: none is upgraded, and the blocker gives the versions (S-01)', () => {
-    const plan = decide(upgrading(at(older), at('1.35.0')));
+    const plan = decide(upgrading(declareVersion(older), declareVersion('1.35.0')));
     expect(plan.steps).toEqual([]);
     expect(plan.blockers.map(({ because }) => because).join('\n')).toContain(
       'kube-apiserver on cp-1 runs v1.33.13: it would be 2 minors behind 1.35, and at most 1 are allowed',
@@ -177,14 +181,14 @@ describe('a minor version upgrade of Kubernetes', () => {
 });
 
 describe('with max_concurrent_drains', () => {
-  const draining = (drains: number) => upgrading(at(older), at(newer, 'v3.6.16', drains));
-  const onNodes = (facts: Facts) =>
+  const draining = (drains: number) => upgrading(declareVersion(older), declareVersion(newer, 'v3.6.16', drains));
+  const nodeRounds = (facts: Facts) =>
     rounds(facts)
       .map((round) => round.filter((line) => /kubelet|drain|uncordon/.test(line)))
       .filter((round) => round.length > 0);
 
   test('each node is drained before its kubelet is upgraded and uncordoned afterwards, starting with one canary', () => {
-    expect(onNodes(draining(2))).toEqual([
+    expect(nodeRounds(draining(2))).toEqual([
       ['drain-node cp-1 (drain)'],
       ['run kubelet on cp-1 (restart)'],
       ['drain-node cp-2 cp-3 (drain)', 'uncordon-node cp-1'],
@@ -198,7 +202,10 @@ describe('with max_concurrent_drains', () => {
   });
 
   test('a pod that can’t be evicted delays the kubelet upgrade, and the plan names the pod', () => {
-    const facts = all(outdated('kubelet', 'worker-1'), kubeletImage('worker-1'))(converged(at(newer, 'v3.6.16', 1)));
+    const facts = all(
+      outdated('kubelet', 'worker-1'),
+      oldKubeletImage('worker-1'),
+    )(converged(declareVersion(newer, 'v3.6.16', 1)));
     const { kubernetes, records, at: now } = facts.observation;
     if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');
     kubernetes.podsToEvict = { 'worker-1': ['default/db-0'] };
@@ -213,12 +220,12 @@ describe('with max_concurrent_drains', () => {
   });
 
   test('a kubelet change that keeps the version drains no node', () => {
-    const facts = outdated('kubelet', 'worker-1')(converged(at(newer, 'v3.6.16', 1)));
-    expect(onNodes(facts)).toEqual([['run kubelet on worker-1 (restart)']]);
+    const facts = outdated('kubelet', 'worker-1')(converged(declareVersion(newer, 'v3.6.16', 1)));
+    expect(nodeRounds(facts)).toEqual([['run kubelet on worker-1 (restart)']]);
   });
 
   test('a node that was removed from the declaration and declared again is uncordoned', () => {
-    const facts = converged(at(newer));
+    const facts = converged(declareVersion(newer));
     const { kubernetes, records, at: now } = facts.observation;
     if (kubernetes.state === 'observed')
       for (const node of kubernetes.nodes) if (node.name === 'worker-1') node.schedulable = 'no';
@@ -228,7 +235,7 @@ describe('with max_concurrent_drains', () => {
 });
 
 test('a patch upgrade of etcd restarts one member at a time, the leader last', () => {
-  expect(rounds(upgrading(at(newer, 'v3.6.15'), at(newer, 'v3.6.16')))).toEqual([
+  expect(rounds(upgrading(declareVersion(newer, 'v3.6.15'), declareVersion(newer, 'v3.6.16')))).toEqual([
     ['restart-etcd-member cp-2 (restart)'],
     ['restart-etcd-member cp-3 (restart)'],
     ['restart-etcd-member cp-1 (restart)'],
@@ -236,7 +243,7 @@ test('a patch upgrade of etcd restarts one member at a time, the leader last', (
 });
 
 test('upgrading Kubernetes and etcd together never restarts an etcd member and an API server in the same round (A-03)', () => {
-  const found = rounds(upgrading(at(older, 'v3.6.15'), at(newer, 'v3.6.16')));
+  const found = rounds(upgrading(declareVersion(older, 'v3.6.15'), declareVersion(newer, 'v3.6.16')));
   const both = found.filter((round) => /etcd-member/.test(round.join()) && /run kube-apiserver/.test(round.join()));
   expect(both).toEqual([]);
 });

@@ -55,10 +55,10 @@ export function componentVersionsIn(
  */
 export function whySkewTooLarge(to: Version, running: ComponentVersion[]): string | undefined {
   for (const { node, component, version } of running) {
-    const is = parseVersion(version ?? '');
+    const current = parseVersion(version ?? '');
     const allowed = maxMinorsBehind[component];
-    if (is === undefined || is.major !== to.major || to.minor - is.minor <= allowed) continue;
-    const distance = `${to.minor - is.minor} minors behind ${minorOf(to)}, and at most ${allowed} are allowed`;
+    if (current === undefined || current.major !== to.major || to.minor - current.minor <= allowed) continue;
+    const distance = `${to.minor - current.minor} minors behind ${minorOf(to)}, and at most ${allowed} are allowed`;
     return `${component} on ${node} runs ${version}: it would be ${distance}`;
   }
   return undefined;

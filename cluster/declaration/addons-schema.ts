@@ -51,8 +51,8 @@ function nameFinding(text: string): Finding | undefined {
 }
 
 function sourceFinding(text: string): Finding | undefined {
-  const isAddress = text.includes('://');
-  const valid = isAddress ? /^https?:\/\//.test(text) && URL.canParse(text) : !/\p{Cc}/u.test(text) && text !== '';
+  const isUrl = text.includes('://');
+  const valid = isUrl ? /^https?:\/\//.test(text) && URL.canParse(text) : !/\p{Cc}/u.test(text) && text !== '';
   return valid && text.length <= 2000
     ? undefined
     : { code: 'invalid-source', want: 'https://… or a path', hint: 'give the location of the manifests' };

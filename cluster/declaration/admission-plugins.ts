@@ -77,13 +77,13 @@ export function dropRemovedAdmissionPlugins(options: Mapping, report: ReportOldS
     const plugins = flag.value.split(',');
     const kept = plugins.filter((plugin) => !removed.has(plugin.trim()));
     if (kept.length === plugins.length) return [entry];
-    const rest = kept.length === 0 ? [] : [`--${flag.name}=${kept.join(',')}`];
+    const replacement = kept.length === 0 ? [] : [`--${flag.name}=${kept.join(',')}`];
     const gone = plugins.filter((plugin) => removed.has(plugin.trim())).join(', ');
     report(
       ['options', 'kube-api', 'extra_args', index],
       entry,
-      `${rest[0] ?? 'nothing'}: Kubernetes has removed ${gone}`,
+      `${replacement[0] ?? 'nothing'}: Kubernetes has removed ${gone}`,
     );
-    return rest;
+    return replacement;
   });
 }

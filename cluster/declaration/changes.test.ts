@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { validateChange } from './changes.ts';
 import { accepted, document, fleet, nodes, options } from './testing/minimal.ts';
 
-const cp = (last: number) => `address: 10.0.0.${last}, user: cke, control_plane: true`;
-const three = document(nodes(cp(1), cp(2), cp(3)));
+const cp = (lastOctet: number) => `address: 10.0.0.${lastOctet}, user: cke, control_plane: true`;
+const threeControlPlanes = document(nodes(cp(1), cp(2), cp(3)));
 const kubeletDomain = (domain: string) =>
   options(
     'kubelet',
@@ -25,9 +25,9 @@ const refusals = [
   { question: 'a patch downgrade of etcd', from: etcd('v3.6.16'), to: etcd('v3.6.15'), code: 'downgrade', path: '/images/etcd', says: /v3\.6\.16 → v3\.6\.15.* images: \{etcd: "quay\.io\/coreos\/etcd:v3\.6\.16"\}$/ },
   { question: 'a minor version downgrade of etcd without etcdctl downgrade enable', from: etcd('v3.7.4'), to: etcd('v3.6.16'), code: 'downgrade', path: '/images/etcd', says: /etcdctl downgrade enable 3\.6/ },
   { question: 'etcd pinned to an older patch than the default', from: version('1.36.8'), to: `${etcd('v3.6.15')}kubernetes_version: 1.36.8\n`, code: 'downgrade', path: '/images/etcd', says: /v3\.6\.16 → v3\.6\.15/ },
-  { question: 'removes 2 of 3 control planes', from: three, to: document(nodes(cp(1))), code: 'control-plane-majority', path: '/nodes', says: /1 < quorum 2/ },
-  { question: 'demotes 2 of 3 control planes', from: three, to: document(nodes(cp(1), 'address: 10.0.0.2, user: cke', 'address: 10.0.0.3, user: cke')), code: 'control-plane-majority', path: '/nodes', says: /10\.0\.0\.2, 10\.0\.0\.3/ },
-  { question: 'replaces all 3 control planes at once', from: three, to: document(nodes(cp(4), cp(5), cp(6))), code: 'control-plane-majority', path: '/nodes', says: /majority overlap.*rolling/ },
+  { question: 'removes 2 of 3 control planes', from: threeControlPlanes, to: document(nodes(cp(1))), code: 'control-plane-majority', path: '/nodes', says: /1 < quorum 2/ },
+  { question: 'demotes 2 of 3 control planes', from: threeControlPlanes, to: document(nodes(cp(1), 'address: 10.0.0.2, user: cke', 'address: 10.0.0.3, user: cke')), code: 'control-plane-majority', path: '/nodes', says: /10\.0\.0\.2, 10\.0\.0\.3/ },
+  { question: 'replaces all 3 control planes at once', from: threeControlPlanes, to: document(nodes(cp(4), cp(5), cp(6))), code: 'control-plane-majority', path: '/nodes', says: /majority overlap.*rolling/ },
   { question: 'replaces the only control plane', from: document(fleet(1)), to: document(nodes(cp(7))), code: 'control-plane-majority', path: '/nodes', says: /0 < quorum 1/ },
   { question: 'the cluster’s name changed', from: document(), to: document({ name: 'name: other' }), code: 'immutable-field', path: '/name', says: /demo → other/ },
   { question: 'the pod subnet changed', from: podSubnet('10.244.0.0/16'), to: podSubnet('10.245.0.0/16'), code: 'immutable-field', path: '/pod_subnet', says: /10\.244/ },
@@ -38,8 +38,12 @@ const refusals = [
 ];
 
 const allowances = [
-  { question: 'nothing changed', from: three, to: three },
-  { question: 'one of three control planes replaced', from: three, to: document(nodes(cp(1), cp(2), cp(4))) },
+  { question: 'nothing changed', from: threeControlPlanes, to: threeControlPlanes },
+  {
+    question: 'one of three control planes replaced',
+    from: threeControlPlanes,
+    to: document(nodes(cp(1), cp(2), cp(4))),
+  },
   { question: 'from three control planes to five', from: document(fleet(3)), to: document(fleet(5)) },
   { question: 'from five control planes to three', from: document(fleet(5)), to: document(fleet(3)) },
   { question: 'a patch upgrade of etcd', from: etcd('v3.6.15'), to: etcd('v3.6.16') },

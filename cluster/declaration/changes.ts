@@ -11,13 +11,13 @@ import { compareVersions, minorOf, parseVersion } from './versions.ts';
  * Checks a change using only the two declarations (D-04, D-06, D-09); rules that need the running cluster are in `cluster/decide/`.
  * Returns no problems if the change may be accepted.
  */
-export function validateChange(accepted: Declaration, wished: Declaration): Problem[] {
+export function validateChange(accepted: Declaration, desired: Declaration): Problem[] {
   return [
-    ...immutableProblems(accepted, wished),
-    ...upgradeProblems(accepted, wished),
-    ...majorityProblems(accepted, wished),
-    ...nameProblems(accepted, wished),
-    ...identityProblems(accepted, wished),
+    ...immutableProblems(accepted, desired),
+    ...upgradeProblems(accepted, desired),
+    ...majorityProblems(accepted, desired),
+    ...nameProblems(accepted, desired),
+    ...identityProblems(accepted, desired),
   ];
 }
 
@@ -25,20 +25,24 @@ export function validateChange(accepted: Declaration, wished: Declaration): Prob
  * Refuses a node that keeps its name but changes its address, or the reverse. A new address means a new machine, which needs a new name
  * (W-04, I-12).
  */
-function identityProblems(accepted: Declaration, wished: Declaration): Problem[] {
-  return wished.nodes.flatMap(({ name, address }, index) => {
+function identityProblems(accepted: Declaration, desired: Declaration): Problem[] {
+  return desired.nodes.flatMap(({ name, address }, index) => {
     const before = [nodeNamed(accepted, name), nodeAt(accepted, address)].find(
       (node) => node && (node.name === name) !== (node.address === address),
     );
     if (before === undefined) return [];
-    const moved = before.name === name;
-    const what = moved ? `${name} moves from ${before.address} to ${address}` : `${before.name} becomes ${name}`;
+    const addressChanged = before.name === name;
+    const change = addressChanged
+      ? `${name} moves from ${before.address} to ${address}`
+      : `${before.name} becomes ${name}`;
     const finding = {
       code: 'node-identity',
-      want: moved ? before.address : before.name,
-      hint: `${what}: certificates, etcd members and Node objects contain both name and address; remove the node from the declaration, wait until it has left the cluster, then add it with a new ${moved ? 'name' : 'hostname'}`,
+      want: addressChanged ? before.address : before.name,
+      hint: `${change}: certificates, etcd members and Node objects contain both name and address; remove the node from the declaration, wait until it has left the cluster, then add it with a new ${addressChanged ? 'name' : 'hostname'}`,
     };
-    return [problemAt(['nodes', index, moved ? 'address' : 'hostname'], moved ? address : name, finding)];
+    return [
+      problemAt(['nodes', index, addressChanged ? 'address' : 'hostname'], addressChanged ? address : name, finding),
+    ];
   });
 }
 
@@ -83,16 +87,16 @@ const immutable: ImmutableField[] = [
   },
 ];
 
-function immutableProblems(accepted: Declaration, wished: Declaration): Problem[] {
+function immutableProblems(accepted: Declaration, desired: Declaration): Problem[] {
   return [...immutable, ...podSubnetRules(accepted)].flatMap(({ steps, value, why }) => {
-    const [old, fresh] = [value(accepted), value(wished)];
-    if (old === fresh) return [];
+    const [oldValue, newValue] = [value(accepted), value(desired)];
+    if (oldValue === newValue) return [];
     const finding = {
       code: 'immutable-field',
-      want: String(old),
-      hint: `immutable field, ${old ?? 'nothing'} → ${fresh ?? 'nothing'}: ${why}`,
+      want: String(oldValue),
+      hint: `immutable field, ${oldValue ?? 'nothing'} → ${newValue ?? 'nothing'}: ${why}`,
     };
-    return [problemAt(steps, fresh, finding)];
+    return [problemAt(steps, newValue, finding)];
   });
 }
 
@@ -115,19 +119,19 @@ interface VersionChange {
 }
 
 /** Kubernetes and etcd are upgraded one minor version at a time, and are never downgraded (D-09, S-03, S-04, S-05). */
-function upgradeProblems(accepted: Declaration, wished: Declaration): Problem[] {
+function upgradeProblems(accepted: Declaration, desired: Declaration): Problem[] {
   return [
     {
       steps: ['kubernetes_version'],
       from: accepted.kubernetes_version,
-      to: wished.kubernetes_version,
+      to: desired.kubernetes_version,
       noWayBack: 'stored objects may not be readable by the older version',
     },
     {
       steps: ['images', 'etcd'],
       from: tagOf(accepted.images.etcd),
-      to: tagOf(wished.images.etcd),
-      noWayBack: etcdDowngradeHint(accepted, wished),
+      to: tagOf(desired.images.etcd),
+      noWayBack: etcdDowngradeHint(accepted, desired),
     },
   ].flatMap(versionProblem);
 }
@@ -139,27 +143,28 @@ function upgradeProblems(accepted: Declaration, wished: Declaration): Problem[] 
  * For a downgrade by one minor version, the hint also gives the procedure. Since etcd 3.6, members can convert their data to the previous
  * minor version, provided that the downgrade is enabled before the first member is replaced (S-04).
  */
-function etcdDowngradeHint(accepted: Declaration, wished: Declaration): string {
-  const stay = `an older etcd may not read the data of a newer one. To keep the current version, declare images: {etcd: "${accepted.images.etcd}"}`;
-  const [from, to] = [accepted, wished].map(({ images }) => versionOfImage(images.etcd));
-  if (from === undefined || to === undefined || from.major !== to.major || from.minor !== to.minor + 1) return stay;
+function etcdDowngradeHint(accepted: Declaration, desired: Declaration): string {
+  const keepVersionHint = `an older etcd may not read the data of a newer one. To keep the current version, declare images: {etcd: "${accepted.images.etcd}"}`;
+  const [from, to] = [accepted, desired].map(({ images }) => versionOfImage(images.etcd));
+  if (from === undefined || to === undefined || from.major !== to.major || from.minor !== to.minor + 1)
+    return keepVersionHint;
   const command = `etcdctl downgrade enable ${minorOf(to)}`;
-  return `${stay}. To downgrade, run ${command} (using the certificate from cke-client etcd root-cert), and apply again a minute later`;
+  return `${keepVersionHint}. To downgrade, run ${command} (using the certificate from cke-client etcd root-cert), and apply again a minute later`;
 }
 
 function versionProblem({ steps, from, to, noWayBack }: VersionChange): Problem[] {
-  const [is, wanted] = [parseVersion(from), parseVersion(to)];
-  if (is === undefined || wanted === undefined) return [];
-  const found = (code: string, want: string, hint: string) => [problemAt(steps, to, { code, want, hint })];
-  if (compareVersions(wanted, is) < 0)
-    return found(downgradeCode, `${from} or later`, `downgrade refused, ${from} → ${to}: ${noWayBack}`);
-  if (wanted.major === is.major && wanted.minor <= is.minor + 1) return [];
-  const next = minorOf({ ...is, minor: is.minor + 1 });
-  const minors = Array.from({ length: wanted.minor - is.minor + 1 }, (_, up) =>
-    minorOf({ ...is, minor: is.minor + up }),
+  const [current, wanted] = [parseVersion(from), parseVersion(to)];
+  if (current === undefined || wanted === undefined) return [];
+  const report = (code: string, want: string, hint: string) => [problemAt(steps, to, { code, want, hint })];
+  if (compareVersions(wanted, current) < 0)
+    return report(downgradeCode, `${from} or later`, `downgrade refused, ${from} → ${to}: ${noWayBack}`);
+  if (wanted.major === current.major && wanted.minor <= current.minor + 1) return [];
+  const next = minorOf({ ...current, minor: current.minor + 1 });
+  const minors = Array.from({ length: wanted.minor - current.minor + 1 }, (_, offset) =>
+    minorOf({ ...current, minor: current.minor + offset }),
   );
-  const way = `one minor at a time: ${minors.join(' → ')}`;
-  return found(minorSkippedCode, `a version of ${next} first`, way);
+  const upgradePath = `one minor at a time: ${minors.join(' → ')}`;
+  return report(minorSkippedCode, `a version of ${next} first`, upgradePath);
 }
 
 const tagOf = (image: string): string => parseImageReference(image)?.tag ?? '';
@@ -168,10 +173,10 @@ const tagOf = (image: string): string => parseImageReference(image)?.tag ?? '';
  * A majority of the current control planes must stay (D-04), unless the declaration sets `rolling_replace`. With that setting, the control
  * planes are replaced one at a time, and only the rules for etcd membership protect the quorum.
  */
-export function majorityProblems(accepted: Declaration, wished: Declaration): Problem[] {
-  if (wished.update_strategy.rolling_replace) return [];
+export function majorityProblems(accepted: Declaration, desired: Declaration): Problem[] {
+  if (desired.update_strategy.rolling_replace) return [];
   const before = controlPlanes(accepted);
-  const after = new Set(controlPlanes(wished).map(({ address }) => address));
+  const after = new Set(controlPlanes(desired).map(({ address }) => address));
   const leaving = before.filter(({ address }) => !after.has(address)).map(({ name }) => name);
   const otherwise = 'replace one control plane at a time and let the cluster converge after each';
   return remainingQuorumProblems({ present: before.length, what: 'control planes', leaving, otherwise });
@@ -202,15 +207,15 @@ export function remainingQuorumProblems({ present, what, leaving, otherwise }: C
 }
 
 /** Refuses a change if the two declarations share no machine: somebody has probably used the name of an existing cluster for a new one. */
-function nameProblems(accepted: Declaration, wished: Declaration): Problem[] {
-  if (wished.update_strategy.rolling_replace || wished.name !== accepted.name) return [];
-  const here = new Set(accepted.nodes.map(({ address }) => address));
-  if (wished.nodes.some(({ address }) => here.has(address))) return [];
+function nameProblems(accepted: Declaration, desired: Declaration): Problem[] {
+  if (desired.update_strategy.rolling_replace || desired.name !== accepted.name) return [];
+  const currentAddresses = new Set(accepted.nodes.map(({ address }) => address));
+  if (desired.nodes.some(({ address }) => currentAddresses.has(address))) return [];
   const shown = accepted.nodes.slice(0, 3).map(({ address }) => address);
   const finding = {
     code: 'name-in-use',
     want: 'a name that no other cluster has',
     hint: `${accepted.name} runs on ${shown.join(', ')}${accepted.nodes.length > 3 ? ', …' : ''}, but this declaration lists none of these machines. A new cluster needs a name of its own. To move the existing cluster, replace its nodes a few at a time`,
   };
-  return [problemAt(['name'], wished.name, finding)];
+  return [problemAt(['name'], desired.name, finding)];
 }

@@ -114,9 +114,9 @@ options:
 `;
 
 test('CKE’s cluster.yml is accepted unchanged, and keeps its meaning', () => {
-  const parsing = parseDeclaration(cluster);
-  if (parsing.outcome === 'refused') throw new Error(JSON.stringify(parsing.problems, null, 2));
-  const { declaration, warnings } = parsing;
+  const result = parseDeclaration(cluster);
+  if (result.outcome === 'refused') throw new Error(JSON.stringify(result.problems, null, 2));
+  const { declaration, warnings } = result;
   expect(warnings.map(({ code, path }) => `${code} ${path}`)).toEqual([
     'needs-inventory /control_plane_tolerations',
     'needs-inventory /sabakan',

@@ -12,10 +12,10 @@ export const POD_CIDR_PLACEHOLDER = '$POD_CIDR';
 export function cniConfFindings({ name, content }: CniConfFile): PathFinding[] {
   const parsed = parseJson(content);
   if (parsed === undefined) return [invalidCniConf('the content is not a JSON object')];
-  const type = name.endsWith('.conflist') ? pluginListReason(parsed) : pluginReason(parsed);
+  const typeReason = name.endsWith('.conflist') ? pluginListReason(parsed) : pluginReason(parsed);
   const reason =
     typeof parsed['name'] === 'string' && /^[A-Za-z0-9][\w.-]*$/.test(parsed['name'])
-      ? type
+      ? typeReason
       : 'the JSON has no valid name';
   return reason === undefined ? [] : [invalidCniConf(reason)];
 }

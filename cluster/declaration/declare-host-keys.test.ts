@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { declareHostKeys } from './declare-host-keys.ts';
 
-const [first, second] = ['a', 'b'].map((letter) => `SHA256:${letter.repeat(43)}`);
+const [firstKey, secondKey] = ['a', 'b'].map((letter) => `SHA256:${letter.repeat(43)}`);
 const keys = new Map([
-  ['cp-1', first!],
-  ['10.0.0.2', second!],
+  ['cp-1', firstKey!],
+  ['10.0.0.2', secondKey!],
 ]);
 
-const around = (nodes: string) => `# our cluster\nname:   demo\n${nodes}service_subnet: 10.96.0.0/16`;
+const documentWith = (nodes: string) => `# our cluster\nname:   demo\n${nodes}service_subnet: 10.96.0.0/16`;
 
 test.each([
   [
@@ -26,12 +26,12 @@ test.each([
 - address: 10.0.0.1   # rack 4
   hostname: cp-1
   user: cke  # not root
-  ssh: { host_key: "${first}" }
+  ssh: { host_key: "${firstKey}" }
   labels:
     rack: "4"
 - user: cke
   address: 10.0.0.2
-  ssh: { host_key: "${second}" }
+  ssh: { host_key: "${secondKey}" }
 
 `,
   ],
@@ -42,17 +42,17 @@ test.each([
   - { address: 10.0.0.2, user: cke, ssh: { port: 2222 } }
 `,
     `nodes:
-  - {address: 10.0.0.1, hostname: cp-1, user: cke, ssh: { host_key: "${first}" }}
-  - { address: 10.0.0.2, user: cke, ssh: { port: 2222, host_key: "${second}" } }
+  - {address: 10.0.0.1, hostname: cp-1, user: cke, ssh: { host_key: "${firstKey}" }}
+  - { address: 10.0.0.2, user: cke, ssh: { port: 2222, host_key: "${secondKey}" } }
 `,
   ],
   [
     'a file with Windows line endings and an SSH port in block style',
     `nodes:\r\n  - address: 10.0.0.1\r\n    hostname: cp-1\r\n    user: cke\r\n    ssh:\r\n      port: 2222\r\n  - { address: 10.0.0.2, user: cke }\r\n`,
-    `nodes:\r\n  - address: 10.0.0.1\r\n    hostname: cp-1\r\n    user: cke\r\n    ssh:\r\n      port: 2222\n      host_key: "${first}"\r\n  - { address: 10.0.0.2, user: cke, ssh: { host_key: "${second}" } }\r\n`,
+    `nodes:\r\n  - address: 10.0.0.1\r\n    hostname: cp-1\r\n    user: cke\r\n    ssh:\r\n      port: 2222\n      host_key: "${firstKey}"\r\n  - { address: 10.0.0.2, user: cke, ssh: { host_key: "${secondKey}" } }\r\n`,
   ],
 ])('host keys are added to %s, and nothing else changes', (_, before, after) => {
-  expect(declareHostKeys(around(before), keys)).toBe(around(after));
+  expect(declareHostKeys(documentWith(before), keys)).toBe(documentWith(after));
 });
 
 test.each([
@@ -62,5 +62,5 @@ test.each([
   ],
   ['an empty ssh mapping', 'nodes:\n  - { address: 10.0.0.1, hostname: cp-1, user: cke, ssh: {} }\n'],
 ])('a file with %s is not edited automatically', (_, nodes) => {
-  expect(declareHostKeys(around(nodes), new Map([['cp-1', first!]]))).toBeUndefined();
+  expect(declareHostKeys(documentWith(nodes), new Map([['cp-1', firstKey!]]))).toBeUndefined();
 });

@@ -15,18 +15,21 @@ export function declareHostKeys(text: string, hostKeys: ReadonlyMap<string, stri
     const entry = `host_key: "${key}"`;
     return [isMap(ssh) ? additionTo(ssh, { entry, text }) : additionTo(node, { entry: `ssh: { ${entry} }`, text })];
   });
-  const changed = additions.reduceRight((whole, { at, added }) => whole.slice(0, at) + added + whole.slice(at), text);
+  const changed = additions.reduceRight(
+    (edited, { at, added }) => edited.slice(0, at) + added + edited.slice(at),
+    text,
+  );
   return addsOnlyHostKeys({ text, changed, hostKeys }) ? changed : undefined;
 }
 
 /** Returns the position and the text that add an entry to a mapping. The new entry follows the last entry with a scalar value. */
 function additionTo(map: YAMLMap, { entry, text }: { entry: string; text: string }): { at: number; added: string } {
   const last = map.items.findLast(({ value }) => isScalar(value));
-  const [begin, end] = [last?.key, last?.value].map((part) => (isNode(part) ? part.range : undefined));
-  if (!begin || !end) return { at: text.length, added: '' };
-  if (map.flow) return { at: end[1], added: `, ${entry}` };
-  const indent = ' '.repeat(begin[0] - text.lastIndexOf('\n', begin[0]) - 1);
-  return { at: end[1] + text.slice(end[1]).search(/\r?\n|$/u), added: `\n${indent}${entry}` };
+  const [keyRange, valueRange] = [last?.key, last?.value].map((part) => (isNode(part) ? part.range : undefined));
+  if (!keyRange || !valueRange) return { at: text.length, added: '' };
+  if (map.flow) return { at: valueRange[1], added: `, ${entry}` };
+  const indent = ' '.repeat(keyRange[0] - text.lastIndexOf('\n', keyRange[0]) - 1);
+  return { at: valueRange[1] + text.slice(valueRange[1]).search(/\r?\n|$/u), added: `\n${indent}${entry}` };
 }
 
 /** Whether `changed` is the same declaration as `text`, with only `hostKeys` added. */

@@ -4,12 +4,12 @@ import { isMapping, type Mapping } from './mapping.ts';
 
 /**
  * Fills in the default `options`. The document's field `defaults` selects a generation, which is a numbered set of defaults. If that field
- * is absent, the generation `inForce` is used and written into the field.
+ * is absent, the generation `currentGeneration` is used and written into the field.
  */
-export function withDefaults(document: Mapping, inForce = firstDefaultsGeneration): Mapping {
-  const generation = document['defaults'] ?? inForce;
+export function withDefaults(document: Mapping, currentGeneration = firstDefaultsGeneration): Mapping {
+  const generation = document['defaults'] ?? currentGeneration;
   // If `generation` is not a number, it does not matter which defaults are filled in: the schema refuses the document later.
-  const { options } = defaultsOf(typeof generation === 'number' ? generation : inForce);
+  const { options } = defaultsOf(typeof generation === 'number' ? generation : currentGeneration);
   return { ...document, defaults: generation, options: mergeDefaults(document['options'], options) };
 }
 
@@ -28,8 +28,8 @@ function mergeDefaults(declared: unknown, defaults: unknown): unknown {
 function withFlags(declared: unknown, defaults: unknown): unknown {
   if (declared === undefined || !Array.isArray(defaults)) return defaults;
   if (!Array.isArray(declared)) return declared;
-  const named = new Set(declared.map(nameOf));
-  return [...declared, ...defaults.filter((entry) => !named.has(nameOf(entry)))];
+  const declaredNames = new Set(declared.map(nameOf));
+  return [...declared, ...defaults.filter((entry) => !declaredNames.has(nameOf(entry)))];
 }
 
 const nameOf = (entry: unknown): string | undefined => (typeof entry === 'string' ? flagOf(entry)?.name : undefined);

@@ -5,11 +5,11 @@ import { newestDefaultsGeneration } from './defaults.ts';
 import { parseAcceptedDeclaration, parseDeclaration } from './parse.ts';
 import { accepted, document, options, refused } from './testing/minimal.ts';
 
-const second = { defaults: 'defaults: 2' };
+const secondGeneration = { defaults: 'defaults: 2' };
 
 /** Options of a component in a cluster with the second generation of defaults. */
 function optionsWith(component: string, fields: string) {
-  return accepted(document({ ...second, ...options(component, fields) })).options;
+  return accepted(document({ ...secondGeneration, ...options(component, fields) })).options;
 }
 
 describe('which generation of defaults a cluster uses', () => {
@@ -32,13 +32,13 @@ describe('which generation of defaults a cluster uses', () => {
 
 describe('what the second generation fills in', () => {
   test('the first generation fills in nothing', () => {
-    const { options: plain } = accepted(document({ defaults: 'defaults: 1' }));
-    expect(plain.kubelet.config).toBeUndefined();
-    expect(plain['kube-api']).toMatchObject({ extra_args: [], audit_log_enabled: false });
+    const { options: firstGenerationOptions } = accepted(document({ defaults: 'defaults: 1' }));
+    expect(firstGenerationOptions.kubelet.config).toBeUndefined();
+    expect(firstGenerationOptions['kube-api']).toMatchObject({ extra_args: [], audit_log_enabled: false });
   });
 
   test('the default audit policy is valid for API servers', () => {
-    const { audit_log_policy } = accepted(document(second)).options['kube-api'];
+    const { audit_log_policy } = accepted(document(secondGeneration)).options['kube-api'];
     expect(auditPolicyFinding(audit_log_policy)).toBeUndefined();
     expect(parse(audit_log_policy)).toMatchObject({
       rules: [{ level: 'None' }, { level: 'None' }, { level: 'Metadata' }],
@@ -63,8 +63,8 @@ describe('what the second generation fills in', () => {
   });
 
   test('a declaration printed with all defaults filled in parses to the same options', () => {
-    const { options: filledIn } = accepted(document(second));
-    const printed = document({ ...second, options: `options: ${JSON.stringify(filledIn)}` });
+    const { options: filledIn } = accepted(document(secondGeneration));
+    const printed = document({ ...secondGeneration, options: `options: ${JSON.stringify(filledIn)}` });
     expect(accepted(printed).options).toEqual(filledIn);
   });
 });

@@ -12,14 +12,14 @@ const MAX_VALUE_LENGTH = 60;
 
 /** Compares two declarations field by field. Nodes and pools are matched by name. */
 export function changesBetween(before: Declaration, after: Declaration): Changes {
-  const [old, fresh] = [byName(before.nodes), byName(after.nodes)];
-  const removed = Object.keys(old).filter((name) => !(name in fresh));
-  const added = Object.keys(fresh).filter((name) => !(name in old));
-  const kept = Object.keys(fresh).filter((name) => name in old);
+  const [oldNodes, newNodes] = [byName(before.nodes), byName(after.nodes)];
+  const removed = Object.keys(oldNodes).filter((name) => !(name in newNodes));
+  const added = Object.keys(newNodes).filter((name) => !(name in oldNodes));
+  const kept = Object.keys(newNodes).filter((name) => name in oldNodes);
   const lines = [
     ...removed.map((name) => `- node ${name}`),
     ...added.map((name) => `+ node ${name}`),
-    ...kept.flatMap((name) => differences(old[name], fresh[name], `node ${name}`)),
+    ...kept.flatMap((name) => differences(oldNodes[name], newNodes[name], `node ${name}`)),
     ...settingDifferences(before, after),
   ];
   return { lines, removed };

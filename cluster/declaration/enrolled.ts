@@ -13,9 +13,9 @@ export function toEnrolledNode({ address, user, control_plane, ssh }: NodeDeclar
  */
 export function departedNodes(
   declaration: Pick<Declaration, 'nodes'>,
-  onRecord: Readonly<Record<string, EnrolledNode>> = {},
+  enrolledNodes: Readonly<Record<string, EnrolledNode>> = {},
 ): NodeDeclaration[] {
-  return Object.entries(onRecord).flatMap(([name, enrolledNode]) => {
+  return Object.entries(enrolledNodes).flatMap(([name, enrolledNode]) => {
     const declared = nodeNamed(declaration, name) ?? nodeAt(declaration, enrolledNode.address);
     return declared ? [] : [departedNode(name, enrolledNode)];
   });
@@ -25,10 +25,10 @@ export function departedNodes(
 export function knownNode(
   declaration: Pick<Declaration, 'nodes'>,
   name: string,
-  onRecord: Readonly<Record<string, EnrolledNode>> = {},
+  enrolledNodes: Readonly<Record<string, EnrolledNode>> = {},
 ): NodeDeclaration | undefined {
-  const left = onRecord[name];
-  return nodeNamed(declaration, name) ?? (left && departedNode(name, left));
+  const enrolledNode = enrolledNodes[name];
+  return nodeNamed(declaration, name) ?? (enrolledNode && departedNode(name, enrolledNode));
 }
 
 /** Rebuilds a removed node from its record. The result has the fields needed to reach and clean up the machine. */

@@ -8,9 +8,11 @@ export interface OtherCluster {
 }
 
 /** A machine can belong to only one cluster of a manager (D-10). This function has no side effects. */
-export function validateEnrolment({ nodes }: Pick<Declaration, 'nodes'>, others: OtherCluster[]): Problem[] {
+export function validateEnrolment({ nodes }: Pick<Declaration, 'nodes'>, otherClusters: OtherCluster[]): Problem[] {
   const owners = new Map(
-    others.flatMap(({ cluster, nodes: theirs }) => theirs.map((node) => [node.address, { cluster, ...node }] as const)),
+    otherClusters.flatMap(({ cluster, nodes: otherNodes }) =>
+      otherNodes.map((node) => [node.address, { cluster, ...node }] as const),
+    ),
   );
   return nodes.flatMap(({ address }, index) => {
     const owner = owners.get(address);

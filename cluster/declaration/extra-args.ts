@@ -32,9 +32,9 @@ export function extraArgFinding(component: ServiceName, text: string): Finding |
   const flag = flagOf(text);
   if (flag === undefined || /\s--?[a-z]/.test(flag.value)) return onePerEntry;
   if (text.length > 4096) return tooLong;
-  const standing = flagRestriction(component, flag.name, flag.value);
-  if (standing === 'forbidden') return forbidden(flag.name);
-  if (standing === 'managed') return managed(flag.name);
+  const restriction = flagRestriction(component, flag.name, flag.value);
+  if (restriction === 'forbidden') return forbidden(flag.name);
+  if (restriction === 'managed') return managed(flag.name);
   return component === 'rivers' || component === 'etcd-rivers' ? riversFinding(flag) : undefined;
 }
 

@@ -17,10 +17,10 @@ export function strict<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
 /** Adds a validation rule to a schema. The rule reports at most one problem, for the value as a whole. */
 export function withRule<Schema extends z.ZodType>(
   schema: Schema,
-  find: (value: z.output<Schema>) => Finding | undefined,
+  validate: (value: z.output<Schema>) => Finding | undefined,
 ): Schema {
   return withPathRule(schema, (value) => {
-    const finding = find(value);
+    const finding = validate(value);
     return finding === undefined ? [] : [{ at: [], finding }];
   });
 }
@@ -28,10 +28,10 @@ export function withRule<Schema extends z.ZodType>(
 /** Adds a validation rule to a schema. The rule may report several problems, each with a path inside the value. */
 export function withPathRule<Schema extends z.ZodType>(
   schema: Schema,
-  find: (value: z.output<Schema>) => PathFinding[],
+  validate: (value: z.output<Schema>) => PathFinding[],
 ): Schema {
   return schema.superRefine((value, context) => {
-    for (const { at, finding } of find(value))
+    for (const { at, finding } of validate(value))
       context.addIssue({ code: 'custom', message: finding.want, path: at, params: { finding } });
   });
 }

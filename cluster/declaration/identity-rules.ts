@@ -37,8 +37,8 @@ function hostnameCollisionProblems(nodes: RawNode[]): Problem[] {
   const canonical = (text: string | undefined) => (text === undefined ? undefined : canonicalAddress(text));
   const owners = new Map(nodes.map(({ address, index }) => [canonical(address), index]));
   return nodes.flatMap(({ hostname, index }) => {
-    const named = canonical(hostname);
-    const owner = named === undefined ? undefined : owners.get(named);
+    const hostnameAsAddress = canonical(hostname);
+    const owner = hostnameAsAddress === undefined ? undefined : owners.get(hostnameAsAddress);
     if (owner === undefined || owner === index) return [];
     const hint = `this hostname is the address of nodes/${owner}, so this node’s certificates would also be valid for nodes/${owner}`;
     const want = 'a name of its own';

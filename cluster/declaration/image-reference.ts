@@ -18,12 +18,13 @@ const digestPattern = /^sha256:[0-9a-f]{64}$/;
 
 /** Parses an image reference with the grammar of the CNCF Distribution project. Returns undefined if the text is not valid. */
 export function parseImageReference(text: string): ImageReference | undefined {
-  const [named = '', digest, ...more] = text.split('@');
-  if (more.length > 0 || (digest !== undefined && !digestPattern.test(digest)) || text.length > 512) return undefined;
-  const slash = named.lastIndexOf('/');
-  const colon = named.lastIndexOf(':');
-  const tag = colon > slash ? named.slice(colon + 1) : undefined;
-  const name = colon > slash ? named.slice(0, colon) : named;
+  const [nameAndTag = '', digest, ...extraParts] = text.split('@');
+  if (extraParts.length > 0 || (digest !== undefined && !digestPattern.test(digest)) || text.length > 512)
+    return undefined;
+  const slash = nameAndTag.lastIndexOf('/');
+  const colon = nameAndTag.lastIndexOf(':');
+  const tag = colon > slash ? nameAndTag.slice(colon + 1) : undefined;
+  const name = colon > slash ? nameAndTag.slice(0, colon) : nameAndTag;
   if (tag !== undefined && !tagPattern.test(tag)) return undefined;
   const [first = '', ...rest] = name.split('/');
   const hasRegistry = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost' || first.startsWith('['));
@@ -65,8 +66,8 @@ export function imageFinding(text: string): Finding | undefined {
 /** Validates a registry mirror: `host[:port][/path]`. */
 export function mirrorFinding(text: string): Finding | undefined {
   const [host = '', ...path] = text.split('/');
-  const known = /[.:]/.test(host) || host === 'localhost' || path.length === 0;
-  if (text.length <= 256 && registryPattern.test(host) && known && path.every((part) => component.test(part)))
+  const isRegistryHost = /[.:]/.test(host) || host === 'localhost' || path.length === 0;
+  if (text.length <= 256 && registryPattern.test(host) && isRegistryHost && path.every((part) => component.test(part)))
     return undefined;
   return {
     code: 'invalid-mirror',

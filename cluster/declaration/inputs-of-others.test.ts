@@ -64,9 +64,9 @@ test.each([
   ['a no-break space in indentation', document().replace('  - {', '\u{a0} - {'), /U\+00A0.*line 3, column 1/],
   ['a zero-width space in a name', document({ name: 'name: de\u{200b}mo' }), /zero-width space \(U\+200B\).*line 1/],
   ['a no-break space in a key', `${document()}dns_servers\u{a0}: []\n`, /U\+00A0.*line 6/],
-])('%s is reported with its line number', (_, text, says) => {
+])('%s is reported with its line number', (_, text, pattern) => {
   expect(refused(text)).toContainEqual(
-    expect.objectContaining({ code: 'invisible-character', got: expect.stringMatching(says) as unknown }),
+    expect.objectContaining({ code: 'invisible-character', got: expect.stringMatching(pattern) as unknown }),
   );
 });
 
@@ -77,13 +77,13 @@ test('a harmless invisible character is kept and not reported', () => {
 });
 
 test('an RKE cluster.yml is refused with a single problem, which maps the RKE fields to ours', () => {
-  const [problem, ...others] = refused(`cluster_name: prod
+  const [problem, ...otherProblems] = refused(`cluster_name: prod
 nodes:
   - {address: 10.0.0.11, hostname_override: cp-1, user: k8s, port: 2222, role: [controlplane, etcd, worker]}
 services:
   kube-api: {service_cluster_ip_range: 10.43.0.0/16}
 `);
-  expect(others).toEqual([]);
+  expect(otherProblems).toEqual([]);
   expect(problem).toMatchObject({ code: 'rke-cluster', got: 'a cluster.yml of RKE' });
   expect(problem?.hint.split('\n').slice(1)).toEqual([
     'cluster_name → name',
@@ -96,9 +96,9 @@ services:
 
 test('a file with one or several Kubernetes manifests is refused with a single problem', () => {
   const manifest = (kind: string) => `apiVersion: v1\nkind: ${kind}\nmetadata: {name: web}\nspec: {}\n`;
-  const one = refused(manifest('Deployment'));
-  expect(one).toMatchObject([{ code: 'no-declaration' }]);
-  expect(refused(`${manifest('Deployment')}---\n${manifest('Service')}`)).toEqual(one);
+  const singleManifestProblems = refused(manifest('Deployment'));
+  expect(singleManifestProblems).toMatchObject([{ code: 'no-declaration' }]);
+  expect(refused(`${manifest('Deployment')}---\n${manifest('Service')}`)).toEqual(singleManifestProblems);
 });
 
 test.each(['success_timeout_seconds', 'success_command_timeout_seconds'])(

@@ -16,15 +16,15 @@ nodes:
 `;
 
 function accepted(source: string) {
-  const parsing = parseTemplate(source);
-  if (parsing.outcome === 'refused') throw new Error(JSON.stringify(parsing.problems));
-  return parsing.template;
+  const result = parseTemplate(source);
+  if (result.outcome === 'refused') throw new Error(JSON.stringify(result.problems));
+  return result.template;
 }
 
 function refused(source: string) {
-  const parsing = parseTemplate(source);
-  if (parsing.outcome === 'accepted') throw new Error('accepted, and should have been refused');
-  return parsing.problems.map(({ code, path, line }) => `${code} ${path} ${line}`);
+  const result = parseTemplate(source);
+  if (result.outcome === 'accepted') throw new Error('accepted, and should have been refused');
+  return result.problems.map(({ code, path, line }) => `${code} ${path} ${line}`);
 }
 
 test('a template holds an inventory, node templates by role, and all other settings of a cluster.yaml', () => {
@@ -41,8 +41,8 @@ test('a template generates a valid cluster.yaml, from which the generated nodes 
   const next = nextNodes(facts({ template: accepted(text).fleet, machines: machines(1000) }));
   if (next.outcome === 'refused') throw new Error(next.refusal.message);
   const generated = generatedText(text, next.nodes);
-  const parsing = parseDeclaration(generated);
-  expect(parsing).toMatchObject({ outcome: 'accepted', declaration: { name: 'prod', service_subnet: '10.96.0.0/16' } });
+  const result = parseDeclaration(generated);
+  expect(result).toMatchObject({ outcome: 'accepted', declaration: { name: 'prod', service_subnet: '10.96.0.0/16' } });
   expect(nodeEntries(generated)).toEqual(next.nodes);
   expect(generated).not.toContain('sabakan:');
 });

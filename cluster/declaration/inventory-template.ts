@@ -42,51 +42,59 @@ type TemplateFields = z.output<typeof templateSchema>;
 
 /** Parses and validates a new template. Reports all problems at once, with their line numbers. */
 export function parseTemplate(text: string, inForce?: VersionsAndDefaults): TemplateParseResult {
-  const reading = readYaml(text);
-  if (reading.outcome === 'refused') return { ...reading, warnings: [] };
-  const { root } = convertOldSyntax(reading.value);
+  const yaml = readYaml(text);
+  if (yaml.outcome === 'refused') return { ...yaml, warnings: [] };
+  const { root } = convertOldSyntax(yaml.value);
   const parsed = templateSchema.safeParse(root);
-  const own = parsed.success ? roleProblems(parsed.data, root) : schemaProblems(parsed.error.issues, root);
-  const rest = parseDeclaration(generatedText(text, placeholders(root)), inForce);
-  const placed = (problems: Problem[]) =>
+  const templateProblems = parsed.success ? roleProblems(parsed.data, root) : schemaProblems(parsed.error.issues, root);
+  const declarationResult = parseDeclaration(generatedText(text, placeholders(root)), inForce);
+  const withTemplateLines = (problems: Problem[]) =>
     inFileOrder(
       problems.map(({ line: _line, ...problem }) => problem),
-      reading.lineOf,
+      yaml.lineOf,
     );
-  const warnings = placed(rest.warnings.filter(({ code }) => code !== needsInventoryCode));
-  if (parsed.success && own.length === 0 && rest.outcome === 'accepted')
-    return { outcome: 'accepted', template: templateOf(parsed.data, rest.declaration), warnings };
-  const others = rest.outcome === 'refused' ? rest.problems : [];
-  const reportedPaths = new Set(own.map(({ path }) => path));
+  const warnings = withTemplateLines(declarationResult.warnings.filter(({ code }) => code !== needsInventoryCode));
+  if (parsed.success && templateProblems.length === 0 && declarationResult.outcome === 'accepted')
+    return { outcome: 'accepted', template: templateOf(parsed.data, declarationResult.declaration), warnings };
+  const declarationProblems = declarationResult.outcome === 'refused' ? declarationResult.problems : [];
+  const reportedPaths = new Set(templateProblems.map(({ path }) => path));
   return {
     outcome: 'refused',
-    problems: placed([...own, ...others.filter(({ path }) => !reportedPaths.has(path))]),
+    problems: withTemplateLines([
+      ...templateProblems,
+      ...declarationProblems.filter(({ path }) => !reportedPaths.has(path)),
+    ]),
     warnings,
   };
 }
 
 /** Parses an accepted template without validating it again, because an older release may have accepted it under other rules. */
 export function parseAcceptedTemplate(accepted: AcceptedText): InventoryTemplate | undefined {
-  const reading = readYaml(accepted.text);
-  if (reading.outcome === 'refused') return undefined;
-  const { root } = convertOldSyntax(reading.value);
+  const yaml = readYaml(accepted.text);
+  if (yaml.outcome === 'refused') return undefined;
+  const { root } = convertOldSyntax(yaml.value);
   const parsed = templateSchema.safeParse(root, skipChecksOption);
-  const opening = parseAcceptedDeclaration({ ...accepted, text: generatedText(accepted.text, placeholders(root)) });
-  return parsed.success && opening.outcome === 'opened' ? templateOf(parsed.data, opening.declaration) : undefined;
+  const declarationResult = parseAcceptedDeclaration({
+    ...accepted,
+    text: generatedText(accepted.text, placeholders(root)),
+  });
+  return parsed.success && declarationResult.outcome === 'opened'
+    ? templateOf(parsed.data, declarationResult.declaration)
+    : undefined;
 }
 
 /** The cluster.yaml that is generated from a template and these nodes, with one node per line. */
 export function generatedText(template: string, nodes: readonly NodeEntry[]): string {
-  const reading = readYaml(template);
-  const { inventory: _inventory, nodes: _nodes, ...rest } = reading.outcome === 'read' ? reading.value : {};
+  const yaml = readYaml(template);
+  const { inventory: _inventory, nodes: _nodes, ...rest } = yaml.outcome === 'read' ? yaml.value : {};
   const settings = stringify(rest, { lineWidth: 0, aliasDuplicateObjects: false });
   return `${settings}nodes:\n${nodes.map((node) => `  - ${JSON.stringify(node)}\n`).join('')}`;
 }
 
 /** The entries of `nodes` as they are written in a declaration's text, with canonical addresses. */
 export function nodeEntries(text: string): NodeEntry[] {
-  const reading = readYaml(text);
-  const nodes = reading.outcome === 'read' ? convertOldSyntax(reading.value).root['nodes'] : [];
+  const yaml = readYaml(text);
+  const nodes = yaml.outcome === 'read' ? convertOldSyntax(yaml.value).root['nodes'] : [];
   return (Array.isArray(nodes) ? nodes : []).flatMap((node: unknown) => {
     const address = isMapping(node) ? node['address'] : undefined;
     return isMapping(node) && typeof address === 'string'
@@ -109,8 +117,9 @@ function placeholders(root: Mapping): NodeEntry[] {
   const nodes = (Array.isArray(root['nodes']) ? root['nodes'] : []).filter(isMapping);
   const controlPlane = nodes.find((node) => node['control_plane'] === true);
   const count = valueAt(root, ['constraints', 'control_plane_count']);
-  const more = controlPlane === undefined || typeof count !== 'number' ? 0 : Math.min(Math.max(count, 1), 7) - 1;
-  return [...nodes, ...Array.from({ length: more }, () => controlPlane)].map((node, index) => ({
+  const extraControlPlanes =
+    controlPlane === undefined || typeof count !== 'number' ? 0 : Math.min(Math.max(count, 1), 7) - 1;
+  return [...nodes, ...Array.from({ length: extraControlPlanes }, () => controlPlane)].map((node, index) => ({
     ...node,
     address: `192.0.2.${index + 1}`,
   }));
@@ -122,13 +131,13 @@ function placeholders(root: Mapping): NodeEntry[] {
 function roleProblems({ nodes }: TemplateFields, root: Mapping): Problem[] {
   const controlPlanes = nodes.filter((node) => node.control_plane).length;
   const roles = nodes.map((node) => (node.control_plane ? undefined : (node.labels[roleLabel] ?? '')));
-  const several = roles.filter((role) => role !== undefined).length > 1;
+  const hasSeveralWorkerTemplates = roles.filter((role) => role !== undefined).length > 1;
   const count = valueAt(root, ['constraints', 'control_plane_count']);
   return [
     ...(controlPlanes === 1 ? [] : [problemAt(['nodes'], nodes, { ...oneControlPlane, got: `${controlPlanes}` })]),
     ...(count === undefined ? [problemAt(['constraints', 'control_plane_count'], count, countMissing)] : []),
     ...roles.flatMap((role, index) =>
-      several && role !== undefined && (role === '' || roles.indexOf(role) < index)
+      hasSeveralWorkerTemplates && role !== undefined && (role === '' || roles.indexOf(role) < index)
         ? [problemAt(['nodes', index, 'labels', roleLabel], role, ownRole)]
         : [],
     ),

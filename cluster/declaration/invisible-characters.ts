@@ -42,6 +42,6 @@ export function invisibleCharacters(text: string): (Problem & { line: number })[
  */
 export function suspectCharacters(text: string, problems: readonly Problem[]): Problem[] {
   const lines = new Set(problems.flatMap(({ line }) => (line === undefined ? [] : [line, line + 1])));
-  const isInName = problems.some(({ path }) => path.includes(String.raw`\u{`));
-  return invisibleCharacters(text).filter(({ line }) => isInName || lines.has(line));
+  const isInFieldName = problems.some(({ path }) => path.includes(String.raw`\u{`));
+  return invisibleCharacters(text).filter(({ line }) => isInFieldName || lines.has(line));
 }

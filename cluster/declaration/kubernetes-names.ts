@@ -23,13 +23,13 @@ export function hostNameFinding(text: string): Finding | undefined {
 
 function hostNameReason(text: string): string | undefined {
   if (text === '') return 'leave the field out to use the address as the name';
-  const foreign = /[^a-z0-9.-]/u.exec(text)?.[0];
-  if (foreign !== undefined && /[A-Z]/.test(foreign)) return 'Kubernetes node names are lower-case';
-  if (foreign !== undefined) return `invalid character ${characterName(foreign)}`;
+  const invalidCharacter = /[^a-z0-9.-]/u.exec(text)?.[0];
+  if (invalidCharacter !== undefined && /[A-Z]/.test(invalidCharacter)) return 'Kubernetes node names are lower-case';
+  if (invalidCharacter !== undefined) return `invalid character ${characterName(invalidCharacter)}`;
   if (text.endsWith('.')) return 'a trailing dot is not allowed';
   if (text.length > 253) return `${text.length} characters, at most 253 are allowed`;
-  const long = text.split('.').find((part) => part.length > 63);
-  if (long !== undefined) return `a label of ${long.length} characters, at most 63 are allowed`;
+  const longLabel = text.split('.').find((part) => part.length > 63);
+  if (longLabel !== undefined) return `a label of ${longLabel.length} characters, at most 63 are allowed`;
   return isDnsSubdomain(text) ? undefined : 'each part between dots must begin and end with a letter or a digit';
 }
 
@@ -41,8 +41,8 @@ export function characterName(character: string): string {
 
 /** Validates the key of a label, annotation or taint: `[prefix/]name`. */
 export function qualifiedNameFinding(text: string): Finding | undefined {
-  const [name = '', prefix, ...more] = text.split('/').toReversed();
-  if (more.length > 0) return keyFinding('at most one slash');
+  const [name = '', prefix, ...extraParts] = text.split('/').toReversed();
+  if (extraParts.length > 0) return keyFinding('at most one slash');
   if (prefix !== undefined && !isDnsSubdomain(prefix))
     return keyFinding('the part before the slash must be a DNS name');
   if (name.length > 63) return keyFinding(`the name has ${name.length} characters, at most 63 are allowed`);

@@ -11,7 +11,7 @@ import { accepted, document, withKms } from './testing/minimal.ts';
  * Flags that we set and that a user may set again: the later value wins, or the two values are joined. An entry `component/flag` applies
  * to that component only.
  */
-const open = new Set([
+const overridableFlags = new Set([
   'admission-control-config-file',
   'audit-log-maxage',
   'audit-log-maxbackup',
@@ -35,9 +35,9 @@ const open = new Set([
 ]);
 
 /** Destinations at which a user may replace our bind mount with their own. */
-const replaceable = new Set(['/opt/volume/bin', '/var/lib/containerd', '/var/log/kubernetes']);
+const replaceableMounts = new Set(['/opt/volume/bin', '/var/lib/containerd', '/var/log/kubernetes']);
 
-const programs: Record<ServiceName, Component> = {
+const componentByServiceName: Record<ServiceName, Component> = {
   etcd: 'etcd',
   rivers: 'rivers',
   'etcd-rivers': 'etcd-rivers',
@@ -49,29 +49,32 @@ const programs: Record<ServiceName, Component> = {
   kubelet: 'kubelet',
 };
 
-const audited =
+const auditOptions =
   'options: {kube-api: {audit_log_enabled: true, audit_log_policy: "{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: None}]}"}}';
-const declaration = accepted(document({ x: audited, ...withKms }));
+const declaration = accepted(document({ x: auditOptions, ...withKms }));
 const membership = { start: 'first', directory: 'm', token: 't', cluster: 'new', members: [] } as const;
 
 describe('a user cannot set a flag or a mount that we already set for a component', () => {
   test('these tests cover every component', () => {
-    expect(Object.values(programs).toSorted()).toEqual([...components].toSorted());
+    expect(Object.values(componentByServiceName).toSorted()).toEqual([...components].toSorted());
   });
 
-  test.each(Object.entries(programs))('%s', (name, component) => {
+  test.each(Object.entries(componentByServiceName))('%s', (name, component) => {
     const [node] = declaration.nodes;
     if (node === undefined) throw new Error('no node');
     const { container } = componentSpec({ declaration, node, component, membership: { ...membership, members: [] } });
-    const key = Object.keys(programs).find((one): one is ServiceName => one === name) ?? 'etcd';
+    const serviceName = Object.keys(componentByServiceName).find((one): one is ServiceName => one === name) ?? 'etcd';
     const flags = container.command
       .flatMap((word) => flagOf(word) ?? [])
       .filter(() => component !== 'rivers' && component !== 'etcd-rivers');
-    const closed = flags.filter((flag) => !open.has(flag.name) && !open.has(`${name}/${flag.name}`));
-    const free = closed.filter((flag) => flagRestriction(key, flag.name, 'false') === 'free');
-    expect(free.map((flag) => flag.name)).toEqual([]);
+    const reservedFlags = flags.filter(
+      (flag) => !overridableFlags.has(flag.name) && !overridableFlags.has(`${name}/${flag.name}`),
+    );
+    const unrestricted = reservedFlags.filter((flag) => flagRestriction(serviceName, flag.name, 'false') === 'free');
+    expect(unrestricted.map((flag) => flag.name)).toEqual([]);
     const unguarded = container.mounts.filter(
-      ({ destination }) => !replaceable.has(destination) && mountDestinationFinding(key, destination) === undefined,
+      ({ destination }) =>
+        !replaceableMounts.has(destination) && mountDestinationFinding(serviceName, destination) === undefined,
     );
     expect(unguarded.map(({ destination }) => destination)).toEqual([]);
   });

@@ -5,19 +5,20 @@ import { minors, newestMinor, supportedMinors } from './minors.ts';
 import { parseAcceptedDeclaration, parseDeclaration } from './parse.ts';
 import { accepted, document, options, refused } from './testing/minimal.ts';
 
-const at = (version: string, more = '') => document({ x: `kubernetes_version: ${version}\n${more}` });
+const documentWithVersion = (version: string, extraFields = '') =>
+  document({ x: `kubernetes_version: ${version}\n${extraFields}` });
 const untested = 'untested_version: true';
 
 describe('a Kubernetes minor version that came out after this release', () => {
   test('is refused, and the hint names the field that allows it', () => {
-    expect(refused(at('1.38.0'))).toMatchObject([
+    expect(refused(documentWithVersion('1.38.0'))).toMatchObject([
       { code: 'unsupported-version', path: '/kubernetes_version', hint: expect.stringContaining(untested) },
     ]);
   });
 
   test('is accepted with untested_version, with a warning, and is treated like the newest known minor version', () => {
-    const parsing = parseDeclaration(at('1.38.0', untested));
-    expect(parsing).toMatchObject({
+    const result = parseDeclaration(documentWithVersion('1.38.0', untested));
+    expect(result).toMatchObject({
       outcome: 'accepted',
       declaration: { kubernetes_version: '1.38.0', images: { etcd: defaultImages('1.37.3').etcd } },
       warnings: [{ code: 'untested-version', hint: expect.stringContaining('treats that version like 1.37') }],
@@ -35,16 +36,16 @@ describe('a Kubernetes minor version that came out after this release', () => {
 test.each(['1.32.9', '2.0.0'])(
   'untested_version does not allow an old version or a new major version: %s',
   (version) => {
-    const [problem] = refused(at(version, untested));
+    const [problem] = refused(documentWithVersion(version, untested));
     expect(problem).toMatchObject({ code: 'unsupported-version' });
     expect(problem?.hint).not.toContain(untested);
   },
 );
 
 test('untested_version changes nothing for a known minor version', () => {
-  const { untested_version: _, ...declaration } = accepted(at('1.36.8', untested));
-  expect(accepted(at('1.36.8'))).toMatchObject(declaration);
-  expect(parseDeclaration(at('1.36.8', untested)).warnings).toEqual([]);
+  const { untested_version: _, ...declaration } = accepted(documentWithVersion('1.36.8', untested));
+  expect(accepted(documentWithVersion('1.36.8'))).toMatchObject(declaration);
+  expect(parseDeclaration(documentWithVersion('1.36.8', untested)).warnings).toEqual([]);
 });
 
 const kubelet = (fields: string) => options('kubelet', fields).options;
@@ -66,7 +67,7 @@ const withdrawn = [
 
 test('every unknown admission plug-in of a flag is named', () => {
   const entry = '--enable-admission-plugins=NodeRestriction,PodGroupWorkloadExists,JobValidation';
-  const problems = refused(at('1.35.12', options('kube-api', `extra_args: ["${entry}"]`).options));
+  const problems = refused(documentWithVersion('1.35.12', options('kube-api', `extra_args: ["${entry}"]`).options));
   expect(problems.map(({ want }) => want)).toEqual(['no PodGroupWorkloadExists here', 'no JobValidation here']);
 });
 
@@ -76,10 +77,10 @@ test('the newest minor version is the last entry in the table of supported versi
 
 describe('flags, feature gates and plug-ins that Kubernetes has withdrawn', () => {
   test.each(withdrawn)('$what is accepted for $last and refused for $first', ({ last, first, fields, path, says }) => {
-    expect(accepted(at(last, fields))).toMatchObject({ kubernetes_version: last });
-    expect(refused(at(first, fields))).toMatchObject([{ path, hint: expect.stringMatching(says) }]);
+    expect(accepted(documentWithVersion(last, fields))).toMatchObject({ kubernetes_version: last });
+    expect(refused(documentWithVersion(first, fields))).toMatchObject([{ path, hint: expect.stringMatching(says) }]);
     expect(
-      parseAcceptedDeclaration({ text: at(first, fields) }),
+      parseAcceptedDeclaration({ text: documentWithVersion(first, fields) }),
       'a stored declaration is not validated again',
     ).toMatchObject({
       outcome: 'opened',
@@ -87,20 +88,22 @@ describe('flags, feature gates and plug-ins that Kubernetes has withdrawn', () =
   });
 
   test.each(Object.values(minors))('our own flags for $tested use nothing that was withdrawn', ({ tested }) => {
-    const declaration = accepted(at(tested));
+    const declaration = accepted(documentWithVersion(tested));
     const flags = declaration.nodes.flatMap((node) =>
       componentsOf(declaration, node).flatMap((component) => {
         if (component === 'etcd' || component.endsWith('rivers')) return [];
         const { command } = componentSpec({ declaration, node, component }).container;
         const name = component === 'kube-apiserver' ? 'kube-api' : component;
-        const own = command.filter((flag) => name === 'kubelet' || flag.startsWith('--feature-gates='));
-        return own.map((flag) => ({ name, flag }));
+        const checkedFlags = command.filter((flag) => name === 'kubelet' || flag.startsWith('--feature-gates='));
+        return checkedFlags.map((flag) => ({ name, flag }));
       }),
     );
     expect(flags.map(({ flag }) => flag)).toContain('--feature-gates=CoordinatedLeaderElection=true');
     for (const { name, flag } of flags) {
-      const parsing = parseDeclaration(at(tested, options(name, `extra_args: [${JSON.stringify(flag)}]`).options));
-      const codes = parsing.outcome === 'refused' ? parsing.problems.map(({ code }) => code) : [];
+      const result = parseDeclaration(
+        documentWithVersion(tested, options(name, `extra_args: [${JSON.stringify(flag)}]`).options),
+      );
+      const codes = result.outcome === 'refused' ? result.problems.map(({ code }) => code) : [];
       expect(
         codes.filter((code) => /^(removed|locked)-/.test(code)),
         flag,

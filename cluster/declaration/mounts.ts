@@ -63,29 +63,29 @@ export function pathFinding(text: string): Finding | undefined {
 
 /** Validates the host path of a mount. Refuses a path that would give the container control of the machine. */
 export function mountSourceFinding(text: string): Finding | undefined {
-  const form = pathFinding(text);
-  if (form !== undefined) return form;
-  const hit = forbiddenHostPaths.find((path) => contains(text, path) || contains(path, text));
-  if (hit === undefined) return undefined;
+  const syntaxFinding = pathFinding(text);
+  if (syntaxFinding !== undefined) return syntaxFinding;
+  const exposedPath = forbiddenHostPaths.find((path) => contains(text, path) || contains(path, text));
+  if (exposedPath === undefined) return undefined;
   return {
     code: 'forbidden-mount',
     want: 'a directory that only this component uses',
-    hint: `forbidden mount: this path exposes ${hit}`,
+    hint: `forbidden mount: this path exposes ${exposedPath}`,
   };
 }
 
 /** Validates the container path of a mount. Refuses a path that would hide one of the manager's mounts. */
 export function mountDestinationFinding(component: ServiceName, text: string): Finding | undefined {
-  const form = pathFinding(text);
-  if (form !== undefined) return form;
-  const hit = managedDestinations[component].find(
+  const syntaxFinding = pathFinding(text);
+  if (syntaxFinding !== undefined) return syntaxFinding;
+  const hiddenPath = managedDestinations[component].find(
     (path) => contains(text, path) || (contains(path, text) && holdsKeysOrData(path)),
   );
-  if (hit === undefined) return undefined;
+  if (hiddenPath === undefined) return undefined;
   return {
     code: 'forbidden-mount',
     want: 'another path in the container',
-    hint: `${hit} is managed: a mount there would hide it`,
+    hint: `${hiddenPath} is managed: a mount there would hide it`,
   };
 }
 

@@ -48,21 +48,21 @@ const otherFamily: Finding = {
 
 function nodeAddressProblems({ nodes, fields }: DeclarationParts, { service, pod }: Networks): Problem[] {
   return nodes.flatMap(({ index, address }) => {
-    const number = address === undefined ? undefined : addressNumber(address);
-    if (address === undefined || number === undefined) return [];
+    const parsedAddress = address === undefined ? undefined : addressNumber(address);
+    if (address === undefined || parsedAddress === undefined) return [];
     const steps = ['nodes', index, 'address'];
-    const inside = [
+    const containingSubnets = [
       ...(service !== undefined && subnetContains(service, address) ? [`service_subnet ${fields.service_subnet}`] : []),
       ...(pod !== undefined && subnetContains(pod, address) ? [`pod_subnet ${fields.pod_subnet}`] : []),
     ];
-    const collisions = inside.map((subnet) =>
+    const collisions = containingSubnets.map((subnet) =>
       problemAt(steps, address, {
         code: 'address-in-subnet',
         want: `an address outside ${subnet}`,
         hint: `correct the address, or choose another subnet: there is an overlap with ${subnet}`,
       }),
     );
-    return service !== undefined && number.family !== service.family
+    return service !== undefined && parsedAddress.family !== service.family
       ? [...collisions, problemAt(steps, address, otherFamily)]
       : collisions;
   });
@@ -72,10 +72,10 @@ function dnsProblems({ fields }: DeclarationParts): Problem[] {
   const { service_subnet, cluster_dns_address } = fields;
   const service = service_subnet === undefined ? undefined : parseSubnet(service_subnet);
   if (service_subnet === undefined || service === undefined) return [];
-  const taken = [nthAddress(service_subnet, 0), nthAddress(service_subnet, 1)];
+  const reserved = [nthAddress(service_subnet, 0), nthAddress(service_subnet, 1)];
   const check = (steps: (string | number)[], address: unknown): Problem[] => {
-    if (typeof address !== 'string' || (subnetContains(service, address) && !taken.includes(address))) return [];
-    const hint = taken.includes(address)
+    if (typeof address !== 'string' || (subnetContains(service, address) && !reserved.includes(address))) return [];
+    const hint = reserved.includes(address)
       ? 'the first two addresses are reserved for the network and the Kubernetes API'
       : 'a cluster IP must be inside service_subnet';
     return [problemAt(steps, address, { code: 'dns-address', want: `an address inside ${service_subnet}`, hint })];
@@ -110,12 +110,12 @@ function podSubnetProblems({ fields, nodes }: DeclarationParts, { pod }: Network
   const { pod_subnet, node_cidr_mask_size } = fields;
   if (pod === undefined) return [];
   const mask = nodeCidrMaskSize(pod_subnet, node_cidr_mask_size);
-  const where = node_cidr_mask_size === undefined ? ['pod_subnet'] : ['node_cidr_mask_size'];
-  const longest = Math.min(pod.prefix + 16, pod.family === 4 ? 30 : 126);
-  if (mask < pod.prefix || mask > longest) {
-    const want = `a prefix length from /${pod.prefix} to /${longest} for each node’s pod CIDR in ${pod_subnet}`;
+  const steps = node_cidr_mask_size === undefined ? ['pod_subnet'] : ['node_cidr_mask_size'];
+  const maxMask = Math.min(pod.prefix + 16, pod.family === 4 ? 30 : 126);
+  if (mask < pod.prefix || mask > maxMask) {
+    const want = `a prefix length from /${pod.prefix} to /${maxMask} for each node’s pod CIDR in ${pod_subnet}`;
     return [
-      problemAt(where, node_cidr_mask_size ?? pod_subnet, {
+      problemAt(steps, node_cidr_mask_size ?? pod_subnet, {
         code: 'pod-subnet-size',
         want,
         hint: `node_cidr_mask_size is ${mask}`,
@@ -126,7 +126,7 @@ function podSubnetProblems({ fields, nodes }: DeclarationParts, { pod }: Network
   if (podCidrCount >= BigInt(nodes.length)) return [];
   const hint = `${pod_subnet} has room for ${podCidrCount} pod CIDRs of size /${mask}, but there are ${nodes.length} nodes`;
   return [
-    problemAt(where, pod_subnet, {
+    problemAt(steps, pod_subnet, {
       code: 'pod-subnet-size',
       want: `a pod CIDR for each of ${nodes.length} nodes`,
       hint,
@@ -163,8 +163,10 @@ function nodeCidrProblems({ fields }: DeclarationParts): Problem[] {
         }),
       ];
     });
-  const uses = kubelets(fields).some(({ kubelet }) => kubelet.cni_conf_file?.content.includes(POD_CIDR_PLACEHOLDER));
-  if (!uses || booleanFlag(extraArgs, 'allocate-node-cidrs') === 'true') return [];
+  const usesPlaceholder = kubelets(fields).some(({ kubelet }) =>
+    kubelet.cni_conf_file?.content.includes(POD_CIDR_PLACEHOLDER),
+  );
+  if (!usesPlaceholder || booleanFlag(extraArgs, 'allocate-node-cidrs') === 'true') return [];
   const finding = {
     code: 'required',
     got: redactedValueText(undefined),

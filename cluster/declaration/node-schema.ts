@@ -74,8 +74,8 @@ function sizeFinding(entries: Record<string, string>): Finding | undefined {
 }
 
 function hostKeyFinding(text: string): Finding | undefined {
-  const line = /^(ssh-ed25519|ssh-rsa|ecdsa-sha2-nistp(256|384|521)) AAAA[A-Za-z0-9+/]+={0,2}( .*)?$/;
-  if (/^SHA256:[A-Za-z0-9+/]{43}$/.test(text) || line.test(text)) return undefined;
+  const publicKeyLine = /^(ssh-ed25519|ssh-rsa|ecdsa-sha2-nistp(256|384|521)) AAAA[A-Za-z0-9+/]+={0,2}( .*)?$/;
+  if (/^SHA256:[A-Za-z0-9+/]{43}$/.test(text) || publicKeyLine.test(text)) return undefined;
   const md5 = /^(MD5:)?([0-9a-f]{2}:){15}[0-9a-f]{2}$/i.test(text);
   return {
     code: 'invalid-host-key',

@@ -4,9 +4,9 @@ import type { DeclarationParseResult } from './parse.ts';
 import { document, nodes, options } from './testing/minimal.ts';
 
 function acceptedWithWarnings(source: string): Extract<DeclarationParseResult, { outcome: 'accepted' }> {
-  const parsing = parseDeclaration(source);
-  if (parsing.outcome === 'refused') throw new Error(JSON.stringify(parsing.problems));
-  return parsing;
+  const result = parseDeclaration(source);
+  if (result.outcome === 'refused') throw new Error(JSON.stringify(result.problems));
+  return result;
 }
 
 const oldKubelet = [
@@ -60,9 +60,9 @@ describe('syntax from older releases of CKE', () => {
     ['source: /var/lib/etcd-cke, destination: /var/lib/etcd, selinux_label: Z, read_only: true', 'refused'],
     ['source: /var/lib/etcd-cke, destination: /var/lib/etcd', 'refused'],
   ])('a bind that gives etcd’s own directory an SELinux label, {%s}: %s', (bind, outcome) => {
-    const parsing = parseDeclaration(document(options('etcd', `extra_binds: [{${bind}}]`)));
-    expect(parsing.outcome).toBe(outcome);
-    if (parsing.outcome === 'accepted') expect(parsing.declaration.options.etcd.extra_binds).toEqual([]);
+    const result = parseDeclaration(document(options('etcd', `extra_binds: [{${bind}}]`)));
+    expect(result.outcome).toBe(outcome);
+    if (result.outcome === 'accepted') expect(result.declaration.options.etcd.extra_binds).toEqual([]);
   });
 
   test('constraint names with hyphens, as ckecli writes them, are accepted with a warning', () => {

@@ -13,13 +13,13 @@ const moved: [older: string, replacement: string, convert: (value: unknown) => u
 export function convertKubelet(options: Mapping, report: ReportOldSyntax): void {
   const { kubelet } = options;
   if (!isMapping(kubelet)) return;
-  for (const [older, replacement, convert] of moved) {
-    if (!(older in kubelet)) continue;
+  for (const [oldName, replacement, convert] of moved) {
+    if (!(oldName in kubelet)) continue;
     const config = configOf(kubelet);
     if (replacement in config) continue;
-    report(['options', 'kubelet', older], kubelet[older], `options.kubelet.config.${replacement}`);
-    config[replacement] = convert(kubelet[older]);
-    delete kubelet[older];
+    report(['options', 'kubelet', oldName], kubelet[oldName], `options.kubelet.config.${replacement}`);
+    config[replacement] = convert(kubelet[oldName]);
+    delete kubelet[oldName];
   }
   convertRuntime(kubelet, report);
 }
@@ -37,7 +37,7 @@ function convertRuntime(kubelet: Mapping, report: ReportOldSyntax): void {
 function configOf(kubelet: Mapping): Mapping {
   const { config } = kubelet;
   if (isMapping(config)) return config;
-  const fresh: Mapping = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration' };
-  kubelet['config'] = fresh;
-  return fresh;
+  const emptyConfig: Mapping = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration' };
+  kubelet['config'] = emptyConfig;
+  return emptyConfig;
 }

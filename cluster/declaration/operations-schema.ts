@@ -99,12 +99,12 @@ export const caRotationSchema = strict({
 
 /** A truncated CA would make the KMS plugin crash on every control plane, with a cryptic message. */
 function certificatesFinding(text: string): Finding | undefined {
-  const begun = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
+  const beginLines = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
   const certificates = text.match(/-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----/g) ?? [];
   const code = 'invalid-text';
   if (!/^\s*-----BEGIN CERTIFICATE-----/.test(text))
     return { code, want: 'certificates in PEM', hint: 'the content of the file, not its path' };
-  return certificates.length === begun.length
+  return certificates.length === beginLines.length
     ? undefined
     : {
         code,

@@ -83,7 +83,7 @@ describe('input that is accepted without a warning', () => {
 });
 
 describe('the problem report for an invalid document', () => {
-  const planted = 'hvs.CAESIJlU9JMYEhOPYv4igdhm9PnZDrab';
+  const secret = 'hvs.CAESIJlU9JMYEhOPYv4igdhm9PnZDrab';
 
   test('names all problems at once, in the order of the file, with their lines', () => {
     const problems = refused(
@@ -100,16 +100,16 @@ describe('the problem report for an invalid document', () => {
   });
 
   test.each([
-    ['as a value', document({ x: `kubernetes_version: ${planted}` })],
-    ['as a key', document({ x: `${planted}: 1` })],
-    ['in a list', document(options('kubelet', `extra_args: ['--x=${planted}']`))],
-    ['in a field named like a secret', document({ x: `vault_token: ${planted}` })],
-    ['as an environment variable', document(options('kubelet', `extra_env: {MY_TOKEN: ${planted}}`))],
-    ['in broken YAML', `name: [${planted}\n`],
-    ['as alias', `name: *${planted}\n`],
-    ['in a tag', `name: !${planted} x\n`],
+    ['as a value', document({ x: `kubernetes_version: ${secret}` })],
+    ['as a key', document({ x: `${secret}: 1` })],
+    ['in a list', document(options('kubelet', `extra_args: ['--x=${secret}']`))],
+    ['in a field named like a secret', document({ x: `vault_token: ${secret}` })],
+    ['as an environment variable', document(options('kubelet', `extra_env: {MY_TOKEN: ${secret}}`))],
+    ['in broken YAML', `name: [${secret}\n`],
+    ['as alias', `name: *${secret}\n`],
+    ['in a tag', `name: !${secret} x\n`],
   ])('never echoes a secret that appears %s', (_, source) => {
-    expect(JSON.stringify(refused(source))).not.toContain(planted.slice(4, 20));
+    expect(JSON.stringify(refused(source))).not.toContain(secret.slice(4, 20));
   });
 
   test('stops after a hundred problems and says how many there are', () => {

@@ -58,10 +58,10 @@ export const skipChecksOption: z.core.ParseContextInternal<z.core.$ZodIssue> = {
  * the declaration satisfies newer rules.
  */
 export function parseAcceptedDeclaration({ text, defaults, ...versions }: AcceptedText): AcceptedParseResult {
-  const reading = readYaml(text);
-  if (reading.outcome === 'refused') return reading;
+  const yaml = readYaml(text);
+  if (yaml.outcome === 'refused') return yaml;
   const inForce = { kubernetesVersion: legacyKubernetesVersion, ...versions };
-  const root = withDefaults(withVersions(convertOldSyntax(reading.value).root, inForce), defaults);
+  const root = withDefaults(withVersions(convertOldSyntax(yaml.value).root, inForce), defaults);
   const parsed = declarationSchema.safeParse(root, skipChecksOption);
   if (!parsed.success)
     return { outcome: 'refused', problems: truncateProblems(schemaProblems(parsed.error.issues, root)) };
@@ -77,40 +77,40 @@ export function parseDeclaration(
   source: string | Uint8Array,
   inForce: VersionsAndDefaults = { kubernetesVersion: defaultKubernetesVersion, defaults: newestDefaultsGeneration },
 ): DeclarationParseResult {
-  const reading = readYaml(source);
-  const other =
-    reading.outcome === 'refused'
-      ? notADeclarationText(source, reading.problems)
-      : notADeclarationMapping(reading.value);
-  if (other !== undefined) return { outcome: 'refused', problems: [other], warnings: [] };
-  if (reading.outcome === 'refused')
-    return { outcome: 'refused', problems: truncateProblems(reading.problems), warnings: [] };
-  const { lineOf, text, value } = reading;
+  const yaml = readYaml(source);
+  const wrongFileProblem =
+    yaml.outcome === 'refused' ? notADeclarationText(source, yaml.problems) : notADeclarationMapping(yaml.value);
+  if (wrongFileProblem !== undefined) return { outcome: 'refused', problems: [wrongFileProblem], warnings: [] };
+  if (yaml.outcome === 'refused')
+    return { outcome: 'refused', problems: truncateProblems(yaml.problems), warnings: [] };
+  const { lineOf, text, value } = yaml;
   const rke = rkeProblem(value);
   if (rke !== undefined) return { outcome: 'refused', problems: [rke], warnings: [] };
-  const { root: written, warnings: older } = convertOldSyntax(value);
-  const root = withDefaults(withVersions(written, inForce), inForce.defaults);
+  const { root: withoutDefaults, warnings: oldSyntaxWarnings } = convertOldSyntax(value);
+  const root = withDefaults(withVersions(withoutDefaults, inForce), inForce.defaults);
   const parsed = declarationSchema.safeParse(root);
   const secrets = inFileOrder(secretsInValues(value), lineOf);
   const secretLines = secrets.map(({ line }) => line);
-  const others = [
+  const validationProblems = [
     ...schemaProblems(parsed.error?.issues ?? [], root),
-    ...versionProblems(written),
+    ...versionProblems(withoutDefaults),
     ...crossFieldProblems(root),
   ];
   const problems = [
     ...secrets,
     ...secretsInComments(text, secretLines),
-    ...inFileOrder(deduplicateProblems(others, secrets), lineOf),
+    ...inFileOrder(deduplicateProblems(validationProblems, secrets), lineOf),
   ];
-  const warnings = [...older, ...reading.warnings()];
+  const warnings = [...oldSyntaxWarnings, ...yaml.warnings()];
   if (problems.length > 0 || !parsed.success)
     return {
       outcome: 'refused',
       problems: truncateProblems(sortByLine([...suspectCharacters(text, problems), ...problems])),
       warnings: inFileOrder(warnings, lineOf),
     };
-  return acceptIfWithinSizeLimit(normalise(parsed.data), (more) => inFileOrder([...warnings, ...more], lineOf));
+  return acceptIfWithinSizeLimit(normalise(parsed.data), (laterWarnings) =>
+    inFileOrder([...warnings, ...laterWarnings], lineOf),
+  );
 }
 
 /**
@@ -118,8 +118,8 @@ export function parseDeclaration(
  * invalid.
  */
 export function peekNameAndVersion(source: string | Uint8Array): { cluster?: string; version: 'named' | 'not named' } {
-  const reading = readYaml(source);
-  const { name, kubernetes_version: version } = reading.outcome === 'read' ? reading.value : {};
+  const yaml = readYaml(source);
+  const { name, kubernetes_version: version } = yaml.outcome === 'read' ? yaml.value : {};
   return {
     ...(typeof name === 'string' && isDnsLabel(name) && { cluster: name }),
     version: (version ?? '') === '' ? 'not named' : 'named',

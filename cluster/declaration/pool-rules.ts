@@ -8,8 +8,8 @@ import { closestName } from './suggestion.ts';
 export function poolProblems({ nodes, poolNames }: Pick<DeclarationParts, 'nodes' | 'poolNames'>): Problem[] {
   return nodes.flatMap(({ index, pool }) => {
     if (pool === undefined || poolNames.includes(pool)) return [];
-    const near = closestName(pool, poolNames);
-    const hint = near === undefined ? 'declare it in pools, or remove this field' : `did you mean ${near}?`;
+    const suggestion = closestName(pool, poolNames);
+    const hint = suggestion === undefined ? 'declare it in pools, or remove this field' : `did you mean ${suggestion}?`;
     const want = poolNames.length === 0 ? 'a pool that is declared' : `one of ${poolNames.slice(0, 12).join(', ')}`;
     return [problemAt(['nodes', index, 'pool'], pool, { code: 'unknown-pool', want, hint })];
   });

@@ -3,7 +3,7 @@ import { optionsOf } from './pools.ts';
 import { parseDeclaration } from './parse.ts';
 import { accepted, document, nodes } from './testing/minimal.ts';
 
-const ours = nodes(
+const testNodes = nodes(
   'address: 10.0.0.11, hostname: cp-1, user: cke, control_plane: true',
   'address: 10.0.0.21, hostname: gpu-1, user: cke, pool: gpu, labels: {tier: front}, taints: [{key: a, value: own, effect: NoSchedule}]',
 );
@@ -11,22 +11,22 @@ const kubeletConfig = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletC
 const proxyConfig = 'apiVersion: kubeproxy.config.k8s.io/v1alpha1, kind: KubeProxyConfiguration';
 
 /** A declaration with the cluster-wide `options` and one pool, which contains gpu-1 and has the extra fields in `pool`. */
-function pooled(options: string, pool: string) {
-  return accepted(document({ ...ours, options: `options: {${options}}`, pools: `pools: [{name: gpu${pool}}]` }));
+function declarationWithPool(options: string, pool: string) {
+  return accepted(document({ ...testNodes, options: `options: {${options}}`, pools: `pools: [{name: gpu${pool}}]` }));
 }
 
-function onNodes(options: string, pool: string) {
-  const declaration = pooled(options, pool);
+function nodeOptions(options: string, pool: string) {
+  const declaration = declarationWithPool(options, pool);
   const [plain, member] = declaration.nodes.map((node) => optionsOf(declaration, node));
   if (plain === undefined || member === undefined) throw new Error('the test needs two declared nodes');
   return { declaration, plain, member };
 }
 
 describe.each(['kubelet', 'kube-proxy'] as const)('a pool’s %s settings override the cluster’s', (name) => {
-  const both = (options: string, pool: string) => onNodes(`${name}: {${options}}`, `, ${name}: {${pool}}`);
+  const optionsWith = (options: string, pool: string) => nodeOptions(`${name}: {${options}}`, `, ${name}: {${pool}}`);
 
   test('extra_args: a flag replaces the cluster’s flag of the same name, however it is written', () => {
-    const { plain, member } = both(
+    const { plain, member } = optionsWith(
       'extra_args: [--v=1, --feature-gates=A=true]',
       'extra_args: [--feature_gates=B=true]',
     );
@@ -35,12 +35,12 @@ describe.each(['kubelet', 'kube-proxy'] as const)('a pool’s %s settings overri
   });
 
   test('extra_env: variables are merged by name', () => {
-    const { member } = both('extra_env: {A: a, B: b}', 'extra_env: {B: of the pool, C: c}');
+    const { member } = optionsWith('extra_env: {A: a, B: b}', 'extra_env: {B: of the pool, C: c}');
     expect(member[name].extra_env).toEqual({ A: 'a', B: 'of the pool', C: 'c' });
   });
 
   test('extra_binds: binds are merged by destination', () => {
-    const { member } = both(
+    const { member } = optionsWith(
       'extra_binds: [{source: /a, destination: /opt/a}, {source: /b, destination: /opt/b}]',
       'extra_binds: [{source: /c, destination: /opt/b, read_only: true}]',
     );
@@ -51,10 +51,10 @@ describe.each(['kubelet', 'kube-proxy'] as const)('a pool’s %s settings overri
   });
 
   test('config: mappings merge, lists are replaced', () => {
-    const kind = name === 'kubelet' ? kubeletConfig : proxyConfig;
-    const { plain, member } = both(
-      `config: {${kind}, deep: {a: 1, b: {c: 2}}, list: [1, 2]}`,
-      `config: {${kind}, deep: {b: {d: 3}}, list: [3]}`,
+    const typeMeta = name === 'kubelet' ? kubeletConfig : proxyConfig;
+    const { plain, member } = optionsWith(
+      `config: {${typeMeta}, deep: {a: 1, b: {c: 2}}, list: [1, 2]}`,
+      `config: {${typeMeta}, deep: {b: {d: 3}}, list: [3]}`,
     );
     expect(member[name].config).toMatchObject({ deep: { a: 1, b: { c: 2, d: 3 } }, list: [3] });
     expect(plain[name].config).toMatchObject({ deep: { a: 1, b: { c: 2 } }, list: [1, 2] });
@@ -62,17 +62,17 @@ describe.each(['kubelet', 'kube-proxy'] as const)('a pool’s %s settings overri
 
   test('config: if only the pool or only the cluster has a config, that config is used', () => {
     const config = `config: {${name === 'kubelet' ? kubeletConfig : proxyConfig}, field: 1}`;
-    expect(both('', config).member[name].config).toMatchObject({ field: 1 });
-    expect(both(config, '').member[name].config).toMatchObject({ field: 1 });
+    expect(optionsWith('', config).member[name].config).toMatchObject({ field: 1 });
+    expect(optionsWith(config, '').member[name].config).toMatchObject({ field: 1 });
   });
 });
 
 describe('the remaining settings', () => {
-  const below =
+  const clusterOptions =
     'kubelet: {boot_taints: [{key: a, effect: NoExecute}], cri_endpoint: /run/a.sock, in_place_update: false}';
 
   test('the cluster’s kubelet settings apply if the pool does not set them', () => {
-    expect(onNodes(below, ', kubelet: {extra_args: [--v=4]}').member.kubelet).toMatchObject({
+    expect(nodeOptions(clusterOptions, ', kubelet: {extra_args: [--v=4]}').member.kubelet).toMatchObject({
       boot_taints: [{ key: 'a', value: '', effect: 'NoExecute' }],
       cri_endpoint: '/run/a.sock',
       in_place_update: false,
@@ -81,7 +81,7 @@ describe('the remaining settings', () => {
 
   test('the pool’s kubelet settings apply if the pool sets them', () => {
     const pool = 'boot_taints: [{key: b, effect: NoSchedule}], cri_endpoint: /run/b.sock, in_place_update: true';
-    const { plain, member } = onNodes(below, `, kubelet: {${pool}}`);
+    const { plain, member } = nodeOptions(clusterOptions, `, kubelet: {${pool}}`);
     expect(member.kubelet).toMatchObject({
       boot_taints: [{ key: 'b', value: '', effect: 'NoSchedule' }],
       cri_endpoint: '/run/b.sock',
@@ -91,7 +91,7 @@ describe('the remaining settings', () => {
   });
 
   test('disabling kube-proxy for the cluster also disables it in a pool', () => {
-    expect(onNodes('kube-proxy: {disable: true}', '').member['kube-proxy'].disable).toBe(true);
+    expect(nodeOptions('kube-proxy: {disable: true}', '').member['kube-proxy'].disable).toBe(true);
   });
 });
 
@@ -100,20 +100,20 @@ describe('labels and taints of a pool', () => {
     ', labels: {tier: back, gpu: a100}, taints: [{key: a, value: pool, effect: NoSchedule}, {key: a, effect: NoExecute}]';
 
   test('are added to the pool’s nodes, and a node’s own labels and taints take precedence', () => {
-    const [plain, member] = pooled('', pool).nodes;
-    expect(member).toMatchObject({
+    const [outsidePool, inPool] = declarationWithPool('', pool).nodes;
+    expect(inPool).toMatchObject({
       labels: { tier: 'front', gpu: 'a100' },
       taints: [
         { key: 'a', value: '', effect: 'NoExecute' },
         { key: 'a', value: 'own', effect: 'NoSchedule' },
       ],
     });
-    expect(plain).toMatchObject({ labels: {}, taints: [] });
+    expect(outsidePool).toMatchObject({ labels: {}, taints: [] });
   });
 });
 
-const warned = (pools: string) =>
-  parseDeclaration(document({ ...ours, pools: `pools: [${pools}]` })).warnings.map(
+const warningsOf = (pools: string) =>
+  parseDeclaration(document({ ...testNodes, pools: `pools: [${pools}]` })).warnings.map(
     ({ code, path }) => `${code} ${path}`,
   );
 
@@ -131,6 +131,6 @@ describe('warnings', () => {
       ['managed-field /pools/0/labels/cke.cybozu.com~1master'],
     ],
   ])('%s', (_, pools, expected) => {
-    expect(warned(pools)).toEqual(expected);
+    expect(warningsOf(pools)).toEqual(expected);
   });
 });

@@ -34,28 +34,28 @@ export function optionsOf(declaration: WithPools, node: Pick<NodeDeclaration, 'p
 type Configured = ServiceParams & { config?: ConfigDocument };
 
 function mergeOptions<Settings extends Configured>(
-  below: Settings,
-  above: Configured & Partial<NoInfer<Settings>>,
+  base: Settings,
+  overrides: Configured & Partial<NoInfer<Settings>>,
 ): Settings {
-  return { ...below, ...above, ...mergeParams(below, above), ...mergeConfig(below.config, above.config) };
+  return { ...base, ...overrides, ...mergeParams(base, overrides), ...mergeConfig(base.config, overrides.config) };
 }
 
-function mergeParams(below: ServiceParams, above: ServiceParams): ServiceParams {
-  const flags = new Set(above.extra_args.map(flagName));
-  const destinations = new Set(above.extra_binds.map(({ destination }) => destination));
+function mergeParams(base: ServiceParams, overrides: ServiceParams): ServiceParams {
+  const flags = new Set(overrides.extra_args.map(flagName));
+  const destinations = new Set(overrides.extra_binds.map(({ destination }) => destination));
   return {
-    extra_args: [...below.extra_args.filter((entry) => !flags.has(flagName(entry))), ...above.extra_args],
+    extra_args: [...base.extra_args.filter((entry) => !flags.has(flagName(entry))), ...overrides.extra_args],
     extra_binds: [
-      ...below.extra_binds.filter(({ destination }) => !destinations.has(destination)),
-      ...above.extra_binds,
+      ...base.extra_binds.filter(({ destination }) => !destinations.has(destination)),
+      ...overrides.extra_binds,
     ],
-    extra_env: { ...below.extra_env, ...above.extra_env },
+    extra_env: { ...base.extra_env, ...overrides.extra_env },
   };
 }
 
-function mergeConfig(below?: ConfigDocument, above?: ConfigDocument): { config?: ConfigDocument } {
-  if (below === undefined || above === undefined) return {};
-  return { config: { ...overlay(below, above), apiVersion: above.apiVersion, kind: above.kind } };
+function mergeConfig(base?: ConfigDocument, overrides?: ConfigDocument): { config?: ConfigDocument } {
+  if (base === undefined || overrides === undefined) return {};
+  return { config: { ...overlay(base, overrides), apiVersion: overrides.apiVersion, kind: overrides.kind } };
 }
 
 const flagName = (entry: string): string => flagOf(entry)?.name ?? entry;
@@ -66,6 +66,9 @@ export function attributesWithPool(
   pool: Pick<Pool, 'labels' | 'taints'> | undefined,
 ): Pick<NodeDeclaration, 'labels' | 'taints'> {
   if (pool === undefined) return { labels, taints };
-  const isOwn = (one: Taint) => taints.some(({ key, effect }) => key === one.key && effect === one.effect);
-  return { labels: { ...pool.labels, ...labels }, taints: [...pool.taints.filter((one) => !isOwn(one)), ...taints] };
+  const isSetOnNode = (one: Taint) => taints.some(({ key, effect }) => key === one.key && effect === one.effect);
+  return {
+    labels: { ...pool.labels, ...labels },
+    taints: [...pool.taints.filter((one) => !isSetOnNode(one)), ...taints],
+  };
 }

@@ -7,11 +7,11 @@ const MAX_LINE_LOOKUPS = 1000;
 
 /** Adds line numbers to problems, and sorts the problems by line. */
 export function inFileOrder(problems: Problem[], lineOf: (steps: PathStep[]) => number | undefined): Problem[] {
-  const placed = problems.slice(0, MAX_LINE_LOOKUPS).map((problem) => {
+  const withLines = problems.slice(0, MAX_LINE_LOOKUPS).map((problem) => {
     const line = problem.line ?? lineOf(stepsOf(problem.path));
     return line === undefined ? problem : { ...problem, line };
   });
-  return [...sortByLine(placed), ...problems.slice(MAX_LINE_LOOKUPS)];
+  return [...sortByLine(withLines), ...problems.slice(MAX_LINE_LOOKUPS)];
 }
 
 /** Sorts problems by line number; problems without a line come first. */
@@ -22,8 +22,8 @@ export function sortByLine(problems: Problem[]): Problem[] {
 /** Keeps the first 100 problems. If there are more, a last entry reports how many were left out. */
 export function truncateProblems(problems: Problem[]): Problem[] {
   if (problems.length <= MAX_PROBLEMS) return problems;
-  const rest = problems.length - MAX_PROBLEMS;
-  const got = `${rest} more ${rest === 1 ? 'problem' : 'problems'}`;
+  const omitted = problems.length - MAX_PROBLEMS;
+  const got = `${omitted} more ${omitted === 1 ? 'problem' : 'problems'}`;
   const finding = { code: 'more-problems', got, want: 'none', hint: 'fix the problems above first' };
   return [...problems.slice(0, MAX_PROBLEMS), problemAt([], undefined, finding)];
 }

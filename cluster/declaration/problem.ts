@@ -52,11 +52,11 @@ export function redactedValueText(value: unknown, steps: readonly PathStep[] = [
   return printable(JSON.stringify(value), LONGEST);
 }
 
-/** Escapes every character that is not printable ASCII, and truncates the text to `longest` characters. */
-export function printable(text: string, longest: number): string {
+/** Escapes every character that is not printable ASCII, and truncates the text to `maxLength` characters. */
+export function printable(text: string, maxLength: number): string {
   const escaped = text.replace(/[^\x20-\x7e]/gu, (character) => {
     const code = character.codePointAt(0) ?? 0;
     return `\\u{${code.toString(16)}}`;
   });
-  return escaped.length > longest ? `${escaped.slice(0, longest - 1)}…` : escaped;
+  return escaped.length > maxLength ? `${escaped.slice(0, maxLength - 1)}…` : escaped;
 }

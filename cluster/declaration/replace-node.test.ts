@@ -43,7 +43,7 @@ describe('one machine replaces another', () => {
       { old: 'cp-1', address: '10.0.0.2' },
       /10\.0\.0\.2 is in the declaration already/,
     ],
-  ])('%s is refused', (_question, change, says) => {
-    expect(() => replaceNodeText({ text, ...change })).toThrow(says);
+  ])('%s is refused', (_question, change, pattern) => {
+    expect(() => replaceNodeText({ text, ...change })).toThrow(pattern);
   });
 });

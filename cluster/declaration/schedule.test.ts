@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { accepted, document, refused } from './testing/minimal.ts';
 
-const scheduled = (schedule: string) =>
+const documentWithSchedule = (schedule: string) =>
   document({ backup: `etcd_backup: {schedule: "${schedule}", directory: /var/lib/snapshots}` });
 
 describe('the schedule of backups', () => {
@@ -22,7 +22,7 @@ describe('the schedule of backups', () => {
     ['0 2 * * ', /^day of week/],
     ['0 2 * *', /^five cron fields/],
   ])('%s is refused, because Temporal would refuse it', (schedule, want) => {
-    expect(refused(scheduled(schedule))).toMatchObject([
+    expect(refused(documentWithSchedule(schedule))).toMatchObject([
       { code: 'invalid-schedule', path: '/etcd_backup/schedule', want: expect.stringMatching(want) as unknown },
     ]);
   });
@@ -34,6 +34,6 @@ describe('the schedule of backups', () => {
     '* * * * 5-7',
     '0 2 30 2 *',
   ])('%s is accepted', (schedule) => {
-    expect(accepted(scheduled(schedule)).etcd_backup?.schedule).toBe(schedule);
+    expect(accepted(documentWithSchedule(schedule)).etcd_backup?.schedule).toBe(schedule);
   });
 });

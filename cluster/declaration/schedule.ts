@@ -23,10 +23,13 @@ const scheduleFields: readonly ScheduleField[] = [
 
 /** Refuses any schedule that Temporal would refuse, because with such a schedule the cluster would get no backups. */
 export function scheduleFinding(text: string): Finding | undefined {
-  const written = text.split(' ');
-  if (written.length !== scheduleFields.length) return invalidSchedule('five cron fields, such as 30 2 * * *');
-  const wrong = scheduleFields.find((field, index) => !isFieldText(written[index] ?? '', field));
-  return wrong && invalidSchedule(`${wrong.what} from ${wrong.least} to ${wrong.most}, such as 30 2 * * *`);
+  const fieldTexts = text.split(' ');
+  if (fieldTexts.length !== scheduleFields.length) return invalidSchedule('five cron fields, such as 30 2 * * *');
+  const invalidField = scheduleFields.find((field, index) => !isFieldText(fieldTexts[index] ?? '', field));
+  return (
+    invalidField &&
+    invalidSchedule(`${invalidField.what} from ${invalidField.least} to ${invalidField.most}, such as 30 2 * * *`)
+  );
 }
 
 const invalidSchedule = (want: string): Finding => ({

@@ -122,11 +122,11 @@ function choiceFinding(choices: string[], steps: readonly PathStep[], value: unk
       want,
       hint: 'unsupported schema version: use a supported apiVersion, or a newer release of this program',
     };
-  const near = typeof value === 'string' ? closestName(value, choices) : undefined;
+  const suggestion = typeof value === 'string' ? closestName(value, choices) : undefined;
   return {
     code: 'invalid-choice',
     want,
-    hint: near === undefined ? 'no other value is allowed' : `did you mean ${near}?`,
+    hint: suggestion === undefined ? 'no other value is allowed' : `did you mean ${suggestion}?`,
   };
 }
 
@@ -170,13 +170,13 @@ const misnamed: Readonly<Record<string, string>> = {
 function unknownField(steps: PathStep[], known: string[], root: unknown): Problem {
   const name = String(steps.at(-1));
   if (isSecretName(name)) return problemAt(steps, valueAt(root, steps), secretLiteral);
-  const near = ownEntry(misnamed, name) ?? closestName(name, known);
+  const suggestion = ownEntry(misnamed, name) ?? closestName(name, known);
   return problemAt(steps, valueAt(root, steps), {
     code: 'unknown-field',
-    want: near ?? listed(known),
+    want: suggestion ?? listed(known),
     hint:
       absentFieldHints.get(name) ??
-      (near === undefined ? 'unknown field: remove it' : `unknown field: did you mean ${near}?`),
+      (suggestion === undefined ? 'unknown field: remove it' : `unknown field: did you mean ${suggestion}?`),
   });
 }
 

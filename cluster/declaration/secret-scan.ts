@@ -16,14 +16,14 @@ export function secretsInValues(value: unknown, steps: PathStep[] = []): Problem
 }
 
 /**
- * Reports each secret in a YAML comment. `found` lists the lines whose values were already reported as secrets. To avoid reporting a
+ * Reports each secret in a YAML comment. `reportedLines` lists the lines whose values were already reported as secrets. To avoid reporting a
  * secret twice, comments on such a line or on the next line are skipped.
  */
-export function secretsInComments(text: string, found: readonly (number | undefined)[]): Problem[] {
+export function secretsInComments(text: string, reportedLines: readonly (number | undefined)[]): Problem[] {
   return text.split('\n').flatMap((content, index) => {
     const comment = /(?:^|\s)#(.*)$/.exec(content)?.[1];
     const line = index + 1;
-    if (comment === undefined || found.includes(line) || found.includes(line - 1)) return [];
+    if (comment === undefined || reportedLines.includes(line) || reportedLines.includes(line - 1)) return [];
     const kind = secretIn(comment.trim());
     return kind === undefined
       ? []

@@ -45,11 +45,13 @@ export function isSecretName(name: string): boolean {
  * The kind of secret that a text contains; undefined if it contains none. A secret is recognised by a known pattern or by its randomness.
  */
 export function secretIn(text: string, steps: readonly PathStep[] = []): string | undefined {
-  const form = forms.find(({ pattern }) => pattern.test(text));
-  if (form !== undefined) return form.name;
+  const known = forms.find(({ pattern }) => pattern.test(text));
+  if (known !== undefined) return known.name;
   if (steps.some((step) => typeof step === 'string' && publicNames.has(step))) return undefined;
-  const rest = text.replaceAll(certificates, '');
-  const words = rest.split(/[\s"'`=:,;(){}[\]]+/).flatMap((word) => (path.test(word) ? word.split('/') : word));
+  const withoutCertificates = text.replaceAll(certificates, '');
+  const words = withoutCertificates
+    .split(/[\s"'`=:,;(){}[\]]+/)
+    .flatMap((word) => (path.test(word) ? word.split('/') : word));
   return words.some(looksRandom) ? 'a long random text' : undefined;
 }
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { accepted, document, refused } from './testing/minimal.ts';
 
-const named = (names: string) => document({ certificates: `certificates: {sans: [${names}]}` });
+const documentWithSans = (names: string) => document({ certificates: `certificates: {sans: [${names}]}` });
 
 test('names and addresses of a load balancer are accepted unchanged', () => {
-  const { certificates } = accepted(named('k8s.example.com, k8s, 10.0.0.10, "fd00::10"'));
+  const { certificates } = accepted(documentWithSans('k8s.example.com, k8s, 10.0.0.10, "fd00::10"'));
   expect(certificates.sans).toEqual(['k8s.example.com', 'k8s', '10.0.0.10', 'fd00::10']);
   expect(accepted(document()).certificates).not.toHaveProperty('sans');
 });
@@ -21,7 +21,7 @@ test.each([
   ['an address in non-canonical form', '"FD00::10"', 'address-not-canonical', /canonical/],
   ['a multicast address', '224.0.0.1', 'address-class', /multicast/],
   ['the same name twice', 'k8s, k8s', 'duplicate', /entry 0/],
-])('%s is refused, with a hint on how to fix it', (_, names, code, cure) => {
-  const [problem] = refused(named(names));
-  expect(problem).toMatchObject({ code, hint: expect.stringMatching(cure) as unknown });
+])('%s is refused, with a hint on how to fix it', (_, names, code, hintPattern) => {
+  const [problem] = refused(documentWithSans(names));
+  expect(problem).toMatchObject({ code, hint: expect.stringMatching(hintPattern) as unknown });
 });

@@ -164,8 +164,12 @@ export type FlagRestriction = 'free' | 'managed' | 'forbidden';
 
 /** Whether a user may set a flag of a component to a value. `name` has no leading dashes. */
 export function flagRestriction(component: ServiceName, name: string, value: string): FlagRestriction {
-  const risky = ownEntry(forbidden[component], name);
-  if (risky !== undefined && (risky.length === 0 || risky.includes(normaliseGoBoolean(value)))) return 'forbidden';
+  const forbiddenValues = ownEntry(forbidden[component], name);
+  if (
+    forbiddenValues !== undefined &&
+    (forbiddenValues.length === 0 || forbiddenValues.includes(normaliseGoBoolean(value)))
+  )
+    return 'forbidden';
   return managed[component].includes(name) ? 'managed' : 'free';
 }
 

@@ -47,13 +47,13 @@ function longestZeros(groups: string[]): { start: number; length: number } {
 /** Parses a CIDR and clears its host bits. Returns undefined if the text is not a CIDR. */
 export function parseSubnet(cidr: string): Subnet | undefined {
   const [address = '', length = '', ...rest] = cidr.split('/');
-  const number = addressNumber(address);
-  if (number === undefined || rest.length > 0 || !/^\d{1,3}$/.test(length)) return undefined;
-  const bits = number.family === 4 ? 32 : 128;
+  const parsed = addressNumber(address);
+  if (parsed === undefined || rest.length > 0 || !/^\d{1,3}$/.test(length)) return undefined;
+  const bits = parsed.family === 4 ? 32 : 128;
   const prefix = Number(length);
   if (prefix > bits) return undefined;
   const hostBits = BigInt(bits - prefix);
-  return { family: number.family, base: (number.value >> hostBits) << hostBits, prefix };
+  return { family: parsed.family, base: (parsed.value >> hostBits) << hostBits, prefix };
 }
 
 /** How many addresses a subnet has. */
@@ -63,9 +63,9 @@ export function subnetSize({ family, prefix }: Subnet): bigint {
 
 /** Whether the subnet contains the address; false if their IP versions differ. */
 export function subnetContains(subnet: Subnet, address: string): boolean {
-  const number = addressNumber(address);
-  if (number === undefined || number.family !== subnet.family) return false;
-  return number.value >= subnet.base && number.value < subnet.base + subnetSize(subnet);
+  const parsed = addressNumber(address);
+  if (parsed === undefined || parsed.family !== subnet.family) return false;
+  return parsed.value >= subnet.base && parsed.value < subnet.base + subnetSize(subnet);
 }
 
 /** Whether two subnets share an address. */

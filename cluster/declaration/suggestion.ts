@@ -1,11 +1,11 @@
 /** The known name that is closest to a mistyped name; undefined if none is close enough. */
 export function closestName(mistyped: string, known: readonly string[]): string | undefined {
-  const plain = folded(mistyped);
+  const normalised = folded(mistyped);
   const ranked = known
-    .map((name) => ({ name, distance: editDistance(plain, folded(name)) }))
+    .map((name) => ({ name, distance: editDistance(normalised, folded(name)) }))
     .sort((a, b) => a.distance - b.distance);
   const best = ranked[0];
-  return best !== undefined && best.distance <= Math.max(2, Math.floor(plain.length / 3)) ? best.name : undefined;
+  return best !== undefined && best.distance <= Math.max(2, Math.floor(normalised.length / 3)) ? best.name : undefined;
 }
 
 /** Lower-cases a name and removes its separators, so that `serviceSubnet` and `service-subnet` match `service_subnet`. */

@@ -6,8 +6,8 @@ import type { Problem } from './problem.ts';
 import { minorOf, parseVersion } from './versions.ts';
 
 /** Checks that the declared Kubernetes minor version is supported. A newer minor version is accepted with `untested_version: true`. */
-export function versionProblems({ kubernetes_version: named, untested_version: untested }: Mapping): Problem[] {
-  const version = typeof named === 'string' ? parseVersion(named) : undefined;
+export function versionProblems({ kubernetes_version: declared, untested_version: untested }: Mapping): Problem[] {
+  const version = typeof declared === 'string' ? parseVersion(declared) : undefined;
   if (version === undefined || supportedMinors.includes(minorOf(version))) return [];
   const minor = minorOf(version);
   const newer = isFutureMinor(version);
@@ -16,7 +16,7 @@ export function versionProblems({ kubernetes_version: named, untested_version: u
     ? `this release was not tested with Kubernetes ${minor}; to treat that version like ${newestMinor}, add untested_version: true`
     : `this release does not support Kubernetes ${minor}; cke-client versions lists the supported versions`;
   const want = `an exact version of ${supportedMinors.join(', ')}, such as ${defaultKubernetesVersion}`;
-  return [problemAt(['kubernetes_version'], named, { code: 'unsupported-version', want, hint })];
+  return [problemAt(['kubernetes_version'], declared, { code: 'unsupported-version', want, hint })];
 }
 
 /** Warns if the declared Kubernetes minor version is too new for this release. It is then treated like the newest known minor version. */

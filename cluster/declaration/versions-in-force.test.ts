@@ -8,34 +8,37 @@ import type { VersionsInForce } from './versions-in-force.ts';
 const kubernetesVersion = defaultKubernetesVersion;
 const { etcd } = defaultImages(kubernetesVersion);
 /** The etcd version stored with the cluster, as if an earlier release had paired this Kubernetes version with an older etcd. */
-const older = 'v3.6.16';
+const storedEtcdTag = 'v3.6.16';
 
 /** Returns the etcd image that `reconcile` would deploy, and checks that `plan` compares against the same image. */
-function etcdIn(text: string, versions: VersionsInForce = { kubernetesVersion, etcd: older }): string {
-  const opening = parseAcceptedDeclaration({ text, ...versions });
-  const wish = parseDeclaration(text, versions);
-  if (opening.outcome !== 'opened' || wish.outcome !== 'accepted') return expect.fail('the declaration was refused');
-  expect(wish.declaration.images.etcd).toBe(opening.declaration.images.etcd);
-  return opening.declaration.images.etcd;
+function etcdImageOf(text: string, versions: VersionsInForce = { kubernetesVersion, etcd: storedEtcdTag }): string {
+  const stored = parseAcceptedDeclaration({ text, ...versions });
+  const submitted = parseDeclaration(text, versions);
+  if (stored.outcome !== 'opened' || submitted.outcome !== 'accepted')
+    return expect.fail('the declaration was refused');
+  expect(submitted.declaration.images.etcd).toBe(stored.declaration.images.etcd);
+  return stored.declaration.images.etcd;
 }
 
 describe('after a new release changes the default etcd minor for a cluster’s Kubernetes version, the cluster’s etcd version', () => {
   test('stays the same', () => {
-    expect(etcdIn(document())).toBe(`quay.io/coreos/etcd:${older}`);
-    expect(etcdIn(document({ x: `kubernetes_version: ${kubernetesVersion}` }))).toBe(`quay.io/coreos/etcd:${older}`);
-    expect(etcdIn(document({ x: 'images: {registry_mirror: mirror.example.com}' }))).toBe(
-      `mirror.example.com/coreos/etcd:${older}`,
+    expect(etcdImageOf(document())).toBe(`quay.io/coreos/etcd:${storedEtcdTag}`);
+    expect(etcdImageOf(document({ x: `kubernetes_version: ${kubernetesVersion}` }))).toBe(
+      `quay.io/coreos/etcd:${storedEtcdTag}`,
+    );
+    expect(etcdImageOf(document({ x: 'images: {registry_mirror: mirror.example.com}' }))).toBe(
+      `mirror.example.com/coreos/etcd:${storedEtcdTag}`,
     );
   });
 
   test('changes with an etcd patch release, an image set in the file, or another Kubernetes version', () => {
-    expect(etcdIn(document(), { kubernetesVersion, etcd: 'v3.7.0' })).toBe(etcd);
-    expect(etcdIn(document({ x: 'images: {etcd: "example.com/etcd:v3.7.1"}' }))).toBe('example.com/etcd:v3.7.1');
-    expect(etcdIn(document({ x: 'kubernetes_version: 1.36.8' }))).toBe(defaultImages('1.36.8').etcd);
+    expect(etcdImageOf(document(), { kubernetesVersion, etcd: 'v3.7.0' })).toBe(etcd);
+    expect(etcdImageOf(document({ x: 'images: {etcd: "example.com/etcd:v3.7.1"}' }))).toBe('example.com/etcd:v3.7.1');
+    expect(etcdImageOf(document({ x: 'kubernetes_version: 1.36.8' }))).toBe(defaultImages('1.36.8').etcd);
   });
 
   test('is the current default if no etcd version was stored', () => {
-    expect(etcdIn(document(), { kubernetesVersion: legacyKubernetesVersion })).toBe(
+    expect(etcdImageOf(document(), { kubernetesVersion: legacyKubernetesVersion })).toBe(
       defaultImages(legacyKubernetesVersion).etcd,
     );
   });

@@ -24,13 +24,13 @@ export function withVersions(document: Mapping, { kubernetesVersion, etcd }: Ver
     'kubernetes_version' in document ? document : { ...document, kubernetes_version: kubernetesVersion };
   if (etcd === undefined || versioned['kubernetes_version'] !== kubernetesVersion) return versioned;
   const images = versioned['images'] ?? {};
-  const present = defaultImages(kubernetesVersion).etcd;
-  const inForce = present.replace(/:[^:]+$/u, `:${etcd}`);
-  if (!isMapping(images) || 'etcd' in images || isSameMinor(present, inForce)) return versioned;
+  const defaultImage = defaultImages(kubernetesVersion).etcd;
+  const storedImage = defaultImage.replace(/:[^:]+$/u, `:${etcd}`);
+  if (!isMapping(images) || 'etcd' in images || isSameMinor(defaultImage, storedImage)) return versioned;
   const { registry_mirror: mirror } = images;
   return {
     ...versioned,
-    images: { ...images, etcd: typeof mirror === 'string' ? mirrored(inForce, mirror) : inForce },
+    images: { ...images, etcd: typeof mirror === 'string' ? mirrored(storedImage, mirror) : storedImage },
   };
 }
 

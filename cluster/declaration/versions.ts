@@ -24,12 +24,12 @@ export function minorsUpTo<Row>(
   table: Readonly<Record<string, Row>>,
   version: Version | undefined,
 ): [minor: string, row: Row][] {
-  const isPast = (minor: string) => {
+  const isUpToVersion = (minor: string) => {
     const first = parseVersion(`${minor}.0`);
     return version !== undefined && first !== undefined && compareVersions(first, version) <= 0;
   };
   return Object.entries(table)
-    .filter(([minor]) => isPast(minor))
+    .filter(([minor]) => isUpToVersion(minor))
     .toReversed();
 }
 

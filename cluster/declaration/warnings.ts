@@ -90,14 +90,14 @@ function allocationWarnings({ options, nodes }: Declaration): Problem[] {
     if (flag?.name !== 'cluster-cidr') return [];
     const steps: PathStep[] = ['options', 'kube-controller-manager', 'extra_args', index];
     const subnet = parseSubnet(flag.value);
-    const hit = nodes.find(({ address }) => subnet !== undefined && subnetContains(subnet, address));
+    const nodeInSubnet = nodes.find(({ address }) => subnet !== undefined && subnetContains(subnet, address));
     const olderForm = problemAt(steps, entry, {
       code: 'older-form',
       want: `pod_subnet: ${flag.value}`,
       hint: 'use pod_subnet instead: it has the same effect, and its value is validated',
     });
-    if (hit === undefined) return [olderForm];
-    const hint = `this subnet contains the address of ${hit.name}, so a pod could get the same address as a node`;
+    if (nodeInSubnet === undefined) return [olderForm];
+    const hint = `this subnet contains the address of ${nodeInSubnet.name}, so a pod could get the same address as a node`;
     return [
       olderForm,
       problemAt(steps, entry, { code: 'address-in-subnet', want: 'a subnet without nodes in it', hint }),
@@ -108,19 +108,19 @@ function allocationWarnings({ options, nodes }: Declaration): Problem[] {
 const MASTER = 'cke.cybozu.com/master';
 
 function masterAttributes({ nodes, pools }: Declaration): Problem[] {
-  const places = [
+  const poolsAndNodes = [
     ...pools.map((pool, index) => ({ steps: ['pools', index], ...pool })),
     ...nodes.flatMap((node, index) =>
       hasMasterLabelOrTaint(poolOf({ pools }, node)) ? [] : [{ steps: ['nodes', index], ...node }],
     ),
   ];
-  return places.flatMap(({ steps, labels, taints }) => {
+  return poolsAndNodes.flatMap(({ steps, labels, taints }) => {
     const hint = 'this program sets the label and the taint itself, based on control_plane and taint_control_plane';
     const finding = { code: 'managed-field', want: `no ${MASTER} here`, hint };
     return [
       ...(MASTER in labels ? [problemAt([...steps, 'labels', MASTER], labels[MASTER], finding)] : []),
-      ...taints.flatMap(({ key }, taint) =>
-        key === MASTER ? [problemAt([...steps, 'taints', taint, 'key'], key, finding)] : [],
+      ...taints.flatMap(({ key }, taintIndex) =>
+        key === MASTER ? [problemAt([...steps, 'taints', taintIndex, 'key'], key, finding)] : [],
       ),
     ];
   });

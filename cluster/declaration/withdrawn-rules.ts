@@ -19,22 +19,22 @@ type Settings = Partial<Record<KubernetesComponent, { extra_args: string[]; conf
 export function withdrawnProblems({
   fields: { kubernetes_version, options, pools = [] },
 }: DeclarationParts): Problem[] {
-  const past = minorsUpTo<Minor>(minors, parseVersion(kubernetes_version ?? ''));
-  const places: { steps: PathStep[]; settings: Settings }[] = [
+  const minorsUpToDeclared = minorsUpTo<Minor>(minors, parseVersion(kubernetes_version ?? ''));
+  const sections: { steps: PathStep[]; settings: Settings }[] = [
     { steps: ['options'], settings: options ?? {} },
     ...pools.map((settings, index) => ({ steps: ['pools', index], settings })),
   ];
-  return places.flatMap(({ steps, settings }) =>
+  return sections.flatMap(({ steps, settings }) =>
     withFeatureGates.flatMap((component) => {
       const { extra_args: entries = [], config } = settings[component] ?? {};
       return [
         ...entries.flatMap((entry, index) =>
-          entryFindings(past, component, entry).map((finding) =>
+          entryFindings(minorsUpToDeclared, component, entry).map((finding) =>
             problemAt([...steps, component, 'extra_args', index], entry, finding),
           ),
         ),
         ...Object.entries(config?.['featureGates'] ?? {}).flatMap(([gate, value]) => {
-          const finding = gateFinding(past, { gate, on: value === true });
+          const finding = gateFinding(minorsUpToDeclared, { gate, on: value === true });
           return finding ? [problemAt([...steps, component, 'config', 'featureGates', gate], value, finding)] : [];
         }),
       ];
@@ -48,16 +48,20 @@ export function withdrawnProblems({
  */
 type MinorsUpToDeclared = [name: string, minor: Minor][];
 
-function entryFindings(past: MinorsUpToDeclared, component: KubernetesComponent, entry: string): Finding[] {
+function entryFindings(
+  minorsUpToDeclared: MinorsUpToDeclared,
+  component: KubernetesComponent,
+  entry: string,
+): Finding[] {
   const flag = flagOf(entry);
   if (flag === undefined) return [];
   if (flag.name === 'feature-gates')
-    return flag.value.split(',').flatMap((pair) => gateFinding(past, gateOf(pair)) ?? []);
-  if (component === 'kube-api' && admissionFlags.includes(flag.name)) return pluginFindings(past, flag);
+    return flag.value.split(',').flatMap((pair) => gateFinding(minorsUpToDeclared, gateOf(pair)) ?? []);
+  if (component === 'kube-api' && admissionFlags.includes(flag.name)) return pluginFindings(minorsUpToDeclared, flag);
   if (component !== 'kubelet') return [];
-  const by = past.find(([, { withdrawn }]) => withdrawn?.kubeletFlags.includes(flag.name));
-  return by
-    ? [refusal({ code: 'removed-flag', setting: `--${flag.name}`, why: `Kubernetes ${by[0]} has removed it` })]
+  const removedIn = minorsUpToDeclared.find(([, { withdrawn }]) => withdrawn?.kubeletFlags.includes(flag.name));
+  return removedIn
+    ? [refusal({ code: 'removed-flag', setting: `--${flag.name}`, why: `Kubernetes ${removedIn[0]} has removed it` })]
     : [];
 }
 
@@ -95,8 +99,11 @@ function gateOf(pair: string): { gate: string; on: boolean } {
   return { gate: name.trim().replace(/^.*:/, ''), on: /^(true|t|1)$/i.test(value.trim()) };
 }
 
-function gateFinding(past: MinorsUpToDeclared, { gate, on }: { gate: string; on: boolean }): Finding | undefined {
-  for (const [name, { withdrawn: { gates = [], lockedOn = [], lockedOff = [] } = {} }] of past) {
+function gateFinding(
+  minorsUpToDeclared: MinorsUpToDeclared,
+  { gate, on }: { gate: string; on: boolean },
+): Finding | undefined {
+  for (const [name, { withdrawn: { gates = [], lockedOn = [], lockedOff = [] } = {} }] of minorsUpToDeclared) {
     if (gates.includes(gate))
       return refusal({ code: 'removed-feature-gate', setting: gate, why: `Kubernetes ${name} has removed ${gate}` });
     if ((on ? lockedOff : lockedOn).includes(gate))

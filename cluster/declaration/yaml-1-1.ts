@@ -15,8 +15,8 @@ export function booleansOfYaml11(document: Document.Parsed, lines: LineCounter):
   const found = new Map<string, Problem>();
   visit(document, {
     Scalar(_key, node, ancestors) {
-      const read = readByCke(node);
-      if (read === undefined) return;
+      const ckeValue = readByCke(node);
+      if (ckeValue === undefined) return;
       const path = yamlPathOf([...ancestors, node]);
       const word = String(node.value);
       // Report each pair of key and word only once, because hundreds of nodes may have the same label.
@@ -26,8 +26,8 @@ export function booleansOfYaml11(document: Document.Parsed, lines: LineCounter):
         code: 'yaml-1-1',
         path: pointer(path),
         got: `${word} without quotes`,
-        want: `"${read}" or "${word}", in quotes`,
-        hint: `CKE reads this value as "${read}", but this program reads "${word}": write "${read}" to keep the value that CKE used`,
+        want: `"${ckeValue}" or "${word}", in quotes`,
+        hint: `CKE reads this value as "${ckeValue}", but this program reads "${word}": write "${ckeValue}" to keep the value that CKE used`,
         line: lineOf(lines, node),
       });
     },

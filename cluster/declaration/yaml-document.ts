@@ -76,11 +76,11 @@ function plainValue(document: Document.Parsed, { text, lines }: { text: string; 
 /** The line of the key or list entry at a path. If the file does not contain that path, the line of its nearest ancestor is returned. */
 function lineAt(document: Document.Parsed, lines: LineCounter, steps: readonly PathStep[]): number | undefined {
   for (let length = steps.length; length > 0; length--) {
-    const around: unknown = length === 1 ? document.contents : document.getIn(steps.slice(0, length - 1), true);
+    const parent: unknown = length === 1 ? document.contents : document.getIn(steps.slice(0, length - 1), true);
     const step = steps[length - 1];
-    const found = isMap(around)
-      ? around.items.map(({ key }) => key).find((key) => isScalar(key) && String(key.value) === String(step))
-      : isSeq(around) && around.items[Number(step)];
+    const found = isMap(parent)
+      ? parent.items.map(({ key }) => key).find((key) => isScalar(key) && String(key.value) === String(step))
+      : isSeq(parent) && parent.items[Number(step)];
     if (isNode(found) && found.range) return lines.linePos(found.range[0]).line;
   }
   return undefined;
@@ -116,7 +116,7 @@ function firstBadByte(bytes: Uint8Array): number {
 }
 
 function syntaxProblems(document: Document.Parsed, lines: LineCounter, text: string): Problem[] {
-  const written = text.split('\n');
+  const sourceLines = text.split('\n');
   return document.errors.slice(0, 20).map((error) => {
     const { line, col } = lines.linePos(error.pos[0]);
     return {
@@ -124,17 +124,18 @@ function syntaxProblems(document: Document.Parsed, lines: LineCounter, text: str
       path: '',
       got: `${error.code.toLowerCase().replaceAll('_', ' ')} at line ${line}, column ${col}`,
       want: 'a valid YAML 1.2 document',
-      hint: syntaxHint(error.code, written.slice(Math.max(0, line - 2), line + 1)),
+      hint: syntaxHint(error.code, sourceLines.slice(Math.max(0, line - 2), line + 1)),
       line,
     };
   });
 }
 
-/** `around` holds the line of the error and its neighbours. */
-function syntaxHint(code: string, around: readonly string[]): string {
-  if (around.some((line) => line.startsWith('```')))
+/** `nearbyLines` holds the line of the error and its neighbours. */
+function syntaxHint(code: string, nearbyLines: readonly string[]): string {
+  if (nearbyLines.some((line) => line.startsWith('```')))
     return 'remove the lines that begin with ```: they are Markdown, not YAML';
-  if (code === 'TAB_AS_INDENT' || around.some((line) => /^ *\t/.test(line))) return 'indent with spaces, not with tabs';
+  if (code === 'TAB_AS_INDENT' || nearbyLines.some((line) => /^ *\t/.test(line)))
+    return 'indent with spaces, not with tabs';
   if (code === 'BAD_INDENT') return 'indent the entries of one mapping or list by the same number of spaces';
   if (code === 'MISSING_CHAR') return 'close the quote or the bracket, or put a space after the colon';
   return 'check the indentation, colons and quotes in this line and the previous line';

@@ -12,25 +12,25 @@ const forbiddenKeys = new Set(['__proto__', 'constructor', 'prototype']);
 /** Reports ambiguous or malicious constructs in a document's YAML tree. */
 export function structureProblems(document: Document.Parsed, lines: LineCounter): Problem[] {
   const problems: Problem[] = [];
-  let deep = false;
+  let isTooDeep = false;
   visit(document, {
     Node(_key, node, ancestors) {
       const depth = ancestors.filter(isCollection).length;
       if (depth < MAX_DEPTH) return undefined;
-      if (!deep) problems.push({ ...tooDeep, line: lineOf(lines, node) });
-      deep = true;
+      if (!isTooDeep) problems.push({ ...tooDeep, line: lineOf(lines, node) });
+      isTooDeep = true;
       return visit.BREAK;
     },
   });
-  if (deep) return problems;
+  if (isTooDeep) return problems;
   visit(document, {
     Node(key, node, ancestors) {
-      const where = (): Position => ({ path: yamlPathOf([...ancestors, node]), line: lineOf(lines, node) });
-      if ('tag' in node && typeof node.tag === 'string') problems.push(tagged(where()));
-      if (isAlias(node) && node.resolve(document) === undefined) problems.push(unknownAlias(where()));
-      if (isMap(node)) problems.push(...keyProblems(node, { path: () => where().path, lines }));
+      const position = (): Position => ({ path: yamlPathOf([...ancestors, node]), line: lineOf(lines, node) });
+      if ('tag' in node && typeof node.tag === 'string') problems.push(tagged(position()));
+      if (isAlias(node) && node.resolve(document) === undefined) problems.push(unknownAlias(position()));
+      if (isMap(node)) problems.push(...keyProblems(node, { path: () => position().path, lines }));
       if (isScalar(node) && key === 'value' && ambiguousNumber(node.source, node.type))
-        problems.push(leadingZero(where(), node.source ?? ''));
+        problems.push(leadingZero(position(), node.source ?? ''));
     },
   });
   return [...problems, ...expansionProblems(document)];
@@ -63,25 +63,27 @@ function keyProblems(map: YAMLMap, { path, lines }: { path: () => PathStep[]; li
 /** Refuses an alias bomb: a document that grows too much when its aliases are expanded. Rule D-14. */
 function expansionProblems(document: Document.Parsed): Problem[] {
   const sizes = new Map<Node, number>();
-  const open = new Set<Node>();
-  let literal = 0;
+  const visiting = new Set<Node>();
+  let writtenNodes = 0;
   const measure = (node: unknown): number => {
     if (isPair(node)) return measure(node.key) + measure(node.value);
     if (!isNode(node)) return 0;
     const known = sizes.get(node);
     if (known !== undefined) return known;
-    if (open.has(node)) return Infinity;
-    literal++;
-    open.add(node);
+    if (visiting.has(node)) return Infinity;
+    writtenNodes++;
+    visiting.add(node);
     const size = isAlias(node)
       ? measure(node.resolve(document))
       : 1 + (isCollection(node) ? node.items.reduce<number>((sum, item) => sum + measure(item), 0) : 0);
-    open.delete(node);
+    visiting.delete(node);
     sizes.set(node, size);
     return size;
   };
   const expanded = measure(document.contents);
-  return expanded > HARMLESS_NODES && expanded > MAX_EXPANSION * literal ? [aliasBomb(literal, expanded)] : [];
+  return expanded > HARMLESS_NODES && expanded > MAX_EXPANSION * writtenNodes
+    ? [aliasBomb(writtenNodes, expanded)]
+    : [];
 }
 
 /** The path (keys and indexes) of the last node in `nodes`. The list starts at the root, and each node contains the next. */
@@ -171,10 +173,12 @@ const duplicateKey = ({ path, line }: Position, first: number): Problem => ({
   line,
 });
 
-const aliasBomb = (literal: number, expanded: number): Problem => ({
+const aliasBomb = (writtenNodes: number, expanded: number): Problem => ({
   code: 'alias-expansion',
   path: '',
-  got: Number.isFinite(expanded) ? `${literal} YAML nodes that expand to ${expanded}` : 'an alias that contains itself',
+  got: Number.isFinite(expanded)
+    ? `${writtenNodes} YAML nodes that expand to ${expanded}`
+    : 'an alias that contains itself',
   want: `aliases that expand the document to at most ${MAX_EXPANSION} times its size`,
   hint: 'alias expansion limit exceeded: write out the repeated parts instead of using aliases',
 });

@@ -26,19 +26,19 @@ export function cipherRolloutState({
   ciphers,
   without,
 }: CipherRolloutInput): CipherRolloutState {
-  const declared = controlPlaneNames(declaration);
+  const controlPlanes = controlPlaneNames(declaration);
   const wanted = ciphers.join();
-  const others = declaration.nodes.filter(({ name }) => !declared.includes(name)).map(({ name }) => name);
+  const workers = declaration.nodes.filter(({ name }) => !controlPlanes.includes(name)).map(({ name }) => name);
   const departing = Object.entries(observation.departing ?? {});
   const reasons = [
-    ...declared.map((name) => whyNotServing(observation, name, wanted)),
-    ...others.map((name) => whyStillRunning(name, observation.nodes[name], formerRole(observation, name))),
+    ...controlPlanes.map((name) => whyNotServing(observation, name, wanted)),
+    ...workers.map((name) => whyStillRunning(name, observation.nodes[name], formerRole(observation, name))),
     ...departing.map(([name, { node, seen }]) =>
       whyStillRunning(name, seen, node.control_plane ? 'control plane' : 'worker'),
     ),
   ];
-  const open = reasons.find((one) => one !== undefined && !without.includes(one.node));
-  return open === undefined ? { state: 'complete' } : { state: 'open', because: open.because };
+  const firstReason = reasons.find((one) => one !== undefined && !without.includes(one.node));
+  return firstReason === undefined ? { state: 'complete' } : { state: 'open', because: firstReason.because };
 }
 
 interface Reason {
@@ -63,10 +63,10 @@ function whyNotServing({ nodes }: Observation, node: string, wanted: string): Re
 function whyStillRunning(
   node: string,
   seen: Observation['nodes'][string] | undefined,
-  was: 'control plane' | 'worker',
+  previousRole: 'control plane' | 'worker',
 ): Reason | undefined {
   if (seen?.state !== 'observed')
-    return was === 'control plane'
+    return previousRole === 'control plane'
       ? { node, because: `${node} can't be observed, and an API server may still run there` }
       : undefined;
   if (seen.containers['kube-apiserver'] === undefined) return undefined;

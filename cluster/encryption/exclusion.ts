@@ -27,10 +27,10 @@ export function exclusionApprovalRequests(facts: ExclusionFacts): PendingApprova
 
 /** Nodes that the current stage does not wait for, because a person has approved their exclusion. */
 export function excludedNodes(facts: ExclusionFacts): string[] {
-  const allowed = exclusionApprovalRequests(facts).filter(
+  const approved = exclusionApprovalRequests(facts).filter(
     ({ fingerprint }) => facts.approvals.stateOf(fingerprint).state === 'approved',
   );
-  return allowed.flatMap(({ nodes }) => nodes);
+  return approved.flatMap(({ nodes }) => nodes);
 }
 
 /**

@@ -9,15 +9,15 @@ import {
   type EncryptionRecord,
 } from './key-change.ts';
 
-const begun = (from: Cipher[], to: Cipher): EncryptionRecord => ({
+const startedChange = (from: Cipher[], to: Cipher): EncryptionRecord => ({
   generation: 2,
   settled: from,
   change: { stage: 'adding', to, by: 'ann', since: '2026-01-01T00:00:00Z' },
 });
 
 /** The record at each stage of a key change, including the settled records before and after the change. */
-function walk(from: Cipher[], to: Cipher): EncryptionRecord[] {
-  const first = begun(from, to);
+function recordsByStage(from: Cipher[], to: Cipher): EncryptionRecord[] {
+  const first = startedChange(from, to);
   const { change: _none, ...before } = first;
   const stages = [before, first];
   for (let last = first; last.change !== undefined; stages.push(last)) last = encryptionAfterStage(last);
@@ -110,7 +110,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
 ])('%s: which ciphers do API servers write and read with at each stage?', (_, from, to, expected) => {
-  expect(walk(from, to).map((record) => ciphersOf(record).join(', '))).toEqual(expected);
+  expect(recordsByStage(from, to).map((record) => ciphersOf(record).join(', '))).toEqual(expected);
 });
 
 test.each<[Cipher[], Cipher]>([
@@ -119,7 +119,7 @@ test.each<[Cipher[], Cipher]>([
   [['identity'], 'aescbc key-2'],
   [['secretbox key-1'], 'identity'],
 ])('%s → %s: API servers at neighbouring stages can read each other’s writes (C-05)', (from, to) => {
-  const stages = walk(from, to);
+  const stages = recordsByStage(from, to);
   stages.slice(1).forEach((next, index) => {
     const before = stages[index];
     if (before === undefined) throw new Error('a stage is missing');
@@ -129,30 +129,30 @@ test.each<[Cipher[], Cipher]>([
 });
 
 const none = undefined;
-const never = Array.from({ length: 6 }, () => none);
+const noneAtAnyStage = Array.from({ length: 6 }, () => none);
 
 test.each<[question: string, from: Cipher[], to: Cipher, notice: (number | undefined)[], keep: (number | undefined)[]]>(
   [
     ['another version', ['kms v1'], 'kms v2', [none, none, 2, 2, none, none], [none, none, none, none, 2, none]],
-    ['to Vault', ['secretbox key-1'], 'kms v3', [none, none, 3, 3, none, none], never],
-    ['away from Vault', ['kms v1'], 'secretbox key-2', never, never],
+    ['to Vault', ['secretbox key-1'], 'kms v3', [none, none, 3, 3, none, none], noneAtAnyStage],
+    ['away from Vault', ['kms v1'], 'secretbox key-2', noneAtAnyStage, noneAtAnyStage],
   ],
 )(
   '%s: at each stage, which transit key version must API servers know, and which is the oldest version kept?',
-  (_, from, to, notice, keep) => {
-    const stages = walk(from, to);
-    expect(stages.map(requiredKeyVersion)).toEqual(notice);
-    expect(stages.map(oldestKeyVersionToKeep)).toEqual(keep);
+  (_, from, to, requiredVersions, oldestKeptVersions) => {
+    const stages = recordsByStage(from, to);
+    expect(stages.map(requiredKeyVersion)).toEqual(requiredVersions);
+    expect(stages.map(oldestKeyVersionToKeep)).toEqual(oldestKeptVersions);
   },
 );
 
 test('after a key change, the record holds only the new key and the new generation number', () => {
-  const [last] = walk(['secretbox key-1'], 'secretbox key-2').toReversed();
+  const [last] = recordsByStage(['secretbox key-1'], 'secretbox key-2').toReversed();
   expect(last).toEqual({ generation: 2, settled: ['secretbox key-2'] });
 });
 
 test('the progress count of one stage is not carried into the next stage', () => {
-  const record = begun(['secretbox key-1'], 'secretbox key-2');
+  const record = startedChange(['secretbox key-1'], 'secretbox key-2');
   const counted = {
     ...record,
     change: { ...record.change!, stage: 'rewriting' as const, progress: { done: 1, of: 2 } },

@@ -12,13 +12,13 @@ function field(number: number, bytes: number[]): number[] {
 }
 
 /** A value as an API server writes it: the ciphertext, the key's id, the wrapped key, an annotation, and the kind of key. */
-function value({ id, wrapped, plugin = 'vault', encrypted = 300 }: Value): Uint8Array {
+function encodeValue({ id, wrapped, plugin = 'vault', ciphertextLength = 300 }: ValueFields): Uint8Array {
   const annotation = field(4, [...field(1, ascii('a')), ...field(2, [1])]);
   return Uint8Array.from([
     ...ascii(`k8s:enc:kms:v2:${plugin}:`),
     ...field(
       1,
-      Array.from({ length: encrypted }, (_, index) => index % 256),
+      Array.from({ length: ciphertextLength }, (_, index) => index % 256),
     ),
     ...field(2, ascii(id)),
     ...field(3, ascii(wrapped)),
@@ -28,28 +28,28 @@ function value({ id, wrapped, plugin = 'vault', encrypted = 300 }: Value): Uint8
   ]);
 }
 
-interface Value {
+interface ValueFields {
   id: string;
   wrapped: string;
   plugin?: string;
-  encrypted?: number;
+  ciphertextLength?: number;
 }
 
-test.each<[what: string, stored: Value, expected: KmsVersions | undefined]>([
+test.each<[what: string, stored: ValueFields, expected: KmsVersions | undefined]>([
   ['written with the first key version', { id: '1', wrapped: 'vault:v1:hfTasX79' }, { named: 1, wrappedBy: 1 }],
   ['written with a two-digit key version', { id: '12', wrapped: 'vault:v12:hfTasX79' }, { named: 12, wrappedBy: 12 }],
-  ['of a large Secret', { id: '3', wrapped: 'vault:v3:x', encrypted: 16_000 }, { named: 3, wrappedBy: 3 }],
+  ['of a large Secret', { id: '3', wrapped: 'vault:v3:x', ciphertextLength: 16_000 }, { named: 3, wrappedBy: 3 }],
   ['wrapped by an older key version than its id names', { id: '3', wrapped: 'vault:v2:x' }, { named: 3, wrappedBy: 2 }],
   ['wrapped by a newer key version than its id names', { id: '2', wrapped: 'vault:v3:x' }, { named: 2, wrappedBy: 3 }],
   ['of another plugin', { id: '1', wrapped: 'vault:v1:x', plugin: 'other' }, undefined],
   ['whose id is not a version number', { id: 'one', wrapped: 'vault:v1:x' }, undefined],
   ['that was not wrapped by Vault', { id: '1', wrapped: 'aws:x' }, undefined],
 ])('which key versions are read from a value %s?', (_, stored, expected) => {
-  expect(kmsVersionsOf(value(stored), 'vault')).toEqual(expected);
+  expect(kmsVersionsOf(encodeValue(stored), 'vault')).toEqual(expected);
 });
 
 test('a value is attributed only to the key version that wrote it', () => {
-  const stored = value({ id: '2', wrapped: 'vault:v2:x' });
+  const stored = encodeValue({ id: '2', wrapped: 'vault:v2:x' });
   expect(isWrittenWith('kms v2', stored)).toBe(true);
   expect(isWrittenWith('kms v1', stored)).toBe(false);
   expect(isWrittenWith('secretbox v2', stored)).toBe(false);
@@ -57,21 +57,23 @@ test('a value is attributed only to the key version that wrote it', () => {
 });
 
 test('a value wrapped by an older key version than its id names matches neither version, and has a stale wrapped key', () => {
-  const torn = value({ id: '3', wrapped: 'vault:v2:x' });
-  expect([isWrittenWith('kms v2', torn), isWrittenWith('kms v3', torn)]).toEqual([false, false]);
+  const mismatched = encodeValue({ id: '3', wrapped: 'vault:v2:x' });
+  expect([isWrittenWith('kms v2', mismatched), isWrittenWith('kms v3', mismatched)]).toEqual([false, false]);
   expect([
-    hasStaleWrappedKey('kms v3', torn),
-    hasStaleWrappedKey('kms v2', torn),
-    hasStaleWrappedKey('identity', torn),
+    hasStaleWrappedKey('kms v3', mismatched),
+    hasStaleWrappedKey('kms v2', mismatched),
+    hasStaleWrappedKey('identity', mismatched),
   ]).toEqual([true, false, false]);
-  expect(hasStaleWrappedKey('kms v2', value({ id: '2', wrapped: 'vault:v2:x' }))).toBe(false);
+  expect(hasStaleWrappedKey('kms v2', encodeValue({ id: '2', wrapped: 'vault:v2:x' }))).toBe(false);
 });
 
 test('a truncated value never yields wrong key versions, wherever it is cut off', () => {
-  const whole = value({ id: '2', wrapped: 'vault:v2:x' });
-  const told = Array.from({ length: whole.length }, (_, length) => kmsVersionsOf(whole.subarray(0, length), 'vault'));
-  expect(told.filter((one) => one !== undefined && (one.named !== 2 || one.wrappedBy !== 2))).toEqual([]);
-  expect(told[100]).toBeUndefined();
+  const complete = encodeValue({ id: '2', wrapped: 'vault:v2:x' });
+  const versionsByLength = Array.from({ length: complete.length }, (_, length) =>
+    kmsVersionsOf(complete.subarray(0, length), 'vault'),
+  );
+  expect(versionsByLength.filter((one) => one !== undefined && (one.named !== 2 || one.wrappedBy !== 2))).toEqual([]);
+  expect(versionsByLength[100]).toBeUndefined();
 });
 
 test.each<[string, number[], unknown]>([

@@ -10,14 +10,14 @@ export interface Field {
  */
 export function readFields(bytes: Uint8Array): Field[] | undefined {
   const fields: Field[] = [];
-  for (let at = 0; at < bytes.length;) {
-    const tag = readVarint(bytes, at);
+  for (let offset = 0; offset < bytes.length;) {
+    const tag = readVarint(bytes, offset);
     if (tag === undefined) return undefined;
     const read = readValue(bytes, { at: tag.next, type: Number(tag.value & 7n) });
     const number = Number(tag.value >> 3n);
     if (read === undefined || number === 0) return undefined;
     fields.push({ number, value: read.value });
-    at = read.next;
+    offset = read.next;
   }
   return fields;
 }
@@ -57,13 +57,13 @@ function readBytes(bytes: Uint8Array, { at, length }: { at: number; length: numb
 }
 
 /** A varint stores seven bits per byte, the lowest bits first. A 64-bit number takes at most ten bytes. */
-function readVarint(bytes: Uint8Array, at: number): Read<bigint> | undefined {
+function readVarint(bytes: Uint8Array, offset: number): Read<bigint> | undefined {
   let value = 0n;
   for (let index = 0; index < 10; index += 1) {
-    const byte = bytes[at + index];
+    const byte = bytes[offset + index];
     if (byte === undefined) return undefined;
     value |= BigInt(byte & 0x7f) << BigInt(7 * index);
-    if (byte < 0x80) return { value, next: at + index + 1 };
+    if (byte < 0x80) return { value, next: offset + index + 1 };
   }
   return undefined;
 }

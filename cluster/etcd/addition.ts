@@ -59,8 +59,8 @@ function isSizeWanted(voters: EtcdMember[], wanted: number, staying: readonly st
 }
 
 function isNewUrl({ members }: ObservedEtcd, peerUrl: string): Verdict {
-  const present = members.find(({ peerUrls }) => peerUrls.includes(peerUrl));
-  return present ? refused('I-12', `member ${present.id} has the peer URL ${peerUrl} already`) : allowed;
+  const existing = members.find(({ peerUrls }) => peerUrls.includes(peerUrl));
+  return existing ? refused('I-12', `member ${existing.id} has the peer URL ${peerUrl} already`) : allowed;
 }
 
 /** I-04: one change at a time. */
@@ -148,10 +148,13 @@ export function isCaughtUp(etcd: Pick<ObservedEtcd, 'members'>, learner: EtcdMem
   const label = memberLabel(learner);
   if (leader?.appliedIndex === undefined) return unknown('I-07', "cannot observe the leader's applied index");
   if (learner.appliedIndex === undefined) return unknown('I-07', `cannot observe the applied index of ${label}`);
-  const ahead = BigInt(leader.appliedIndex);
-  const lag = ahead - BigInt(learner.appliedIndex);
-  const percent = ahead / 100n;
-  const bound = percent > largestLag ? largestLag : percent < alwaysAcceptedLag ? alwaysAcceptedLag : percent;
-  if (lag <= bound) return allowed;
-  return refusedForNow('I-07', `${label} is ${lag} entries behind the leader, and a promotion allows at most ${bound}`);
+  const leaderIndex = BigInt(leader.appliedIndex);
+  const lag = leaderIndex - BigInt(learner.appliedIndex);
+  const onePercent = leaderIndex / 100n;
+  const maxLag = onePercent > largestLag ? largestLag : onePercent < alwaysAcceptedLag ? alwaysAcceptedLag : onePercent;
+  if (lag <= maxLag) return allowed;
+  return refusedForNow(
+    'I-07',
+    `${label} is ${lag} entries behind the leader, and a promotion allows at most ${maxLag}`,
+  );
 }

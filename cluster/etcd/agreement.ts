@@ -18,21 +18,21 @@ export function compareMemberLists(views: readonly MemberListView[]): Agreement 
         kind: 'disagreed',
         because: `${first.from} belongs to cluster ${first.clusterId} and ${other.from} to cluster ${other.clusterId}: there are two clusters`,
       };
-    if (digest(other) !== digest(first))
+    if (membershipKey(other) !== membershipKey(first))
       return {
         kind: 'disagreed',
-        because: `${first.from} lists ${list(first)}, and ${other.from} lists ${list(other)}`,
+        because: `${first.from} lists ${describeMembers(first)}, and ${other.from} lists ${describeMembers(other)}`,
       };
   }
   return { kind: 'agreed' };
 }
 
 /** Ignores names and states, because they change without a membership change. For example, a learner publishes its name when it starts. */
-function digest({ members }: MemberListView): string {
+function membershipKey({ members }: MemberListView): string {
   const lines = members.map(({ id, peerUrls, role }) => `${id} ${role} ${[...peerUrls].toSorted().join(',')}`);
   return lines.toSorted().join('\n');
 }
 
-function list({ members }: MemberListView): string {
+function describeMembers({ members }: MemberListView): string {
   return members.map(({ id, name, role }) => `${name || id} (${role})`).join(', ');
 }

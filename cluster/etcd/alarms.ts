@@ -27,11 +27,14 @@ export function noAlarmOrUpgrade({ members }: Pick<ObservedEtcd, 'members'>, sta
   }
   const synced = members.filter(({ sync }) => sync === 'synced');
   const voters = members.filter(({ role }) => role === 'voter');
-  const upgraded = synced.filter(({ role, node }) => role === 'voter' && (!node || !staying || staying.includes(node)));
-  const versions = [...new Set(upgraded.flatMap(({ version }) => version ?? []))].toSorted();
+  const stayingVoters = synced.filter(
+    ({ role, node }) => role === 'voter' && (!node || !staying || staying.includes(node)),
+  );
+  const versions = [...new Set(stayingVoters.flatMap(({ version }) => version ?? []))].toSorted();
   if (versions.length > 1 && voters.length > 2)
     return refused('I-15', `the members run different versions (${versions.join(', ')}): an upgrade is under way`);
-  const unseen = synced.filter(({ version }) => version === undefined);
-  if (unseen.length > 0) return unknown('I-15', `cannot observe the version of ${unseen.map(memberLabel).join(', ')}`);
+  const withoutVersion = synced.filter(({ version }) => version === undefined);
+  if (withoutVersion.length > 0)
+    return unknown('I-15', `cannot observe the version of ${withoutVersion.map(memberLabel).join(', ')}`);
   return allowed;
 }

@@ -9,12 +9,12 @@ import {
   withDrill,
 } from './backup.ts';
 
-const backup = (place: string, revision = '10'): Backup => ({
+const backup = (location: string, revision = '10'): Backup => ({
   at: '2026-01-01T00:00:00.000Z',
   clusterId: 'c1',
   revision,
   bytes: 21_400_000,
-  place,
+  place: location,
 });
 
 test('a new backup is listed first, deleted backups are no longer listed, and an earlier failure is cleared', () => {

@@ -57,10 +57,14 @@ const maxRecordedBackups = 10_000;
 /** Returns the record with the new backup added. Pure. */
 export function withBackup(before: BackupRecord, taken: TakenBackup): BackupRecord {
   const { backup, dropped, copy, undeleted, counted = before.counted } = taken;
-  const others = before.kept.filter(({ place }) => place !== backup.place && !dropped.includes(place));
-  const after = { ...before, kept: [backup, ...others].slice(0, maxRecordedBackups), ...(counted && { counted }) };
+  const olderBackups = before.kept.filter(({ place }) => place !== backup.place && !dropped.includes(place));
+  const after = {
+    ...before,
+    kept: [backup, ...olderBackups].slice(0, maxRecordedBackups),
+    ...(counted && { counted }),
+  };
   if (copy === 'to come') return after;
-  const { failed: _over, undeleted: _before, ...rest } = after;
+  const { failed: _failed, undeleted: _undeleted, ...rest } = after;
   return { ...rest, ...(undeleted !== undefined && { undeleted }) };
 }
 
@@ -82,9 +86,9 @@ export function keyCountDifferences(wanted: CountedKeys['keys'], found: CountedK
 }
 
 /** Parses the time and revision from a snapshot name such as `2026-01-01T00-00-00-000Z-revision-4711.db`. Returns `{}` for other names. */
-export function parseSnapshotName(place: string): { at?: string; revision?: string } {
-  const name = /(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)-\d{3}Z-revision-(\d+)\.db$/u;
-  const [, hour, minute, second, revision] = name.exec(place) ?? [];
+export function parseSnapshotName(location: string): { at?: string; revision?: string } {
+  const pattern = /(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)-\d{3}Z-revision-(\d+)\.db$/u;
+  const [, hour, minute, second, revision] = pattern.exec(location) ?? [];
   return revision === undefined ? {} : { at: `${hour}:${minute}:${second}Z`, revision };
 }
 

@@ -4,7 +4,7 @@ import { mayStartEmpty, mayStartVoter, mayWipe, trashName } from './directory.ts
 import { etcdWith } from './test-members.ts';
 import type { Verdict } from './verdict.ts';
 
-const say = (verdict: Verdict) => (verdict.kind === 'allowed' ? 'allowed' : `${verdict.kind} ${verdict.rule}`);
+const verdictText = (verdict: Verdict) => (verdict.kind === 'allowed' ? 'allowed' : `${verdict.kind} ${verdict.rule}`);
 const ours: DirectoryFacts = { state: 'intact', memberId: '9', clusterId: '77' };
 
 describe('may a data directory be moved to the trash', () => {
@@ -45,7 +45,7 @@ describe('may a data directory be moved to the trash', () => {
     ],
     ['while a container uses it?', { container: 'running' }, 'refused W-07'],
     ['if it is unknown whether a container uses it?', { container: 'unknown' }, 'unknown W-07'],
-  ])('%s', (_, change, expected) => expect(say(wipe(change))).toBe(expected));
+  ])('%s', (_, change, expected) => expect(verdictText(wipe(change))).toBe(expected));
 });
 
 test('a directory in the trash is named after its member id, the epoch and the time', () =>
@@ -71,14 +71,14 @@ describe('may etcd start on an empty directory', () => {
       mayStartEmpty({ record: started, ...(voter && { member: voter }) }),
       'refused W-04',
     ],
-  ])('%s', (_, verdict, expected) => expect(say(verdict)).toBe(expected));
+  ])('%s', (_, verdict, expected) => expect(verdictText(verdict)).toBe(expected));
 
   test.each([
     ['its data are lost', mayStartEmpty({ record: done, ...(voter && { member: voter }) })],
     ['token must be recorded before', mayStartEmpty({ record: { state: 'never' } })],
     ['was bootstrapped before', mayStartEmpty({ record: done })],
-  ])('the refusal gives the reason: %s', (words, verdict) =>
-    expect(verdict).toMatchObject({ because: expect.stringContaining(words) }),
+  ])('the refusal gives the reason: %s', (reason, verdict) =>
+    expect(verdict).toMatchObject({ because: expect.stringContaining(reason) }),
   );
 });
 
@@ -89,5 +89,5 @@ test.each([
   ['without its directory', 'absent', 'settled', 'refused W-05'],
   ['on a directory that was not inspected', 'unknown', 'settled', 'unknown W-05'],
 ] as const)('may a voter be started %s?', (_, directory, spec, expected) => {
-  expect(say(mayStartVoter({ directory, spec }))).toBe(expected);
+  expect(verdictText(mayStartVoter({ directory, spec }))).toBe(expected);
 });

@@ -29,8 +29,8 @@ export function mayWipe({ directory, container, etcd, peerUrl, condemned }: Wipe
   if (container === 'unknown') return unknown('W-07', 'cannot observe whether a container still uses the directory');
   if (container === 'running') return refused('W-07', 'a container still uses the directory');
   if (directory.state === 'unknown') return unknown('W-01', 'cannot observe the directory');
-  const counted = etcd.members.find(({ id }) => id === directory.memberId);
-  if (counted) return refused('W-01', `the directory holds ${memberLabel(counted)}, which is still a member`);
+  const member = etcd.members.find(({ id }) => id === directory.memberId);
+  if (member) return refused('W-01', `the directory holds ${memberLabel(member)}, which is still a member`);
   if (directory.memberId === undefined) return mayWipeUnidentified(etcd, peerUrl, condemned);
   if (directory.clusterId === etcd.clusterId || condemned === 'yes') return allowed;
   return refused(
@@ -110,15 +110,15 @@ export function mayStartVoter({
   directory: DirectoryFacts['state'];
   spec: 'settled' | 'first';
 }): Verdict {
-  const intact: Record<DirectoryFacts['state'], Verdict> = {
+  const verdictByState: Record<DirectoryFacts['state'], Verdict> = {
     intact: allowed,
     unknown: unknown('W-05', 'cannot observe the data directory'),
     absent: refused('W-05', 'the data directory is gone: the voter has failed and must be removed, not restarted'),
     empty: refused('W-05', 'the data directory is empty: the voter has failed and must be removed, not restarted'),
   };
-  const settled =
+  const specVerdict =
     spec === 'settled'
       ? allowed
       : refused('W-06', 'a voter must be restarted from its settled spec, not from the spec of its first start');
-  return allOf(intact[directory], settled);
+  return allOf(verdictByState[directory], specVerdict);
 }

@@ -56,9 +56,10 @@ interface SyncedVotersCheck {
 export function hasSyncedVoters({ rule, voters, needed, when, otherwise }: SyncedVotersCheck): Verdict {
   const { synced, total, unobserved } = voters;
   if (synced >= needed) return allowed;
-  const numbers = `${when} ${synced} of ${total} voters are known to be in sync and ${needed} are needed, else ${otherwise}`;
-  if (synced + unobserved.length >= needed) return unknown(rule, `cannot observe ${unobserved.join(', ')}: ${numbers}`);
-  return refusedForNow(rule, numbers);
+  const explanation = `${when} ${synced} of ${total} voters are known to be in sync and ${needed} are needed, else ${otherwise}`;
+  if (synced + unobserved.length >= needed)
+    return unknown(rule, `cannot observe ${unobserved.join(', ')}: ${explanation}`);
+  return refusedForNow(rule, explanation);
 }
 
 /** I-01: a membership change is requested only if there is a quorum to commit it. */
@@ -85,13 +86,13 @@ export function leaderOf({ members }: Pick<ObservedEtcd, 'members'>): EtcdMember
 
 /** I-04: seconds for which all voters have been in sync together. */
 export function stableSeconds(etcd: ObservedEtcd): number {
-  const since = votersOf(etcd).map(({ sync, sinceSeconds = 0 }) => (sync === 'synced' ? sinceSeconds : 0));
-  return Math.floor(Math.min(...since));
+  const syncedSeconds = votersOf(etcd).map(({ sync, sinceSeconds = 0 }) => (sync === 'synced' ? sinceSeconds : 0));
+  return Math.floor(Math.min(...syncedSeconds));
 }
 
 /** Seconds for which a member has been in sync (`synced`) or out of sync (`not`). Returns 0 if the member is not in the given state. */
 export function secondsInSyncState(etcd: ObservedEtcd, memberId: string, sync: 'synced' | 'not'): number {
   const member = memberById(etcd, memberId);
-  const is = member?.sync === 'synced' ? 'synced' : 'not';
-  return is === sync ? Math.floor(member?.sinceSeconds ?? 0) : 0;
+  const actual = member?.sync === 'synced' ? 'synced' : 'not';
+  return actual === sync ? Math.floor(member?.sinceSeconds ?? 0) : 0;
 }

@@ -31,6 +31,9 @@ export function mayRecoverFrom(from: string, survivors: readonly Survivor[]): Ve
     .filter(({ raftIndex = '0' }) => BigInt(raftIndex) > BigInt(chosen.raftIndex ?? '0'))
     .toSorted((a, b) => Number(BigInt(b.raftIndex ?? '0') - BigInt(a.raftIndex ?? '0')));
   if (newest === undefined) return allowed;
-  const own = chosen.raftIndex === undefined ? 'does not report its raft index' : `has ${chosen.raftIndex}`;
-  return refused('W-11', `${newest.node} is ahead: it has raft index ${newest.raftIndex}, and ${from} ${own}`);
+  const chosenIndexText = chosen.raftIndex === undefined ? 'does not report its raft index' : `has ${chosen.raftIndex}`;
+  return refused(
+    'W-11',
+    `${newest.node} is ahead: it has raft index ${newest.raftIndex}, and ${from} ${chosenIndexText}`,
+  );
 }

@@ -3,11 +3,11 @@ import { mayRemoveFailedVoter, mayRemoveHealthyVoter, mayRemoveLearner } from '.
 import type { RemoveFailedVoter, RemoveHealthyVoter, RemoveLearner } from './removal.ts';
 import { changed, etcdWith } from './test-members.ts';
 
-const say = (verdict: ReturnType<typeof mayRemoveLearner>) =>
+const verdictText = (verdict: ReturnType<typeof mayRemoveLearner>) =>
   verdict.kind === 'allowed' ? 'allowed' : `${verdict.kind} ${verdict.rule}`;
 
 const unstarted = etcdWith({ synced: 3, learner: { name: '' } });
-const stuck = etcdWith({ synced: 1, down: 2, learner: {} });
+const withoutQuorum = etcdWith({ synced: 1, down: 2, learner: {} });
 
 const removeHealthy = (change: Partial<RemoveHealthyVoter>) =>
   mayRemoveHealthyVoter({
@@ -55,7 +55,7 @@ describe('may a healthy voter be removed', () => {
     ],
     ['while a learner exists?', { etcd: etcdWith({ synced: 5, learner: {} }) }, 'refused I-04'],
     ['9 s after the last change?', { stableSeconds: 9 }, 'refused I-04'],
-  ])('%s', (_, change, expected) => expect(say(removeHealthy(change))).toBe(expected));
+  ])('%s', (_, change, expected) => expect(verdictText(removeHealthy(change))).toBe(expected));
 
   test('the refusal states how many voters would be in sync and how many are needed', () => {
     const verdict = removeHealthy({ etcd: etcdWith({ synced: 4, down: 1 }) });
@@ -106,31 +106,35 @@ describe('may a failed voter be removed', () => {
       'allowed',
     ],
     ['when it is the last voter?', { etcd: etcdWith({ synced: 0, down: 1 }), memberId: '1' }, 'refused I-10'],
-  ])('%s', (_, change, expected) => expect(say(removeFailed(change))).toBe(expected));
+  ])('%s', (_, change, expected) => expect(verdictText(removeFailed(change))).toBe(expected));
 });
 
 describe('may a member be removed as a learner', () => {
-  const ours = { directory: 'm-4', state: 'first-start' } as const;
+  const firstStart = { directory: 'm-4', state: 'first-start' } as const;
   const settled = { directory: 'm-4', state: 'settled' } as const;
   test.each<[string, Partial<RemoveLearner>, string]>([
-    ['if we added it?', { recorded: { ...ours, memberId: '4' } }, 'allowed'],
+    ['if we added it?', { recorded: { ...firstStart, memberId: '4' } }, 'allowed'],
     ['if it is in fact a voter?', { memberId: '2', recorded: { ...settled, memberId: '2' } }, 'refused I-13'],
     ['if its id is not in the member list?', { memberId: '9' }, 'refused I-11'],
     ['if we have no record of it?', { recorded: undefined }, 'refused I-13'],
     ['if another member is recorded for its node?', { recorded: { ...settled, memberId: '3' } }, 'refused I-13'],
     [
       'if it never started because we were interrupted while adding it?',
-      { etcd: unstarted, recorded: ours },
+      { etcd: unstarted, recorded: firstStart },
       'allowed',
     ],
     [
       'if somebody else started it on the node where we were about to add a learner?',
-      { recorded: ours },
+      { recorded: firstStart },
       'refused I-13',
     ],
-    ['if we added it, but etcd has no quorum?', { etcd: stuck, recorded: { ...ours, memberId: '4' } }, 'refused I-01'],
+    [
+      'if we added it, but etcd has no quorum?',
+      { etcd: withoutQuorum, recorded: { ...firstStart, memberId: '4' } },
+      'refused I-01',
+    ],
   ])('%s', (_, change, expected) => {
     const etcd = etcdWith({ synced: 3, learner: {} });
-    expect(say(mayRemoveLearner({ etcd, memberId: '4', recorded: undefined, ...change }))).toBe(expected);
+    expect(verdictText(mayRemoveLearner({ etcd, memberId: '4', recorded: undefined, ...change }))).toBe(expected);
   });
 });

@@ -94,9 +94,9 @@ export type FailureCause = 'not-declared' | 'directory-lost' | 'corrupt' | 'appr
  */
 export function failureCause(
   member: Pick<EtcdMember, 'alarms'> | undefined,
-  otherwise: 'not-declared' | 'directory-lost',
+  defaultCause: 'not-declared' | 'directory-lost',
 ): FailureCause {
-  return member?.alarms.includes('CORRUPT') ? 'corrupt' : otherwise;
+  return member?.alarms.includes('CORRUPT') ? 'corrupt' : defaultCause;
 }
 
 export interface RemoveFailedVoter {
@@ -134,10 +134,10 @@ export function mayRemoveFailedVoter({
     );
   const voters = votersOf(etcd);
   if (voters.length < 2) return refused('I-10', `${label} is the last voter: removing it deletes the cluster`);
-  const others = voters.filter(({ id }) => id !== memberId);
+  const otherVoters = voters.filter(({ id }) => id !== memberId);
   return allOf(
-    hasQuorum({ members: [...others, { ...member, sync: 'unsynced' }] }),
-    cause === 'corrupt' ? noCorruption({ members: others }) : noCorruption(etcd),
+    hasQuorum({ members: [...otherVoters, { ...member, sync: 'unsynced' }] }),
+    cause === 'corrupt' ? noCorruption({ members: otherVoters }) : noCorruption(etcd),
   );
 }
 

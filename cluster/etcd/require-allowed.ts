@@ -5,12 +5,12 @@ import type { Verdict } from './verdict.ts';
  * Throws unless the verdict allows the action. Called right before each irreversible call.
  * @param act the action, e.g. `remove the etcd member of cp-2`
  */
-export function requireAllowed(verdict: Verdict, act: string): void {
+export function requireAllowed(verdict: Verdict, action: string): void {
   if (verdict.kind === 'allowed') return;
   const why = verdict.kind === 'unknown' ? 'cannot tell whether it is safe' : 'it is not safe now';
   throw new CkeError({
     code: 'QuorumAtRisk',
-    message: `${why} to ${act}: ${verdict.because}`,
+    message: `${why} to ${action}: ${verdict.because}`,
     want: `rule ${verdict.rule} to hold`,
     remedy: 'retry',
   });

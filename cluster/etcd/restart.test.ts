@@ -5,8 +5,8 @@ import { changed, etcdWith } from './test-members.ts';
 describe('may I restart', () => {
   const three = etcdWith({ synced: 3 });
   const oneDown = etcdWith({ synced: 2, down: 1 });
-  const two = changed(etcdWith({ synced: 2 }), '2', { alarms: ['CORRUPT'] });
-  const alarmed = {
+  const twoWithCorruption = changed(etcdWith({ synced: 2 }), '2', { alarms: ['CORRUPT'] });
+  const threeWithCorruption = {
     ...three,
     members: three.members.map((one) => (one.id === '2' ? { ...one, alarms: ['CORRUPT'] } : one)),
   };
@@ -51,13 +51,13 @@ describe('may I restart', () => {
     ],
     [
       'a voter while another member has corrupt data?',
-      mayRestartVoter({ etcd: alarmed, memberId: '1' }),
+      mayRestartVoter({ etcd: threeWithCorruption, memberId: '1' }),
       'refused',
       'data of cp-2 are corrupt',
     ],
     [
       'one of two voters while the other has corrupt data, if the outage was accepted?',
-      mayRestartVoter({ etcd: two, memberId: '1', outage: 'accepted' }),
+      mayRestartVoter({ etcd: twoWithCorruption, memberId: '1', outage: 'accepted' }),
       'refused',
       'are corrupt',
     ],

@@ -22,7 +22,7 @@ export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdi
   const member = memberById(etcd, memberId);
   if (member === undefined) return refused('I-11', `etcd has no member ${memberId}`);
   const voters = votersOf(etcd);
-  const others = countVoters(voters.filter(({ id }) => id !== memberId));
+  const otherVoters = countVoters(voters.filter(({ id }) => id !== memberId));
   const label = memberLabel(member);
   if (member.role === 'learner') return noCorruption(etcd);
   if (outage === 'accepted' && voters.length <= 2)
@@ -30,8 +30,8 @@ export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdi
       noCorruption(etcd),
       hasSyncedVoters({
         rule: 'A-06',
-        voters: others,
-        needed: others.total,
+        voters: otherVoters,
+        needed: otherVoters.total,
         when: `besides ${label}`,
         otherwise: 'it would be a second failure, not a planned outage',
       }),
@@ -45,7 +45,7 @@ export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdi
     noCorruption(etcd),
     hasSyncedVoters({
       rule: 'I-03',
-      voters: { ...others, total: voters.length },
+      voters: { ...otherVoters, total: voters.length },
       needed: quorum(voters.length),
       when: `while ${label} restarts`,
       otherwise: 'writes would stop',

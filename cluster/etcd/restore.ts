@@ -20,8 +20,8 @@ export function mayRestore({ voters, running = [], snapshotRevision, currentRevi
 }
 
 function quorumIsLost(voters: RestoreFacts['voters'], running: readonly string[]): Verdict {
-  const where = running.length === 0 ? '' : `: etcd runs on ${running.join(', ')}, but can't be queried`;
-  if (voters === undefined) return unknown('W-09', `cannot observe whether the quorum is lost${where}`);
+  const detail = running.length === 0 ? '' : `: etcd runs on ${running.join(', ')}, but can't be queried`;
+  if (voters === undefined) return unknown('W-09', `cannot observe whether the quorum is lost${detail}`);
   const needed = quorum(voters.total);
   if (voters.synced < needed) return allowed;
   return refused(

@@ -49,7 +49,7 @@ test.each([
 ])('may etcd end up with %i members?', (size, kind) => expect(isValidClusterSize(size).kind).toBe(kind));
 
 test('whether a change is safe is unknown while the members’ versions are unknown', () => {
-  const members = etcdWith({ synced: 3 }).members.map(({ version: _unseen, ...member }) => member);
+  const members = etcdWith({ synced: 3 }).members.map(({ version: _version, ...member }) => member);
   expect(noAlarmOrUpgrade({ members })).toMatchObject({
     kind: 'unknown',
     because: 'cannot observe the version of cp-1, cp-2, cp-3',

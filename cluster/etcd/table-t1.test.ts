@@ -7,22 +7,22 @@ import { etcdWith } from './test-members.ts';
 import type { Verdict } from './verdict.ts';
 
 /** The most voters that may be down for an action to be allowed. `never` stands for a dash in table T1 of docs/rules.md. */
-type Down = number | 'never';
+type DownLimit = number | 'never';
 interface Row {
   /** Number of voters. */
   n: number;
   /** The quorum of `n` voters. */
   q: number;
-  commit: Down;
-  restart: Down;
+  commit: DownLimit;
+  restart: DownLimit;
   /** The first limit applies if three or more members are declared, the second if fewer than three are declared. */
-  removeHealthy: [Down, Down];
-  removeDead: Down;
-  add: Down;
-  promote: Down;
+  removeHealthy: [DownLimit, DownLimit];
+  removeDead: DownLimit;
+  add: DownLimit;
+  promote: DownLimit;
   /** etcd's own limits. Adding is limited by newer etcd's strict check. Promotion needs a quorum and 90 % of the leader's index. */
-  etcdAdd: Down;
-  etcdPromote: Down;
+  etcdAdd: DownLimit;
+  etcdPromote: DownLimit;
 }
 
 const table: Row[] = [
@@ -112,29 +112,29 @@ const table: Row[] = [
   },
 ];
 
-const within = (down: number, most: Down) => most !== 'never' && down <= most;
-const newcomer = { sync: 'synced' as const };
+const isWithinLimit = (down: number, limit: DownLimit) => limit !== 'never' && down <= limit;
+const syncedLearner = { sync: 'synced' as const };
 
 /** The verdict for each action when `down` of `n` voters are down. */
-function actions(
+function verdictsByAction(
   n: number,
   down: number,
 ): Record<keyof Omit<Row, 'n' | 'q' | 'removeHealthy' | 'etcdAdd' | 'etcdPromote'>, Verdict> {
   const etcd = etcdWith({ synced: n - down, down });
-  const grown = etcdWith({ synced: n - down, down, learner: newcomer });
-  const failed = etcd.members.find(({ sync }) => sync === 'unsynced')?.id ?? 'none';
+  const withLearner = etcdWith({ synced: n - down, down, learner: syncedLearner });
+  const failedId = etcd.members.find(({ sync }) => sync === 'unsynced')?.id ?? 'none';
   return {
     commit: hasQuorum(etcd),
     restart: mayRestartVoter({ etcd, memberId: '1' }),
     removeDead: mayRemoveFailedVoter({
       etcd,
-      memberId: failed,
+      memberId: failedId,
       cause: 'approved',
       failedSeconds: 600,
       graceSeconds: 600,
     }),
     add: mayAddLearner({ etcd, peerUrl: 'https://10.0.0.99:2380', wantedSize: 7, stableSeconds: 10 }),
-    promote: mayPromote({ etcd: grown, memberId: String(n + 1), directory: 'matches', caughtUpSeconds: 2 }),
+    promote: mayPromote({ etcd: withLearner, memberId: String(n + 1), directory: 'matches', caughtUpSeconds: 2 }),
   };
 }
 
@@ -150,32 +150,34 @@ describe.each(table)('$n voters', (row) => {
   test(`how many votes are a quorum? ${q}`, () => expect(quorum(n)).toBe(q));
 
   for (let down = 0; down <= n; down++) {
-    const now = actions(n, down);
+    const verdicts = verdictsByAction(n, down);
     for (const action of ['commit', 'restart', 'add', 'promote'] as const)
       test(`${down} down: may I ${action}?`, () =>
-        expect(now[action].kind === 'allowed').toBe(within(down, row[action])));
+        expect(verdicts[action].kind === 'allowed').toBe(isWithinLimit(down, row[action])));
     if (down > 0)
       test(`${down} down: may I remove a dead voter?`, () =>
-        expect(now.removeDead.kind === 'allowed').toBe(within(down, row.removeDead)));
+        expect(verdicts.removeDead.kind === 'allowed').toBe(isWithinLimit(down, row.removeDead)));
     if (down < n) {
       // Both limits assume that fewer members are declared than there are voters. Otherwise no voter is removed at all (I-18).
-      const [three, fewer] = row.removeHealthy;
+      const [limitForThree, limitForFewer] = row.removeHealthy;
       if (n > 3)
         test(`${down} down: may I remove a healthy voter?`, () =>
-          expect(removeHealthy(n, down, 3).kind === 'allowed').toBe(within(down, three)));
+          expect(removeHealthy(n, down, 3).kind === 'allowed').toBe(isWithinLimit(down, limitForThree)));
       if (n <= 3)
         test(`${down} down, 3 declared: may I remove a healthy voter?`, () =>
           expect(removeHealthy(n, down, 3).kind).not.toBe('allowed'));
       test(`${down} down, 1 declared: may I remove a healthy voter?`, () =>
-        expect(removeHealthy(n, down, 1).kind === 'allowed').toBe(within(down, n > 3 ? three : fewer)));
+        expect(removeHealthy(n, down, 1).kind === 'allowed').toBe(
+          isWithinLimit(down, n > 3 ? limitForThree : limitForFewer),
+        ));
     }
   }
 
   test('our rules for adding and promoting are at least as strict as etcd’s', () => {
     for (let down = 0; down <= n; down++) {
-      const { add, promote } = actions(n, down);
-      if (add.kind === 'allowed') expect(within(down, row.etcdAdd)).toBe(true);
-      if (promote.kind === 'allowed') expect(within(down, row.etcdPromote)).toBe(true);
+      const { add, promote } = verdictsByAction(n, down);
+      if (add.kind === 'allowed') expect(isWithinLimit(down, row.etcdAdd)).toBe(true);
+      if (promote.kind === 'allowed') expect(isWithinLimit(down, row.etcdPromote)).toBe(true);
     }
   });
 });

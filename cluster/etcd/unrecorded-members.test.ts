@@ -13,31 +13,31 @@ import {
 import type { Membership } from '../observation.ts';
 import { withUnrecordedMembers } from './unrecorded-members.ts';
 
-const restored =
+const restoredRecord =
   (name: string, membership?: Membership): Change =>
   (facts) => {
     const { etcd } = facts.observation.records;
     if (etcd.state !== 'done') throw new Error('the etcd bootstrap is not recorded as done');
-    const { [name]: _later, ...others } = etcd.memberships;
+    const { [name]: _lost, ...others } = etcd.memberships;
     etcd.memberships = membership === undefined ? others : { ...others, [name]: membership };
     return facts;
   };
-const before: Membership = { directory: 'm-0', memberId: '999', state: 'settled' };
+const oldMembership: Membership = { directory: 'm-0', memberId: '999', state: 'settled' };
 const recordOf = ({ observation }: Facts) => withUnrecordedMembers(observation).records.etcd;
-const planned = (facts: Facts) => {
-  const seen = { ...facts, observation: withUnrecordedMembers(facts.observation) };
-  return summarizeSteps(decide(seen), seen);
+const plannedSteps = (facts: Facts) => {
+  const withRecords = { ...facts, observation: withUnrecordedMembers(facts.observation) };
+  return summarizeSteps(decide(withRecords), withRecords);
 };
 
 describe('the management etcd was restored from a backup taken before a member joined the cluster’s etcd', () => {
   test.each<[string, Change]>([
-    ['the member on cp-2 was replaced after the backup', restored('cp-2', before)],
-    ['cp-2 became a control plane after the backup', restored('cp-2')],
+    ['the member on cp-2 was replaced after the backup', restoredRecord('cp-2', oldMembership)],
+    ['cp-2 became a control plane after the backup', restoredRecord('cp-2')],
   ])('%s: the running member is recorded, and no step is planned', (_, change) => {
     const intact = resized({ from: 3, to: 3 });
     const facts = change(resized({ from: 3, to: 3 }));
     expect(recordOf(facts)).toEqual(recordOf(intact));
-    expect(planned(facts)).toEqual([]);
+    expect(plannedSteps(facts)).toEqual([]);
   });
 
   test.each<[string, Change]>([
@@ -46,8 +46,8 @@ describe('the management etcd was restored from a backup taken before a member j
     ['is on a node that can’t be observed', unreachable('cp-2')],
     ['does not run in one of our containers', missingContainer('etcd', 'cp-2')],
   ])('a member that %s is not recorded, and its process is left alone', (_, change) => {
-    const facts = all(restored('cp-2', before), change)(resized({ from: 3, to: 3 }));
+    const facts = all(restoredRecord('cp-2', oldMembership), change)(resized({ from: 3, to: 3 }));
     expect(recordOf(facts)).toBe(facts.observation.records.etcd);
-    expect(planned(facts).filter((line) => line.includes('retire'))).toEqual([]);
+    expect(plannedSteps(facts).filter((line) => line.includes('retire'))).toEqual([]);
   });
 });

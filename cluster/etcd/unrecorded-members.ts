@@ -27,10 +27,13 @@ export function withUnrecordedMembers(observation: Observation): Observation {
 }
 
 /** The name of the member's data directory; undefined unless the member is a voter in sync that runs from a settled spec. */
-function directoryOf({ role, sync }: EtcdMember, seen: Observation['nodes'][string] | undefined): string | undefined {
-  if (role !== 'voter' || sync !== 'synced' || seen?.state !== 'observed') return undefined;
-  const { state, spec = '' } = seen.containers.etcd ?? {};
+function directoryOf(
+  { role, sync }: EtcdMember,
+  observedNode: Observation['nodes'][string] | undefined,
+): string | undefined {
+  if (role !== 'voter' || sync !== 'synced' || observedNode?.state !== 'observed') return undefined;
+  const { state, spec = '' } = observedNode.containers.etcd ?? {};
   if (state !== 'running' || !isSettledSpec(spec)) return undefined;
-  const data = parseSpec(spec)?.container.mounts.find(({ destination }) => destination === '/var/lib/etcd');
-  return data?.source.split('/').at(-1);
+  const dataMount = parseSpec(spec)?.container.mounts.find(({ destination }) => destination === '/var/lib/etcd');
+  return dataMount?.source.split('/').at(-1);
 }

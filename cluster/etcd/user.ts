@@ -28,10 +28,10 @@ export function requireSafeEtcdUser({ role, prefix }: EtcdUser): void {
     );
 }
 
-function refused(sentence: string, got: string, want: string): CkeError {
+function refused(reason: string, got: string, want: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: `no etcd user was created: ${sentence}`,
+    message: `no etcd user was created: ${reason}`,
     got: JSON.stringify(got.slice(0, 80)),
     want,
     remedy: 'never',

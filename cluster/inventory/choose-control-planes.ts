@@ -23,16 +23,16 @@ const ageThresholdDays = [250, 500, 1000];
 export function bestControlPlane(
   candidates: readonly Machine[],
   controlPlanes: readonly Machine[],
-  candidacy: CandidateFacts,
+  facts: CandidateFacts,
 ): Machine | undefined {
-  const { nodeTaints, spareTaintKey } = candidacy;
-  const untainted = candidates.filter(({ address }) =>
-    (nodeTaints[address] ?? []).every((key) => isTolerated(key, candidacy)),
+  const { nodeTaints, spareTaintKey } = facts;
+  const eligible = candidates.filter(({ address }) =>
+    (nodeTaints[address] ?? []).every((key) => isTolerated(key, facts)),
   );
-  const spares = untainted.filter(
+  const spares = eligible.filter(
     ({ address }) => spareTaintKey !== undefined && nodeTaints[address]?.includes(spareTaintKey),
   );
-  return byScore(spares.length > 0 ? spares : untainted, controlPlanes, candidacy.now).at(0);
+  return byScore(spares.length > 0 ? spares : eligible, controlPlanes, facts.now).at(0);
 }
 
 /**
@@ -40,8 +40,8 @@ export function bestControlPlane(
  * machine that retires first.
  */
 export function worstControlPlane(controlPlanes: readonly Machine[], now: Date): Machine | undefined {
-  const sick = controlPlanes.filter(({ state }) => state !== 'healthy');
-  return byScore(sick.length > 0 ? sick : controlPlanes, controlPlanes, now).at(-1);
+  const unhealthy = controlPlanes.filter(({ state }) => state !== 'healthy');
+  return byScore(unhealthy.length > 0 ? unhealthy : controlPlanes, controlPlanes, now).at(-1);
 }
 
 function isTolerated(key: string, { tolerations, spareTaintKey }: CandidateFacts): boolean {

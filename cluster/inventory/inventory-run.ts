@@ -34,12 +34,12 @@ export function needsNoAction(run: InventoryRun): boolean {
 export function inventoryNotifications(
   cluster: string,
   run: InventoryRun,
-  before: InventoryRun | undefined,
+  previousRun: InventoryRun | undefined,
 ): Notification[] {
-  const story = runNotification(cluster, run);
-  if (story === undefined) return [];
-  const previousKeys = before && runNotification(cluster, before)?.keys;
-  return JSON.stringify(previousKeys) === JSON.stringify(story.keys) ? [] : [story];
+  const notification = runNotification(cluster, run);
+  if (notification === undefined) return [];
+  const previousKeys = previousRun && runNotification(cluster, previousRun)?.keys;
+  return JSON.stringify(previousKeys) === JSON.stringify(notification.keys) ? [] : [notification];
 }
 
 function runNotification(cluster: string, run: InventoryRun): Notification | undefined {

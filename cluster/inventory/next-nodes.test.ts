@@ -17,9 +17,9 @@ function refusal(fields: Partial<FleetFacts>) {
 const controlPlanes = ({ nodes }: ReturnType<typeof generated>) =>
   nodes.filter((node) => node.control_plane === true).map(({ address }) => address);
 const addresses = (numbers: number[]) => numbers.map((number) => machine(number).address);
-const standing = generated({}).nodes;
-const without = (...numbers: number[]) => machines(10).filter((_, index) => !numbers.includes(index));
-const exchanged = (...changed: ReturnType<typeof machine>[]) =>
+const currentNodes = generated({}).nodes;
+const machinesWithout = (...numbers: number[]) => machines(10).filter((_, index) => !numbers.includes(index));
+const machinesWith = (...changed: ReturnType<typeof machine>[]) =>
   machines(10).map((one) => changed.find(({ address }) => address === one.address) ?? one);
 
 describe('a new cluster', () => {
@@ -34,12 +34,12 @@ describe('a new cluster', () => {
   });
 
   test('within one rack, the machines that retire latest become control planes', () => {
-    const retires = (number: number, retiresAt: string) => machine(number, { rack: 1, retiresAt });
+    const machineRetiringAt = (number: number, retiresAt: string) => machine(number, { rack: 1, retiresAt });
     const pool = [
-      retires(0, '2026-07-01'),
-      retires(1, '2029-07-01'),
-      retires(2, '2024-07-01'),
-      retires(3, '2027-07-01'),
+      machineRetiringAt(0, '2026-07-01'),
+      machineRetiringAt(1, '2029-07-01'),
+      machineRetiringAt(2, '2024-07-01'),
+      machineRetiringAt(3, '2027-07-01'),
     ];
     expect(controlPlanes(generated({ machines: pool, controlPlaneCount: 1 }))).toEqual(addresses([1]));
     const three = generated({ machines: pool, controlPlaneCount: 3 });
@@ -56,15 +56,18 @@ describe('a new cluster', () => {
 
 describe('an inventory that still lists the same machines', () => {
   test('changes nothing, in whatever order it lists the machines', () => {
-    const next = generated({ machines: machines(10).toReversed(), nodes: standing });
-    expect(next).toEqual({ outcome: 'nodes', nodes: standing, reasons: [] });
+    const next = generated({ machines: machines(10).toReversed(), nodes: currentNodes });
+    expect(next).toEqual({ outcome: 'nodes', nodes: currentNodes, reasons: [] });
   });
 
   test.each([
     ['unreachable', 'NoSchedule'],
     ['retiring', 'NoExecute'],
   ] as const)('a machine that is %s gets its taint, and keeps its role', (state, effect) => {
-    const next = generated({ machines: exchanged(machine(0, { state }), machine(5, { state })), nodes: standing });
+    const next = generated({
+      machines: machinesWith(machine(0, { state }), machine(5, { state })),
+      nodes: currentNodes,
+    });
     const taints = next.nodes.flatMap((node) => (node['taints'] === undefined ? [] : [[node.address, node['taints']]]));
     const taint = [{ key: 'cke.cybozu.com/state', value: state, effect }];
     expect(taints).toEqual(addresses([0, 5]).map((address) => [address, taint]));
@@ -74,7 +77,7 @@ describe('an inventory that still lists the same machines', () => {
 
 describe('control planes', () => {
   test('a control plane that the inventory no longer lists is replaced by a worker if no machine is free', () => {
-    const next = generated({ machines: without(1), nodes: standing });
+    const next = generated({ machines: machinesWithout(1), nodes: currentNodes });
     expect(controlPlanes(next)).toEqual(addresses([0, 2, 3]));
     expect(next.reasons).toEqual([
       'remove control plane 10.0.0.2: the inventory no longer lists it',
@@ -83,30 +86,30 @@ describe('control planes', () => {
   });
 
   test('an unused machine is preferred to a worker', () => {
-    const next = generated({ machines: [...without(1), machine(20)], nodes: standing });
+    const next = generated({ machines: [...machinesWithout(1), machine(20)], nodes: currentNodes });
     expect(controlPlanes(next)).toEqual(addresses([0, 2, 20]));
   });
 
   test('a machine that is not healthy, or has another role, does not become a control plane', () => {
-    const others = [machine(20, { state: 'unreachable' }), machine(21, { role: 'ss' })];
-    const next = generated({ machines: [...without(1), ...others], nodes: standing });
+    const ineligible = [machine(20, { state: 'unreachable' }), machine(21, { role: 'ss' })];
+    const next = generated({ machines: [...machinesWithout(1), ...ineligible], nodes: currentNodes });
     expect(controlPlanes(next)).toEqual(addresses([0, 2, 3]));
   });
 
   test('two of three control planes are not replaced at once', () => {
-    expect(refusal({ machines: without(0, 1), nodes: standing })).toMatchObject({
+    expect(refusal({ machines: machinesWithout(0, 1), nodes: currentNodes })).toMatchObject({
       got: '1 of 3 control planes would stay',
       want: 'at least 2, the quorum of etcd',
     });
   });
 
   test('3 → 5 → 3: the unhealthy control plane is demoted first, and stays as a worker', () => {
-    const five = generated({ nodes: standing, controlPlaneCount: 5 });
+    const five = generated({ nodes: currentNodes, controlPlaneCount: 5 });
     expect(controlPlanes(five)).toHaveLength(5);
-    const back = generated({ machines: exchanged(machine(1, { state: 'unhealthy' })), nodes: five.nodes });
-    expect(controlPlanes(back)).toHaveLength(3);
-    expect(controlPlanes(back)).not.toContain(machine(1).address);
-    expect(back.nodes).toHaveLength(10);
+    const shrunk = generated({ machines: machinesWith(machine(1, { state: 'unhealthy' })), nodes: five.nodes });
+    expect(controlPlanes(shrunk)).toHaveLength(3);
+    expect(controlPlanes(shrunk)).not.toContain(machine(1).address);
+    expect(shrunk.nodes).toHaveLength(10);
     expect(refusal({ nodes: five.nodes, controlPlaneCount: 1 }).got).toBe('1 of 5 control planes would stay');
   });
 
@@ -116,16 +119,16 @@ describe('control planes', () => {
       [machine(4).address]: ['node.kubernetes.io/unschedulable', 'team.example/tolerated'],
       [machine(9).address]: ['team.example/spare'],
     };
-    const lost = { machines: without(3 - 2, 5, 6, 7, 8), nodes: standing, nodeTaints };
-    expect(controlPlanes(generated({ ...lost, tolerations: ['team.example/tolerated'] }))).toContain(
+    const controlPlaneLost = { machines: machinesWithout(3 - 2, 5, 6, 7, 8), nodes: currentNodes, nodeTaints };
+    expect(controlPlanes(generated({ ...controlPlaneLost, tolerations: ['team.example/tolerated'] }))).toContain(
       machine(4).address,
     );
     const spares = {
       nodeTaints: { [machine(9).address]: ['team.example/spare'] },
       spareTaintKey: 'team.example/spare',
     };
-    expect(controlPlanes(generated({ ...lost, ...spares }))).toContain(machine(9).address);
-    expect(refusal(lost)).toMatchObject({
+    expect(controlPlanes(generated({ ...controlPlaneLost, ...spares }))).toContain(machine(9).address);
+    expect(refusal(controlPlaneLost)).toMatchObject({
       message: 'no machine can become a control plane',
       got: '2 control planes; 3 more machines of role cs are healthy, and all of them have taints',
     });
@@ -135,19 +138,19 @@ describe('control planes', () => {
 test("CKE's own taints do not disqualify a machine", () => {
   const keys = ['cke.cybozu.com/state', 'cke.cybozu.com/master'];
   const nodeTaints = Object.fromEntries(machines(10).map(({ address }) => [address, keys]));
-  expect(controlPlanes(generated({ machines: without(1), nodes: standing, nodeTaints }))).toHaveLength(3);
+  expect(controlPlanes(generated({ machines: machinesWithout(1), nodes: currentNodes, nodeTaints }))).toHaveLength(3);
 });
 
 describe('workers that leave', () => {
   test('a worker that the inventory no longer lists is removed', () => {
-    const next = generated({ machines: without(7), nodes: standing });
+    const next = generated({ machines: machinesWithout(7), nodes: currentNodes });
     expect(next.reasons).toEqual(['remove worker 10.0.0.8: the inventory no longer lists it']);
     expect(next.nodes).toHaveLength(9);
   });
 
   test('if there are more removals than the limit, they wait for approval while other changes proceed', () => {
     const limits = { maximumRemovals: 1, minimumWorkersRate: 0 };
-    const changed = { machines: [...without(6, 7), machine(20)], nodes: standing, limits };
+    const changed = { machines: [...machinesWithout(6, 7), machine(20)], nodes: currentNodes, limits };
     const next = generated(changed);
     expect(next.nodes).toHaveLength(11);
     expect(next.reasons).toEqual([`add worker ${machine(20).address}: the machine is healthy and not in use`]);
@@ -162,7 +165,7 @@ describe('workers that leave', () => {
   });
 
   test('minimum_workers_rate compares the remaining workers with all machines that have one of the template’s roles', () => {
-    const changed = { machines: [...without(7), machine(20, { role: 'boot' })], nodes: standing };
+    const changed = { machines: [...machinesWithout(7), machine(20, { role: 'boot' })], nodes: currentNodes };
     expect(generated({ ...changed, limits: { maximumRemovals: 5, minimumWorkersRate: 60 } }).withheld).toBeUndefined();
     expect(generated({ ...changed, limits: { maximumRemovals: 5, minimumWorkersRate: 61 } }).withheld?.because).toEqual(
       ['6 of 10 machines would be left as workers: 60 %, and constraints.minimum_workers_rate is 61 %'],
@@ -171,9 +174,9 @@ describe('workers that leave', () => {
 
   test('retired machines leave one at a time, after five minutes', () => {
     const retired = (secondsInState: number) =>
-      exchanged(machine(5, { state: 'retired', secondsInState }), machine(6, { state: 'retired', secondsInState }));
-    expect(generated({ machines: retired(300), nodes: standing }).nodes).toHaveLength(10);
-    const next = generated({ machines: retired(301), nodes: standing });
+      machinesWith(machine(5, { state: 'retired', secondsInState }), machine(6, { state: 'retired', secondsInState }));
+    expect(generated({ machines: retired(300), nodes: currentNodes }).nodes).toHaveLength(10);
+    const next = generated({ machines: retired(301), nodes: currentNodes });
     expect(next.reasons).toEqual(['remove worker 10.0.0.6: the machine is retired']);
   });
 });
@@ -183,7 +186,7 @@ test.each([
   ['fewer than half of the nodes', { machines: machines(4) }, "4 machines, among them 4 of the cluster's 10 nodes"],
   ['no machine, for a new cluster', { machines: [], nodes: [] }, "0 machines, among them 0 of the cluster's 0 nodes"],
 ])('an inventory response with %s is refused as incomplete', (_case, fields, got) => {
-  expect(refusal({ nodes: standing, ...fields })).toMatchObject({
+  expect(refusal({ nodes: currentNodes, ...fields })).toMatchObject({
     message: 'the answer of the inventory is incomplete',
     got,
   });

@@ -96,23 +96,23 @@ type NextControlPlanes =
 
 function nextControlPlanes(facts: FleetFacts): NextControlPlanes {
   const { machines, nodes, template, controlPlaneCount: wanted, now } = facts;
-  const before = nodes.filter((node) => node.control_plane === true).map(({ address }) => address);
-  const inForce = new Set(nodes.map(({ address }) => address));
+  const currentControlPlanes = nodes.filter((node) => node.control_plane === true).map(({ address }) => address);
+  const declared = new Set(nodes.map(({ address }) => address));
   const byAddress = new Map(machines.map((machine) => [machine.address, machine]));
-  const chosen = before.flatMap((address) => byAddress.get(address) ?? []);
-  const reasons = before
+  const chosen = currentControlPlanes.flatMap((address) => byAddress.get(address) ?? []);
+  const reasons = currentControlPlanes
     .filter((address) => !byAddress.has(address))
     .map((address) => `remove control plane ${address}: the inventory no longer lists it`);
 
   while (chosen.length < wanted) {
-    const free = machines.filter(
+    const candidates = machines.filter(
       (machine) =>
         machine.state === 'healthy' && templateMatches(template.controlPlane, machine) && !chosen.includes(machine),
     );
-    const unused = free.filter(({ address }) => !inForce.has(address));
-    const best = bestControlPlane(unused, chosen, facts) ?? bestControlPlane(free, chosen, facts);
-    if (best === undefined) return refused(noCandidate(facts, { left: chosen.length, healthy: free.length }));
-    const verb = inForce.has(best.address) ? 'promote worker' : 'add';
+    const unused = candidates.filter(({ address }) => !declared.has(address));
+    const best = bestControlPlane(unused, chosen, facts) ?? bestControlPlane(candidates, chosen, facts);
+    if (best === undefined) return refused(noCandidate(facts, { left: chosen.length, healthy: candidates.length }));
+    const verb = declared.has(best.address) ? 'promote worker' : 'add';
     reasons.push(`${verb} ${best.address} as control plane: there are ${chosen.length}, and ${wanted} are wanted`);
     chosen.push(best);
   }
@@ -123,8 +123,9 @@ function nextControlPlanes(facts: FleetFacts): NextControlPlanes {
     chosen.splice(chosen.indexOf(worst), 1);
   }
 
-  const staying = chosen.filter(({ address }) => before.includes(address)).length;
-  if (before.length > 0 && staying < quorum(before.length)) return refused(quorumLossRefusal(before.length, staying));
+  const staying = chosen.filter(({ address }) => currentControlPlanes.includes(address)).length;
+  if (currentControlPlanes.length > 0 && staying < quorum(currentControlPlanes.length))
+    return refused(quorumLossRefusal(currentControlPlanes.length, staying));
   return { outcome: 'chosen', machines: chosen, reasons };
 }
 
@@ -135,10 +136,10 @@ function noCandidate(
   { left, healthy }: { left: number; healthy: number },
 ): InventoryRefusal {
   const role = template.controlPlane.labels[roleLabel];
-  const free = `${healthy} more machines${role === undefined ? '' : ` of role ${role}`} are healthy`;
+  const healthyText = `${healthy} more machines${role === undefined ? '' : ` of role ${role}`} are healthy`;
   return {
     message: 'no machine can become a control plane',
-    got: `${left} control planes; ${free}${healthy === 0 ? '' : ', and all of them have taints'}`,
+    got: `${left} control planes; ${healthyText}${healthy === 0 ? '' : ', and all of them have taints'}`,
     want: `${controlPlaneCount} control planes (constraints.control_plane_count)`,
     fix: 'add a healthy machine to the inventory, or name the taints in control_plane_tolerations',
   };
@@ -168,7 +169,7 @@ interface NextWorkers {
 function nextWorkers(facts: FleetFacts, { controlPlanes, approved }: WorkerContext): NextWorkers {
   const { machines, nodes, template } = facts;
   const byAddress = new Map(machines.map((machine) => [machine.address, machine]));
-  const inForce = new Set(nodes.map(({ address }) => address));
+  const declared = new Set(nodes.map(({ address }) => address));
   // A former control plane becomes a worker if there is a worker template for its machine's role.
   const currentWorkers = nodes.filter(
     ({ address, control_plane }) =>
@@ -176,7 +177,7 @@ function nextWorkers(facts: FleetFacts, { controlPlanes, approved }: WorkerConte
       (control_plane !== true || workerTemplate(byAddress.get(address), template) !== undefined),
   );
   const joining = machines
-    .filter(({ address, state }) => state === 'healthy' && !inForce.has(address) && !controlPlanes.has(address))
+    .filter(({ address, state }) => state === 'healthy' && !declared.has(address) && !controlPlanes.has(address))
     .toSorted((a, b) => (a.serial < b.serial ? -1 : 1))
     .flatMap((machine) => workerOf(machine, template) ?? []);
 
@@ -239,18 +240,18 @@ function exceededLimits(
 ): string[] {
   if (leaving === 0) return [];
   const { maximumRemovals, minimumWorkersRate } = limits;
-  const ours = machines.filter((machine) =>
+  const matching = machines.filter((machine) =>
     [template.controlPlane, ...template.workers].some((one) => templateMatches(one, machine)),
   );
-  const all = new Set([...ours, ...nodes].map(({ address }) => address)).size;
-  const rate = Math.floor((left / all) * 100);
+  const total = new Set([...matching, ...nodes].map(({ address }) => address)).size;
+  const rate = Math.floor((left / total) * 100);
   return [
     ...(leaving > maximumRemovals
       ? [`${leaving} workers would be removed, and inventory.maximum_removals is ${maximumRemovals}`]
       : []),
     ...(rate < minimumWorkersRate
       ? [
-          `${left} of ${all} machines would be left as workers: ${rate} %, and constraints.minimum_workers_rate is ${minimumWorkersRate} %`,
+          `${left} of ${total} machines would be left as workers: ${rate} %, and constraints.minimum_workers_rate is ${minimumWorkersRate} %`,
         ]
       : []),
   ];

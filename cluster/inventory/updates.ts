@@ -37,8 +37,8 @@ export function updatesBetween(before: Declaration, after: Declaration): string[
     const updates = old === undefined ? [] : updatesOf(old, node);
     return updates.length === 0 ? [] : [{ name: node.name, updates }];
   });
-  const alike = Map.groupBy(updated, ({ updates }) => updates.map(({ deed, key }) => `${deed} ${key}`).join());
-  const sentences = [...alike.values()].map(
+  const nodesByUpdates = Map.groupBy(updated, ({ updates }) => updates.map(({ deed, key }) => `${deed} ${key}`).join());
+  const sentences = [...nodesByUpdates.values()].map(
     (nodes) =>
       `update ${shortList(nodes.map(({ name }) => name))}: ${describeUpdates(nodes.flatMap(({ updates }) => updates))}`,
   );
@@ -47,13 +47,13 @@ export function updatesBetween(before: Declaration, after: Declaration): string[
 
 function updatesOf(before: NodeDeclaration, after: NodeDeclaration): Update[] {
   return Object.entries(kinds).flatMap(([kind, fieldsOf]) => {
-    const [old, fresh] = [fieldsOf(before), fieldsOf(after)];
+    const [oldFields, newFields] = [fieldsOf(before), fieldsOf(after)];
     return [
-      ...Object.entries(fresh)
-        .filter(([key, value]) => old[key] !== value)
-        .map(([key, value]) => ({ deed: `${key in old ? 'change' : 'add'} ${kind}`, key, value })),
-      ...Object.keys(old)
-        .filter((key) => !(key in fresh))
+      ...Object.entries(newFields)
+        .filter(([key, value]) => oldFields[key] !== value)
+        .map(([key, value]) => ({ deed: `${key in oldFields ? 'change' : 'add'} ${kind}`, key, value })),
+      ...Object.keys(oldFields)
+        .filter((key) => !(key in newFields))
         .map((key) => ({ deed: `remove ${kind}`, key, value: '' })),
     ];
   });
@@ -61,8 +61,8 @@ function updatesOf(before: NodeDeclaration, after: NodeDeclaration): Update[] {
 
 function describeUpdates(updates: readonly Update[]): string {
   return [...Map.groupBy(updates, ({ deed }) => deed)]
-    .map(([deed, same]) => {
-      const keys = [...Map.groupBy(same, ({ key }) => key)].map(([key, ones]) => describeField(key, ones));
+    .map(([deed, group]) => {
+      const keys = [...Map.groupBy(group, ({ key }) => key)].map(([key, keyUpdates]) => describeField(key, keyUpdates));
       return `${deed}${keys.length === 1 ? '' : 's'} ${keys.join(', ')}`;
     })
     .join('; ');
@@ -72,6 +72,6 @@ function describeUpdates(updates: readonly Update[]): string {
  * Formats a changed field as `key=value`. Returns only the key if the value is empty or differs between nodes, as a serial number does.
  */
 function describeField(key: string, updates: readonly Update[]): string {
-  const [value = '', ...others] = new Set(updates.map((update) => update.value));
-  return value === '' || others.length > 0 ? key : `${key}=${shortValueText(value)}`;
+  const [value = '', ...otherValues] = new Set(updates.map((update) => update.value));
+  return value === '' || otherValues.length > 0 ? key : `${key}=${shortValueText(value)}`;
 }

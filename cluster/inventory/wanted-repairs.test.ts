@@ -4,7 +4,7 @@ import type { Machine } from './machine.ts';
 import { machine } from './testing/fleet-facts.ts';
 import { wantedRepairs } from './wanted-repairs.ts';
 
-const declared = (constraints: string) =>
+const declarationWith = (constraints: string) =>
   accepted(
     document({
       constraints: `constraints: {${constraints}}`,
@@ -19,33 +19,33 @@ const declared = (constraints: string) =>
         - {operation: unhealthy, repair_steps: [{repair_command: [reset]}], health_check_command: [check]}`,
     }),
   );
-const declaration = declared('wait_seconds_to_repair_rebooting: 600');
+const declaration = declarationWith('wait_seconds_to_repair_rebooting: 600');
 const node = machine(1).address;
 
-function wanted(fields: Partial<Machine>, rebooting: string[] = []) {
+function repairsFor(fields: Partial<Machine>, rebooting: string[] = []) {
   const machines = [machine(1, { type: 'r640', secondsInState: 599, ...fields })];
   return wantedRepairs({ machines, declaration, nodes: new Set([node]), rebooting: new Set(rebooting) });
 }
 
 test('an unhealthy or unreachable machine gets the repair operation named after its state', () => {
-  const wish = { address: node, machineType: 'r640', serial: 'S00001', by: 'inventory', source: 'inventory' };
-  expect(wanted({ state: 'unhealthy' })).toEqual([{ ...wish, operation: 'unhealthy' }]);
-  expect(wanted({ state: 'unreachable' })).toEqual([{ ...wish, operation: 'unreachable' }]);
-  expect(wanted({ state: 'healthy' })).toEqual([]);
+  const request = { address: node, machineType: 'r640', serial: 'S00001', by: 'inventory', source: 'inventory' };
+  expect(repairsFor({ state: 'unhealthy' })).toEqual([{ ...request, operation: 'unhealthy' }]);
+  expect(repairsFor({ state: 'unreachable' })).toEqual([{ ...request, operation: 'unreachable' }]);
+  expect(repairsFor({ state: 'healthy' })).toEqual([]);
 });
 
 test('the repair of an unreachable machine is delayed while the machine may still be booting', () => {
-  expect(wanted({ state: 'unreachable' }, [node])).toEqual([]);
-  expect(wanted({ state: 'unreachable', secondsInState: 600 }, [node])).toHaveLength(1);
-  expect(wanted({ state: 'unreachable', address: '10.0.9.9' })).toEqual([]);
-  expect(wanted({ state: 'unhealthy' }, [node])).toHaveLength(1);
+  expect(repairsFor({ state: 'unreachable' }, [node])).toEqual([]);
+  expect(repairsFor({ state: 'unreachable', secondsInState: 600 }, [node])).toHaveLength(1);
+  expect(repairsFor({ state: 'unreachable', address: '10.0.9.9' })).toEqual([]);
+  expect(repairsFor({ state: 'unhealthy' }, [node])).toHaveLength(1);
 });
 
 test('a boot may take 900 s unless the declaration sets another limit', () => {
   const repairsAfter = (secondsInState: number) =>
     wantedRepairs({
       machines: [machine(1, { type: 'r640', state: 'unreachable', secondsInState })],
-      declaration: declared(''),
+      declaration: declarationWith(''),
       nodes: new Set([node]),
       rebooting: new Set([node]),
     });
@@ -54,7 +54,7 @@ test('a boot may take 900 s unless the declaration sets another limit', () => {
 });
 
 test('no repair is requested unless the machine’s type has a repair operation for its state', () => {
-  expect(wanted({ state: 'unhealthy', type: 'r7525' })).toHaveLength(1);
-  expect(wanted({ state: 'unreachable', type: 'r7525' })).toEqual([]);
-  expect(wanted({ state: 'unhealthy', type: 'other' })).toEqual([]);
+  expect(repairsFor({ state: 'unhealthy', type: 'r7525' })).toHaveLength(1);
+  expect(repairsFor({ state: 'unreachable', type: 'r7525' })).toEqual([]);
+  expect(repairsFor({ state: 'unhealthy', type: 'other' })).toEqual([]);
 });

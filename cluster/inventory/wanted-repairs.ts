@@ -25,8 +25,8 @@ export function wantedRepairs({
 }: RepairFacts): (RepairRequest & { source: 'inventory' })[] {
   return machines.flatMap(({ address, serial, state, type, secondsInState }) => {
     if ((state !== 'unhealthy' && state !== 'unreachable') || type === undefined) return [];
-    const mayBoot = state === 'unreachable' && (rebooting.has(address) || !nodes.has(address));
-    if (mayBoot && secondsInState < bootTimeoutSeconds(declaration)) return [];
+    const mayBeBooting = state === 'unreachable' && (rebooting.has(address) || !nodes.has(address));
+    if (mayBeBooting && secondsInState < bootTimeoutSeconds(declaration)) return [];
     const procedure = declaration.repair?.repair_procedures.find(({ machine_types }) => machine_types.includes(type));
     if (!procedure?.repair_operations.some(({ operation }) => operation === state)) return [];
     return [{ address, machineType: type, operation: state, serial, by: 'inventory', source: 'inventory' }];

@@ -15,15 +15,15 @@ const worker: NodeDeclaration = {
   taints: [],
   ssh: { port: 22 },
 };
-const nobodys: OwnedAttributes = { labels: [], annotations: [], taints: [] };
+const noneOwned: OwnedAttributes = { labels: [], annotations: [], taints: [] };
 const gpu: Taint = { key: 'gpu', value: 'yes', effect: 'NoSchedule' };
-const theirs: Taint = { key: 'node.kubernetes.io/not-ready', value: '', effect: 'NoExecute' };
+const foreignTaint: Taint = { key: 'node.kubernetes.io/not-ready', value: '', effect: 'NoExecute' };
 
 interface Row {
   node?: Partial<NodeDeclaration>;
   live?: { labels?: Record<string, string>; annotations?: Record<string, string>; taints?: Taint[] };
   owned?: Partial<OwnedAttributes>;
-  tainted?: true;
+  taintControlPlane?: true;
   because: string | undefined;
   labels?: Record<string, string | null>;
   taints?: Taint[];
@@ -31,7 +31,7 @@ interface Row {
 
 const cases: Record<string, Row> = {
   'nothing is declared, so labels set by others stay': {
-    live: { labels: { theirs: '1' }, taints: [theirs] },
+    live: { labels: { theirs: '1' }, taints: [foreignTaint] },
     because: undefined,
   },
   'a label is added': { node: { labels: { a: '1' } }, because: 'label a=1 added', labels: { a: '1' } },
@@ -71,9 +71,9 @@ const cases: Record<string, Row> = {
   },
   'a taint is added, and taints set by others stay': {
     node: { taints: [gpu] },
-    live: { taints: [theirs] },
+    live: { taints: [foreignTaint] },
     because: 'taint gpu:NoSchedule added',
-    taints: [theirs, gpu],
+    taints: [foreignTaint, gpu],
   },
   'a taint whose effect changes is replaced': {
     node: { taints: [{ ...gpu, effect: 'NoExecute' }] },
@@ -84,10 +84,10 @@ const cases: Record<string, Row> = {
   },
   'a taint’s value changes': {
     node: { taints: [gpu] },
-    live: { taints: [{ ...gpu, value: 'no' }, theirs] },
+    live: { taints: [{ ...gpu, value: 'no' }, foreignTaint] },
     owned: { taints: ['gpu:NoSchedule'] },
     because: 'taint gpu:NoSchedule is to have the value yes',
-    taints: [gpu, theirs],
+    taints: [gpu, foreignTaint],
   },
   'a taint that somebody else set stays': { live: { taints: [gpu] }, because: undefined },
   'the control plane taint is removed when taint_control_plane is off': {
@@ -99,16 +99,16 @@ const cases: Record<string, Row> = {
     because: 'taint cke.cybozu.com/master:PreferNoSchedule removed',
     taints: [],
   },
-  'a worker is not tainted as a control plane': { tainted: true, because: undefined },
+  'a worker is not tainted as a control plane': { taintControlPlane: true, because: undefined },
 };
 
 describe('changes to a node’s labels and taints', () => {
-  test.each(Object.entries(cases))('%s', (_, { node, live, owned, tainted, because, labels, taints }) => {
+  test.each(Object.entries(cases))('%s', (_, { node, live, owned, taintControlPlane, because, labels, taints }) => {
     const changes = attributeChanges({
-      declaration: { taint_control_plane: tainted === true },
+      declaration: { taint_control_plane: taintControlPlane === true },
       node: { ...worker, ...node },
       live: { labels: {}, annotations: {}, taints: [], ...live },
-      owned: { ...nobodys, ...owned },
+      owned: { ...noneOwned, ...owned },
     });
     expect(changes?.because).toBe(because);
     if (labels !== undefined) expect(changes?.labels).toEqual(labels);
@@ -123,9 +123,9 @@ test('once the changes are applied and recorded, nothing is left to do', () => {
     declaration,
     node,
     live: { labels: {}, annotations: {}, taints: [] },
-    owned: nobodys,
+    owned: noneOwned,
   });
-  const owned = changes?.owned ?? nobodys;
+  const owned = changes?.owned ?? noneOwned;
   const live = { labels: { a: '1' }, annotations: { b: '2' }, taints: [gpu] };
   expect(attributeChanges({ declaration, node, live, owned })).toBeUndefined();
   expect(mergeOwnedAttributes(owned, { labels: ['z'], annotations: [], taints: [] }).labels).toEqual(['a', 'z']);

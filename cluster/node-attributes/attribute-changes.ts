@@ -33,15 +33,15 @@ interface AttributeInput {
  */
 export function attributeChanges({ declaration, node, live, owned }: AttributeInput): AttributeChanges | undefined {
   const wanted = wantedAttributes(declaration, node);
-  const ours = (recorded: string[]) => (key: string) => recorded.includes(key) || isReserved(key, node);
-  const labels = mapChanges(wanted.labels, live.labels, ours(owned.labels));
-  const annotations = mapChanges(wanted.annotations, live.annotations, ours(owned.annotations));
+  const isOwnedKey = (recorded: string[]) => (key: string) => recorded.includes(key) || isReserved(key, node);
+  const labels = mapChanges(wanted.labels, live.labels, isOwnedKey(owned.labels));
+  const annotations = mapChanges(wanted.annotations, live.annotations, isOwnedKey(owned.annotations));
   const taints = taintChanges(
     wanted.taints,
     live.taints,
     (taint) => owned.taints.includes(taintId(taint)) || isReserved(taint.key, node),
   );
-  const next: OwnedAttributes = {
+  const nextOwned: OwnedAttributes = {
     labels: Object.keys(wanted.labels).sort(),
     annotations: Object.keys(wanted.annotations).sort(),
     taints: wanted.taints.map(taintId).sort(),
@@ -51,13 +51,13 @@ export function attributeChanges({ declaration, node, live, owned }: AttributeIn
     ...mapReasons('annotation', annotations, live.annotations),
     ...taints.reasons,
   ];
-  if (reasons.length === 0 && sameOwnership(owned, next)) return undefined;
+  if (reasons.length === 0 && sameOwnership(owned, nextOwned)) return undefined;
   return {
     because: reasons.length === 0 ? 'what we own is to be recorded' : shorten(shortList(reasons), 160),
     labels,
     annotations,
     ...(taints.reasons.length > 0 && { taints: taints.list }),
-    owned: next,
+    owned: nextOwned,
   };
 }
 
@@ -67,13 +67,13 @@ function mapChanges(wanted: Record<string, string>, live: Record<string, string>
   return Object.fromEntries<string | null>([...set, ...removed.map((key) => [key, null] as const)]);
 }
 
-function mapReasons(what: string, changes: Record<string, string | null>, live: Record<string, string>): string[] {
+function mapReasons(kind: string, changes: Record<string, string | null>, live: Record<string, string>): string[] {
   return Object.entries(changes).map(([key, value]) => {
-    if (value === null) return `${what} ${key} removed`;
+    if (value === null) return `${kind} ${key} removed`;
     const before = live[key];
     return before === undefined
-      ? `${what} ${key}=${shortValueText(value)} added`
-      : `${what} ${key}: ${shortValueText(before)} → ${shortValueText(value)}`;
+      ? `${kind} ${key}=${shortValueText(value)} added`
+      : `${kind} ${key}: ${shortValueText(before)} → ${shortValueText(value)}`;
   });
 }
 

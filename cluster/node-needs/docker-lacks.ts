@@ -36,9 +36,11 @@ export function dockerLacks({ docker, system, programs }: NodeFacts): Lack[] {
 
 /** Advice for when sshd does not forward to Docker's socket. With SELinux, sshd forwards to that socket only for users other than root. */
 export function forwardingCure(user: string): string {
-  const inSshd =
+  const sshdAdvice =
     'set AllowStreamLocalForwarding yes and no DisableForwarding in /etc/ssh/sshd_config, then: systemctl reload ssh (on RHEL: sshd)';
-  return user === 'root' ? `if getenforce says Enforcing, declare another user than root; else ${inSshd}` : inSshd;
+  return user === 'root'
+    ? `if getenforce says Enforcing, declare another user than root; else ${sshdAdvice}`
+    : sshdAdvice;
 }
 
 type RespondingDocker = Extract<NodeFacts['docker'], { state: 'answers' }>;

@@ -4,15 +4,15 @@ import { advice, commands, shellWord, type Cure, type Lack } from './lack.ts';
 import { bootWithCgroup2 } from './packages.ts';
 
 /** Unmet requirements for swap, kernel modules, kernel settings, mounts and cgroups. Each fix also survives a reboot. */
-export function kernelLacks(facts: NodeFacts, demands: NodeRequirements): Lack[] {
+export function kernelLacks(facts: NodeFacts, requirements: NodeRequirements): Lack[] {
   return [
-    ...swapLacks(facts, demands),
+    ...swapLacks(facts, requirements),
     ...(facts.filesystems.includes('overlay')
       ? []
       : [{ what: 'the kernel has no overlay file system', cure: commands(...loadModule('overlay')) }]),
-    ...cgroupLacks(facts, demands),
-    ...demands.settings.flatMap((setting) => settingLacks(setting, facts.settings[setting.name])),
-    ...mountLacks(facts, demands),
+    ...cgroupLacks(facts, requirements),
+    ...requirements.settings.flatMap((setting) => settingLacks(setting, facts.settings[setting.name])),
+    ...mountLacks(facts, requirements),
   ];
 }
 
@@ -62,19 +62,19 @@ function loadModule(module: string): string[] {
  * mounts shared; other init systems don't.
  */
 function mountLacks({ mounts }: NodeFacts, { sharedPaths }: NodeRequirements): Lack[] {
-  const around = sharedPaths.flatMap((path) => mountOf(path, mounts) ?? []);
-  return [...new Set(around)]
+  const containingMounts = sharedPaths.flatMap((path) => mountOf(path, mounts) ?? []);
+  return [...new Set(containingMounts)]
     .filter(({ propagation }) => propagation === 'private')
     .map(({ path }) => {
-      const share = `mount --make-rshared ${shellWord(path)}`;
+      const shareCommand = `mount --make-rshared ${shellWord(path)}`;
       const directory = '/etc/systemd/system/docker.service.d';
       const name = path.replaceAll(/[^A-Za-z0-9]+/g, '-').replace(/^-$/, '-root');
       return {
         what: `the mount ${path} is private, and the kubelet has to share it`,
         cure: commands(
-          share,
+          shareCommand,
           `mkdir -p ${directory}`,
-          String.raw`printf '[Service]\nExecStartPre=/bin/%s\n' ${shellWord(share)} >${directory}/cke-share${name}.conf`,
+          String.raw`printf '[Service]\nExecStartPre=/bin/%s\n' ${shellWord(shareCommand)} >${directory}/cke-share${name}.conf`,
           'systemctl daemon-reload',
         ),
       };
@@ -83,7 +83,7 @@ function mountLacks({ mounts }: NodeFacts, { sharedPaths }: NodeRequirements): L
 
 /** The mount that contains a path. */
 function mountOf(path: string, mounts: NodeFacts['mounts']): NodeFacts['mounts'][number] | undefined {
-  const above = mounts.filter((mount) => mount.path === '/' || `${path}/`.startsWith(`${mount.path}/`));
+  const containing = mounts.filter((mount) => mount.path === '/' || `${path}/`.startsWith(`${mount.path}/`));
   // When two mounts have the same path, the later one hides the earlier one.
-  return above.toSorted((one, other) => one.path.length - other.path.length).at(-1);
+  return containing.toSorted((one, other) => one.path.length - other.path.length).at(-1);
 }

@@ -10,14 +10,14 @@ interface Case {
   facts?: Partial<NodeFacts>;
   docker?: Partial<typeof readyNode.docker>;
   containerd?: Partial<NodeFacts['containerd']>;
-  demands?: Partial<NodeRequirements>;
+  requirements?: Partial<NodeRequirements>;
   lacks: string[];
 }
 
 const debian = { id: 'debian', like: [] };
 const rocky = { id: 'rocky', like: ['rhel', 'centos', 'fedora'] };
 const suse = { id: 'opensuse-leap', like: ['suse'] };
-const bare: Partial<NodeFacts> = { docker: { state: 'silent' }, programs: [], sockets: [] };
+const withoutDocker: Partial<NodeFacts> = { docker: { state: 'silent' }, programs: [], sockets: [] };
 const bridgeNetfilter = { name: 'net/bridge/bridge-nf-call-iptables', wanted: '1', module: 'br_netfilter' };
 const restart = 'systemctl restart containerd';
 
@@ -27,21 +27,21 @@ test.each<Case>([
   // Docker
   {
     node: 'is a fresh Debian',
-    facts: bare,
+    facts: withoutDocker,
     lacks: [
       'Docker is not installed: apt-get update && apt-get install --yes --option DPkg::Lock::Timeout=600 docker.io',
     ],
   },
   {
     node: 'is a fresh Rocky Linux',
-    facts: { ...bare, system: rocky },
+    facts: { ...withoutDocker, system: rocky },
     lacks: [
       String.raw`Docker is not installed: dnf list docker-ce >/dev/null 2>&1 || printf '%s\n' '[docker-ce-stable]' name=Docker 'baseurl=https://download.docker.com/linux/centos/$releasever/$basearch/stable' gpgcheck=1 gpgkey=https://download.docker.com/linux/centos/gpg >/etc/yum.repos.d/docker-ce.repo && dnf install --assumeyes docker-ce docker-ce-cli containerd.io && systemctl enable --now docker`,
     ],
   },
   {
     node: 'is a fresh install of an unknown distribution',
-    facts: { ...bare, system: suse },
+    facts: { ...withoutDocker, system: suse },
     lacks: [
       'Docker is not installed: install Docker 20.10 or newer with containerd, then: systemctl enable --now docker',
     ],
@@ -107,12 +107,12 @@ test.each<Case>([
   },
   {
     node: 'needs CRI-O but does not have it',
-    demands: { criSocket: '/run/crio/crio.sock' },
+    requirements: { criSocket: '/run/crio/crio.sock' },
     lacks: [
       'there is no CRI socket at /run/crio/crio.sock: install and start the runtime, or correct cri_endpoint of the kubelet in the YAML',
     ],
   },
-  { node: 'has its runtime’s socket elsewhere', demands: { criSocket: '/opt/cri.sock' }, lacks: [] },
+  { node: 'has its runtime’s socket elsewhere', requirements: { criSocket: '/opt/cri.sock' }, lacks: [] },
   {
     node: 'has Docker’s package containerd.io',
     containerd: { disabledPlugins: '["cri"]' },
@@ -125,7 +125,7 @@ test.each<Case>([
     node: 'has containerd.io, and CRI-O for its pods',
     containerd: { disabledPlugins: '["cri"]' },
     facts: { sockets: ['/run/crio/crio.sock'] },
-    demands: { criSocket: '/run/crio/crio.sock' },
+    requirements: { criSocket: '/run/crio/crio.sock' },
     lacks: [],
   },
   { node: 'has containerd 1, whose support is ending', docker: { containerd: '1.7.24' }, lacks: [] },
@@ -133,7 +133,7 @@ test.each<Case>([
     node: 'has containerd 1 for a kubelet that refuses it',
     facts: { system: rocky },
     docker: { containerd: 'v1.7.24' },
-    demands: { oldRuntime: 'refused' },
+    requirements: { oldRuntime: 'refused' },
     lacks: [
       'its containerd is v1.7.24, want 2 or newer: dnf upgrade --refresh --assumeyes docker-ce docker-ce-cli containerd.io',
     ],
@@ -141,14 +141,14 @@ test.each<Case>([
   {
     node: 'has containerd 2 for a kubelet that refuses containerd 1',
     docker: { containerd: '2.1.5' },
-    demands: { oldRuntime: 'refused' },
+    requirements: { oldRuntime: 'refused' },
     lacks: [],
   },
   {
     node: 'has containerd 1 for Docker only, and CRI-O for its pods',
     facts: { sockets: ['/run/crio/crio.sock'] },
     docker: { containerd: '1.7.24' },
-    demands: { oldRuntime: 'refused', criSocket: '/run/crio/crio.sock' },
+    requirements: { oldRuntime: 'refused', criSocket: '/run/crio/crio.sock' },
     lacks: [],
   },
   {
@@ -185,12 +185,12 @@ test.each<Case>([
   {
     node: 'has swap on, and a kubelet that tolerates swap',
     facts: { swaps: ['/swap'] },
-    demands: { swap: 'tolerated' },
+    requirements: { swap: 'tolerated' },
     lacks: [],
   },
   {
     node: 'lacks a kernel module',
-    demands: { settings: [bridgeNetfilter] },
+    requirements: { settings: [bridgeNetfilter] },
     lacks: [
       'the kernel has no net/bridge/bridge-nf-call-iptables: modprobe br_netfilter && echo br_netfilter >/etc/modules-load.d/cke-br_netfilter.conf',
     ],
@@ -205,7 +205,7 @@ test.each<Case>([
   {
     node: 'has cgroup version 1, and a kubelet that needs version 2',
     facts: { cgroupVersion: 1, system: rocky },
-    demands: { cgroup: 'only version 2' },
+    requirements: { cgroup: 'only version 2' },
     lacks: [
       'it has cgroup version 1, and failCgroupV1 is not false in the kubelet’s config: grubby --update-kernel=ALL --args=systemd.unified_cgroup_hierarchy=1 && reboot',
     ],
@@ -289,17 +289,17 @@ test.each<Case>([
   {
     node: 'has a CNI configuration file when none is declared',
     facts: { cniFiles: ['10-a.conf'] },
-    demands: { cni: undefined },
+    requirements: { cni: undefined },
     lacks: [],
   },
-])('a node that $node', ({ facts = {}, docker, containerd, demands, lacks }) => {
-  const seen = {
+])('a node that $node', ({ facts = {}, docker, containerd, requirements, lacks }) => {
+  const nodeFacts = {
     ...readyNode,
     ...facts,
     ...(docker && { docker: { ...readyNode.docker, ...docker } }),
     ...(containerd && { containerd: { ...readyNode.containerd, ...containerd } }),
   };
-  expect(lacksOf(seen, { ...ordinaryRequirements, ...demands }).map(lackText)).toEqual(lacks);
+  expect(lacksOf(nodeFacts, { ...ordinaryRequirements, ...requirements }).map(lackText)).toEqual(lacks);
 });
 
 test('all unmet requirements are reported at once', () => {

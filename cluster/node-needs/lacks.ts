@@ -12,17 +12,17 @@ const minMemoryMebibytes = 1536;
 const minDiskMebibytes = 5120;
 
 /** All unmet requirements of a node, in the order in which they are fixed. */
-export function lacksOf(facts: NodeFacts, demands: NodeRequirements): Lack[] {
+export function lacksOf(facts: NodeFacts, requirements: NodeRequirements): Lack[] {
   return [
     ...clockLacks(facts),
     ...sizeLacks(facts),
     // The container runtime is fixed before Docker, because Docker runs its containers through containerd.
-    ...runtimeLacks(facts, demands),
+    ...runtimeLacks(facts, requirements),
     ...dockerLacks(facts),
-    ...kernelLacks(facts, demands),
-    ...firewallLacks(facts, demands),
-    ...portLacks(facts, demands),
-    ...networkLacks(facts, demands),
+    ...kernelLacks(facts, requirements),
+    ...firewallLacks(facts, requirements),
+    ...portLacks(facts, requirements),
+    ...networkLacks(facts, requirements),
   ];
 }
 

@@ -41,9 +41,9 @@ test.each([
   ['Red Hat Enterprise Linux 9.6 (Plow)', new RegExp(`# ${dnf}$`)],
   ['Amazon Linux 2023.6.20250115', /install containerd 2, or a release of the system that has it$/],
   ['Flatcar Container Linux by Kinvolk 4230.2.1', /install containerd 2, or a release/],
-])('%s: an upgrade command is suggested only if it would help', (system, says) => {
+])('%s: an upgrade command is suggested only if it would help', (system, expected) => {
   const [text] = oldRuntimeTexts(oldRuntimes([{ name: 'w-1', runtime: 'containerd://1.7.24', system }]));
-  expect(text).toMatch(says);
+  expect(text).toMatch(expected);
 });
 
 test.each([
@@ -63,9 +63,9 @@ test.each([
         ]
       : [node],
   );
-  const look = {
+  const cluster = {
     declaration: { ...declaration, kubernetes_version: version },
     observation: { kubernetes: { ...kubernetes, nodes } },
   };
-  expect(deprecatedRuntimes(look).flatMap((one) => one.nodes)).toEqual(names);
+  expect(deprecatedRuntimes(cluster).flatMap((one) => one.nodes)).toEqual(names);
 });

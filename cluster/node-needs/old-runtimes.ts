@@ -42,8 +42,8 @@ export function oldRuntimes(nodes: readonly NodeRuntimeInfo[]): OldRuntime[] {
     const [name = '', version = ''] = runtime.split(/:\/\/v?/);
     return isOldRuntime(runtime) ? [{ node, name, version, system }] : [];
   });
-  const alike = Map.groupBy(old, ({ name, system }) => `${name} on ${system}`);
-  return [...alike.values()].flatMap((group) => {
+  const groups = Map.groupBy(old, ({ name, system }) => `${name} on ${system}`);
+  return [...groups.values()].flatMap((group) => {
     const [first] = group;
     if (first === undefined) return [];
     const { name, system } = first;
@@ -79,15 +79,15 @@ export const upgradeCommand = 'cke-client nodes prepare cluster.yaml --upgrade-r
  * Describes each group of nodes with its upgrade commands. If any group can be upgraded automatically, `upgradeCommand` is listed last.
  */
 export function oldRuntimeTexts(old: readonly OldRuntime[]): string[] {
-  const isKnown = old.some(({ cure }) => cure.by !== 'person');
+  const canAutoUpgrade = old.some(({ cure }) => cure.by !== 'person');
   return [
     ...old.map(oldRuntimeText),
-    ...(isKnown ? [`to drain and upgrade the nodes one at a time: ${upgradeCommand}`] : []),
+    ...(canAutoUpgrade ? [`to drain and upgrade the nodes one at a time: ${upgradeCommand}`] : []),
   ];
 }
 
 function oldRuntimeText({ nodes, runtime, system, cure }: OldRuntime): string {
-  const have = nodes.length === 1 ? `${shortList(nodes)} has` : `${nodes.length} nodes have`;
+  const subject = nodes.length === 1 ? `${shortList(nodes)} has` : `${nodes.length} nodes have`;
   const names = nodes.length === 1 ? '' : `: ${shortList(nodes)}`;
-  return [`${have} ${runtime} on ${system}${names}`, ...cureLines(cure).map((line) => `    ${line}`)].join('\n');
+  return [`${subject} ${runtime} on ${system}${names}`, ...cureLines(cure).map((line) => `    ${line}`)].join('\n');
 }

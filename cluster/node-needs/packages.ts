@@ -9,8 +9,8 @@ const familyIds: Record<Exclude<Family, 'unknown'>, string[]> = {
 };
 
 function familyOf({ id, like }: System): Family {
-  const is = (family: 'apt' | 'dnf') => [id, ...like].some((name) => familyIds[family].includes(name));
-  return is('apt') ? 'apt' : is('dnf') ? 'dnf' : 'unknown';
+  const isFamily = (family: 'apt' | 'dnf') => [id, ...like].some((name) => familyIds[family].includes(name));
+  return isFamily('apt') ? 'apt' : isFamily('dnf') ? 'dnf' : 'unknown';
 }
 
 /** Whether we know the system's package manager. If we don't, all fixes are left to a person. */

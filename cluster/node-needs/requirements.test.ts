@@ -22,13 +22,13 @@ const declaration = accepted(
 );
 
 test('a node’s requirements follow from the settings of its pool', () => {
-  const [, worker, member] = declaration.nodes.map((node) => requirementsOf(declaration, node));
+  const [, worker, poolMember] = declaration.nodes.map((node) => requirementsOf(declaration, node));
   expect(worker).toMatchObject({
     swap: 'refused',
     cgroup: 'only version 2',
     criSocket: '/run/containerd/containerd.sock',
   });
-  expect(member).toMatchObject({ swap: 'tolerated', cgroup: 'any version', criSocket: '/run/crio/crio.sock' });
+  expect(poolMember).toMatchObject({ swap: 'tolerated', cgroup: 'any version', criSocket: '/run/crio/crio.sock' });
 });
 
 test('a firewall must let this program reach the components’ health ports', () => {
@@ -44,16 +44,18 @@ test.each([
   'br_netfilter for %s: does "apply" require it, and does "nodes prepare" load it?',
   (_which, index, byApply, byPrepare) => {
     const node = declaration.nodes[index]!;
-    const demanded = ({ settings }: NodeRequirements) => settings.some(({ module }) => module === 'br_netfilter');
-    expect([requirementsOf, requirementsWithAddons].map((demands) => demanded(demands(declaration, node)))).toEqual([
-      byApply,
-      byPrepare,
-    ]);
+    const needsBrNetfilter = ({ settings }: NodeRequirements) =>
+      settings.some(({ module }) => module === 'br_netfilter');
+    expect(
+      [requirementsOf, requirementsWithAddons].map((getRequirements) =>
+        needsBrNetfilter(getRequirements(declaration, node)),
+      ),
+    ).toEqual([byApply, byPrepare]);
   },
 );
 
 test('a firewall need not open health ports that listen on the loopback interface', () => {
-  const second = accepted(document({ defaults: 'defaults: 2', ...withKms }));
-  const healthPorts = second.nodes.map((node) => requirementsOf(second, node).healthPorts);
+  const withDefaults2 = accepted(document({ defaults: 'defaults: 2', ...withKms }));
+  const healthPorts = withDefaults2.nodes.map((node) => requirementsOf(withDefaults2, node).healthPorts);
   expect(healthPorts).toEqual([[], []]);
 });

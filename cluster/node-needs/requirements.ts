@@ -87,8 +87,8 @@ export function requirementsOf(declaration: Declaration, node: NodeDeclaration):
  * `apply` does not require the module, because other add-ons work without it.
  */
 export function requirementsWithAddons(declaration: Declaration, node: NodeDeclaration): NodeRequirements {
-  const demands = requirementsOf(declaration, node);
-  return demands.cni ? demands : { ...demands, settings: [...demands.settings, bridgeNetfilter] };
+  const requirements = requirementsOf(declaration, node);
+  return requirements.cni ? requirements : { ...requirements, settings: [...requirements.settings, bridgeNetfilter] };
 }
 
 function needsCgroup2({ kubernetes_version: version }: Declaration, { config }: KubeletOptions): boolean {
@@ -97,8 +97,8 @@ function needsCgroup2({ kubernetes_version: version }: Declaration, { config }: 
 
 function cniOf({ cni_conf_file: file }: KubeletOptions): NodeRequirements['cni'] {
   if (file === undefined) return undefined;
-  const named = [...file.content.matchAll(/"type":\s*"([^"]+)"/g)].map(([, program = '']) => program);
-  return { file: file.name, programs: [...new Set([...named, 'loopback'])] };
+  const pluginTypes = [...file.content.matchAll(/"type":\s*"([^"]+)"/g)].map(([, program = '']) => program);
+  return { file: file.name, programs: [...new Set([...pluginTypes, 'loopback'])] };
 }
 
 function sharedPathsOf(declaration: Declaration, node: NodeDeclaration): string[] {

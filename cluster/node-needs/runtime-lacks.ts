@@ -11,12 +11,14 @@ const restart = 'systemctl restart containerd';
 const cniDirectory = '/opt/cni/bin';
 
 /** Unmet requirements for the container runtime, such as a missing CRI socket, or containerd running without its CRI plugin. */
-export function runtimeLacks(facts: NodeFacts, demands: NodeRequirements): Lack[] {
-  const { criSocket } = demands;
-  const known = /\/(containerd|crio)\/\1\.sock$/.exec(criSocket)?.[1];
+export function runtimeLacks(facts: NodeFacts, requirements: NodeRequirements): Lack[] {
+  const { criSocket } = requirements;
+  const runtime = /\/(containerd|crio)\/\1\.sock$/.exec(criSocket)?.[1];
   if (criSocket.startsWith('/run/') && !facts.sockets.includes(criSocket))
-    return missingSocket(facts, criSocket, known);
-  return known === 'containerd' ? [...versionLacks(facts, demands), ...containerdLacks(facts, demands)] : [];
+    return missingSocket(facts, criSocket, runtime);
+  return runtime === 'containerd'
+    ? [...versionLacks(facts, requirements), ...containerdLacks(facts, requirements)]
+    : [];
 }
 
 /** Reports a containerd that is too old. A node in use must be drained, because the upgrade restarts all its containers, even etcd. */
@@ -64,9 +66,9 @@ function pluginLacks(disabled: string): Lack[] {
 const sedForDefaultConfig = String.raw`-i.before-cke 's/^disabled_plugins = \["cri"]/disabled_plugins = []/'`;
 
 function sedForPluginList(names: string[]): string {
-  const either = names.map((name) => name.replaceAll('.', String.raw`\.`)).join('|');
+  const alternatives = names.map((name) => name.replaceAll('.', String.raw`\.`)).join('|');
   // Matches the entry in a single-line list, or on its own line in a multi-line list; \x27 is the single quote.
-  const entry = String.raw`["\x27](${either})["\x27],?\s*`;
+  const entry = String.raw`["\x27](${alternatives})["\x27],?\s*`;
   return `-E -i.before-cke 's/^(\\s*disabled_plugins\\s*=.*)${entry}/\\1/; s/^\\s*${entry}$//'`;
 }
 
@@ -76,21 +78,21 @@ function sedForPluginList(names: string[]): string {
  * works with every version of that file's format, and with packages that install plug-ins into Debian's directory.
  */
 function directoryLacks(
-  { cniDirectory: seen, cniPrograms }: NodeFacts['containerd'],
+  { cniDirectory: actualDirectory, cniPrograms }: NodeFacts['containerd'],
   cni: NodeRequirements['cni'],
 ): Lack[] {
-  if (seen === undefined || seen === cniDirectory) return [];
+  if (actualDirectory === undefined || actualDirectory === cniDirectory) return [];
   if (cni?.programs.every((program) => cniPrograms.includes(program))) return [];
-  const path = shellWord(seen);
-  const keep = [
+  const path = shellWord(actualDirectory);
+  const moveCommands = [
     `mkdir -p ${cniDirectory}`,
     `cp --archive --no-clobber ${path}/. ${cniDirectory}`,
     `mv ${path} ${path}.before-cke`,
   ];
   return [
     {
-      what: `containerd looks for CNI programs in ${seen}, want ${cniDirectory}`,
-      cure: commands(...(cniPrograms.length > 0 ? keep : []), `ln -s ${cniDirectory} ${path}`),
+      what: `containerd looks for CNI programs in ${actualDirectory}, want ${cniDirectory}`,
+      cure: commands(...(cniPrograms.length > 0 ? moveCommands : []), `ln -s ${cniDirectory} ${path}`),
     },
   ];
 }

@@ -46,12 +46,12 @@ export function itemOf(list: unknown, token: string): unknown {
 
 /** Whether `fields` contains the field at `path`, which is a list of tokens. */
 export function owns(fields: FieldSet | undefined, path: readonly string[]): boolean {
-  let at = fields;
+  let current = fields;
   for (const token of path) {
-    if (at === undefined) return false;
-    at = at[token];
+    if (current === undefined) return false;
+    current = current[token];
   }
-  return at !== undefined;
+  return current !== undefined;
 }
 
 function keysOf(token: string): Record<string, unknown> {

@@ -22,17 +22,17 @@ const ours: FieldSet = {
 interface Live {
   change?: object;
   owned?: FieldSet;
-  others?: object[];
+  otherManagers?: object[];
 }
 
-function live({ change = {}, owned = ours, others = [] }: Live = {}): object {
+function live({ change = {}, owned = ours, otherManagers = [] }: Live = {}): object {
   const { metadata, ...rest } = structuredClone(wanted);
-  const managedFields = [...others, { manager: 'cke', operation: 'Apply', fieldsV1: owned }];
+  const managedFields = [...otherManagers, { manager: 'cke', operation: 'Apply', fieldsV1: owned }];
   return { ...rest, metadata: { ...metadata, managedFields }, ...change };
 }
 
 const editor = { manager: 'kubectl-edit', operation: 'Update', fieldsV1: { 'f:data': { 'f:key': {} } } };
-const two = [{ name: 'y' }, { name: 'x', image: 'x:1' }];
+const twoContainers = [{ name: 'y' }, { name: 'x', image: 'x:1' }];
 
 test.each<[string, unknown, string | undefined]>([
   ['an identical object has not drifted', live(), undefined],
@@ -43,7 +43,11 @@ test.each<[string, unknown, string | undefined]>([
     live({ change: { status: {}, data: { key: 'value', other: 'theirs' } } }),
     undefined,
   ],
-  ['a list entry that somebody else put before ours is ignored', live({ change: { containers: two } }), undefined],
+  [
+    'a list entry that somebody else put before ours is ignored',
+    live({ change: { containers: twoContainers } }),
+    undefined,
+  ],
   [
     'a default value filled in next to our field is ignored',
     live({ change: { atomic: [{ operator: 'Exists', effect: '' }] } }),
@@ -57,7 +61,7 @@ test.each<[string, unknown, string | undefined]>([
   ['a missing value is reported', live({ change: { data: {} } }), 'data.key is missing instead of "value"'],
   [
     'a changed value is reported with the field manager that set it',
-    live({ change: { data: { key: 'theirs' } }, others: [editor] }),
+    live({ change: { data: { key: 'theirs' } }, otherManagers: [editor] }),
     'data.key is "theirs" instead of "value" (set by kubectl-edit)',
   ],
   ['a missing list entry is reported', live({ change: { containers: [{ name: 'y' }] } }), 'containers[0] is missing'],

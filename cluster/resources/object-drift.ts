@@ -38,8 +38,8 @@ export function objectDrift(wanted: KubernetesObject, live: unknown): string | u
   const { apiVersion: _version, kind: _kind, ...fields } = wanted;
   const found = difference(fields, { live, ours }, root) ?? findStaleOwnedField(fields, ours, root);
   if (found === undefined) return undefined;
-  const other = managers.find((one) => one.manager !== fieldManager && owns(one.fieldsV1, found.tokens));
-  return other?.manager === undefined ? found.because : `${found.because} (set by ${other.manager})`;
+  const otherManager = managers.find((one) => one.manager !== fieldManager && owns(one.fieldsV1, found.tokens));
+  return otherManager?.manager === undefined ? found.because : `${found.because} (set by ${otherManager.manager})`;
 }
 
 interface LiveValue {
@@ -73,8 +73,8 @@ function listDifference(wanted: unknown[], { live, ours }: LiveValue, field: Obj
       const token = entryToken(ours, value);
       const item = token && itemOf(live, token);
       if (token === undefined || item === undefined) return { because: `${text}[${index}] is missing`, tokens };
-      const at = { text: `${text}[${index}]`, tokens: [...tokens, token] };
-      return difference(value, { live: item, ours: ours[token] }, at);
+      const itemField = { text: `${text}[${index}]`, tokens: [...tokens, token] };
+      return difference(value, { live: item, ours: ours[token] }, itemField);
     });
   if (live.length !== wanted.length)
     return { because: `${text} has ${live.length} entries instead of ${wanted.length}`, tokens };

@@ -50,21 +50,21 @@ export const componentSteps = {
       await activities.pullImages(place);
       await activities.createFileContainer(place);
     },
-    after: (seen, { node }, { predictPrepared }) => predictPrepared(seen, node),
+    after: (draft, { node }, { predictPrepared }) => predictPrepared(draft, node),
   }),
 
   'run-component': onEachNode<RunComponent>({
     phase: phaseOfComponent('components'),
     title: (step) => `run ${step.component} on ${nodesAndReasons(step)}`,
     async run({ step: { component }, target: { containerId, first }, place, activities }) {
-      const onComponent = { ...place, component };
-      await activities.installFiles(onComponent);
+      const componentMandate = { ...place, component };
+      await activities.installFiles(componentMandate);
       if (first === 'boot taints') await activities.taintBootedNode(place);
-      await activities.replaceContainer({ ...onComponent, ...(containerId !== undefined && { containerId }) });
-      await activities.awaitHealthy(onComponent);
+      await activities.replaceContainer({ ...componentMandate, ...(containerId !== undefined && { containerId }) });
+      await activities.awaitHealthy(componentMandate);
     },
-    after: (seen, { node }, { predictComponentHealthy }, { component }) =>
-      predictComponentHealthy(seen, node, component),
+    after: (draft, { node }, { predictComponentHealthy }, { component }) =>
+      predictComponentHealthy(draft, node, component),
   }),
 
   'renew-certificates': onEachNode<RenewCertificates>({
@@ -74,8 +74,8 @@ export const componentSteps = {
       await activities.installFiles({ ...place, component });
       await activities.awaitCertificates({ ...place, component, containerId });
     },
-    after: (seen, { node }, { predictContainerRunning }, { component }) =>
-      predictContainerRunning(seen, node, component),
+    after: (draft, { node }, { predictContainerRunning }, { component }) =>
+      predictContainerRunning(draft, node, component),
   }),
 
   'start-component': onEachNode<StartComponent>({
@@ -86,8 +86,8 @@ export const componentSteps = {
       await activities.startContainer({ ...place, component, containerId });
       await activities.awaitHealthy({ ...place, component });
     },
-    after: (seen, { node }, { predictComponentHealthy }, { component }) =>
-      predictComponentHealthy(seen, node, component),
+    after: (draft, { node }, { predictComponentHealthy }, { component }) =>
+      predictComponentHealthy(draft, node, component),
   }),
 
   'stop-component': onEachNode<StopComponent>({
@@ -95,8 +95,8 @@ export const componentSteps = {
     title: (step) => `stop ${step.component} on ${nodesAndReasons(step)}`,
     run: ({ step: { component }, target: { containerId = '' }, place, activities }) =>
       activities.stopContainer({ ...place, component, containerId }),
-    after: (seen, { node }, { predictContainerRemoved }, { component }) =>
-      predictContainerRemoved(seen, node, component),
+    after: (draft, { node }, { predictContainerRemoved }, { component }) =>
+      predictContainerRemoved(draft, node, component),
   }),
 };
 

@@ -39,35 +39,35 @@ export const etcdSteps = {
         ? `bootstrap etcd on ${nodesIn(step)}`
         : `restore etcd on ${nodesIn(step)} from ${step.restore}`,
     async run({ targets, restore }, mandate, activities) {
-      const places = targets.map(({ node }) => ({ ...mandate, node, component: 'etcd' as const }));
+      const nodeMandates = targets.map(({ node }) => ({ ...mandate, node, component: 'etcd' as const }));
       if (restore === undefined) {
         // The cluster token and the members are recorded before any etcd process starts (W-04).
         await activities.recordBootstrap(mandate);
-        await runAllOrThrow(places, async (place) => {
-          await activities.createDataDirectory(place);
-          await activities.installFiles(place);
-          await activities.replaceContainer(place);
+        await runAllOrThrow(nodeMandates, async (nodeMandate) => {
+          await activities.createDataDirectory(nodeMandate);
+          await activities.installFiles(nodeMandate);
+          await activities.replaceContainer(nodeMandate);
         });
       } else {
         // All old members are stopped before any data directory is restored. No member starts until all data directories are restored
         // (W-09).
-        await runAllOrThrow(places, (place) => activities.stopForRestore(place));
-        await runAllOrThrow(places, (place) => activities.restoreDirectory(place));
-        await runAllOrThrow(places, async (place) => {
-          await activities.installFiles(place);
-          await activities.replaceContainer(place);
+        await runAllOrThrow(nodeMandates, (nodeMandate) => activities.stopForRestore(nodeMandate));
+        await runAllOrThrow(nodeMandates, (nodeMandate) => activities.restoreDirectory(nodeMandate));
+        await runAllOrThrow(nodeMandates, async (nodeMandate) => {
+          await activities.installFiles(nodeMandate);
+          await activities.replaceContainer(nodeMandate);
         });
       }
       await activities.concludeBootstrap(mandate);
     },
-    after: (_step, seen, { predictEtcdBootstrap }) => predictEtcdBootstrap(seen),
+    after: (_step, draft, { predictEtcdBootstrap }) => predictEtcdBootstrap(draft),
   }),
 
   'enable-etcd-authentication': singleUnitStep<EnableEtcdAuthentication>({
     phase: 'etcd-maintenance',
     title: ({ because }) => `enable etcd authentication: ${because}`,
     run: (_step, mandate, activities) => activities.enableEtcdAuthentication(mandate),
-    after: (_step, seen, { predictEtcdAuthEnabled }) => predictEtcdAuthEnabled(seen),
+    after: (_step, draft, { predictEtcdAuthEnabled }) => predictEtcdAuthEnabled(draft),
   }),
 
   'restart-etcd-member': singleUnitStep<RestartEtcdMember>({
@@ -75,16 +75,16 @@ export const etcdSteps = {
     component: 'etcd',
     title: ({ manner = 'restart', target }) => `${manner} the etcd member on ${target.node}: ${target.because}`,
     async run({ target: { node, containerId }, manner }, mandate, activities) {
-      const place = { ...mandate, node };
-      if (manner === 'start') return activities.startMember({ ...place, containerId: containerId ?? '' });
-      const withContainerId = { ...place, ...(containerId !== undefined && { containerId }) };
+      const nodeMandate = { ...mandate, node };
+      if (manner === 'start') return activities.startMember({ ...nodeMandate, containerId: containerId ?? '' });
+      const withContainerId = { ...nodeMandate, ...(containerId !== undefined && { containerId }) };
       if (manner === 'settle') return activities.restartMember(withContainerId);
-      await activities.installFiles({ ...place, component: 'etcd' });
-      await activities.moveLeaderAway(place);
+      await activities.installFiles({ ...nodeMandate, component: 'etcd' });
+      await activities.moveLeaderAway(nodeMandate);
       await activities.restartMember(withContainerId);
-      await activities.awaitMemberSynced(place);
+      await activities.awaitMemberSynced(nodeMandate);
     },
-    after: ({ target }, seen, { predictContainerRunning }) => predictContainerRunning(seen, target.node, 'etcd'),
+    after: ({ target }, draft, { predictContainerRunning }) => predictContainerRunning(draft, target.node, 'etcd'),
   }),
 };
 

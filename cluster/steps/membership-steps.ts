@@ -54,28 +54,28 @@ export const membershipSteps = {
     title: ({ target }) => `add an etcd learner on ${target.node}: ${target.because}`,
     // Writes our own record of the member first, then adds the member to etcd, and only then starts its process (W-04).
     async run({ target: { node } }, mandate, activities) {
-      const place = { ...mandate, node };
-      await activities.pullImages(place);
-      await activities.takeEtcdSnapshot(place);
-      await activities.recordMembership(place);
-      await activities.createDataDirectory(place);
-      await activities.installFiles({ ...place, component: 'etcd' });
-      await activities.addLearner(place);
-      await activities.startLearner(place);
+      const nodeMandate = { ...mandate, node };
+      await activities.pullImages(nodeMandate);
+      await activities.takeEtcdSnapshot(nodeMandate);
+      await activities.recordMembership(nodeMandate);
+      await activities.createDataDirectory(nodeMandate);
+      await activities.installFiles({ ...nodeMandate, component: 'etcd' });
+      await activities.addLearner(nodeMandate);
+      await activities.startLearner(nodeMandate);
     },
-    after: ({ target }, seen, { predictMemberAdded }) => predictMemberAdded(seen, target.node),
+    after: ({ target }, draft, { predictMemberAdded }) => predictMemberAdded(draft, target.node),
   }),
 
   'settle-etcd-member': singleUnitStep<SettleEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `settle the etcd learner on ${target.node}: ${target.because}`,
     async run({ target: { node } }, mandate, activities) {
-      const place = { ...mandate, node };
-      await activities.recordSettled(place);
-      await activities.restartMember(place);
-      await activities.awaitMemberSynced(place);
+      const nodeMandate = { ...mandate, node };
+      await activities.recordSettled(nodeMandate);
+      await activities.restartMember(nodeMandate);
+      await activities.awaitMemberSynced(nodeMandate);
     },
-    after: ({ target }, seen, { predictMemberSettled }) => predictMemberSettled(seen, target.node),
+    after: ({ target }, draft, { predictMemberSettled }) => predictMemberSettled(draft, target.node),
   }),
 
   'promote-etcd-member': singleUnitStep<PromoteEtcdMember>({
@@ -83,7 +83,7 @@ export const membershipSteps = {
     title: ({ target }) => `promote the etcd learner on ${target.node}: ${target.because}`,
     run: ({ target: { node }, memberId }, mandate, activities) =>
       activities.promoteLearner({ ...mandate, node, memberId }),
-    after: ({ memberId }, seen, { predictMemberPromoted }) => predictMemberPromoted(seen, memberId),
+    after: ({ memberId }, draft, { predictMemberPromoted }) => predictMemberPromoted(draft, memberId),
   }),
 
   'remove-etcd-member': singleUnitStep<RemoveEtcdMember>({
@@ -98,7 +98,8 @@ export const membershipSteps = {
       // A removed member's process exits, and Docker would keep restarting it. That restart loop would slow down every observation.
       if (manner === 'healthy-voter') await activities.stopRemovedMember(removal);
     },
-    after: ({ target, memberId }, seen, { predictMemberRemoved }) => predictMemberRemoved(seen, memberId, target.node),
+    after: ({ target, memberId }, draft, { predictMemberRemoved }) =>
+      predictMemberRemoved(draft, memberId, target.node),
   }),
 
   'retire-etcd-member': singleUnitStep<RetireEtcdMember>({
@@ -106,12 +107,12 @@ export const membershipSteps = {
     title: ({ target }) => `clean up after the removed etcd member on ${target.node}: ${target.because}`,
     // Runs only after the removal: a member that is still in the member list keeps its process and its data (W-08).
     async run({ target: { node } }, mandate, activities) {
-      const place = { ...mandate, node };
-      await activities.recordRemoval(place);
-      await activities.stopRemovedMember(place);
-      await activities.trashDirectory(place);
-      await activities.dropMembership(place);
+      const nodeMandate = { ...mandate, node };
+      await activities.recordRemoval(nodeMandate);
+      await activities.stopRemovedMember(nodeMandate);
+      await activities.trashDirectory(nodeMandate);
+      await activities.dropMembership(nodeMandate);
     },
-    after: ({ target }, seen, { predictMemberRetired }) => predictMemberRetired(seen, target.node),
+    after: ({ target }, draft, { predictMemberRetired }) => predictMemberRetired(draft, target.node),
   }),
 };

@@ -62,14 +62,14 @@ export const nodeSteps = {
     phase: ({ before }) => phasesOfDrains[before],
     title: (step) => `drain ${nodesAndReasons(step)}`,
     run: ({ step: { before }, place, activities }) => activities.evictPods({ ...place, before }),
-    after: (seen, { node }, { predictDrained }, { before }) => predictDrained(seen, node, before),
+    after: (draft, { node }, { predictDrained }, { before }) => predictDrained(draft, node, before),
   }),
 
   'uncordon-node': onEachNode<UncordonNode>({
     phase: 'components',
     title: (step) => `uncordon ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.uncordonNode(place),
-    after: (seen, { node }, { predictUncordoned }) => predictUncordoned(seen, node),
+    after: (draft, { node }, { predictUncordoned }) => predictUncordoned(draft, node),
   }),
 
   'remove-node': onEachNode<RemoveNode>({
@@ -83,21 +83,21 @@ export const nodeSteps = {
       await activities.removeFileContainer(place);
       await activities.forgetNode(place);
     },
-    after: (seen, { node }, { predictNodeRemoved }) => predictNodeRemoved(seen, node),
+    after: (draft, { node }, { predictNodeRemoved }) => predictNodeRemoved(draft, node),
   }),
 
   'delete-node-object': onEachNode<DeleteNodeObject>({
     phase: 'departures',
     title: (step) => `delete the Node object of ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.deleteNodeObject(place),
-    after: (seen, { node }, { predictNodeObjectDeleted }) => predictNodeObjectDeleted(seen, node),
+    after: (draft, { node }, { predictNodeObjectDeleted }) => predictNodeObjectDeleted(draft, node),
   }),
 
   'update-node-attributes': onEachNode<UpdateNodeAttributes>({
     phase: 'node-attributes',
     title: (step) => `update attributes of ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.updateNodeAttributes(place),
-    after: (seen, { node }, { predictNodeAttributes }) => predictNodeAttributes(seen, node),
+    after: (draft, { node }, { predictNodeAttributes }) => predictNodeAttributes(draft, node),
   }),
 
   'install-cni-configuration': onEachNode<InstallCniConfiguration>({
@@ -105,6 +105,6 @@ export const nodeSteps = {
     title: (step) => `install the CNI configuration on ${nodesAndReasons(step)}`,
     run: ({ target: { podCidr }, place, activities }) =>
       activities.installCniConfiguration({ ...place, ...(podCidr !== undefined && { podCidr }) }),
-    after: (seen, { node }, { predictCniConfigured }) => predictCniConfigured(seen, node),
+    after: (draft, { node }, { predictCniConfigured }) => predictCniConfigured(draft, node),
   }),
 };

@@ -54,7 +54,7 @@ export const objectSteps = {
     title: ({ objects }) => `apply ${objects.length} Kubernetes objects: ${objects.map(({ key }) => key).join(', ')}`,
     run: ({ objects }, mandate, activities) =>
       activities.applyObjects({ ...mandate, keys: objects.map(({ key }) => key) }),
-    after: (_step, seen, { predictObjectsApplied }) => predictObjectsApplied(seen),
+    after: (_step, draft, { predictObjectsApplied }) => predictObjectsApplied(draft),
   }),
 
   'apply-resources': singleUnitStep<ApplyResources>({
@@ -62,17 +62,17 @@ export const objectSteps = {
     title: ({ keys, because }) => `apply ${resourceListText(keys)}: ${because}`,
     // Batches are applied sequentially, because later objects may depend on earlier objects.
     async run({ keys }, mandate, activities) {
-      for (let at = 0; at < keys.length; at += batchSize)
-        await activities.applyResources({ ...mandate, keys: keys.slice(at, at + batchSize) });
+      for (let offset = 0; offset < keys.length; offset += batchSize)
+        await activities.applyResources({ ...mandate, keys: keys.slice(offset, offset + batchSize) });
     },
-    after: (_step, seen, { predictResourcesSynced }) => predictResourcesSynced(seen),
+    after: (_step, draft, { predictResourcesSynced }) => predictResourcesSynced(draft),
   }),
 
   'delete-resources': singleUnitStep<DeleteResources>({
     phase,
     title: ({ keys, because }) => `delete ${resourceListText(keys)}: ${because}`,
     run: ({ keys }, mandate, activities) => activities.deleteResources({ ...mandate, keys }),
-    after: (_step, seen, { predictResourcesSynced }) => predictResourcesSynced(seen),
+    after: (_step, draft, { predictResourcesSynced }) => predictResourcesSynced(draft),
   }),
 
   'sign-requests': singleUnitStep<SignRequests>({
@@ -80,22 +80,22 @@ export const objectSteps = {
     title: ({ requests }) => `sign approved CertificateSigningRequests: ${listNames(requests.map(({ name }) => name))}`,
     run: ({ requests }, mandate, activities) =>
       activities.signRequests({ ...mandate, names: requests.map(({ name }) => name) }),
-    after: (_step, seen, { patchObservedKubernetes }) => patchObservedKubernetes(seen, { approvedRequests: [] }),
+    after: (_step, draft, { patchObservedKubernetes }) => patchObservedKubernetes(draft, { approvedRequests: [] }),
   }),
 
   'update-api-endpoints': singleUnitStep<UpdateApiEndpoints>({
     phase: 'api-servers',
     title: ({ because }) => `update the endpoints of default/kubernetes: ${because}`,
     run: (step, mandate, activities) => activities.updateApiEndpoints({ ...mandate, ...endpointsIn(step) }),
-    after: (step, seen, { patchObservedKubernetes }) =>
-      patchObservedKubernetes(seen, { apiEndpoints: endpointsIn(step) }),
+    after: (step, draft, { patchObservedKubernetes }) =>
+      patchObservedKubernetes(draft, { apiEndpoints: endpointsIn(step) }),
   }),
 
   'update-etcd-endpoints': singleUnitStep<UpdateEtcdEndpoints>({
     phase,
     title: ({ because }) => `update the endpoints of kube-system/cke-etcd: ${because}`,
     run: (step, mandate, activities) => activities.updateEtcdEndpoints({ ...mandate, ...endpointsIn(step) }),
-    after: (step, seen, { patchObservedKubernetes }) =>
-      patchObservedKubernetes(seen, { etcdEndpoints: endpointsIn(step) }),
+    after: (step, draft, { patchObservedKubernetes }) =>
+      patchObservedKubernetes(draft, { etcdEndpoints: endpointsIn(step) }),
   }),
 };

@@ -30,20 +30,20 @@ export const rebootSteps = {
       if (runs === 'etcd') await activities.moveLeaderAway(place);
       await activities.rebootMachine(place);
     },
-    after: (seen, { node }, { predictRebooted }) => predictRebooted(seen, node),
+    after: (draft, { node }, { predictRebooted }) => predictRebooted(draft, node),
   }),
 
   'check-boot': onEachNode<CheckBoot>({
     phase,
     title: (step) => `check the reboot of ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.checkBoot(place),
-    after: (seen, { node }, { predictRebooted }) => predictRebooted(seen, node),
+    after: (draft, { node }, { predictRebooted }) => predictRebooted(draft, node),
   }),
 
   'postpone-reboot': onEachNode<PostponeReboot>({
     phase,
     title: (step) => `postpone the reboot of ${nodesAndReasons(step)}`,
     run: ({ place, target: { because }, activities }) => activities.postponeReboot({ ...place, because }),
-    after: (seen, { node }, { predictRebooted }) => predictRebooted(seen, node),
+    after: (draft, { node }, { predictRebooted }) => predictRebooted(draft, node),
   }),
 };

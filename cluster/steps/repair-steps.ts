@@ -30,7 +30,7 @@ export const repairSteps = {
     phase,
     title: (step) => `check the health of ${nodesAndReasons(step)}`,
     run: ({ place, activities }) => activities.checkRepair(place),
-    after: (seen, { node }, { predictRepaired }) => predictRepaired(seen, node),
+    after: (draft, { node }, { predictRepaired }) => predictRepaired(draft, node),
   }),
 
   'repair-machine': onEachNode<RepairMachine>({
@@ -40,13 +40,13 @@ export const repairSteps = {
       if (runs === 'etcd') await activities.moveLeaderAway(place);
       await activities.repairMachine(place);
     },
-    after: (seen, { node }, { predictRepaired }) => predictRepaired(seen, node),
+    after: (draft, { node }, { predictRepaired }) => predictRepaired(draft, node),
   }),
 
   'postpone-repair': onEachNode<PostponeRepair>({
     phase,
     title: (step) => `postpone the repair of ${nodesAndReasons(step)}`,
     run: ({ place, target: { because }, activities }) => activities.postponeRepair({ ...place, because }),
-    after: (seen, { node }, { predictRepaired }) => predictRepaired(seen, node),
+    after: (draft, { node }, { predictRepaired }) => predictRepaired(draft, node),
   }),
 };

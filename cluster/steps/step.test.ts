@@ -10,8 +10,8 @@ interface Recorder {
   activities: StepActivities;
 }
 
-/** Fake activities that record their calls. The call that matches `failing` throws. */
-function recorder(failing?: string): Recorder {
+/** Fake activities that record their calls. The call that matches `failingCall` throws. */
+function recorder(failingCall?: string): Recorder {
   const calls: string[] = [];
   const inputs: Record<string, unknown>[] = [];
   const activity = (name: string) => async (input: Record<string, unknown>) => {
@@ -19,7 +19,7 @@ function recorder(failing?: string): Recorder {
     calls.push(call);
     inputs.push(input);
     await Promise.resolve();
-    if (call === failing) throw new Error(`${name} failed`);
+    if (call === failingCall) throw new Error(`${name} failed`);
   };
   const activities = new Proxy({}, { get: (_target, name: string) => activity(name) }) as StepActivities;
   return { calls, inputs, activities };
@@ -138,7 +138,7 @@ test('a restore stops the whole old cluster, then restores every directory, and 
 });
 
 describe('the input of every activity call', () => {
-  const replace: Step = {
+  const step: Step = {
     kind: 'run-component',
     component: 'kube-proxy',
     targets: [
@@ -150,19 +150,19 @@ describe('the input of every activity call', () => {
 
   test('includes the declaration’s revision and the fencing epoch (E-02)', async () => {
     const { inputs, activities } = recorder();
-    for (const unit of unitsOf(replace, mandate)) await unit.run(activities);
+    for (const unit of unitsOf(step, mandate)) await unit.run(activities);
     for (const input of inputs) expect(input).toMatchObject(mandate);
   });
 
   test('includes, when a container is replaced, the container id that the plan observed, if any', async () => {
     const { calls, inputs, activities } = recorder();
-    for (const unit of unitsOf(replace, mandate)) await unit.run(activities);
+    for (const unit of unitsOf(step, mandate)) await unit.run(activities);
     const replacements = inputs.filter((_input, index) => calls[index]?.startsWith('replaceContainer'));
     expect(replacements.map((input) => input['containerId'])).toEqual(['c1', undefined]);
   });
 
   test('covers one node: each node has its own unit of work, titled with the reason, and fails independently', async () => {
-    const units = unitsOf(replace, mandate);
+    const units = unitsOf(step, mandate);
     expect(units.map(({ title }) => title)).toEqual([
       'run kube-proxy on cp-1: args',
       'run kube-proxy on cp-2: it is not there',

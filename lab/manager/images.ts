@@ -68,32 +68,32 @@ export async function makeManagerImages(
       why: 'its Docker is needed to build the images',
       cure: 'power it on',
     });
-  const naming = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
-  const named = Object.entries(managerImages).filter(([name]) => naming.includes(name));
+  const fileContents = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
+  const mentionedImages = Object.entries(managerImages).filter(([name]) => fileContents.includes(name));
   const tools = await resolveTools(
-    named.flatMap(([, image]) => image.tools ?? []),
+    mentionedImages.flatMap(([, image]) => image.tools ?? []),
     progress,
   );
   await progress.phase('making the images of the manager', async (detail) => {
-    for (const [name, { folder, tools: needed = [], sources = {}, below }] of named) {
-      if ((await node.attempt(['docker', 'image', 'inspect', name])).code === 0) continue;
+    for (const [name, { folder, tools: needed = [], sources = {}, below }] of mentionedImages) {
+      if ((await node.tryExec(['docker', 'image', 'inspect', name])).code === 0) continue;
       detail(name);
       if (below !== undefined) await node.exec(['sh', '-ec', below]);
       const context = mkdtempSync(join(tmpdir(), 'cke-image-'));
       try {
         cpSync(join(import.meta.dirname, folder), context, { recursive: true });
         for (const tool of needed) cpSync(tools(tool), join(context, tool));
-        for (const [as, [module, path]] of Object.entries(sources))
-          cpSync(join(await moduleDirectory(module), path), join(context, as), { recursive: true });
+        for (const [contextName, [module, path]] of Object.entries(sources))
+          cpSync(join(await moduleDirectory(module), path), join(context, contextName), { recursive: true });
         if (folder === 'node') await addNodeJsToContext(context);
-        const building = ['docker', 'build', '--quiet', '--network', 'none', '--tag', name, '-'];
-        await runInside(pid, building, spawnOutputStream('tar', ['-C', context, '-c', '.']));
+        const buildCommand = ['docker', 'build', '--quiet', '--network', 'none', '--tag', name, '-'];
+        await runInside(pid, buildCommand, spawnOutputStream('tar', ['-C', context, '-c', '.']));
       } finally {
         rmSync(context, { recursive: true, force: true });
       }
     }
   });
-  return named.map(([name]) => name);
+  return mentionedImages.map(([name]) => name);
 }
 
 async function moduleDirectory(module: string): Promise<string> {

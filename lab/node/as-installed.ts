@@ -13,15 +13,15 @@ interface InstalledOptions {
  * The gateway also proxies the Debian archives that the host uses.
  */
 export function installedFiles({ system, gateway, authorizedKey }: InstalledOptions): Readonly<Record<string, string>> {
-  const site = `http://${gateway}:${packagePort}`;
+  const proxyUrl = `http://${gateway}:${packagePort}`;
   return {
     'home/cke/.ssh/authorized_keys': authorizedKey,
     'etc/containerd/config.toml': '# As the package containerd.io ships it.\ndisabled_plugins = ["cri"]\n',
     'etc/systemd/resolved.conf.d/lab.conf': `[Resolve]\nDNS=${gateway}\n`,
     'etc/apt/sources.list': [
-      `deb ${site}/debian ${system} main`,
-      `deb ${site}/debian ${system}-updates main`,
-      `deb ${site}/debian-security ${system}-security main`,
+      `deb ${proxyUrl}/debian ${system} main`,
+      `deb ${proxyUrl}/debian ${system}-updates main`,
+      `deb ${proxyUrl}/debian-security ${system}-security main`,
       '',
     ].join('\n'),
     // The Release file of an unreleased Debian suite expires after one week, and the mirror's copy may be older than that.

@@ -70,15 +70,15 @@ function inheritCpuset(parent: string, directory: string): void {
 
 /** Removes a group and the groups below it; returns the directories that are still busy after two seconds. */
 export async function removeCgroup(path: string): Promise<string[]> {
-  let left: string[] = [];
+  let busy: string[] = [];
   for (let attempts = 0; attempts < 40; attempts++) {
-    left = hierarchies()
+    busy = hierarchies()
       .map((hierarchy) => join(hierarchy, path))
       .filter((directory) => existsSync(directory) && !tryRemoveTree(directory));
-    if (left.length === 0) return [];
+    if (busy.length === 0) return [];
     await sleep(50);
   }
-  return left;
+  return busy;
 }
 
 function tryRemoveTree(directory: string): boolean {

@@ -77,6 +77,6 @@ test.each([
 test.each([
   ['000001ffffffffff', true],
   ['000001fffeffffff', false],
-])('hasSysResource reports whether the bounding set %s contains CAP_SYS_RESOURCE', (set, there) => {
-  expect(hasSysResource(`Name:\tnode\nCapBnd:\t${set}\nCapAmb:\t0\n`)).toBe(there);
+])('hasSysResource reports whether the bounding set %s contains CAP_SYS_RESOURCE', (set, expected) => {
+  expect(hasSysResource(`Name:\tnode\nCapBnd:\t${set}\nCapAmb:\t0\n`)).toBe(expected);
 });

@@ -28,24 +28,27 @@ export interface Machine {
 export async function bootMachine(machine: Machine): Promise<number> {
   const groups = makeCgroup(machine.cgroup);
   const namespaces = ['--net', '--mount', '--uts', '--ipc', '--pid', '--cgroup', '--propagation', 'private'];
-  const leash = machine.life === 'its own' ? [] : ['setpriv', '--pdeathsig', 'KILL'];
+  const dieWithParent = machine.life === 'its own' ? [] : ['setpriv', '--pdeathsig', 'KILL'];
   const init = ['/bin/sh', join(import.meta.dirname, 'init.sh'), machine.directory, machine.lower];
-  const { pid: starter } = await startProcess([...leash, 'unshare', ...namespaces, '--fork', '--kill-child', ...init], {
-    record: machine.record,
-    log: machine.log,
-    before: groups.map((group) => `echo $$ >'${group}/cgroup.procs'\n`).join(''),
-  });
-  const waiting = { log: machine.log, record: machine.record };
-  const pid = await waitUntil('the node’s init', async () => initPid(machine), waiting);
+  const { pid: starter } = await startProcess(
+    [...dieWithParent, 'unshare', ...namespaces, '--fork', '--kill-child', ...init],
+    {
+      record: machine.record,
+      log: machine.log,
+      before: groups.map((group) => `echo $$ >'${group}/cgroup.procs'\n`).join(''),
+    },
+  );
+  const waitOptions = { log: machine.log, record: machine.record };
+  const pid = await waitUntil('the node’s init', async () => initPid(machine), waitOptions);
   moveInitParentOut(machine.cgroup, starter);
   return pid;
 }
 
 /** PID of the machine's init in the host's numbering, or undefined when it is off. */
 export function initPid({ record }: Pick<Machine, 'record'>): number | undefined {
-  const outer = runningProcess(record)?.pid;
-  if (outer === undefined) return undefined;
-  const children = readOrNothing(`/proc/${outer}/task/${outer}/children`).trim().split(' ');
+  const parentPid = runningProcess(record)?.pid;
+  if (parentPid === undefined) return undefined;
+  const children = readOrNothing(`/proc/${parentPid}/task/${parentPid}/children`).trim().split(' ');
   // Look for the child that is PID 1 in its namespace: before `unshare` runs, the recorded process is a shell with other children.
   const init = children.find((pid) => /^NSpid:.*\t1$/m.test(readOrNothing(`/proc/${pid}/status`)));
   return init === undefined ? undefined : Number(init);
@@ -66,15 +69,15 @@ export function nodePid({ paths, node }: Pick<NodeContext, 'paths' | 'node'>): n
 
 /** Waits until Docker, containerd and, when an address is given, sshd answer. */
 export async function waitForServices(machine: Machine, address: string | undefined): Promise<void> {
-  const waiting = { log: machine.log, record: machine.record, timeoutMilliseconds: 90_000 };
-  const docker = dockerSocket(machine);
+  const waitOptions = { log: machine.log, record: machine.record, timeoutMilliseconds: 90_000 };
+  const socketPath = dockerSocket(machine);
   await waitUntil(
     'Docker in the node',
-    async () => (docker && (await answersDockerPing(docker))) || undefined,
-    waiting,
+    async () => (socketPath && (await answersDockerPing(socketPath))) || undefined,
+    waitOptions,
   );
   if (address !== undefined) {
-    await waitUntil('sshd in the node', async () => (await isPortOpen(address, 22)) || undefined, waiting);
+    await waitUntil('sshd in the node', async () => (await isPortOpen(address, 22)) || undefined, waitOptions);
   }
 }
 
@@ -86,13 +89,13 @@ export function dockerSocket(machine: Pick<Machine, 'record'>): string | undefin
 
 function answersDockerPing(socketPath: string): Promise<boolean> {
   return new Promise((resolve) => {
-    const asked = request({ socketPath, path: '/_ping', timeout: 2000 }, (response) => {
+    const req = request({ socketPath, path: '/_ping', timeout: 2000 }, (response) => {
       response.resume();
       resolve(response.statusCode === 200);
     });
-    asked.on('timeout', () => asked.destroy());
-    asked.on('error', () => resolve(false));
-    asked.end();
+    req.on('timeout', () => req.destroy());
+    req.on('error', () => resolve(false));
+    req.end();
   });
 }
 
@@ -100,13 +103,13 @@ function answersDockerPing(socketPath: string): Promise<boolean> {
 export function isPortOpen(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: 1000 });
-    const answer = (open: boolean) => {
+    const finish = (open: boolean) => {
       socket.destroy();
       resolve(open);
     };
-    socket.on('connect', () => answer(true));
-    socket.on('timeout', () => answer(false));
-    socket.on('error', () => answer(false));
+    socket.on('connect', () => finish(true));
+    socket.on('timeout', () => finish(false));
+    socket.on('error', () => finish(false));
   });
 }
 

@@ -9,18 +9,18 @@ import type { Server } from './server.ts';
 /** The management etcd: a single member. Clients authenticate with a certificate from the lab's CA. */
 export const etcd: Server = {
   async start({ lab, paths, tools }) {
-    const client = `https://127.0.0.1:${lab.ports.etcdClient}`;
-    const peer = `https://127.0.0.1:${lab.ports.etcdPeer}`;
+    const clientUrl = `https://127.0.0.1:${lab.ports.etcdClient}`;
+    const peerUrl = `https://127.0.0.1:${lab.ports.etcdPeer}`;
     const [record, log] = [paths.record('etcd'), paths.log('etcd')];
     const [ca, cert, key] = [paths.pki('ca.crt'), paths.pki('server.crt'), paths.pki('server.key')];
     const settings = flags({
       name: 'lab',
       'data-dir': join(paths.server('etcd'), 'data'),
-      'listen-client-urls': client,
-      'advertise-client-urls': client,
-      'listen-peer-urls': peer,
-      'initial-advertise-peer-urls': peer,
-      'initial-cluster': `lab=${peer}`,
+      'listen-client-urls': clientUrl,
+      'advertise-client-urls': clientUrl,
+      'listen-peer-urls': peerUrl,
+      'initial-advertise-peer-urls': peerUrl,
+      'initial-cluster': `lab=${peerUrl}`,
       'client-cert-auth': 'true',
       'trusted-ca-file': ca,
       'cert-file': cert,
@@ -35,18 +35,18 @@ export const etcd: Server = {
     });
     const argv = [tools('etcd'), ...settings];
     await ensureProcess(argv, { record, log });
-    await waitUntil('etcd', async () => (await isHealthy(client, paths)) || undefined, { log, record });
+    await waitUntil('etcd', async () => (await isHealthy(clientUrl, paths)) || undefined, { log, record });
   },
 };
 
 function isHealthy(endpoint: string, paths: LabPaths): Promise<boolean> {
   const [ca, cert, key] = ['ca.crt', 'client.crt', 'client.key'].map((file) => readFileSync(paths.pki(file)));
   return new Promise((resolve) => {
-    const asked = get(`${endpoint}/health`, { ca, cert, key, timeout: 2000, agent: false }, (response) => {
+    const req = get(`${endpoint}/health`, { ca, cert, key, timeout: 2000, agent: false }, (response) => {
       response.resume();
       resolve(response.statusCode === 200);
     });
-    asked.on('timeout', () => asked.destroy());
-    asked.on('error', () => resolve(false));
+    req.on('timeout', () => req.destroy());
+    req.on('error', () => resolve(false));
   });
 }

@@ -34,7 +34,7 @@ async function ensureCertificate(
   writeFileSync(extensions, `extendedKeyUsage=${usage}\n${names}\nbasicConstraints=CA:FALSE\n`);
   await run('openssl', ['req', '-new', ...newKey, '-subj', subject, '-keyout', key, '-out', request]);
   await chmod(key, 0o600);
-  const signer = ['-CA', paths.pki('ca.crt'), '-CAkey', paths.pki('ca.key'), '-CAcreateserial'];
-  const signed = ['-days', days, '-extfile', extensions, '-out', paths.pki(`${name}.crt`)];
-  await run('openssl', ['x509', '-req', '-in', request, ...signer, ...signed]);
+  const signerFlags = ['-CA', paths.pki('ca.crt'), '-CAkey', paths.pki('ca.key'), '-CAcreateserial'];
+  const outputFlags = ['-days', days, '-extfile', extensions, '-out', paths.pki(`${name}.crt`)];
+  await run('openssl', ['x509', '-req', '-in', request, ...signerFlags, ...outputFlags]);
 }

@@ -38,10 +38,10 @@ export const temporal: Server = {
       cwd: paths.server('temporal'),
       env: { ...process.env, ...goGcEnvironment },
     });
-    const up = async () =>
+    const isReady = async () =>
       ((await isPortOpen('127.0.0.1', ports.temporal)) &&
         (await answersOk(`http://127.0.0.1:${ports.temporalUi}/api/v1/namespaces/default`))) ||
       undefined;
-    await waitUntil('Temporal', up, { log, record, timeoutMilliseconds: 180_000 });
+    await waitUntil('Temporal', isReady, { log, record, timeoutMilliseconds: 180_000 });
   },
 };

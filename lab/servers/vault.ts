@@ -29,11 +29,11 @@ export const vault: Server = {
     }
     mkdirSync(join(paths.server('vault'), 'data'), { recursive: true, mode: 0o700 });
     await ensureProcess([tools('vault'), 'server', `-config=${configuration}`], { record, log });
-    const status = async () => {
+    const isResponding = async () => {
       const { code } = await call({ lab, paths, path: 'sys/seal-status' });
       return code === 200 || undefined;
     };
-    await waitUntil('Vault', status, { log, record });
+    await waitUntil('Vault', isResponding, { log, record });
     await initialise(lab, paths);
     await unseal(lab, paths);
   },
@@ -67,16 +67,16 @@ function listenerText({ host, ports, paths }: Pick<LabRecord, 'ports'> & { host:
 
 async function initialise(lab: LabRecord, paths: LabPaths): Promise<void> {
   if (existsSync(paths.vaultKeys)) return;
-  const answer = await call({ lab, paths, path: 'sys/init', body: { secret_shares: 1, secret_threshold: 1 } });
-  const made = initResponseSchema.safeParse(answer.body);
-  if (!made.success) {
+  const response = await call({ lab, paths, path: 'sys/init', body: { secret_shares: 1, secret_threshold: 1 } });
+  const parsed = initResponseSchema.safeParse(response.body);
+  if (!parsed.success) {
     throw new LabError({
-      what: `Vault could not be initialised (status ${answer.code})`,
+      what: `Vault could not be initialised (status ${response.code})`,
       why: 'its answer had no keys in it',
       cure: `read ${paths.log('vault')}`,
     });
   }
-  const keys: VaultKeys = { unsealKey: made.data.keys_base64[0], rootToken: made.data.root_token };
+  const keys: VaultKeys = { unsealKey: parsed.data.keys_base64[0], rootToken: parsed.data.root_token };
   writeAtomically(paths.vaultKeys, JSON.stringify(keys), 0o600);
 }
 
@@ -125,13 +125,13 @@ function call({ lab, paths, path, body, token }: Call): Promise<{ code: number; 
     headers: token === undefined ? {} : { 'X-Vault-Token': token },
   };
   return new Promise((resolve) => {
-    const asked = request(`https://127.0.0.1:${lab.ports.vault}/v1/${path}`, options, (response) => {
+    const req = request(`https://127.0.0.1:${lab.ports.vault}/v1/${path}`, options, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
       response.on('end', () => resolve({ code: response.statusCode ?? 0, body: text === '' ? {} : JSON.parse(text) }));
     });
-    asked.on('timeout', () => asked.destroy());
-    asked.on('error', () => resolve({ code: 0, body: {} }));
-    asked.end(body === undefined ? undefined : JSON.stringify(body));
+    req.on('timeout', () => req.destroy());
+    req.on('error', () => resolve({ code: 0, body: {} }));
+    req.end(body === undefined ? undefined : JSON.stringify(body));
   });
 }

@@ -19,20 +19,20 @@ async function pin(): Promise<void> {
   const upstream = readFileSync(file, 'utf8');
   // Go honours `go`, `godebug` and `replace` lines only in the main module, so they are repeated here. The modules that upstream takes
   // from its staging folder are also published, as v0.MINOR.PATCH.
-  const language = upstream.match(/^(go|godebug) .*$/gm) ?? [];
-  const staging = [...upstream.matchAll(/^\t(\S+) => \.\/staging/gm)].map(
+  const goDirectives = upstream.match(/^(go|godebug) .*$/gm) ?? [];
+  const stagingReplacements = [...upstream.matchAll(/^\t(\S+) => \.\/staging/gm)].map(
     ([, path]) => `\t${path} => ${path} v${version.replace(/^1/, '0')}\n`,
   );
-  const module = [
+  const goModSections = [
     `module cke.lab/toolchain/${directory}`,
-    ...language,
+    ...goDirectives,
     `require k8s.io/kubernetes v${version}`,
-    `replace (\n${staging.join('')})`,
+    `replace (\n${stagingReplacements.join('')})`,
   ];
   const imports = programs.map((program) => `\t_ "k8s.io/kubernetes/cmd/${program}"\n`);
   const folder = join(import.meta.dirname, directory);
   mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'go.mod'), `${module.join('\n\n')}\n`);
+  writeFileSync(join(folder, 'go.mod'), `${goModSections.join('\n\n')}\n`);
   writeFileSync(join(folder, 'tools.go'), `//go:build tools\n\npackage tools\n\nimport (\n${imports.join('')})\n`);
   await run('go', ['mod', 'tidy'], { cwd: folder });
 }

@@ -14,7 +14,7 @@ export async function bootstrap({ lab, progress, client, cluster }: Site): Promi
   const { milliseconds } = await applyDeclaration(lab, progress, declaration);
   const operations = await operationsSince(client, cluster, began);
   await saveKubeconfig(lab);
-  const ready = performance.now();
+  const readyWaitBegan = performance.now();
   await waitForNodes(lab);
   process.stdout.write(`${roundsText(operations)}\n${activitiesText(operations)}\n`);
   return [
@@ -30,15 +30,15 @@ export async function bootstrap({ lab, progress, client, cluster }: Site): Promi
         ', ',
       ),
     },
-    { what: '… then until all nodes are Ready', ours: seconds(performance.now() - ready) },
+    { what: '… then until all nodes are Ready', ours: seconds(performance.now() - readyWaitBegan) },
   ];
 }
 
 /** A table of the operations' rounds, with the phase, step count and durations of each round. */
 export function roundsText(operations: OperationHistory[]): string {
   const table = new Table({ head: ['round', 'phase', 'steps', 'looking', 'acting'], style: { head: [], border: [] } });
-  for (const [index, { phase, steps, looking, acting }] of operations.flatMap(roundsOf).entries())
-    table.push([index + 1, phase, steps, roundedText(looking, 'ms'), roundedText(acting, 'ms')]);
+  for (const [index, { phase, steps, observeMs, actMs }] of operations.flatMap(roundsOf).entries())
+    table.push([index + 1, phase, steps, roundedText(observeMs, 'ms'), roundedText(actMs, 'ms')]);
   return table.toString();
 }
 
@@ -58,8 +58,15 @@ export function activitiesText(operations: OperationHistory[]): string {
     return { name, failed, times, all: sum(times) };
   });
   for (const { name, failed, times, all } of rows.sort((a, b) => b.all - a.all)) {
-    const [half, most] = [quantile(times, 0.5), Math.max(...times)];
-    table.push([name, times.length, failed, roundedText(half, 'ms'), roundedText(most, 'ms'), roundedText(all, 'ms')]);
+    const [median, longest] = [quantile(times, 0.5), Math.max(...times)];
+    table.push([
+      name,
+      times.length,
+      failed,
+      roundedText(median, 'ms'),
+      roundedText(longest, 'ms'),
+      roundedText(all, 'ms'),
+    ]);
   }
   return table.toString();
 }

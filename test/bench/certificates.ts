@@ -12,7 +12,7 @@ const [amount, lanes] = [200, 10];
  * First measures how fast Vault issues certificates to this process. Then times `cke-client certificates rotate` for the whole cluster.
  */
 export async function certificates(site: Site): Promise<Figure[]> {
-  await site.settled();
+  await site.waitUntilConverged();
   const { milliseconds, requests } = await measureIssuing(site);
   const began = performance.now();
   const { code, stderr } = await site.lab.run('cke-client', ['certificates', 'rotate', '--cluster', site.cluster]);
@@ -35,11 +35,11 @@ async function measureIssuing({ settings, cluster }: Site): Promise<{ millisecon
     await ports.vault.issue({ cluster, request });
     const began = performance.now();
     const { http } = await countRequests(async () => {
-      let left = amount;
-      const lane = async () => {
-        while (left-- > 0) await ports.vault.issue({ cluster, request });
+      let remaining = amount;
+      const issueUntilDone = async () => {
+        while (remaining-- > 0) await ports.vault.issue({ cluster, request });
       };
-      await Promise.all(Array.from({ length: lanes }, lane));
+      await Promise.all(Array.from({ length: lanes }, issueUntilDone));
     });
     return { milliseconds: performance.now() - began, requests: http };
   } finally {

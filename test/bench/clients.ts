@@ -10,7 +10,7 @@ import type { Site } from './site.ts';
 
 export interface ApplyMeasurement {
   /** In milliseconds, like all times in this interface. */
-  took: number;
+  durationMs: number;
   operations: OperationHistory[];
   requests: RiversRequest[];
   /** When each write of a continuously writing etcd client was acknowledged, in milliseconds since 1970. */
@@ -24,17 +24,17 @@ export async function applyWithClients(site: Site, declaration: string): Promise
   const clients = startRiversClients(lab.nodes(), credentials.kubernetes);
   const writer = startEtcdWriter(site, credentials.etcd);
   const since = Date.now();
-  const { milliseconds: took } = await applyDeclaration(lab, progress, declaration);
+  const { milliseconds: durationMs } = await applyDeclaration(lab, progress, declaration);
   const [requests, writes] = [clients.stop(), await writer.stop()];
   const operations = await operationsSince(client, cluster, since);
   process.stdout.write(`${roundsText(operations)}\n${activitiesText(operations)}\n`);
-  return { took, operations, requests, writes };
+  return { durationMs, operations, requests, writes };
 }
 
 /** Three counts as text: all requests, retried requests, and requests that failed in the end. */
 export function requestCountsText(requests: readonly RiversRequest[]): string {
-  const again = requests.filter(({ failures }) => failures.length > 0).length;
-  return `${requests.length}, ${again}, ${requests.filter(({ outcome }) => outcome === 'failed').length}`;
+  const retried = requests.filter(({ failures }) => failures.length > 0).length;
+  return `${requests.length}, ${retried}, ${requests.filter(({ outcome }) => outcome === 'failed').length}`;
 }
 
 /** Milliseconds between consecutive acknowledged writes. */
@@ -47,27 +47,27 @@ type Credentials = Awaited<ReturnType<typeof clientCredentialsOf>>['etcd'];
 /** Writes to etcd continuously. Like an API server, the client knows every member and switches to the next when a write fails. */
 function startEtcdWriter({ lab }: Site, credentials: Credentials) {
   const members = lab.nodes().filter(({ name }) => name.startsWith('cp-'));
-  const doors = members.map(({ address }) =>
+  const etcdClients = members.map(({ address }) =>
     openEtcdClient({ endpoint: clientUrl(address), credentials, timeoutMs: 500 }),
   );
   const stopped = new AbortController();
   const writes: number[] = [];
-  const working = (async () => {
-    for (let turn = 0, count = 0; !stopped.signal.aborted;) {
+  const writeLoop = (async () => {
+    for (let memberIndex = 0, count = 0; !stopped.signal.aborted;) {
       try {
-        await doors[turn % doors.length]?.put('bench/write').value(String(count++));
+        await etcdClients[memberIndex % etcdClients.length]?.put('bench/write').value(String(count++));
         writes.push(performance.timeOrigin + performance.now());
         await sleep(5);
       } catch {
-        turn += 1;
+        memberIndex += 1;
       }
     }
   })();
   return {
     async stop() {
       stopped.abort();
-      await working;
-      for (const door of doors) door.close();
+      await writeLoop;
+      for (const etcdClient of etcdClients) etcdClient.close();
       return writes;
     },
   };

@@ -19,8 +19,8 @@ export function commands(): Figure[] {
 /** In milliseconds. The last line of the shell's `times` output is the CPU time of the shell's child processes. */
 function processorTimeOf(line: string): number {
   const script = `"$0" client/main.ts ${line} >/dev/null && times`;
-  const told = execFileSync('sh', ['-c', script, execPath], { cwd: repository, encoding: 'utf8' });
-  const [user = 0, system = 0] = [...told.matchAll(/(\d+)m([\d.]+)s/gu)]
+  const output = execFileSync('sh', ['-c', script, execPath], { cwd: repository, encoding: 'utf8' });
+  const [user = 0, system = 0] = [...output.matchAll(/(\d+)m([\d.]+)s/gu)]
     .slice(-2)
     .map(([, minutes, seconds]) => Number(minutes) * 60 + Number(seconds));
   return (user + system) * 1000;

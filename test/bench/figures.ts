@@ -18,6 +18,9 @@ export const seconds = (milliseconds: number): string => `${(milliseconds / 1000
 export const roundedText = (value: number, unit: string): string => `${Math.round(value)} ${unit}`;
 
 /** `p50 / p95` of durations in milliseconds. */
-export function p50AndP95Text(durations: readonly number[], say: (milliseconds: number) => string = seconds): string {
-  return `${say(quantile(durations, 0.5))} / ${say(quantile(durations, 0.95))}`;
+export function p50AndP95Text(
+  durations: readonly number[],
+  format: (milliseconds: number) => string = seconds,
+): string {
+  return `${format(quantile(durations, 0.5))} / ${format(quantile(durations, 0.95))}`;
 }

@@ -6,7 +6,7 @@ import type { Site } from './site.ts';
 
 export interface BenchObserver {
   /** Observes the cluster as a worker does at the start of each round. */
-  look(): Promise<void>;
+  observe(): Promise<void>;
   close(): void;
 }
 
@@ -14,9 +14,9 @@ export interface BenchObserver {
 export async function clientCredentialsOf({ settings, cluster }: Pick<Site, 'settings' | 'cluster'>) {
   const ports = openPorts(settings);
   try {
-    const own = ownCredentials(ports.vault);
+    const credentials = ownCredentials(ports.vault);
     const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
-    return { etcd: await own.etcd(declaration), kubernetes: await own.kubernetes(declaration) };
+    return { etcd: await credentials.etcd(declaration), kubernetes: await credentials.kubernetes(declaration) };
   } finally {
     closePorts(ports);
   }
@@ -31,7 +31,7 @@ export async function createBenchObserver({
   const credentials = ownCredentials(ports.vault);
   const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
   return {
-    async look() {
+    async observe() {
       const seen = await observeCluster({ ...ports, credentials }, declaration);
       const missing = Object.entries(seen.nodes).filter(([, node]) => node.state !== 'observed');
       if (missing.length > 0)

@@ -72,14 +72,19 @@ const options = new Command('bench')
  */
 async function bench({ name, only = [...parts], rounds, keep }: Options): Promise<void> {
   const load = loadavg()[0] ?? 0;
-  const wanted = parts.filter((one) => one !== 'simulation' && one !== 'commands').filter((one) => only.includes(one));
-  const [last, rest] = [wanted.filter((one) => one === 'upgrade'), wanted.filter((one) => one !== 'upgrade')];
+  const labParts = parts
+    .filter((one) => one !== 'simulation' && one !== 'commands')
+    .filter((one) => only.includes(one));
+  const [upgradeParts, otherParts] = [
+    labParts.filter((one) => one === 'upgrade'),
+    labParts.filter((one) => one !== 'upgrade'),
+  ];
   const figures: Figure[] = [];
   if (only.includes('simulation')) figures.push(...(await simulation()));
   if (only.includes('commands')) figures.push(...commands());
   for (const [lab, chosen, images] of [
-    [name, rest, 'present'],
-    [`${name}-upgrade`, last, 'older too'],
+    [name, otherParts, 'present'],
+    [`${name}-upgrade`, upgradeParts, 'older too'],
   ] as const) {
     if (chosen.length === 0) continue;
     const site = await openSite(lab, { images });

@@ -7,14 +7,14 @@ const idleMilliseconds = 5_000;
 
 /** Memory use of the idle worker process. */
 export async function memory(site: Site): Promise<Figure[]> {
-  await site.settled();
+  await site.waitUntilConverged();
   await sleep(idleMilliseconds);
   const pid = site.workerPid();
-  const [resident, own] = [memoryOf(pid, 'VmRSS'), memoryOf(pid, 'RssAnon')];
+  const [resident, privatePart] = [memoryOf(pid, 'VmRSS'), memoryOf(pid, 'RssAnon')];
   return [
     {
       what: 'idle worker: resident memory (private part)',
-      ours: `${inMegabytes(resident)} (${inMegabytes(own)})`,
+      ours: `${inMegabytes(resident)} (${inMegabytes(privatePart)})`,
       cke: '58 MB',
     },
   ];

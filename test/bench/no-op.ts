@@ -9,23 +9,27 @@ const nodes = 5;
 
 /** Reconciles a converged cluster, and measures the duration, the worker's CPU time and the number of requests. */
 export async function noOp(site: Site, rounds: number): Promise<Figure[]> {
-  await site.settled();
+  await site.waitUntilConverged();
   for (let warm = 0; warm < 3; warm++) await site.reconcile();
   const entity = site.client.workflow.getHandle(clusterWorkflowId(site.cluster));
   const entityLength = async () => (await entity.describe()).historyLength;
   const eventsBefore = await entityLength();
-  const walls: number[] = [];
-  for (let round = 0; round < rounds; round++) walls.push(await site.reconcile());
+  const durations: number[] = [];
+  for (let round = 0; round < rounds; round++) durations.push(await site.reconcile());
   const entityEvents = Math.max(0, (await entityLength()) - eventsBefore) / rounds;
   const operation = await lastOperation(site.client, site.cluster);
-  const costs: number[] = [];
-  for (let round = 0; round < rounds; round++) costs.push(await site.costOfReconcile());
+  const cpuTimes: number[] = [];
+  for (let round = 0; round < rounds; round++) cpuTimes.push(await site.costOfReconcile());
   return [
-    { what: 'no-op pass, request to answer, p50 / p95', ours: p50AndP95Text(walls, inMilliseconds), goal: '< 200 ms' },
+    {
+      what: 'no-op pass, request to answer, p50 / p95',
+      ours: p50AndP95Text(durations, inMilliseconds),
+      goal: '< 200 ms',
+    },
     { what: '… its operation alone', ours: roundedText(operation.milliseconds, 'ms'), cke: '629 ms' },
     {
       what: '… CPU time of the worker',
-      ours: roundedText(quantile(costs, 0.5), 'ms'),
+      ours: roundedText(quantile(cpuTimes, 0.5), 'ms'),
       cke: '76 ms, and 25 docker CLI processes',
     },
     {
@@ -41,15 +45,15 @@ const inMilliseconds = (value: number): string => roundedText(value, 'ms');
 
 /** Measures the observation alone, in this process and without Temporal. */
 async function measureObservations(site: Site, rounds: number): Promise<Figure[]> {
-  const views = await createBenchObserver(site);
+  const observer = await createBenchObserver(site);
   try {
-    const first = await countRequests(async () => views.look());
-    await views.look();
-    const steady = await countRequests(async () => views.look());
+    const first = await countRequests(async () => observer.observe());
+    await observer.observe();
+    const steady = await countRequests(async () => observer.observe());
     const times: number[] = [];
     for (let round = 0; round < rounds; round++) {
       const began = performance.now();
-      await views.look();
+      await observer.observe();
       times.push(performance.now() - began);
     }
     const { http, grpc, fetch } = steady;
@@ -69,6 +73,6 @@ async function measureObservations(site: Site, rounds: number): Promise<Figure[]
       },
     ];
   } finally {
-    views.close();
+    observer.close();
   }
 }

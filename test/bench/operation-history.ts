@@ -60,38 +60,38 @@ async function activitiesOf(
   events: Events,
   decode: (payload: Payload | undefined) => Promise<unknown>,
 ): Promise<ActivityRun[]> {
-  const scheduled = new Map(events.map((event) => [String(event.eventId), event]));
+  const eventsById = new Map(events.map((event) => [String(event.eventId), event]));
   const runs = events.map(async (event): Promise<ActivityRun[]> => {
     const completed = event.activityTaskCompletedEventAttributes;
     const ended = completed ?? event.activityTaskFailedEventAttributes;
-    const begin = scheduled.get(String(ended?.scheduledEventId));
-    if (!ended || !begin) return [];
-    const name = begin.activityTaskScheduledEventAttributes?.activityType?.name ?? '';
+    const scheduledEvent = eventsById.get(String(ended?.scheduledEventId));
+    if (!ended || !scheduledEvent) return [];
+    const name = scheduledEvent.activityTaskScheduledEventAttributes?.activityType?.name ?? '';
     const [result] = completed?.result?.payloads ?? [];
     const decision = name === 'observeAndDecide' ? ((await decode(result)) as Decision | undefined) : undefined;
     const outcome = completed ? 'completed' : 'failed';
-    const [input] = begin.activityTaskScheduledEventAttributes?.input?.payloads ?? [];
-    const place = ((await decode(input)) ?? {}) as ActivityRun['place'];
-    return [{ name, scheduledAt: timeOf(begin), endedAt: timeOf(event), outcome, decision, place }];
+    const [input] = scheduledEvent.activityTaskScheduledEventAttributes?.input?.payloads ?? [];
+    const target = ((await decode(input)) ?? {}) as ActivityRun['place'];
+    return [{ name, scheduledAt: timeOf(scheduledEvent), endedAt: timeOf(event), outcome, decision, place: target }];
   });
   return (await Promise.all(runs)).flat();
 }
 
 export interface RoundTime {
   phase: string;
-  looking: number;
+  observeMs: number;
   /** Milliseconds from the decision to the next observation. */
-  acting: number;
+  actMs: number;
   steps: number;
 }
 
 /** The rounds of an operation, in order, with the milliseconds that each took. */
 export function roundsOf({ activities }: OperationHistory): RoundTime[] {
-  const looks = activities.filter(({ decision }) => decision !== undefined);
-  return looks.map(({ scheduledAt, endedAt, decision }, index) => ({
+  const observations = activities.filter(({ decision }) => decision !== undefined);
+  return observations.map(({ scheduledAt, endedAt, decision }, index) => ({
     phase: decision?.plan.phase ?? '',
-    looking: endedAt - scheduledAt,
-    acting: (looks[index + 1]?.scheduledAt ?? endedAt) - endedAt,
+    observeMs: endedAt - scheduledAt,
+    actMs: (observations[index + 1]?.scheduledAt ?? endedAt) - endedAt,
     steps: decision?.plan.steps.length ?? 0,
   }));
 }

@@ -34,17 +34,17 @@ interface ReconcileCostInput {
  * subtracts that CPU time.
  */
 export async function costOfReconcile({ client, cluster, onNoWorker, pids }: ReconcileCostInput): Promise<number[]> {
-  const [began, worked] = [performance.now(), startCpuMeter(pids)];
+  const [began, readBusyCpu] = [performance.now(), startCpuMeter(pids)];
   const hasEnded = await beginReconcile(client, cluster, onNoWorker);
-  let [cost, took] = [worked(), 0];
+  let [cost, took] = [readBusyCpu(), 0];
   do {
     await sleep(quietMilliseconds);
-    [cost, took] = [worked(), performance.now() - began];
+    [cost, took] = [readBusyCpu(), performance.now() - began];
   } while (!(await hasEnded()));
-  const rested = startCpuMeter(pids);
+  const readIdleCpu = startCpuMeter(pids);
   await sleep(took);
-  const rest = rested();
-  return cost.map((spent, index) => spent - (rest[index] ?? 0));
+  const idleCpu = readIdleCpu();
+  return cost.map((spent, index) => spent - (idleCpu[index] ?? 0));
 }
 
 /** Requests a reconcile. Returns a function that reports whether the reconcile has ended. */

@@ -23,20 +23,20 @@ const cke: Partial<Record<Component, string>> = {
 export async function recovery(site: Site, rounds: number): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const component of components.filter((one) => one !== 'vault-kms')) {
-    const times = new Map<KillMethod, number[]>(killMethods.map((way) => [way, []]));
+    const times = new Map<KillMethod, number[]>(killMethods.map((method) => [method, []]));
     for (let round = 0; round < Math.min(rounds, mostRounds); round++)
-      for (const way of killMethods) {
-        await site.settled();
-        times.get(way)?.push(await timeContainerRecovery(nodeFor(site, component, round), component, way));
+      for (const method of killMethods) {
+        await site.waitUntilConverged();
+        times.get(method)?.push(await timeContainerRecovery(nodeFor(site, component, round), component, method));
       }
-    const bar = cke[component];
+    const ckeFigure = cke[component];
     figures.push({
       what: `${component}: ${killMethods.join(', ')} → running, p50 / p95`,
-      ours: killMethods.map((way) => p50AndP95Text(times.get(way) ?? [])).join(',  '),
-      ...(bar !== undefined && { cke: bar }),
+      ours: killMethods.map((method) => p50AndP95Text(times.get(method) ?? [])).join(',  '),
+      ...(ckeFigure !== undefined && { cke: ckeFigure }),
       ...(component === 'rivers' && { goal: '< 2 s' }),
     });
-    site.progress.say(`${component}: ${figures.at(-1)?.ours}`);
+    site.progress.log(`${component}: ${figures.at(-1)?.ours}`);
   }
   return figures;
 }
@@ -50,18 +50,18 @@ function nodeFor({ lab }: Site, component: Component, round: number): LabNode {
   return node;
 }
 
-async function timeContainerRecovery(node: LabNode, component: Component, way: KillMethod): Promise<number> {
+async function timeContainerRecovery(node: LabNode, component: Component, method: KillMethod): Promise<number> {
   const docker = new Docker({ socketPath: node.dockerSocket() });
   const container = docker.getContainer(component);
   const before = await container.inspect();
   const began = performance.now();
-  if (way === 'docker kill') await container.kill();
-  else if (way === 'docker rm -f') await container.remove({ force: true });
+  if (method === 'docker kill') await container.kill();
+  else if (method === 'docker rm -f') await container.remove({ force: true });
   else await node.exec(['kill', '-9', String(before.State.Pid)]);
   for (;;) {
-    const now = await container.inspect().catch(() => undefined);
-    const isNew = now?.State.StartedAt !== before.State.StartedAt;
-    if (now?.State.Status === 'running' && isNew) return performance.now() - began;
+    const current = await container.inspect().catch(() => undefined);
+    const isNew = current?.State.StartedAt !== before.State.StartedAt;
+    if (current?.State.Status === 'running' && isNew) return performance.now() - began;
     if (performance.now() - began > patienceMilliseconds) return Infinity;
     await sleep(20);
   }

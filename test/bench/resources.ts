@@ -8,27 +8,27 @@ import type { Site } from './site.ts';
 
 /** Measures how long it takes to apply user-defined objects, and to reconcile them when unchanged. The objects stay in the cluster. */
 export async function resources(site: Site, rounds: number): Promise<Figure[]> {
-  await site.settled();
+  await site.waitUntilConverged();
   const objects = manyObjects();
   const file = join(site.lab.paths.directory, 'resources.yaml');
   writeAtomically(file, objects.map((object) => stringify(object)).join('---\n'));
   const began = performance.now();
   const argv = ['resource', 'set', file, '--wait', '--cluster', site.cluster];
   const { code, stderr } = await site.lab.run('cke-client', argv);
-  const applied = performance.now() - began;
+  const applyMs = performance.now() - began;
   if (code !== 0) throw new LabError({ what: 'the objects were not applied', why: stderr, cure: argv.join(' ') });
   for (let warm = 0; warm < 3; warm++) await site.reconcile();
-  const walls: number[] = [];
-  for (let round = 0; round < rounds; round++) walls.push(await site.reconcile());
+  const durations: number[] = [];
+  for (let round = 0; round < rounds; round++) durations.push(await site.reconcile());
   return [
     {
       what: `${objects.length} user-defined objects, from the file into the cluster`,
-      ours: seconds(applied),
+      ours: seconds(applyMs),
       goal: '< 10 s',
     },
     {
       what: '… a reconcile that finds them unchanged, p50 / p95',
-      ours: p50AndP95Text(walls, (milliseconds) => roundedText(milliseconds, 'ms')),
+      ours: p50AndP95Text(durations, (milliseconds) => roundedText(milliseconds, 'ms')),
       goal: '< 1 s',
     },
   ];

@@ -14,13 +14,13 @@ export async function restarts(site: Site, rounds: number): Promise<Figure[]> {
   const gaps: number[] = [];
   const requests: ApplyMeasurement['requests'] = [];
   for (let change = 0; change < Math.min(rounds, mostChanges); change++) {
-    await site.settled();
+    await site.waitUntilConverged();
     const measured = await applyWithClients(site, withFlag(site, 'etcd', `--max-txn-ops=${200 + change}`));
     gaps.push(...longestGaps(measured));
     requests.push(...measured.requests);
   }
-  await site.settled();
-  const servers = await applyWithClients(site, withFlag(site, 'kube-api', '--max-requests-inflight=401'));
+  await site.waitUntilConverged();
+  const apiServerRestart = await applyWithClients(site, withFlag(site, 'kube-api', '--max-requests-inflight=401'));
   return [
     {
       what: `planned restart of an etcd member, ${gaps.length} times: longest gap in a client's writes, p50 / p99 / longest`,
@@ -32,10 +32,10 @@ export async function restarts(site: Site, rounds: number): Promise<Figure[]> {
       ours: requestCountsText(requests),
       goal: '0 failed',
     },
-    { what: 'restart of three API servers, one by one', ours: seconds(servers.took) },
+    { what: 'restart of three API servers, one by one', ours: seconds(apiServerRestart.durationMs) },
     {
       what: '… requests through rivers: all, tried again, failed',
-      ours: requestCountsText(servers.requests),
+      ours: requestCountsText(apiServerRestart.requests),
       goal: '0 failed',
     },
   ];

@@ -72,7 +72,7 @@ if (options.only.includes('looks')) {
 }
 if (options.only.includes('program')) {
   const { nodes, workers, rounds, latency, seed } = options;
-  const asked: ProgramOptions = { nodes, workers: workers.map(number), rounds, latency, seed };
-  exit(await inOwnNetwork(fileURLToPath(import.meta.resolve('./scale/program.ts')), [JSON.stringify(asked)]));
+  const programOptions: ProgramOptions = { nodes, workers: workers.map(number), rounds, latency, seed };
+  exit(await inOwnNetwork(fileURLToPath(import.meta.resolve('./scale/program.ts')), [JSON.stringify(programOptions)]));
 }
 exit(0);

@@ -25,7 +25,7 @@ export interface Site {
   /** Reconciles once and returns the milliseconds of CPU time that the worker took for it. */
   costOfReconcile(): Promise<number>;
   /** Waits until no operation runs and the last one has converged. */
-  settled(): Promise<ClusterStatus>;
+  waitUntilConverged(): Promise<ClusterStatus>;
 }
 
 /** Brings up a lab with nodes for 3 control planes and 2 workers. This setup is not measured. */
@@ -37,7 +37,7 @@ export async function openSite(name: string, options: UpOptions = {}): Promise<S
   const settings = loadSettings(lab.paths.settings);
   const client = await connectTemporal(settings, openVault(settings));
   const cluster = 'demo';
-  const say = (line: string) => progress.say(line);
+  const log = (line: string) => progress.log(line);
   const workerPid = () => runningProcess(lab.paths.record('worker-1'))?.pid ?? 0;
   return {
     lab,
@@ -46,12 +46,12 @@ export async function openSite(name: string, options: UpOptions = {}): Promise<S
     settings,
     client,
     workerPid,
-    reconcile: () => reconcileOnce(client, cluster, say),
+    reconcile: () => reconcileOnce(client, cluster, log),
     async costOfReconcile() {
-      const [cost = Number.NaN] = await costOfReconcile({ client, cluster, onNoWorker: say, pids: [workerPid()] });
+      const [cost = Number.NaN] = await costOfReconcile({ client, cluster, onNoWorker: log, pids: [workerPid()] });
       return cost;
     },
-    async settled() {
+    async waitUntilConverged() {
       for (;;) {
         const status = await askStatus(client, cluster);
         if (status?.state === 'idle' && status.lastReport?.outcome === 'converged') return status;

@@ -19,36 +19,40 @@ export async function upgrade(site: Site): Promise<Figure[]> {
   await applyDeclaration(lab, progress, writeVersionedDeclaration(site, previousVersions));
   await saveKubeconfig(lab);
   await waitForNodes(lab);
-  await site.settled();
-  const minor = await applyWithClients(
+  await site.waitUntilConverged();
+  const kubernetesUpgrade = await applyWithClients(
     site,
     writeVersionedDeclaration(site, { ...previousVersions, kubernetes: presentVersions.kubernetes }),
   );
-  await site.settled();
-  const member = await applyWithClients(site, writeVersionedDeclaration(site, presentVersions));
-  const shares = nodeUpgradeSpans(minor.operations);
-  const slowest = Math.max(...shares.map(({ began, ended }) => ended - began));
+  await site.waitUntilConverged();
+  const etcdUpgrade = await applyWithClients(site, writeVersionedDeclaration(site, presentVersions));
+  const spans = nodeUpgradeSpans(kubernetesUpgrade.operations);
+  const slowest = Math.max(...spans.map(({ began, ended }) => ended - began));
   return [
-    { what: 'Kubernetes minor upgrade, 3 + 2 nodes, no drain', ours: seconds(minor.took), goal: '< 2 min' },
+    {
+      what: 'Kubernetes minor upgrade, 3 + 2 nodes, no drain',
+      ours: seconds(kubernetesUpgrade.durationMs),
+      goal: '< 2 min',
+    },
     {
       what: '… its kubelets and kube-proxies, first to last; slowest node',
-      ours: `${seconds(totalSpanMilliseconds(shares))}; ${seconds(slowest)}`,
+      ours: `${seconds(totalSpanMilliseconds(spans))}; ${seconds(slowest)}`,
       goal: `⌈5/10⌉ × slowest + 10 s = ${seconds(slowest + 10_000)}`,
     },
     {
       what: '… requests through rivers: all, tried again, failed',
-      ours: requestCountsText(minor.requests),
+      ours: requestCountsText(kubernetesUpgrade.requests),
       goal: '0 failed',
     },
-    { what: 'etcd minor upgrade, three members', ours: seconds(member.took) },
+    { what: 'etcd minor upgrade, three members', ours: seconds(etcdUpgrade.durationMs) },
     {
       what: '… requests through rivers: all, tried again, failed',
-      ours: requestCountsText(member.requests),
+      ours: requestCountsText(etcdUpgrade.requests),
       goal: '0 failed',
     },
     {
       what: '… write gaps of a client of etcd: p50 / p99 / longest',
-      ours: [0.5, 0.99, 1].map((share) => roundedText(quantile(gapsOf(member.writes), share), 'ms')).join(' / '),
+      ours: [0.5, 0.99, 1].map((share) => roundedText(quantile(gapsOf(etcdUpgrade.writes), share), 'ms')).join(' / '),
       goal: 'p99 < 250 ms',
     },
   ];
@@ -64,15 +68,15 @@ function writeVersionedDeclaration({ lab }: Site, { kubernetes, etcd }: { kubern
 
 /** When the upgrade of each node's kubelet and kube-proxy began and ended, from pulling the images until both are healthy. */
 function nodeUpgradeSpans(operations: OperationHistory[]): { began: number; ended: number }[] {
-  const theirs = operations
+  const nodeActivities = operations
     .flatMap(({ activities }) => activities)
     .filter(({ place: { component = '' } }) => ['kubelet', 'kube-proxy'].includes(component));
-  return [...Map.groupBy(theirs, ({ place }) => place.node).values()].map((runs) => ({
+  return [...Map.groupBy(nodeActivities, ({ place }) => place.node).values()].map((runs) => ({
     began: Math.min(...runs.map(({ scheduledAt }) => scheduledAt)),
     ended: Math.max(...runs.map(({ endedAt }) => endedAt)),
   }));
 }
 
-function totalSpanMilliseconds(shares: ReturnType<typeof nodeUpgradeSpans>): number {
-  return Math.max(...shares.map(({ ended }) => ended)) - Math.min(...shares.map(({ began }) => began));
+function totalSpanMilliseconds(spans: ReturnType<typeof nodeUpgradeSpans>): number {
+  return Math.max(...spans.map(({ ended }) => ended)) - Math.min(...spans.map(({ began }) => began));
 }

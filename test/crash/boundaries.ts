@@ -78,7 +78,7 @@ export const boundariesOf = {
   dead: boundariesAround(deadReplacement),
   additions: boundariesAround(additions),
   removals: boundariesAround(removals),
-  remade: boundariesAround(memberRecreation),
+  recreated: boundariesAround(memberRecreation),
 };
 
 /** The activities of a replacement around which the worker is killed. Must include every activity that a replacement calls. */

@@ -16,14 +16,18 @@ describe('a member that lost its data is recreated when no approval is required'
   });
 
   test('even if the worker dies at every activity boundary', () =>
-    expectSurvivesEachDeath('an emptied directory', boundariesOf.remade, async (load) => {
+    expectSurvivesEachDeath('an emptied directory', boundariesOf.recreated, async (load) => {
       load.excuse(victim);
-      const lost = await loseData(victim);
-      await until('a directory of a new member', async () => (await dataDirectory(victim)) !== lost || undefined, {
-        seconds: patienceSeconds,
-        everyMilliseconds: 2000,
-      });
+      const lostDirectory = await loseData(victim);
+      await until(
+        'a directory of a new member',
+        async () => (await dataDirectory(victim)) !== lostDirectory || undefined,
+        {
+          seconds: patienceSeconds,
+          everyMilliseconds: 2000,
+        },
+      );
       await untilSettled(members, []);
-      expect(await dataDirectory(victim)).not.toBe(lost);
+      expect(await dataDirectory(victim)).not.toBe(lostDirectory);
     }));
 });

@@ -8,30 +8,38 @@ import type { DowntimeExcuses } from '../e2e/under-load.ts';
 import { boundariesOf } from './boundaries.ts';
 import { patienceSeconds, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
 
-const patience = { seconds: patienceSeconds, everyMilliseconds: 500 };
+const waitOptions = { seconds: patienceSeconds, everyMilliseconds: 500 };
 
 describe('a control plane loses power while another is being replaced, and the worker dies', () => {
   beforeAll(ensureCluster);
 
   test('at every activity boundary: no member is removed until that node is back, then the replacement completes', async () =>
-    expectSurvivesEachDeath('power lost', [...boundariesOf.additions, ...boundariesOf.removals], await powerLost()));
+    expectSurvivesEachDeath(
+      'power lost',
+      [...boundariesOf.additions, ...boundariesOf.removals],
+      await powerLossScenario(),
+    ));
 });
 
-async function powerLost() {
-  const { goes, stays, free } = await pickReplacementNodes();
-  const [off = ''] = stays;
+async function powerLossScenario() {
+  const { outgoing, remaining, incoming } = await pickReplacementNodes();
+  const [victim = ''] = remaining;
   return async (load: DowntimeExcuses) => {
-    const replacing = replaceDespiteDeaths(goes, free);
+    const replacing = replaceDespiteDeaths(outgoing, incoming);
     replacing.catch(() => undefined);
-    await until('the new member', async () => (await memberNames()).find((name) => name.startsWith(free)), patience);
-    load.excuse(off);
-    await lab.node(off).powerOff();
-    await until('status reports the powered-off node', () => reportsNodeBlocker(off), patience);
+    await until(
+      'the new member',
+      async () => (await memberNames()).find((name) => name.startsWith(incoming)),
+      waitOptions,
+    );
+    load.excuse(victim);
+    await lab.node(victim).powerOff();
+    await until('status reports the powered-off node', () => reportsNodeBlocker(victim), waitOptions);
     const nodes = (await memberNames()).map((name) => name.split(' ')[0]);
-    expect(nodes, 'no member is removed while the node is off').toEqual([goes, ...stays, free].sort());
-    await lab.node(off).powerOn();
+    expect(nodes, 'no member is removed while the node is off').toEqual([outgoing, ...remaining, incoming].sort());
+    await lab.node(victim).powerOn();
     await replacing;
-    await untilSettled([...stays, free], [goes]);
-    load.readmit(off);
+    await untilSettled([...remaining, incoming], [outgoing]);
+    load.readmit(victim);
   };
 }

@@ -8,15 +8,15 @@ import type { DowntimeExcuses } from '../e2e/under-load.ts';
 import { boundariesOf, replacementActivities, runsOf } from './boundaries.ts';
 import { patienceSeconds, expectSurvivesDeaths, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
 
-const healthy = runsOf(boundariesOf.healthy).map((run) => ({ run, at: run.map(boundaryText).join(', ') }));
-const dead = runsOf(boundariesOf.dead).map((run) => ({ run, at: run.map(boundaryText).join(', ') }));
+const healthyRuns = runsOf(boundariesOf.healthy).map((run) => ({ run, at: run.map(boundaryText).join(', ') }));
+const deadRuns = runsOf(boundariesOf.dead).map((run) => ({ run, at: run.map(boundaryText).join(', ') }));
 
 beforeAll(ensureCluster);
 
 test('the list in boundaries.ts matches the activities that a replacement calls', async () => {
   const begun = Date.now();
-  const { goes, free } = await pickReplacementNodes();
-  await replaceNode(goes, free);
+  const { outgoing, incoming } = await pickReplacementNodes();
+  await replaceNode(outgoing, incoming);
   await untilConverged(300);
   const called = await activitiesSince(begun);
   expect(called.filter((name) => !replacementActivities.includes(name))).toEqual([]);
@@ -25,35 +25,35 @@ test('the list in boundaries.ts matches the activities that a replacement calls'
 
 describe('a healthy control plane is replaced, and the worker dies', () => {
   test('at every activity boundary', async () =>
-    expectSurvivesEachDeath('replacing a healthy control plane', boundariesOf.healthy, await healthyOne()));
-  test.each(healthy)('$at', async ({ run }) => expectSurvivesDeaths(run, await healthyOne()));
+    expectSurvivesEachDeath('replacing a healthy control plane', boundariesOf.healthy, await healthyNodeScenario()));
+  test.each(healthyRuns)('$at', async ({ run }) => expectSurvivesDeaths(run, await healthyNodeScenario()));
 });
 
 describe('a dead control plane is replaced and comes back later, and the worker dies', () => {
   test('at every activity boundary', async () =>
-    expectSurvivesEachDeath('replacing a dead control plane', boundariesOf.dead, await deadOne()));
-  test.each(dead)('$at', async ({ run }) => expectSurvivesDeaths(run, await deadOne()));
+    expectSurvivesEachDeath('replacing a dead control plane', boundariesOf.dead, await deadNodeScenario()));
+  test.each(deadRuns)('$at', async ({ run }) => expectSurvivesDeaths(run, await deadNodeScenario()));
 });
 
 /** Returns the scenario to run. The nodes are chosen beforehand, while no worker is set up to die yet. */
-async function healthyOne() {
-  const { goes, stays, free } = await pickReplacementNodes();
+async function healthyNodeScenario() {
+  const { outgoing, remaining, incoming } = await pickReplacementNodes();
   return async () => {
-    await replaceDespiteDeaths(goes, free);
-    await untilSettled([...stays, free], [goes]);
+    await replaceDespiteDeaths(outgoing, incoming);
+    await untilSettled([...remaining, incoming], [outgoing]);
   };
 }
 
-async function deadOne() {
-  const { goes, stays, free } = await pickReplacementNodes();
+async function deadNodeScenario() {
+  const { outgoing, remaining, incoming } = await pickReplacementNodes();
   return async (load: DowntimeExcuses) => {
-    load.excuse(goes);
-    await lab.node(goes).powerOff();
-    await replaceDespiteDeaths(goes, free);
-    const members = [...stays, free].sort().join();
-    const patience = { seconds: patienceSeconds, everyMilliseconds: 2000 };
-    await until('the new members', async () => (await memberNames()).join() === members || undefined, patience);
-    await lab.node(goes).powerOn();
-    await untilSettled([...stays, free], [goes]);
+    load.excuse(outgoing);
+    await lab.node(outgoing).powerOff();
+    await replaceDespiteDeaths(outgoing, incoming);
+    const members = [...remaining, incoming].sort().join();
+    const waitOptions = { seconds: patienceSeconds, everyMilliseconds: 2000 };
+    await until('the new members', async () => (await memberNames()).join() === members || undefined, waitOptions);
+    await lab.node(outgoing).powerOn();
+    await untilSettled([...remaining, incoming], [outgoing]);
   };
 }

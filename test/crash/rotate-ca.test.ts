@@ -28,30 +28,30 @@ import { issuersOf, expectOnlyNewCaPublished, rotate } from '../e2e/rotations.ts
 import { sampleTlsConnections, tlsClientsOf } from '../e2e/tls-connections.ts';
 
 /** Leaves out the KMS plugin's CA, because this cluster does not run the plugin. test/long/kms.test.ts rotates that CA. */
-const rotated = rotatables.filter((of) => of !== kmsPluginAuthority);
+const rotated = rotatables.filter((ca) => ca !== kmsPluginAuthority);
 
 /** A worker dies at each activity boundary. With `CKE_CRASH_DEATHS=0`, the rotations run without worker deaths. */
 const deaths = env['CKE_CRASH_DEATHS'] === '0' ? 'none' : 'at each boundary';
 
 /** Timeout in milliseconds. A rotation takes a few minutes on an idle machine, and each worker death adds about 15 s. */
-const longest = 1_800_000;
+const timeoutMs = 1_800_000;
 
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 
 /** Boundaries at which a worker has died in an earlier rotation. Later rotations skip them, unless they match `ownToEach`. */
-const met = new Set<string>();
+const coveredBoundaries = new Set<string>();
 
 /** Boundaries of activities that differ from CA to CA. A worker dies at these in every rotation. */
-const ownToEach =
+const caSpecificBoundary =
   /^(before|after) (installFiles|replaceContainer|awaitHealthy|awaitCertificates|restartMember|moveLeaderAway|awaitMemberSynced|applyResources|beginRotation|settleHolders|advanceRotation)$/u;
 
 /** Boundaries that every rotation passes. A worker must have died at each of them, or the test proves nothing. */
-const always = ['beginRotation', 'lookAtRotation', 'settleHolders', 'advanceRotation'].flatMap((name) => [
+const requiredBoundaries = ['beginRotation', 'lookAtRotation', 'settleHolders', 'advanceRotation'].flatMap((name) => [
   `before ${name}`,
   `after ${name}`,
 ]);
 
-describe('CAs are rotated while workers die and components keep communicating', { timeout: longest }, () => {
+describe('CAs are rotated while workers die and components keep communicating', { timeout: timeoutMs }, () => {
   beforeAll(async () => {
     await ensureCluster();
     await apply(writeDeclaration((document) => document.setIn(['ca_rotation', 'token_overlap_hours'], 0)));
@@ -71,47 +71,50 @@ describe('CAs are rotated while workers die and components keep communicating', 
     await apply(writeDeclaration());
   });
 
-  test.each(rotated)('%s: no request is lost, and the old credentials are refused at the end', async (of) => {
+  test.each(rotated)('%s: no request is lost, and the old credentials are refused at the end', async (ca) => {
     await prepareKubectl();
-    const before = await captureCredentials(of);
-    for (const { what, isBelieved } of before) expect(await isBelieved(), what).toBe('yes');
-    const old = await newIdentity();
+    const oldCredentials = await captureCredentials(ca);
+    for (const { what, check } of oldCredentials) expect(await check(), what).toBe('yes');
+    const oldIdentity = await newIdentity();
     const client = retryingApiClient(controlPlanes);
-    const sampler = tlsClientsOf(of).length > 0 ? sampleTlsConnections(of) : sampleCredentials(of);
+    const sampler = tlsClientsOf(ca).length > 0 ? sampleTlsConnections(ca) : sampleCredentials(ca);
     const begun = performance.now();
-    const { from, to } = await (deaths === 'at each boundary' ? rotateThroughDeaths(of) : rotate(of));
-    printMeasurement(`rotation of ${of}`, seconds(performance.now() - begun));
-    const [answered, { samples, talks, away, disbelief }] = [await client.stop(), await sampler.stop()];
-    printMeasurement(`requests answered during the rotation of ${of}`, answered);
-    printMeasurement('samples, connections accepted, connections unanswered', [samples, talks, away].join(', '));
+    const { from, to } = await (deaths === 'at each boundary' ? rotateThroughDeaths(ca) : rotate(ca));
+    printMeasurement(`rotation of ${ca}`, seconds(performance.now() - begun));
+    const [answered, { samples, accepted, unreachable, rejections }] = [await client.stop(), await sampler.stop()];
+    printMeasurement(`requests answered during the rotation of ${ca}`, answered);
+    printMeasurement(
+      'samples, connections accepted, connections unanswered',
+      [samples, accepted, unreachable].join(', '),
+    );
     expect(answered).toBeGreaterThan(0);
     expect(client.failed, 'requests that no retry saved').toEqual([]);
-    expect(talks, 'accepted connections between components').toBeGreaterThan(away);
-    expect([...disbelief], 'components that rejected each other’s credentials').toEqual([]);
-    expect(await issuersOf(of)).toEqual([to]);
+    expect(accepted, 'accepted connections between components').toBeGreaterThan(unreachable);
+    expect([...rejections], 'components that rejected each other’s credentials').toEqual([]);
+    expect(await issuersOf(ca)).toEqual([to]);
     expect(from).not.toBe(to);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
     expect((await status()).rotations).toEqual([]);
     await prepareKubectl();
-    for (const { what, isBelieved } of await captureCredentials(of))
-      expect(await isBelieved(), `${what}, with the new credentials`).toBe('yes');
-    for (const { what, isBelieved } of before)
-      expect(await isBelieved(), `${what}, with the old credentials`).not.toBe('yes');
-    if (of === 'kubernetes') await expectOnlyNewCaPublished(old);
+    for (const { what, check } of await captureCredentials(ca))
+      expect(await check(), `${what}, with the new credentials`).toBe('yes');
+    for (const { what, check } of oldCredentials)
+      expect(await check(), `${what}, with the old credentials`).not.toBe('yes');
+    if (ca === 'kubernetes') await expectOnlyNewCaPublished(oldIdentity);
   });
 });
 
 /** Runs the rotation while a worker dies at each of its activity boundaries in turn. */
-async function rotateThroughDeaths(of: Rotatable): Promise<RotationProgress> {
-  const spared = [...met].filter((boundary) => !ownToEach.test(boundary));
+async function rotateThroughDeaths(ca: Rotatable): Promise<RotationProgress> {
+  const skippedBoundaries = [...coveredBoundaries].filter((boundary) => !caSpecificBoundary.test(boundary));
   let ended: RotationProgress | undefined;
-  const died = await withDeathAtEach(async () => {
-    ended = await rotate(of);
-  }, spared);
-  for (const boundary of died) met.add(boundary);
-  printMeasurement(`deaths in the rotation of ${of}`, `${died.length}: ${died.join(', ')}`);
-  expect(always.filter((boundary) => !met.has(boundary))).toEqual([]);
-  if (ended === undefined) throw new Error(`the rotation of ${of} did not end`);
+  const deathBoundaries = await withDeathAtEach(async () => {
+    ended = await rotate(ca);
+  }, skippedBoundaries);
+  for (const boundary of deathBoundaries) coveredBoundaries.add(boundary);
+  printMeasurement(`deaths in the rotation of ${ca}`, `${deathBoundaries.length}: ${deathBoundaries.join(', ')}`);
+  expect(requiredBoundaries.filter((boundary) => !coveredBoundaries.has(boundary))).toEqual([]);
+  if (ended === undefined) throw new Error(`the rotation of ${ca} did not end`);
   return ended;
 }
 

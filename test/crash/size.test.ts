@@ -22,19 +22,19 @@ afterAll(async () => {
 });
 
 const [growing, shrinking] = [runsOf(boundariesOf.additions), runsOf(boundariesOf.removals)];
-const rounds = Array.from({ length: Math.max(growing.length, shrinking.length) }, (_, index) => {
+const runs = Array.from({ length: Math.max(growing.length, shrinking.length) }, (_, index) => {
   const [grow, shrink] = [growing[index] ?? none, shrinking[index] ?? none];
   return { grow, shrink, at: [...grow, ...shrink].map(boundaryText).join(', ') };
 });
 
 describe('3 → 5 → 3 control planes, and the worker dies', () => {
   test('at every activity boundary while control planes are added', () =>
-    expectSurvivesEachDeath('3 → 5', boundariesOf.additions, resized(five, [])));
+    expectSurvivesEachDeath('3 → 5', boundariesOf.additions, resizeScenario(five, [])));
   test('at every activity boundary while control planes are removed', () =>
-    expectSurvivesEachDeath('5 → 3', boundariesOf.removals, resized(three, added)));
-  test.each(rounds)('$at', async ({ grow, shrink }) => {
-    await expectSurvivesDeaths(grow, resized(five, []));
-    await expectSurvivesDeaths(shrink, resized(three, added));
+    expectSurvivesEachDeath('5 → 3', boundariesOf.removals, resizeScenario(three, added)));
+  test.each(runs)('$at', async ({ grow, shrink }) => {
+    await expectSurvivesDeaths(grow, resizeScenario(five, []));
+    await expectSurvivesDeaths(shrink, resizeScenario(three, added));
   });
 });
 
@@ -42,9 +42,9 @@ describe('3 → 5 → 3 control planes, and the worker dies', () => {
  * Returns a scenario that resizes the control plane to `names`. The client may give up while workers keep dying, but the declaration only
  * has to be accepted: the workers then carry it out.
  */
-function resized(names: readonly string[], left: readonly string[]): () => Promise<void> {
+function resizeScenario(names: readonly string[], removed: readonly string[]): () => Promise<void> {
   return async () => {
-    await retryUntilDeclared(() => apply(withControlPlanes(names)), { come: names, go: left });
-    await untilSettled(names, left);
+    await retryUntilDeclared(() => apply(withControlPlanes(names)), { come: names, go: removed });
+    await untilSettled(names, removed);
   };
 }

@@ -11,26 +11,30 @@ export const patienceSeconds = 2400;
 type Story = (load: DowntimeExcuses) => Promise<void>;
 
 /**
- * Runs the scenario and kills the worker once at every activity boundary that it reaches. Every boundary in `known` must be reached.
+ * Runs the scenario and kills the worker once at every activity boundary that it reaches. Every boundary in `requiredBoundaries` must be reached.
  * Afterwards nothing may be lost, half done or duplicated.
  */
-export async function expectSurvivesEachDeath(what: string, known: readonly Boundary[], story: Story): Promise<void> {
+export async function expectSurvivesEachDeath(
+  what: string,
+  requiredBoundaries: readonly Boundary[],
+  scenario: Story,
+): Promise<void> {
   const begun = performance.now();
-  const tried = await underLoad(what, (load) => withDeathAtEach(() => story(load)));
-  printMeasurement(`${what}: ${tried.length} deaths`, seconds(performance.now() - begun));
-  printMeasurement('died', tried.join(', '));
+  const deathBoundaries = await underLoad(what, (load) => withDeathAtEach(() => scenario(load)));
+  printMeasurement(`${what}: ${deathBoundaries.length} deaths`, seconds(performance.now() - begun));
+  printMeasurement('died', deathBoundaries.join(', '));
   await expectRecovered();
   expect(
-    known.map(boundaryText).filter((boundary) => !tried.includes(boundary)),
+    requiredBoundaries.map(boundaryText).filter((boundary) => !deathBoundaries.includes(boundary)),
     'never reached',
   ).toEqual([]);
 }
 
 /** Like `expectSurvivesEachDeath`, but kills the worker only at the boundaries in `run`, in that order. */
-export async function expectSurvivesDeaths(run: readonly Boundary[], story: Story): Promise<void> {
+export async function expectSurvivesDeaths(run: readonly Boundary[], scenario: Story): Promise<void> {
   const begun = performance.now();
   const what = run.map(boundaryText).join(', ');
-  await underLoad(what, (load) => withDeaths(run, () => story(load)));
+  await underLoad(what, (load) => withDeaths(run, () => scenario(load)));
   printMeasurement('… duration, including recovery', seconds(performance.now() - begun));
   await expectRecovered();
 }
@@ -40,11 +44,11 @@ async function expectRecovered(): Promise<void> {
   await expectLabAsDeclared();
 }
 
-/** Waits, while workers die, until etcd has exactly `members`, the machines in `left` are clean, and nothing is left to do. */
-export async function untilSettled(members: readonly string[], left: readonly string[]): Promise<void> {
+/** Waits, while workers die, until etcd has exactly `members`, the machines in `removed` are clean, and nothing is left to do. */
+export async function untilSettled(members: readonly string[], removed: readonly string[]): Promise<void> {
   const wanted = members.toSorted().join();
-  const patience = { seconds: patienceSeconds, everyMilliseconds: 2000 };
-  await until(`the members ${wanted}`, async () => (await memberNames()).join() === wanted || undefined, patience);
-  for (const name of left) await untilClean(name, patienceSeconds);
-  await until('an operation that finds nothing to do', reconcileIsNoOp, patience);
+  const waitOptions = { seconds: patienceSeconds, everyMilliseconds: 2000 };
+  await until(`the members ${wanted}`, async () => (await memberNames()).join() === wanted || undefined, waitOptions);
+  for (const name of removed) await untilClean(name, patienceSeconds);
+  await until('an operation that finds nothing to do', reconcileIsNoOp, waitOptions);
 }

@@ -24,8 +24,8 @@ describe('one declaration replaces all three control planes with other machines'
 
   test('even if the worker dies at every activity boundary', () =>
     expectSurvivesEachDeath('three swapped', [...boundariesOf.additions, ...boundariesOf.removals], async () => {
-      const wished = withControlPlanes(after, { replaced: 'rolling' });
-      await retryUntilDeclared(() => apply(wished), { come: after, go: before });
+      const declaration = withControlPlanes(after, { replaced: 'rolling' });
+      await retryUntilDeclared(() => apply(declaration), { come: after, go: before });
       await untilSettled(after, before);
     }));
 });

@@ -43,13 +43,13 @@ export function ask(
   { method, body }: Sent = { method: 'GET' },
 ): Promise<number | string> {
   return new Promise((resolve) => {
-    const asked = request(url, { ...identity, method, agent: false, timeout: 3_000 }, (response) => {
+    const req = request(url, { ...identity, method, agent: false, timeout: 3_000 }, (response) => {
       response.resume().on('end', () => resolve(response.statusCode ?? 0));
       response.on('error', (error) => resolve(error.message));
     });
-    asked.on('timeout', () => asked.destroy(new Error('no answer within 3 s')));
-    asked.on('error', (error) => resolve(error.message));
-    asked.end(body);
+    req.on('timeout', () => req.destroy(new Error('no answer within 3 s')));
+    req.on('error', (error) => resolve(error.message));
+    req.end(body);
   });
 }
 
@@ -67,39 +67,39 @@ const tries = 40;
  * A typical API client: it verifies the API server, presents a certificate, and retries. It reloads its kubeconfig when either side
  * rejects the other's certificate.
  */
-export function retryingApiClient(names: readonly string[], identityNow = newIdentity): ApiClient {
+export function retryingApiClient(names: readonly string[], loadIdentity = newIdentity): ApiClient {
   const urls = names.map((name) => `https://${lab.node(name).address}:6443/api/v1/namespaces/default`);
   const failed: string[] = [];
-  const end = new AbortController();
-  let answered = 0;
-  const once = async (identity: Identity): Promise<Identity> => {
-    const met: string[] = [];
-    let known = identity;
-    for (let attempt = 0; attempt < tries && !end.signal.aborted; attempt += 1) {
-      const answer = await ask(urls[(answered + attempt) % urls.length] ?? '', known);
+  const stopped = new AbortController();
+  let succeeded = 0;
+  const requestWithRetries = async (identity: Identity): Promise<Identity> => {
+    const errors: string[] = [];
+    let currentIdentity = identity;
+    for (let attempt = 0; attempt < tries && !stopped.signal.aborted; attempt += 1) {
+      const answer = await ask(urls[(succeeded + attempt) % urls.length] ?? '', currentIdentity);
       if (answer === 200) {
-        answered += 1;
-        return known;
+        succeeded += 1;
+        return currentIdentity;
       }
-      met.push(String(answer));
-      if (answer === 401 || /certificate|issuer|signed/iu.test(String(answer))) known = await identityNow();
+      errors.push(String(answer));
+      if (answer === 401 || /certificate|issuer|signed/iu.test(String(answer))) currentIdentity = await loadIdentity();
       await sleep(500);
     }
-    if (!end.signal.aborted) failed.push([...new Set(met)].join(', '));
-    return known;
+    if (!stopped.signal.aborted) failed.push([...new Set(errors)].join(', '));
+    return currentIdentity;
   };
-  const going = (async () => {
-    for (let identity = await identityNow(); !end.signal.aborted;) {
-      identity = await once(identity);
+  const requestLoop = (async () => {
+    for (let identity = await loadIdentity(); !stopped.signal.aborted;) {
+      identity = await requestWithRetries(identity);
       await sleep(200);
     }
   })();
   return {
     failed,
     async stop() {
-      end.abort();
-      await going;
-      return answered;
+      stopped.abort();
+      await requestLoop;
+      return succeeded;
     },
   };
 }

@@ -12,16 +12,16 @@ import { kubernetesNodes, ensureCluster } from './cluster-setup.ts';
 import { apply, cke, cluster, history, lab, lastReport, reconcile, run, status, until } from './story.ts';
 
 const signingKey = 'a-key-of-the-story';
-const leaver = 'worker-2';
+const nodeToRemove = 'worker-2';
 
-interface Told {
+interface Notification {
   headers: IncomingHttpHeaders;
   body: string;
-  answered: number;
+  statusCode: number;
 }
 
 describe('approval of risky steps, saved plans, and pausing', () => {
-  const told: Told[] = [];
+  const notifications: Notification[] = [];
   let receiver: Server;
 
   beforeAll(async () => {
@@ -31,9 +31,9 @@ describe('approval of risky steps, saved plans, and pausing', () => {
       request.on('data', (chunk: Buffer) => (body += chunk.toString()));
       request.on('end', () => {
         // Refuse the very first notification, so that it has to be sent again.
-        const answered = told.length === 0 ? 503 : 204;
-        told.push({ headers: request.headers, body, answered });
-        response.writeHead(answered).end();
+        const statusCode = notifications.length === 0 ? 503 : 204;
+        notifications.push({ headers: request.headers, body, statusCode });
+        response.writeHead(statusCode).end();
       });
     });
     await new Promise<void>((resolve) => receiver.listen(0, '127.0.0.1', resolve));
@@ -48,77 +48,83 @@ describe('approval of risky steps, saved plans, and pausing', () => {
   });
 
   test('the removal of a node waits for approval, all other steps go on, and a webhook is notified', async () => {
-    const report = await apply(declared(1, withoutLeaver));
-    expect(report).toMatchObject({ outcome: 'waiting', pending: [{ target: leaver, risk: 'worker-removal' }] });
+    const report = await apply(declarationFile(1, withoutNode));
+    expect(report).toMatchObject({ outcome: 'waiting', pending: [{ target: nodeToRemove, risk: 'worker-removal' }] });
     // Check the containers, not the report: the new revision may have triggered an earlier operation that updated the schedulers.
     const schedulers = (await allContainers()).filter(({ name }) => name === 'kube-scheduler');
     expect(schedulers.map(({ command }) => command.includes('--v=1'))).toEqual([true, true, true]);
-    const [question] = (await lastReport()).pending ?? [];
-    expect(Date.parse(question?.expiresAt ?? '')).toBeGreaterThan(Date.now());
-    expect((await cke('status', '--cluster', cluster)).stdout).toContain(`cke-client approve ${question?.fingerprint}`);
-    expect(await nodeNames()).toContain(leaver);
-    const deliveries = (calls = told) => calls.map(({ headers }) => headers['cke-delivery']);
+    const [approvalRequest] = (await lastReport()).pending ?? [];
+    expect(Date.parse(approvalRequest?.expiresAt ?? '')).toBeGreaterThan(Date.now());
+    expect((await cke('status', '--cluster', cluster)).stdout).toContain(
+      `cke-client approve ${approvalRequest?.fingerprint}`,
+    );
+    expect(await nodeNames()).toContain(nodeToRemove);
+    const deliveryIds = (calls = notifications) => calls.map(({ headers }) => headers['cke-delivery']);
     await until(
       'the refused notification is sent again',
-      () => deliveries().lastIndexOf(deliveries()[0]) > 0 || undefined,
+      () => deliveryIds().lastIndexOf(deliveryIds()[0]) > 0 || undefined,
       {
         seconds: 60,
       },
     );
-    for (const { headers, body } of told) {
+    for (const { headers, body } of notifications) {
       const [, at, signature] = /^t=(\d+),v1=(\w+)$/u.exec(String(headers['cke-signature'])) ?? [];
       expect(signature).toBe(signatureOf({ signingKey, at: Number(at), body }));
     }
     expect(await reconcile()).toMatchObject({ outcome: 'waiting', done: [] });
-    const questions = told.filter(({ headers }) => headers['cke-event'] === 'approval-needed');
-    expect(new Set(deliveries(questions)).size, 'distinct notifications about the approval request').toBe(1);
+    const approvalNotifications = notifications.filter(({ headers }) => headers['cke-event'] === 'approval-needed');
+    expect(new Set(deliveryIds(approvalNotifications)).size, 'distinct notifications about the approval request').toBe(
+      1,
+    );
   });
 
   test('a rejection blocks the removal and shows who rejected it and why, until the declaration is applied again', async () => {
-    expect((await cke('reject', await fingerprint(), '--reason', 'not today', '--cluster', cluster)).code).toBe(0);
+    expect((await cke('reject', await pendingFingerprint(), '--reason', 'not today', '--cluster', cluster)).code).toBe(
+      0,
+    );
     const report = await reconcile();
     expect(report.blockers.map(({ because }) => because).join()).toMatch(/was rejected by .*not today/u);
-    expect(await nodeNames()).toContain(leaver);
+    expect(await nodeNames()).toContain(nodeToRemove);
   });
 
   test('an approval allows the removal and cannot be given twice, and the history records both answers', async () => {
     // If this test is being retried, the node may already be gone, so declare it again first.
-    await apply(declared(2));
-    await apply(declared(2, withoutLeaver));
-    const answered = await fingerprint();
-    expect((await cke('approve', answered, '--cluster', cluster)).code).toBe(0);
-    await until('the node is gone', async () => !(await nodeNames()).includes(leaver) || undefined, {
+    await apply(declarationFile(2));
+    await apply(declarationFile(2, withoutNode));
+    const approvedFingerprint = await pendingFingerprint();
+    expect((await cke('approve', approvedFingerprint, '--cluster', cluster)).code).toBe(0);
+    await until('the node is gone', async () => !(await nodeNames()).includes(nodeToRemove) || undefined, {
       seconds: 180,
     });
     await until('a converged cluster', async () => (await reconcile()).outcome === 'converged' || undefined, {
       seconds: 120,
     });
-    const twice = await cke('approve', answered, '--cluster', cluster);
-    expect(twice.code).toBe(1);
-    expect(twice.stderr).toContain('does not wait for an answer');
-    expect(await answersOnLeaver()).toEqual(new Set(['rejected', 'approved']));
+    const secondApproval = await cke('approve', approvedFingerprint, '--cluster', cluster);
+    expect(secondApproval.code).toBe(1);
+    expect(secondApproval.stderr).toContain('does not wait for an answer');
+    expect(await answersForRemovedNode()).toEqual(new Set(['rejected', 'approved']));
   });
 
   test('a live worker carries out a saved plan exactly as it was reviewed, or not at all', async () => {
     const plan = join(lab.paths.directory, 'plan.json');
     // If this test is being retried, the node may already be back, so remove it without requiring approval.
-    await apply(declared(2, withoutLeaverOrApprovals));
-    const made = await cke('plan', declared(3), '--out', plan);
-    expect(made.code, made.stderr).toBe(2);
-    await apply(declared(4, withoutLeaver));
+    await apply(declarationFile(2, withoutNodeOrApprovals));
+    const planned = await cke('plan', declarationFile(3), '--out', plan);
+    expect(planned.code, planned.stderr).toBe(2);
+    await apply(declarationFile(4, withoutNode));
     const stale = await cke('apply', '--plan', plan, '--yes');
     expect(stale).toMatchObject({ code: 1 });
     expect(stale.stderr).toContain('nothing was changed');
-    expect(await nodeNames()).not.toContain(leaver);
-    await cke('plan', declared(3), '--out', plan);
+    expect(await nodeNames()).not.toContain(nodeToRemove);
+    await cke('plan', declarationFile(3), '--out', plan);
     const applied = await cke('apply', '--plan', plan, '--yes');
     expect(applied.code, applied.stderr).toBe(0);
-    expect(await nodeNames()).toContain(leaver);
+    expect(await nodeNames()).toContain(nodeToRemove);
   });
 
   test('a paused cluster reports which step is next', async () => {
     await cke('pause', '--reason', 'the story', '--cluster', cluster);
-    const report = await apply(declared(5));
+    const report = await apply(declarationFile(5));
     expect(report).toMatchObject({ outcome: 'paused', done: [] });
     expect(report.nextStep).toContain('kube-scheduler');
     expect((await cke('status', '--cluster', cluster)).stdout).toContain(`next: ${report.nextStep}`);
@@ -129,15 +135,15 @@ describe('approval of risky steps, saved plans, and pausing', () => {
   });
 });
 
-const withoutLeaver = (document: Document) =>
-  document.set('nodes', document.createNode(declaredNames.filter((name) => name !== leaver).map(nodeEntry)));
+const withoutNode = (document: Document) =>
+  document.set('nodes', document.createNode(declaredNames.filter((name) => name !== nodeToRemove).map(nodeEntry)));
 
-const withoutLeaverOrApprovals = (document: Document) => {
-  withoutLeaver(document);
+const withoutNodeOrApprovals = (document: Document) => {
+  withoutNode(document);
   document.delete('approvals');
 };
 
-function declared(verbosity: number, change: (document: Document) => void = () => undefined): string {
+function declarationFile(verbosity: number, change: (document: Document) => void = () => undefined): string {
   return writeDeclaration((document) => {
     document.setIn(['approvals'], { required_for: ['worker-removal', 'data-loss'], expire_after_hours: 1 });
     document.setIn(['notifications'], { webhooks: [{ name: 'chat', url_secret: 'chat' }] });
@@ -146,16 +152,16 @@ function declared(verbosity: number, change: (document: Document) => void = () =
   });
 }
 
-async function fingerprint(): Promise<string> {
+async function pendingFingerprint(): Promise<string> {
   return until('an approval request', async () => (await status()).status?.lastReport?.pending?.[0]?.fingerprint, {
     seconds: 60,
   });
 }
 
 /** The answers to approval requests about the node being removed. Other tests create requests about other targets. */
-async function answersOnLeaver(): Promise<Set<string | undefined>> {
+async function answersForRemovedNode(): Promise<Set<string | undefined>> {
   const entries: (HistoryEntry & { answers?: ApprovalRecord[] })[] = await history();
-  const answers = entries.flatMap((entry) => entry.answers ?? []).filter(({ target }) => target === leaver);
+  const answers = entries.flatMap((entry) => entry.answers ?? []).filter(({ target }) => target === nodeToRemove);
   return new Set(answers.map(({ answer }) => answer?.answer));
 }
 

@@ -9,15 +9,15 @@ import { ensureCluster } from './cluster-setup.ts';
 import { apply, cluster, lab, run, status, until } from './story.ts';
 import { withTemporal } from './temporal-server.ts';
 
-const json = ['--cluster', cluster, '--output', 'json'];
-const kept = async () => fromJson<BackupRecord>(await run('cke-client', 'etcd', 'backups', ...json)).kept;
+const jsonFlags = ['--cluster', cluster, '--output', 'json'];
+const listBackups = async () => fromJson<BackupRecord>(await run('cke-client', 'etcd', 'backups', ...jsonFlags)).kept;
 const withBackups = (schedule: string) =>
   writeDeclaration((document) =>
     document.set('etcd_backup', { schedule, retention: 3, directory: `${lab.paths.directory}/backups` }),
   );
 
 /** The cron lines of the cluster's schedule; undefined when there is none. */
-const scheduled = () =>
+const scheduleLines = () =>
   withTemporal(async (client) => {
     try {
       const { raw } = await client.schedule.getHandle(backupWorkflowId(cluster)).describe();
@@ -33,28 +33,28 @@ describe('backups of etcd', () => {
   afterAll(ensureCluster);
 
   test('a backup requested by hand is verified, listed, and shown in status', async () => {
-    const outcome = fromJson<BackupOutcome>(await run('cke-client', 'etcd', 'backup', ...json));
+    const outcome = fromJson<BackupOutcome>(await run('cke-client', 'etcd', 'backup', ...jsonFlags));
     if (outcome.outcome !== 'kept') throw new Error(outcome.outcome);
-    expect((await kept())[0]).toEqual(outcome.backup);
+    expect((await listBackups())[0]).toEqual(outcome.backup);
     expect((await status()).backups?.kept[0]).toEqual(outcome.backup);
   });
 
   test('a drill restores the newest snapshot into a temporary etcd and finds the cluster’s keys', async () => {
-    const drill = fromJson<Drill>(await run('cke-client', 'etcd', 'drill', ...json));
-    expect(drill).toMatchObject({ outcome: 'passed', place: (await kept())[0]?.place });
+    const drill = fromJson<Drill>(await run('cke-client', 'etcd', 'drill', ...jsonFlags));
+    expect(drill).toMatchObject({ outcome: 'passed', place: (await listBackups())[0]?.place });
     expect((await status()).backups?.drill).toEqual(drill);
   });
 
   test('a declared schedule is created, changed and deleted with the declaration, and takes backups', async () => {
     await apply(withBackups('30 2 * * *'));
-    expect(await scheduled()).toHaveLength(1);
-    const before = (await kept())[0]?.at ?? '';
+    expect(await scheduleLines()).toHaveLength(1);
+    const before = (await listBackups())[0]?.at ?? '';
     await withTemporal((client) => client.schedule.getHandle(backupWorkflowId(cluster)).trigger());
-    await until('a backup by the schedule', async () => ((await kept())[0]?.at ?? '') > before || undefined, {
+    await until('a backup by the schedule', async () => ((await listBackups())[0]?.at ?? '') > before || undefined, {
       seconds: 60,
     });
-    expect((await kept())[0]?.place).toContain('/backups/story/');
+    expect((await listBackups())[0]?.place).toContain('/backups/story/');
     await apply(writeDeclaration());
-    expect(await scheduled()).toBeUndefined();
+    expect(await scheduleLines()).toBeUndefined();
   });
 });

@@ -40,12 +40,12 @@ describe('from five bare machines to a cluster', () => {
   });
 
   test('a second reconcile does nothing: no step, no changed container, no entry in the history', async () => {
-    const [before, told] = [await containerIds(), await history()];
+    const [before, historyBefore] = [await containerIds(), await history()];
     const begun = performance.now();
     const report = await reconcile();
     printMeasurement('reconcile of a cluster that is as declared, with cke-client', seconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', done: [], rounds: 1 });
     expect(replaced(before, await containerIds())).toEqual([]);
-    expect(await history()).toEqual(told);
+    expect(await history()).toEqual(historyBefore);
   });
 });

@@ -12,7 +12,7 @@ export interface Pair {
   readonly path: string;
   readonly serial: string;
   /** Whether the key matches the certificate. A mismatch means that the two files come from different install attempts. */
-  readonly fits: boolean;
+  readonly keyMatches: boolean;
 }
 
 /** Every pair on a node, whether in adjacent .crt and .key files or inside a kubeconfig. */
@@ -32,7 +32,7 @@ async function filesOn(node: LabNode): Promise<Map<string, string>> {
   return new Map(parts.map((part) => [part.slice(0, part.indexOf('\n')), part.slice(part.indexOf('\n') + 1)]));
 }
 
-type PairDetails = Pick<Pair, 'serial' | 'fits'> | undefined;
+type PairDetails = Pick<Pair, 'serial' | 'keyMatches'> | undefined;
 
 function pairFromFiles(files: ReadonlyMap<string, string>, path: string, text: string): PairDetails {
   const key = files.get(path.replace(/\.crt$/u, '.key'));
@@ -55,7 +55,7 @@ const decodeBase64 = (data: string): string => Buffer.from(data, 'base64').toStr
 
 function pair(certificate: string, key: string): PairDetails {
   const leaf = new X509Certificate(certificate);
-  return { serial: canonicalSerial(leaf.serialNumber), fits: leaf.checkPrivateKey(createPrivateKey(key)) };
+  return { serial: canonicalSerial(leaf.serialNumber), keyMatches: leaf.checkPrivateKey(createPrivateKey(key)) };
 }
 
 /** Normalises a serial number, which different tools format differently. */

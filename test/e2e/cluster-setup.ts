@@ -43,7 +43,7 @@ export async function freshSpare(): Promise<void> {
 export async function prepareKubectl(): Promise<void> {
   writeAtomically(lab.paths.kubeconfig, await kubeconfig(), 0o600);
   await kubectl('wait', 'nodes', '--all', '--for=condition=Ready', '--timeout=120s');
-  await lab.routes();
+  await lab.setPodRoutes();
 }
 
 interface NodeList {

@@ -26,32 +26,32 @@ import { webhooks } from './conformance/webhooks.ts';
 import { ensureCluster } from './cluster-setup.ts';
 import { kubectl, lab, until } from './story.ts';
 
-let opened: Api | undefined;
-const api = (): Api => opened ?? expect.fail('the cluster was not set up');
+let openedApi: Api | undefined;
+const api = (): Api => openedApi ?? expect.fail('the cluster was not set up');
 
 async function run({ run: check, labels }: Check): Promise<void> {
-  const place = await createCheckNamespace(api(), labels);
+  const ns = await createCheckNamespace(api(), labels);
   try {
-    await check(place);
+    await check(ns);
   } finally {
-    await place.leave();
+    await ns.cleanUp();
   }
 }
 
-const leftNamespaces = async () =>
+const remainingNamespaces = async () =>
   (await api().json<{ items: Kinds['Namespace'][] }>({ path: '/api/v1/namespaces?labelSelector=check' })).items;
 
 beforeAll(async () => {
   await ensureCluster();
   for (const workload of ['daemonset/node-dns', 'deployment/cluster-dns'])
     await kubectl('rollout', 'status', '--namespace', 'kube-system', workload, '--timeout=240s');
-  opened = openApi(lab.node('cp-1').address, await newIdentity());
+  openedApi = openApi(lab.node('cp-1').address, await newIdentity());
 });
 afterAll(async () => {
-  if (opened === undefined) return;
-  const none = async () => (await leftNamespaces()).length === 0 || undefined;
-  await until('the namespaces of the checks are gone', none, { seconds: 600, everyMilliseconds: 1000 });
-  opened.close();
+  if (openedApi === undefined) return;
+  const allGone = async () => (await remainingNamespaces()).length === 0 || undefined;
+  await until('the namespaces of the checks are gone', allGone, { seconds: 600, everyMilliseconds: 1000 });
+  openedApi.close();
 });
 
 /** Checks that take about a minute start first, so that the other checks run in the meantime. */

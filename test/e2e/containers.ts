@@ -68,8 +68,8 @@ export async function containerIds(): Promise<Record<string, string>> {
 
 /** The `node/name` of every container that was replaced, added or removed. */
 export function replaced(before: Readonly<Record<string, string>>, after: Readonly<Record<string, string>>): string[] {
-  const places = new Set([...Object.keys(before), ...Object.keys(after)]);
-  return [...places].filter((place) => before[place] !== after[place]).sort();
+  const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
+  return [...keys].filter((key) => before[key] !== after[key]).sort();
 }
 
 /** Non-secret details of the certificates that a container was created with. */

@@ -19,10 +19,10 @@ export async function recordCreations(): Promise<Creations> {
       const filters = JSON.stringify({ type: ['container'], event: ['create'] });
       const stream = await dockerOf(node).getEvents({ filters });
       stream.setEncoding('utf8');
-      let rest = '';
+      let partialLine = '';
       stream.on('data', (text: string) => {
-        const lines = (rest + text).split('\n');
-        rest = lines.pop() ?? '';
+        const lines = (partialLine + text).split('\n');
+        partialLine = lines.pop() ?? '';
         for (const line of lines.filter((one) => one.trim() !== '')) {
           const { Actor }: DockerEvent = JSON.parse(line);
           const name = Actor.Attributes.name ?? '';
@@ -42,6 +42,6 @@ export async function recordCreations(): Promise<Creations> {
   };
 }
 
-function count(counts: Record<string, number>, place: string): void {
-  counts[place] = (counts[place] ?? 0) + 1;
+function count(counts: Record<string, number>, key: string): void {
+  counts[key] = (counts[key] ?? 0) + 1;
 }

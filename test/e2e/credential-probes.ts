@@ -16,56 +16,56 @@ import {
 export interface CapturedCredential {
   readonly what: string;
   /** Returns `yes` if it is accepted, otherwise the response or error. */
-  readonly isBelieved: () => Promise<string>;
+  readonly check: () => Promise<string>;
 }
 
 const pki = '/etc/kubernetes/pki';
 const plugin = '/etc/kubernetes/vault-kms';
 
 /** Captures certificates or tokens signed by the authority's current key, so that a test can check later whether they are accepted. */
-export async function captureCredentials(of: Rotatable): Promise<CapturedCredential[]> {
-  const there = lab.node('cp-2');
-  const now = (pair: string, ca: string) => identityOf({ node: 'cp-1', files: { ca, pair } });
-  switch (of) {
+export async function captureCredentials(authority: Rotatable): Promise<CapturedCredential[]> {
+  const target = lab.node('cp-2');
+  const currentIdentity = (pair: string, ca: string) => identityOf({ node: 'cp-1', files: { ca, pair } });
+  switch (authority) {
     case 'server':
       return [await captureServerCertificate('/etc/etcd/pki/server.crt', `${pki}/etcd-ca.crt`)];
     case 'etcd-peer': {
-      const url = `https://${there.address}:2380/version`;
+      const url = `https://${target.address}:2380/version`;
       return [
         await captureClientCertificate(
           url,
-          () => now('/etc/etcd/pki/peer', '/etc/etcd/pki/ca-peer.crt'),
+          () => currentIdentity('/etc/etcd/pki/peer', '/etc/etcd/pki/ca-peer.crt'),
           probeFromEtcdMember,
         ),
       ];
     }
     case 'etcd-client': {
-      const url = `https://${there.address}:2379/version`;
+      const url = `https://${target.address}:2379/version`;
       return [
         await captureClientCertificate(
           url,
-          () => now(`${pki}/apiserver-etcd-client`, `${pki}/etcd-ca.crt`),
+          () => currentIdentity(`${pki}/apiserver-etcd-client`, `${pki}/etcd-ca.crt`),
           probeWithGet,
         ),
       ];
     }
     case 'kubernetes':
       return [
-        await captureClientCertificate(`https://${there.address}:6443/api/v1/namespaces`, newIdentity, probeWithGet),
-        await captureClientCertificate(`https://${there.address}:10250/pods`, newIdentity, probeWithGet),
+        await captureClientCertificate(`https://${target.address}:6443/api/v1/namespaces`, newIdentity, probeWithGet),
+        await captureClientCertificate(`https://${target.address}:10250/pods`, newIdentity, probeWithGet),
       ];
     case 'kubernetes-aggregation': {
-      const door = {
+      const endpoint = {
         node: 'cp-2',
         port: 6443,
         how: { path: '/api/v1/namespaces/default', headers: frontProxyHeaders },
       };
-      const inFront = (_: string, identity: Identity) => probeTlsEndpoint(door, identity);
+      const probeAsFrontProxy = (_: string, identity: Identity) => probeTlsEndpoint(endpoint, identity);
       return [
         await captureClientCertificate(
           'the API server of cp-2',
-          () => now(`${pki}/aggregation`, `${pki}/ca.crt`),
-          inFront,
+          () => currentIdentity(`${pki}/aggregation`, `${pki}/ca.crt`),
+          probeAsFrontProxy,
         ),
       ];
     }
@@ -75,10 +75,14 @@ export async function captureCredentials(of: Rotatable): Promise<CapturedCredent
       return [await token()];
     case kmsPluginAuthority:
       return [
-        await captureClientCertificate(kmsLogin(), () => now(`${plugin}/client`, `${plugin}/vault-ca.crt`), logIn),
+        await captureClientCertificate(
+          kmsLogin(),
+          () => currentIdentity(`${plugin}/client`, `${plugin}/vault-ca.crt`),
+          logIn,
+        ),
       ];
   }
-  return of satisfies never;
+  return authority satisfies never;
 }
 
 type CredentialProbe = (url: string, identity: Identity) => Promise<string>;
@@ -92,12 +96,12 @@ const probeWithGet: CredentialProbe = async (url, identity) => {
 async function captureClientCertificate(
   url: string,
   identity: () => Promise<Identity>,
-  door: CredentialProbe,
+  probe: CredentialProbe,
 ): Promise<CapturedCredential> {
   const { cert, key } = await identity();
   return {
     what: `a client of ${url}`,
-    isBelieved: async () => door(url, { ca: (await identity()).ca, cert, key }),
+    check: async () => probe(url, { ca: (await identity()).ca, cert, key }),
   };
 }
 
@@ -119,15 +123,15 @@ async function probeFromEtcdMember(url: string, { ca, cert, key }: Identity): Pr
     printf %s "$1" > "$d/ca"; printf %s "$2" > "$d/cert"; printf %s "$3" > "$d/key"
     (printf 'GET %s HTTP/1.0\r\n\r\n' "$5"; sleep 1) |
       openssl s_client -quiet -verify_return_error -connect "$4" -CAfile "$d/ca" -cert "$d/cert" -key "$d/key" 2>&1`;
-  const { stdout } = await lab.node('cp-1').attempt(['sh', '-c', script, 'knock', ca, cert, key, host, pathname]);
+  const { stdout } = await lab.node('cp-1').tryExec(['sh', '-c', script, 'knock', ca, cert, key, host, pathname]);
   return stdout.includes(' 200 OK') ? 'yes' : stdout.slice(-200);
 }
 
 /** Captures a server certificate. Each check verifies it against the CAs that clients on the same node trust. */
 async function captureServerCertificate(certificate: string, authorities: string): Promise<CapturedCredential> {
   const leaf = await lab.node('cp-1').exec(['cat', certificate]);
-  const isBelieved = async () => verifyAgainstBundle(leaf, await lab.node('cp-1').exec(['cat', authorities]));
-  return { what: `a server with ${certificate}`, isBelieved };
+  const check = async () => verifyAgainstBundle(leaf, await lab.node('cp-1').exec(['cat', authorities]));
+  return { what: `a server with ${certificate}`, check };
 }
 
 const verifyAgainstBundle = (leaf: string, bundle: string): string => {
@@ -151,7 +155,7 @@ async function webhookCertificate(): Promise<CapturedCredential> {
   const leaf = decodeBase64(data['tls.crt']);
   return {
     what: 'the certificate of a webhook',
-    isBelieved: async () => {
+    check: async () => {
       const text = await kubectl('get', 'validatingwebhookconfiguration', 'hook', '--output', 'json');
       return verifyAgainstBundle(leaf, decodeBase64(fromJson<Configuration>(text).webhooks[0]?.clientConfig.caBundle));
     },
@@ -163,7 +167,7 @@ async function token(): Promise<CapturedCredential> {
   const signed = (await kubectl('create', 'token', 'default')).trim();
   return {
     what: 'a token of a service account',
-    isBelieved: async () => {
+    check: async () => {
       for (const node of ['cp-1', 'cp-2', 'cp-3']) {
         const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token: signed } };
         const text = await submitTokenReview(node, review);
@@ -186,15 +190,15 @@ async function submitTokenReview(node: string, review: object): Promise<string> 
  * Repeatedly checks that the currently signed certificates or tokens are accepted. Use this for an authority whose certificates are not
  * held by CKE's own components.
  */
-export function sampleCredentials(of: Rotatable): ConnectionSampler {
-  return startConnectionSampler(async (note) => {
+export function sampleCredentials(authority: Rotatable): ConnectionSampler {
+  return startConnectionSampler(async (record) => {
     try {
-      for (const { what, isBelieved } of await captureCredentials(of)) {
-        const said = await isBelieved();
-        note(what, isConnectionFailure(said) ? 'away' : said);
+      for (const { what, check } of await captureCredentials(authority)) {
+        const result = await check();
+        record(what, isConnectionFailure(result) ? 'away' : result);
       }
     } catch (error) {
-      note('kubectl', isConnectionFailure(String(error)) ? 'away' : String(error));
+      record('kubectl', isConnectionFailure(String(error)) ? 'away' : String(error));
     }
   });
 }

@@ -50,10 +50,10 @@ async function whileWorkersDie<T>(act: () => Promise<T>, killAt: (deaths: number
   await lab.endWorkers();
   let deaths = 0;
   await startDoomedWorker(killAt(deaths));
-  let over = false;
-  const acting = act().finally(() => (over = true));
-  acting.catch(() => undefined);
-  while (!over) {
+  let finished = false;
+  const running = act().finally(() => (finished = true));
+  running.catch(() => undefined);
+  while (!finished) {
     if (isDead()) {
       await lab.endWorkers('kill');
       await startDoomedWorker(killAt(++deaths));
@@ -62,7 +62,7 @@ async function whileWorkersDie<T>(act: () => Promise<T>, killAt: (deaths: number
   }
   await lab.endWorkers('kill');
   await lab.startWorkers();
-  return acting;
+  return running;
 }
 
 const isDead = (): boolean => runningProcess(lab.paths.record('worker-1')) === undefined;
@@ -77,8 +77,8 @@ async function startDoomedWorker(killAt: string | undefined): Promise<void> {
 }
 
 /** Requests the replacement of a node, and retries while workers keep dying until the request is accepted. */
-export const replaceDespiteDeaths = (goes: string, free: string): Promise<void> =>
-  retryUntilDeclared(() => replaceNode(goes, free), { come: [free], go: [goes] });
+export const replaceDespiteDeaths = (oldNode: string, newNode: string): Promise<void> =>
+  retryUntilDeclared(() => replaceNode(oldNode, newNode), { come: [newNode], go: [oldNode] });
 
 /**
  * Repeats a command, as a person would while workers keep dying, until the accepted declaration contains all nodes in `come` and none in

@@ -24,8 +24,8 @@ export const execInDnsPod = ({ metadata }: Pod, ...argv: string[]) =>
 
 /** Resolves a name in a pod. Returns the IPv4 addresses and the DNS server used, or undefined if the lookup fails. */
 export async function lookUp(pod: Pod, name: string): Promise<{ server: string; addresses: string[] } | undefined> {
-  const asking = `kubectl exec ${pod.metadata.name} --container ask -- nslookup -type=a ${name}`;
-  const { code, stdout } = await lab.run('sh', ['-c', asking]);
+  const command = `kubectl exec ${pod.metadata.name} --container ask -- nslookup -type=a ${name}`;
+  const { code, stdout } = await lab.run('sh', ['-c', command]);
   if (code !== 0) return undefined;
   const found = [...stdout.matchAll(/^Address:\s+(\S+)$/gm)].map(([, address = '']) => address);
   const [server = '', ...addresses] = found;

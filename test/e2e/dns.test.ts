@@ -47,26 +47,26 @@ describe('DNS and networking inside a cluster', () => {
       `http://${serviceDnsName('everywhere')}/`,
       ...declaredNames.map((name) => `http://${lab.node(name).address}:30080/`),
     ];
-    const asking = 'for url in "$@"; do timeout 10 wget -qO- "$url" || echo "none: $url"; done';
-    const possible = all.map(({ metadata }) => `${metadata.name} answers GET /`);
+    const script = 'for url in "$@"; do timeout 10 wget -qO- "$url" || echo "none: $url"; done';
+    const validAnswers = all.map(({ metadata }) => `${metadata.name} answers GET /`);
     for (const pod of all) {
       let answers: string[] = [];
-      const wrong = async () => {
-        answers = (await execInDnsPod(pod, 'sh', '-c', asking, 'ask', ...urls)).trim().split('\n');
-        return answers.filter((answer) => !possible.includes(answer));
+      const invalidAnswers = async () => {
+        answers = (await execInDnsPod(pod, 'sh', '-c', script, 'ask', ...urls)).trim().split('\n');
+        return answers.filter((answer) => !validAnswers.includes(answer));
       };
       // A new Service starts working on each node at a different time.
-      await expect.poll(wrong, { timeout: 120_000, interval: 1_000 }).toEqual([]);
+      await expect.poll(invalidAnswers, { timeout: 120_000, interval: 1_000 }).toEqual([]);
       expect(answers).toHaveLength(urls.length);
-      expect(answers.slice(0, all.length)).toEqual(possible);
+      expect(answers.slice(0, all.length)).toEqual(validAnswers);
     }
   });
 
   test('status reports how many DNS pods are ready', async () => {
-    const whole = { cluster: { ready: 2, wanted: 2 }, nodes: { ready: 5, wanted: 5 } };
+    const allReady = { cluster: { ready: 2, wanted: 2 }, nodes: { ready: 5, wanted: 5 } };
     await until(
       'status reports all DNS pods ready',
-      async () => JSON.stringify((await status()).view?.dns) === JSON.stringify(whole) || undefined,
+      async () => JSON.stringify((await status()).view?.dns) === JSON.stringify(allReady) || undefined,
       { seconds: 120, everyMilliseconds: 2000 },
     );
   });
@@ -79,10 +79,12 @@ describe('names resolve and Services answer in every mode of kube-proxy', () => 
   /** Expects the Service to respond when a pod on each node calls it by name. */
   async function expectAnswers(service: string): Promise<void> {
     for (const pod of await dnsClientPods()) {
-      const asking = `${service}, asked from ${pod.spec.nodeName}`;
+      const description = `${service}, asked from ${pod.spec.nodeName}`;
       const url = `http://${serviceDnsName(service)}/`;
-      const ask = () => execInDnsPod(pod, 'timeout', '10', 'wget', '-qO-', url);
-      expect(await until(asking, ask, { seconds: 120, everyMilliseconds: 1000 })).toContain(' answers GET /');
+      const callService = () => execInDnsPod(pod, 'timeout', '10', 'wget', '-qO-', url);
+      expect(await until(description, callService, { seconds: 120, everyMilliseconds: 1000 })).toContain(
+        ' answers GET /',
+      );
     }
   }
 

@@ -13,9 +13,9 @@ interface Edit {
   /** The `kind component` that every planned step must have. */
   readonly planned: string;
   /** The `node/container` of each container that must be recreated. No other container may be recreated. */
-  readonly renewed: readonly string[];
+  readonly recreated: readonly string[];
   /** Checks in the cluster that the edit has taken effect. */
-  readonly inForce?: () => Promise<void>;
+  readonly expectApplied?: () => Promise<void>;
 }
 
 const controlPlanes = declaredNames.filter((name) => !workerNames.includes(name));
@@ -25,22 +25,22 @@ const edits: Edit[] = [
     what: 'a label of one worker node',
     change: (document) => document.setIn(['nodes', 3, 'labels'], document.createNode({ 'example.com/rack': 'r7' })),
     planned: 'update-node-attributes',
-    renewed: [],
-    inForce: async () => expect(await rack()).toBe('r7'),
+    recreated: [],
+    expectApplied: async () => expect(await rackLabel()).toBe('r7'),
   },
   {
     what: 'an extra argument of kube-scheduler',
     change: (document) => document.setIn(['options', 'kube-scheduler', 'extra_args'], ['--v=1']),
     planned: 'run-component kube-scheduler',
-    renewed: controlPlanes.map((node) => `${node}/kube-scheduler`),
+    recreated: controlPlanes.map((node) => `${node}/kube-scheduler`),
   },
   {
     what: 'the configuration of the kubelet',
     change: (document) => document.setIn(['options', 'kubelet', 'config', 'maxPods'], 77),
     planned: 'run-component kubelet',
-    renewed: declaredNames.map((node) => `${node}/kubelet`),
-    inForce: async () => {
-      for (const name of declaredNames) expect(await mostPods(name)).toBe(77);
+    recreated: declaredNames.map((node) => `${node}/kubelet`),
+    expectApplied: async () => {
+      for (const name of declaredNames) expect(await maxPodsOf(name)).toBe(77);
     },
   },
 ];
@@ -49,7 +49,7 @@ describe('an edit of the declaration changes only what is necessary, as plan pre
   beforeAll(ensureCluster);
   afterAll(ensureCluster);
 
-  test.each(edits)('$what', async ({ what, change, planned, renewed, inForce }) => {
+  test.each(edits)('$what', async ({ what, change, planned, recreated, expectApplied }) => {
     await apply(writeDeclaration());
     const before = await containerIds();
     const file = writeDeclaration(change);
@@ -61,39 +61,39 @@ describe('an edit of the declaration changes only what is necessary, as plan pre
     const report = await apply(file);
     printMeasurement(`${what}: apply`, `${seconds(performance.now() - begun)}, ${report.done.length} steps`);
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    expect(replaced(before, await containerIds())).toEqual([...renewed].sort());
+    expect(replaced(before, await containerIds())).toEqual([...recreated].sort());
     expect((await planOf()).steps).toEqual([]);
-    await inForce?.();
+    await expectApplied?.();
   });
 
   test('a label removed from the declaration is removed from the Node', async () => {
     await apply(writeDeclaration(edits[0]?.change));
     await apply(writeDeclaration());
-    expect(await rack()).toBeUndefined();
+    expect(await rackLabel()).toBeUndefined();
   });
 
   test('the kubelets in a pool run with the pool’s settings, and no other node is touched', async () => {
-    const [member = '', other = ''] = workerNames;
+    const [pooled = '', other = ''] = workerNames;
     await apply(writeDeclaration());
-    const before = await mostPods(other);
+    const before = await maxPodsOf(other);
     const config = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', maxPods: 88 };
     const file = writeDeclaration((document) => {
       document.set('pools', [{ name: 'big', labels: { 'example.com/pool': 'big' }, kubelet: { config } }]);
-      const nodes = declaredNames.map((name) => ({ ...nodeEntry(name), ...(name === member && { pool: 'big' }) }));
+      const nodes = declaredNames.map((name) => ({ ...nodeEntry(name), ...(name === pooled && { pool: 'big' }) }));
       document.set('nodes', document.createNode(nodes));
     });
     const report = await apply(file);
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    expect(report.done.filter((step) => !step.includes(member))).toEqual([]);
-    expect([await mostPods(member), await mostPods(other)]).toEqual([88, before]);
+    expect(report.done.filter((step) => !step.includes(pooled))).toEqual([]);
+    expect([await maxPodsOf(pooled), await maxPodsOf(other)]).toEqual([88, before]);
     const path = 'jsonpath={.metadata.labels.example\\.com/pool}';
-    expect(await kubectl('get', 'node', member, '--output', path)).toBe('big');
+    expect(await kubectl('get', 'node', pooled, '--output', path)).toBe('big');
     await apply(writeDeclaration());
-    expect(await kubectl('get', 'node', member, '--output', path)).toBe('');
+    expect(await kubectl('get', 'node', pooled, '--output', path)).toBe('');
   });
 });
 
-async function mostPods(name: string): Promise<number> {
+async function maxPodsOf(name: string): Promise<number> {
   const text = await kubectl('get', '--raw', `/api/v1/nodes/${name}/proxy/configz`);
   return fromJson<{ kubeletconfig: { maxPods: number } }>(text).kubeletconfig.maxPods;
 }
@@ -117,14 +117,14 @@ describe('a worker node is added to the declaration', () => {
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(report.done.filter((step) => !step.includes(spare))).toEqual([]);
     const changed = replaced(before, await containerIds());
-    expect(changed.filter((place) => !place.startsWith(`${spare}/`))).toEqual([]);
+    expect(changed.filter((key) => !key.startsWith(`${spare}/`))).toEqual([]);
     expect(changed).toContain(`${spare}/kubelet`);
     await untilReady(spare, 'True');
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 });
 
-async function rack(): Promise<string | undefined> {
+async function rackLabel(): Promise<string | undefined> {
   const node = (await kubernetesNodes()).find(({ metadata }) => metadata.name === workerNames[0]);
   return node?.metadata.labels['example.com/rack'];
 }

@@ -26,7 +26,7 @@ export async function withFrozenWorkers(
 ): Promise<number[]> {
   await lab.endWorkers('kill');
   const frozen: number[] = [];
-  const next = async () => {
+  const startNextWorker = async () => {
     const activity = activities[frozen.length];
     const environment = activity ? { CKE_TEST_KILL_AT: `${activity}:before:1:frozen` } : {};
     const starting = lab.startWorkers({ from: frozen.length + 1, environment });
@@ -34,19 +34,19 @@ export async function withFrozenWorkers(
     starting.catch(() => undefined);
     await Promise.race([starting, untilFrozen(frozen.length + 1)]);
   };
-  await next();
-  let over = false;
-  const acting = act(frozen).finally(() => (over = true));
-  acting.catch(() => undefined);
-  while (!over && frozen.length < activities.length) {
+  await startNextWorker();
+  let finished = false;
+  const running = act(frozen).finally(() => (finished = true));
+  running.catch(() => undefined);
+  while (!finished && frozen.length < activities.length) {
     const pid = workerPid(frozen.length + 1);
     if (pid !== undefined && isFrozen(pid)) {
       frozen.push(pid);
-      await next();
+      await startNextWorker();
     }
     await sleep(100);
   }
-  await acting;
+  await running;
   if (frozen.length === activities.length) return frozen;
   throw new Error(`never called: ${activities.slice(frozen.length).join(', ')}`);
 }
@@ -57,20 +57,20 @@ async function untilFrozen(number: number): Promise<void> {
   for (let pid: number | undefined; pid === undefined || !isFrozen(pid); pid = workerPid(number)) await sleep(100);
 }
 
-/** Freezes the only worker while it runs one of these activities of the current operation. Returns false if `over` returns true first. */
+/** Freezes the only worker while it runs one of these activities of the current operation. Returns false if `isFinished` returns true first. */
 export function freezeDuringActivity(
   activities: readonly string[],
   pid: number,
-  over: () => boolean,
+  isFinished: () => boolean,
 ): Promise<boolean> {
   return withTemporal(async (client) => {
-    const isAmid = async () => (await runningActivities(client)).some((name) => activities.includes(name));
-    while (!over()) {
-      if (await isAmid()) {
+    const isInActivity = async () => (await runningActivities(client)).some((name) => activities.includes(name));
+    while (!isFinished()) {
+      if (await isInActivity()) {
         process.kill(pid, 'SIGSTOP');
         // Give Temporal time to record a result that the worker sent just before it froze.
         await sleep(500);
-        if (await isAmid()) return true;
+        if (await isInActivity()) return true;
         process.kill(pid, 'SIGCONT');
       }
       await sleep(5);

@@ -15,18 +15,18 @@ interface Interrupted {
    * How many file sets were being installed when a worker died or Vault became unavailable. The certificates issued for those sets may
    * be unused.
    */
-  readonly setsLost: number;
+  readonly interruptedFileSets: number;
 }
 
 /** Expects that no container, etcd member, or certificate and key pair is duplicated or incomplete. */
-export async function expectClusterIntact({ declaration: text, setsLost }: Interrupted): Promise<void> {
-  const parsing = parseDeclaration(text);
-  if (parsing.outcome !== 'accepted') throw new Error('the declaration is not accepted');
-  const { declaration } = parsing;
+export async function expectClusterIntact({ declaration: text, interruptedFileSets }: Interrupted): Promise<void> {
+  const parsed = parseDeclaration(text);
+  if (parsed.outcome !== 'accepted') throw new Error('the declaration is not accepted');
+  const { declaration } = parsed;
   const containers = await allContainers(declaration.nodes.map(({ name }) => lab.node(name)));
   expect(namesOf(containers), 'containers').toEqual(wantedContainers(declaration));
   await expectMembers(controlPlaneNames(declaration));
-  await expectPairs(containers, setsLost);
+  await expectPairs(containers, interruptedFileSets);
 }
 
 /** Expects that every powered-on lab node has exactly the declared containers, and that etcd has a member for each control plane. */
@@ -52,16 +52,16 @@ export async function expectMembers(names: readonly string[]): Promise<void> {
     return etcd.members.map(({ node, role, sync }) => `${node}: ${role}, ${sync}`).sort();
   };
   // On a busy machine a member may not respond to an observation in time.
-  const patiently = { timeout: 60_000, interval: 1_000, message: 'etcd members' };
-  await expect.poll(members, patiently).toEqual(names.map((name) => `${name}: voter, synced`).sort());
+  const pollOptions = { timeout: 60_000, interval: 1_000, message: 'etcd members' };
+  await expect.poll(members, pollOptions).toEqual(names.map((name) => `${name}: voter, synced`).sort());
 }
 
-async function expectPairs(containers: readonly Container[], setsLost: number): Promise<void> {
+async function expectPairs(containers: readonly Container[], interruptedFileSets: number): Promise<void> {
   const pairs = (
     await Promise.all([...new Set(containers.map(({ node }) => node))].map((name) => pairsOn(lab.node(name))))
   ).flat();
   expect(
-    pairs.filter(({ fits }) => !fits),
+    pairs.filter(({ keyMatches }) => !keyMatches),
     'certificates that do not match their key',
   ).toEqual([]);
   const labelled = containers.flatMap((container) =>
@@ -85,7 +85,7 @@ async function expectPairs(containers: readonly Container[], setsLost: number): 
     unique(labelled).filter((serial) => !issued.includes(serial)),
     'not from Vault',
   ).toEqual([]);
-  expect(unused.length, 'certificates that nobody uses').toBeLessThanOrEqual(setsLost * largestSet);
+  expect(unused.length, 'certificates that nobody uses').toBeLessThanOrEqual(interruptedFileSets * largestSet);
 }
 
 const unique = (values: readonly string[]): string[] => [...new Set(values)].sort();

@@ -7,7 +7,7 @@ import { ensureCluster } from './cluster-setup.ts';
 import { printMeasurement, history, lab, percentile, reconcile, seconds, until } from './story.ts';
 
 /** Generous, because the machine may be busy. The reconcile interval is 15 minutes, so any recovery this fast is due to an event. */
-const longestSeconds = 60;
+const timeoutSeconds = 60;
 
 const victims: [Component, string][] = [
   ['rivers', 'worker-1'],
@@ -19,12 +19,12 @@ const victims: [Component, string][] = [
   ['kube-proxy', 'cp-2'],
 ];
 
-const took: Record<string, number[]> = { 'docker kill': [], 'docker rm -f': [], 'kill -9 of the process': [] };
+const recoveryTimes: Record<string, number[]> = { 'docker kill': [], 'docker rm -f': [], 'kill -9 of the process': [] };
 
 describe('a component that is killed is back at once, without waiting for the interval', () => {
   beforeAll(ensureCluster);
   afterAll(() => {
-    for (const [how, times] of Object.entries(took)) {
+    for (const [how, times] of Object.entries(recoveryTimes)) {
       const [p50, p95] = [percentile(times, 0.5), percentile(times, 0.95)];
       printMeasurement(
         `recovery time after ${how}, ${times.length} components`,
@@ -34,24 +34,24 @@ describe('a component that is killed is back at once, without waiting for the in
   });
 
   test.each(victims)('docker kill %s on %s', async (name, node) => {
-    const killed = await dies(name, node, 'docker kill', async ({ id }) => {
+    const killedAt = await killAndAwaitRecovery(name, node, 'docker kill', async ({ id }) => {
       await dockerOf(lab.node(node)).getContainer(id).kill();
     });
-    await untilHistorySays(`start ${name} on ${node}: it has stopped`, killed);
+    await untilHistoryHasStep(`start ${name} on ${node}: it has stopped`, killedAt);
   });
 
   test.each(victims)('docker rm -f %s on %s', async (name, node) => {
-    const killed = await dies(name, node, 'docker rm -f', async ({ id }) => {
+    const killedAt = await killAndAwaitRecovery(name, node, 'docker rm -f', async ({ id }) => {
       await dockerOf(lab.node(node)).getContainer(id).remove({ force: true });
     });
-    await untilHistorySays(`run ${name} on ${node}: it is not there`, killed);
+    await untilHistoryHasStep(`run ${name} on ${node}: it is not there`, killedAt);
   });
 
   test.each(victims)('the process in %s on %s is killed', async (name, node) => {
-    const killed = await dies(name, node, 'kill -9 of the process', async ({ pid }) => {
+    const killedAt = await killAndAwaitRecovery(name, node, 'kill -9 of the process', async ({ pid }) => {
       await lab.node(node).exec(['kill', '-9', String(pid)]);
     });
-    await untilHistoryTells(`${name} on ${node} died with exit code 137`, killed);
+    await untilHistoryHasReason(`${name} on ${node} died with exit code 137`, killedAt);
   });
 
   test('after all the kills, the cluster matches its declaration', async () => {
@@ -60,44 +60,46 @@ describe('a component that is killed is back at once, without waiting for the in
 });
 
 /** Kills a component, confirms that its process is gone, and measures the time until it runs again. Returns the time of the kill. */
-async function dies(
+async function killAndAwaitRecovery(
   name: Component,
   nodeName: string,
   how: string,
   kill: (victim: Container) => Promise<void>,
 ): Promise<number> {
   const node = lab.node(nodeName);
-  const victim = await until(`${name} on ${nodeName} before the kill`, () => running(nodeName, name), { seconds: 30 });
+  const victim = await until(`${name} on ${nodeName} before the kill`, () => runningContainer(nodeName, name), {
+    seconds: 30,
+  });
   const killedAt = Date.now();
   await kill(victim);
   await until(
     `the death of process ${victim.pid} of ${name}`,
-    async () => (await node.attempt(['test', '-e', `/proc/${victim.pid}/exe`])).code !== 0 || undefined,
-    { seconds: longestSeconds, everyMilliseconds: 20 },
+    async () => (await node.tryExec(['test', '-e', `/proc/${victim.pid}/exe`])).code !== 0 || undefined,
+    { seconds: timeoutSeconds, everyMilliseconds: 20 },
   );
-  const back = await until(
+  const restarted = await until(
     `${name} on ${nodeName} after ${how}`,
     async () => {
-      const now = await running(nodeName, name);
-      return now !== undefined && now.startedAt !== victim.startedAt ? now : undefined;
+      const current = await runningContainer(nodeName, name);
+      return current !== undefined && current.startedAt !== victim.startedAt ? current : undefined;
     },
-    { seconds: longestSeconds, everyMilliseconds: 50 },
+    { seconds: timeoutSeconds, everyMilliseconds: 50 },
   );
-  took[how]?.push(Date.now() - killedAt);
+  recoveryTimes[how]?.push(Date.now() - killedAt);
   await sleep(500);
-  expect((await running(nodeName, name))?.id, `${name} stays up`).toBe(back.id);
+  expect((await runningContainer(nodeName, name))?.id, `${name} stays up`).toBe(restarted.id);
   return killedAt;
 }
 
-async function running(node: string, name: string): Promise<Container | undefined> {
+async function runningContainer(node: string, name: string): Promise<Container | undefined> {
   const found = await containerOn(lab.node(node), name);
   return found?.running ? found : undefined;
 }
 
-async function untilHistorySays(step: string, since: number): Promise<void> {
+async function untilHistoryHasStep(step: string, since: number): Promise<void> {
   const entry = await until(
     `an entry in history with "${step}"`,
-    async () => (await history()).find(({ at, report }) => Date.parse(at) >= since && said(report.done, step)),
+    async () => (await history()).find(({ at, report }) => Date.parse(at) >= since && includesStep(report.done, step)),
     { seconds: 60, everyMilliseconds: 500 },
   );
   expect(entry.requestedBy).toBe('event');
@@ -105,7 +107,7 @@ async function untilHistorySays(step: string, since: number): Promise<void> {
 }
 
 /** Waits for a history entry whose reason is this death. Docker restarts the container, so there is no step to look for. */
-async function untilHistoryTells(death: string, since: number): Promise<void> {
+async function untilHistoryHasReason(death: string, since: number): Promise<void> {
   await until(
     `an entry in history because ${death}`,
     async () => (await history()).find(({ at, because }) => Date.parse(at) >= since && because.includes(death)),
@@ -113,4 +115,4 @@ async function untilHistoryTells(death: string, since: number): Promise<void> {
   );
 }
 
-const said = (done: readonly string[], step: string): boolean => done.some((one) => one.startsWith(step));
+const includesStep = (done: readonly string[], step: string): boolean => done.some((one) => one.startsWith(step));

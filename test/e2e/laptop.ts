@@ -12,15 +12,15 @@ import { lab } from './story.ts';
  * commands on that machine.
  */
 export async function addLaptop(): Promise<(command: string, input?: string) => Promise<string>> {
-  const installed = mkdtempSync(join(tmpdir(), 'cke-laptop-'));
+  const installDirectory = mkdtempSync(join(tmpdir(), 'cke-laptop-'));
   await run('npm', ['run', 'packages'], { cwd: repository, env: process.env });
   const tarball = join(repository, 'dist', `cke-client-${program.version}.tgz`);
-  await run('npm', ['install', '--prefix', installed, tarball], { env: process.env });
+  await run('npm', ['install', '--prefix', installDirectory, tarball], { env: process.env });
   const node = await lab.addNode('laptop', { system: 'trixie', setup: 'as-installed' });
-  cpSync(installed, join(node.disk, 'client'), { recursive: true, verbatimSymlinks: true });
+  cpSync(installDirectory, join(node.disk, 'client'), { recursive: true, verbatimSymlinks: true });
   cpSync(execPath, join(node.disk, 'client', 'node_modules', '.bin', 'node'), { dereference: true });
-  rmSync(installed, { recursive: true });
-  const asPerson = (command: string, input?: string) =>
+  rmSync(installDirectory, { recursive: true });
+  const runAsUser = (command: string, input?: string) =>
     node.exec(
       [
         'sudo',
@@ -35,7 +35,7 @@ export async function addLaptop(): Promise<(command: string, input?: string) => 
       ],
       input,
     );
-  await asPerson('umask 077; cat >.ssh/id_ed25519', readFileSync(lab.paths.sshKey, 'utf8'));
-  await asPerson('echo "StrictHostKeyChecking accept-new" >.ssh/config');
-  return asPerson;
+  await runAsUser('umask 077; cat >.ssh/id_ed25519', readFileSync(lab.paths.sshKey, 'utf8'));
+  await runAsUser('echo "StrictHostKeyChecking accept-new" >.ssh/config');
+  return runAsUser;
 }

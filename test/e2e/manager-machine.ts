@@ -18,7 +18,7 @@ import { startUpstream } from './upstream-dns.ts';
 export interface ManagerMachine {
   readonly node: LabNode;
   /** Runs shell commands in the checkout. Returns their output, and throws if one fails. */
-  type(commands: string): Promise<string>;
+  run(commands: string): Promise<string>;
   /** Writes a file into the checkout. */
   write(file: string, text: string): Promise<void>;
 }
@@ -65,7 +65,7 @@ export function managerMachine(name: string, checkout = 'cke'): ManagerMachine {
   const alias = 'alias cke-client="docker compose run --rm -T client"';
   return {
     node,
-    type: (commands) => runAsCkeUser(node, `cd ~/${checkout}\n${alias}\n${commands}`),
+    run: (commands) => runAsCkeUser(node, `cd ~/${checkout}\n${alias}\n${commands}`),
     write: async (file, text) =>
       void (await node.exec(['sudo', '--user', 'cke', 'sh', '-c', `umask 077; cat >~cke/${checkout}/${file}`], text)),
   };
@@ -75,8 +75,8 @@ export const writeEnvFileCommand = `printf '%s\\n' POSTGRES_PASSWORD=one BACKUP_
 
 /** Installs a manager without clusters, as docs/install-manager.md says. */
 export async function installManager(manager: ManagerMachine): Promise<VaultKeys> {
-  await manager.type(`${writeEnvFileCommand}; docker compose build --quiet; docker compose up --detach`);
-  await manager.type(
+  await manager.run(`${writeEnvFileCommand}; docker compose build --quiet; docker compose up --detach`);
+  await manager.run(
     'docker compose exec -T vault vault operator init -key-shares=1 -key-threshold=1 -format=json >~/vault.json',
   );
   const keys = await vaultKeys(manager);
@@ -86,19 +86,19 @@ export async function installManager(manager: ManagerMachine): Promise<VaultKeys
 
 /** Reads the Vault keys that `installManager` saved, possibly in an earlier run that kept its lab. */
 export async function vaultKeys(manager: ManagerMachine): Promise<VaultKeys> {
-  const said = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(await manager.type('cat ~/vault.json'));
-  return { unsealKey: said.unseal_keys_b64[0] ?? '', rootToken: said.root_token };
+  const initOutput = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(await manager.run('cat ~/vault.json'));
+  return { unsealKey: initOutput.unseal_keys_b64[0] ?? '', rootToken: initOutput.root_token };
 }
 
 export async function unseal(manager: ManagerMachine, { unsealKey }: VaultKeys): Promise<void> {
-  await manager.type(`docker compose exec -T vault vault operator unseal ${unsealKey}`);
+  await manager.run(`docker compose exec -T vault vault operator unseal ${unsealKey}`);
 }
 
 /** Has the manager build a cluster of all control planes of the lab. */
 export async function buildCluster(manager: ManagerMachine, { rootToken }: VaultKeys): Promise<void> {
   await writeSshKey(manager);
   await declare(manager);
-  await manager.type(`
+  await manager.run(`
 VAULT_TOKEN=${rootToken} cke-client init ${cluster} --ssh-key id_ed25519
 rm -f id_ed25519
 cke-client apply cluster.yaml`);

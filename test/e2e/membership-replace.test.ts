@@ -11,29 +11,30 @@ describe('another machine replaces a control plane while clients write', () => {
   beforeAll(ensureCluster);
 
   test('a healthy control plane: the new member is added before the old one is removed, and the old machine is cleaned', async () => {
-    const { goes, stays, free } = await pickReplacementNodes();
+    const { outgoing, remaining, incoming } = await pickReplacementNodes();
     await underLoad('replacement of a healthy control plane', async () => {
-      await replace(goes, free);
-      await expectMembers([...stays, free]);
+      await replace(outgoing, incoming);
+      await expectMembers([...remaining, incoming]);
       await expectLabAsDeclared();
-      expect((await kubernetesNodes()).map(({ metadata }) => metadata.name)).not.toContain(goes);
+      expect((await kubernetesNodes()).map(({ metadata }) => metadata.name)).not.toContain(outgoing);
     });
   });
 
   test('a failed control plane: its member is removed first, and its machine is cleaned when it comes back', async () => {
-    const { goes, stays, free } = await pickReplacementNodes();
+    const { outgoing, remaining, incoming } = await pickReplacementNodes();
     await underLoad('replacement of a dead control plane', async (load) => {
-      load.excuse(goes);
-      await lab.node(goes).powerOff();
-      await replace(goes, free);
-      await expectMembers([...stays, free]);
+      load.excuse(outgoing);
+      await lab.node(outgoing).powerOff();
+      await replace(outgoing, incoming);
+      await expectMembers([...remaining, incoming]);
       // Check the disk before the machine is powered on, because the manager may then clean it immediately.
-      expect(readdirSync(join(lab.node(goes).disk, 'docker/containers')), 'containers left on the disk').not.toEqual(
-        [],
-      );
-      await lab.node(goes).powerOn();
+      expect(
+        readdirSync(join(lab.node(outgoing).disk, 'docker/containers')),
+        'containers left on the disk',
+      ).not.toEqual([]);
+      await lab.node(outgoing).powerOn();
       const begun = performance.now();
-      await untilClean(goes);
+      await untilClean(outgoing);
       printMeasurement('from power-on until the machine is cleaned automatically', seconds(performance.now() - begun));
       await untilConverged(300);
       await expectLabAsDeclared();

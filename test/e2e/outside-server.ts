@@ -24,8 +24,8 @@ export interface OutsideServer {
 }
 
 /** Starts an HTTP server outside the cluster. It uses TLS if `tls` is given. */
-export async function serveOutside(answering: ReplyHandler, tls?: ServerOptions): Promise<OutsideServer> {
-  const listener = (request: IncomingMessage, response: ServerResponse) => void reply(answering, request, response);
+export async function serveOutside(handler: ReplyHandler, tls?: ServerOptions): Promise<OutsideServer> {
+  const listener = (request: IncomingMessage, response: ServerResponse) => void reply(handler, request, response);
   const server: Server | PlainServer = tls === undefined ? createPlain(listener) : createServer(tls, listener);
   server.listen(0, outsideAddress());
   await once(server, 'listening');
@@ -41,8 +41,8 @@ export async function serveOutside(answering: ReplyHandler, tls?: ServerOptions)
   };
 }
 
-async function reply(answering: ReplyHandler, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function reply(handler: ReplyHandler, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const sent = await text(request);
-  const { status, body } = answering(request, sent === '' ? undefined : fromJson<unknown>(sent));
+  const { status, body } = handler(request, sent === '' ? undefined : fromJson<unknown>(sent));
   response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
 }

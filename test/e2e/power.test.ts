@@ -8,9 +8,9 @@ import { fromJson } from './json.ts';
 import { printMeasurement, kubectl, lab, reconcile, seconds, status, until } from './story.ts';
 
 /** The control plane to power off. A client runs on `clientOn`, and retries through the rivers on `clientOn`. */
-const off = 'cp-2';
-const others = ['cp-1', 'cp-3'];
-const clientOn = 'worker-1';
+const victim = 'cp-2';
+const survivors = ['cp-1', 'cp-3'];
+const clientNode = 'worker-1';
 
 /** Generous for a busy machine; the goal is 5 s. */
 const longestOutageSeconds = 20;
@@ -20,14 +20,14 @@ describe('a control plane loses its power', () => {
 
   test('a client that retries through another node’s rivers is barely interrupted, and status names the lost node', async () => {
     // If the test is retried, the node may be off already.
-    await lab.node(off).powerOn();
-    await untilWell();
-    const client = retryingClient(clientOn);
-    await until('an answer through rivers', () => client.answers() > 3 || undefined, { seconds: 20 });
-    await lab.node(off).powerOff();
-    expect(await lab.node(off).state()).toBe('off');
-    await saysUnreachable();
-    await untilEtcdService({ ready: others, notReady: [off] });
+    await lab.node(victim).powerOn();
+    await untilHealthy();
+    const client = retryingClient(clientNode);
+    await until('an answer through rivers', () => client.responseCount() > 3 || undefined, { seconds: 20 });
+    await lab.node(victim).powerOff();
+    expect(await lab.node(victim).state()).toBe('off');
+    await expectReportedUnreachable();
+    await untilEtcdService({ ready: survivors, notReady: [victim] });
     await sleep(10_000);
     const { longest, answers } = client.stop();
     printMeasurement(
@@ -39,24 +39,24 @@ describe('a control plane loses its power', () => {
 
   test('after it is powered on again, the node becomes healthy automatically', async () => {
     const begun = performance.now();
-    await lab.node(off).powerOn();
-    await untilReady(off, 'True');
-    await untilWell();
-    await untilEtcdService({ ready: [off, ...others], notReady: [] });
+    await lab.node(victim).powerOn();
+    await untilReady(victim, 'True');
+    await untilHealthy();
+    await untilEtcdService({ ready: [victim, ...survivors], notReady: [] });
     printMeasurement('from power-on until the node recovers automatically', seconds(performance.now() - begun));
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 });
 
-/** Waits until the cluster has converged and all components on the node `off` are healthy. */
-async function untilWell(): Promise<void> {
+/** Waits until the cluster has converged and all components on the node `victim` are healthy. */
+async function untilHealthy(): Promise<void> {
   await until(
     'a converged cluster with a healthy node',
     async () => {
       const { status: entity, view } = await status();
-      const node = view?.nodes.find(({ name }) => name === off);
-      const well = node?.components.every(({ state, health }) => state === 'running' && health === 'healthy');
-      return (entity?.lastReport?.outcome === 'converged' && well) || undefined;
+      const node = view?.nodes.find(({ name }) => name === victim);
+      const healthy = node?.components.every(({ state, health }) => state === 'running' && health === 'healthy');
+      return (entity?.lastReport?.outcome === 'converged' && healthy) || undefined;
     },
     { seconds: 180, everyMilliseconds: 2000 },
   );
@@ -72,9 +72,12 @@ async function untilEtcdService(wanted: { ready: string[]; notReady: string[] })
       const slice = fromJson<EndpointSlice>(
         await kubectl('get', 'endpointslice', '--namespace=kube-system', 'cke-etcd', '--output=json'),
       );
-      const that = (is: boolean) =>
-        slice.endpoints.filter(({ conditions }) => conditions.ready === is).flatMap((one) => one.addresses);
-      return JSON.stringify([that(true).sort(), that(false).sort()]) === JSON.stringify([ready, notReady]) || undefined;
+      const addressesWhere = (isReady: boolean) =>
+        slice.endpoints.filter(({ conditions }) => conditions.ready === isReady).flatMap((one) => one.addresses);
+      return (
+        JSON.stringify([addressesWhere(true).sort(), addressesWhere(false).sort()]) ===
+          JSON.stringify([ready, notReady]) || undefined
+      );
     },
     { seconds: 60, everyMilliseconds: 1000 },
   );
@@ -85,21 +88,21 @@ interface EndpointSlice {
 }
 
 /** Expects reports that name the unreachable node and are not `converged`: first after an event, then after a manual reconcile. */
-async function saysUnreachable(): Promise<void> {
+async function expectReportedUnreachable(): Promise<void> {
   await until(
     'a status that names the unreachable node',
     async () => {
       const { status: entity, view } = await status();
       const report = entity?.lastReport;
-      const seen = view?.nodes.find(({ name }) => name === off);
-      const named = report?.blockers.some(({ node, because }) => node === off && because.includes(off));
-      return (named && report?.outcome !== 'converged' && seen?.reachable !== 'yes') || undefined;
+      const nodeView = view?.nodes.find(({ name }) => name === victim);
+      const named = report?.blockers.some(({ node, because }) => node === victim && because.includes(victim));
+      return (named && report?.outcome !== 'converged' && nodeView?.reachable !== 'yes') || undefined;
     },
     { seconds: 90, everyMilliseconds: 1000 },
   );
   const report = await reconcile();
   expect(report.outcome).not.toBe('converged');
-  expect(report.blockers.map(({ node }) => node)).toContain(off);
+  expect(report.blockers.map(({ node }) => node)).toContain(victim);
 }
 
 /** Starts a client in a node's network namespace that sends ten requests per second through the node's rivers. */
@@ -112,7 +115,7 @@ function retryingClient(nodeName: string) {
   const times: number[] = [];
   child.stdout.setEncoding('utf8').on('data', (text: string) => times.push(...text.trim().split('\n').map(Number)));
   return {
-    answers: () => times.length,
+    responseCount: () => times.length,
     stop: () => {
       child.kill('SIGKILL');
       const gaps = [...times, Date.now()].map((time, index) => time - (times[index - 1] ?? time));

@@ -5,34 +5,34 @@ import { fromJson } from './json.ts';
 import { ensureCluster, untilReady } from './cluster-setup.ts';
 import { apply, cke, lab } from './story.ts';
 
-const fresh = 'fresh-1';
+const newServer = 'fresh-1';
 
 /** Writes the test cluster's declaration with the new server added as a worker node. */
-const withFresh = () =>
-  writeDeclaration((document) => document.addIn(['nodes'], document.createNode(nodeEntry(fresh))));
+const declarationWithNewServer = () =>
+  writeDeclaration((document) => document.addIn(['nodes'], document.createNode(nodeEntry(newServer))));
 
 async function prepare(...options: string[]): Promise<PreparedNode[]> {
   return fromJson<PreparedNode[]>(
-    (await cke('nodes', 'prepare', withFresh(), fresh, '--output', 'json', ...options)).stdout,
+    (await cke('nodes', 'prepare', declarationWithNewServer(), newServer, '--output', 'json', ...options)).stdout,
   );
 }
 
 /** What `nodes prepare` reports for the server when there is nothing to do. */
-const nothingLacking = [{ node: fresh, hostKey: expect.stringMatching(/^SHA256:/), state: 'ready', ran: [] }];
+const alreadyPrepared = [{ node: newServer, hostKey: expect.stringMatching(/^SHA256:/), state: 'ready', ran: [] }];
 
 describe('a server set up only by following Docker’s installation guide', () => {
   beforeAll(async () => {
     await ensureCluster();
-    await lab.addNode(fresh, { setup: 'as-installed' });
+    await lab.addNode(newServer, { setup: 'as-installed' });
   });
   afterAll(async () => {
     // Remove the machine from the cluster first. Once it is removed from the lab, it can no longer be cleaned.
     await ensureCluster();
-    await lab.removeNode(fresh);
+    await lab.removeNode(newServer);
   });
 
   test('apply reports what the server lacks and the command that fixes it, and leaves the server unchanged', async () => {
-    const { failed } = await apply(withFresh());
+    const { failed } = await apply(declarationWithNewServer());
     expect(failed).toMatchObject([{ code: 'PreflightFailed' }]);
     expect(failed[0]?.message).toMatch(
       /containerd runs without its CRI plugin: sed .* && systemctl restart containerd/,
@@ -40,17 +40,17 @@ describe('a server set up only by following Docker’s installation guide', () =
   });
 
   test('nodes prepare changes nothing without --yes', async () => {
-    expect(await prepare()).toMatchObject([{ node: fresh, state: 'lacking', ran: [] }]);
+    expect(await prepare()).toMatchObject([{ node: newServer, state: 'lacking', ran: [] }]);
   });
 
   test('one command prepares the server, a second run has nothing to do, and the server becomes a Ready node', async () => {
-    expect(await prepare('--yes')).toMatchObject([{ node: fresh, state: 'ready' }]);
-    expect(await prepare('--yes')).toEqual(nothingLacking);
-    expect(await apply(withFresh())).toMatchObject({ outcome: 'converged', failed: [] });
-    await untilReady(fresh, 'True');
+    expect(await prepare('--yes')).toMatchObject([{ node: newServer, state: 'ready' }]);
+    expect(await prepare('--yes')).toEqual(alreadyPrepared);
+    expect(await apply(declarationWithNewServer())).toMatchObject({ outcome: 'converged', failed: [] });
+    await untilReady(newServer, 'True');
   });
 
   test('once the server is in the cluster, the ports that the cluster uses are not reported as a problem', async () => {
-    expect(await prepare()).toEqual(nothingLacking);
+    expect(await prepare()).toEqual(alreadyPrepared);
   });
 });

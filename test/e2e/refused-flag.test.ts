@@ -13,12 +13,12 @@ import { withTemporal } from './temporal-server.ts';
 const flag = '--no-such-flag';
 
 /** Each case has the component's key under `options` in the declaration, and the component's name. */
-const refusals: [string, Component][] = [
+const cases: [string, Component][] = [
   ['kube-scheduler', 'kube-scheduler'],
   ['kubelet', 'kubelet'],
 ];
 
-describe.each(refusals)('%s is given an argument that it refuses', (option, component) => {
+describe.each(cases)('%s is given an argument that it refuses', (option, component) => {
   const before = { ids: {} as Record<string, string> };
   beforeAll(ensureCluster);
 
@@ -27,63 +27,66 @@ describe.each(refusals)('%s is given an argument that it refuses', (option, comp
     await apply(writeDeclaration());
     before.ids = await containerIds();
     const begun = performance.now();
-    const report = await apply(writeDeclaration((document) => giveFlag(document, option)));
+    const report = await apply(writeDeclaration((document) => addFlag(document, option)));
     printMeasurement(`refused argument of ${component}: duration of apply`, seconds(performance.now() - begun));
     expect(report.outcome).toMatch(/^(failed|blocked)$/);
-    const [tried, ...more] = await withFlag(component);
-    expect(more, 'tried on more than one node').toEqual([]);
-    const crashing = async () => ((await withFlag(component))[0]?.running === false ? true : undefined);
+    const [canary, ...extra] = await containersWithFlag(component);
+    expect(extra, 'tried on more than one node').toEqual([]);
+    const crashing = async () => ((await containersWithFlag(component))[0]?.running === false ? true : undefined);
     await until(`${component} that crashes`, crashing, { seconds: 30 });
-    expect(replaced(before.ids, await containerIds())).toEqual([`${tried?.node}/${component}`]);
+    expect(replaced(before.ids, await containerIds())).toEqual([`${canary?.node}/${component}`]);
   });
 
   test('`status` and `why` report the component, the node and the component’s error message', async () => {
-    const [tried] = await withFlag(component);
-    const words = /unknown flag: --no-such-flag/;
+    const [canary] = await containersWithFlag(component);
+    const errorMessage = /unknown flag: --no-such-flag/;
     const { blockers } = await lastReport();
-    const blocker = blockers.find(({ node }) => node === tried?.node);
-    expect(blocker?.because).toMatch(new RegExp(`${component} on ${tried?.node}`));
-    expect(blocker?.because).toMatch(words);
+    const blocker = blockers.find(({ node }) => node === canary?.node);
+    expect(blocker?.because).toMatch(new RegExp(`${component} on ${canary?.node}`));
+    expect(blocker?.because).toMatch(errorMessage);
     // Poll, because the component runs for a moment between two crashes.
     await expect
       .poll(async () => (await cke('status', '--cluster', cluster)).stdout, { timeout: 60_000, interval: 1_000 })
       .toMatch(new RegExp(`${component} (restarting|exited)`));
-    const { stdout, code } = await cke('why', tried?.node ?? '', '--cluster', cluster);
-    expect(stdout).toMatch(words);
+    const { stdout, code } = await cke('why', canary?.node ?? '', '--cluster', cluster);
+    expect(stdout).toMatch(errorMessage);
     expect(code).not.toBe(0);
   });
 
   test('retries back off, and the argument is not rolled out to any other node meanwhile', async () => {
     const begun = Date.now();
     await sleep(20_000);
-    const more = (await withTemporal((client) => operationsSince(client, cluster, begun))).length;
-    printMeasurement(`operations within 20 s of crashes of ${component}`, more);
-    expect(more, 'operations within 20 s').toBeLessThan(10);
-    const tried = await withFlag(component);
-    expect(tried).toHaveLength(1);
+    const operationCount = (await withTemporal((client) => operationsSince(client, cluster, begun))).length;
+    printMeasurement(`operations within 20 s of crashes of ${component}`, operationCount);
+    expect(operationCount, 'operations within 20 s').toBeLessThan(10);
+    const flagged = await containersWithFlag(component);
+    expect(flagged).toHaveLength(1);
     expect(replaced(before.ids, await containerIds())).toHaveLength(1);
   });
 
   test('without the argument the component recovers, and only its container is recreated', async () => {
     const report = await apply(writeDeclaration());
     expect(report).toMatchObject({ outcome: 'converged', blockers: [], failed: [] });
-    expect(await withFlag(component)).toEqual([]);
+    expect(await containersWithFlag(component)).toEqual([]);
     const changed = replaced(before.ids, await containerIds());
     expect(changed).toHaveLength(1);
     expect(changed[0]).toMatch(new RegExp(`/${component}$`));
-    await until('a converged report without blockers', clear, { seconds: 60, everyMilliseconds: 1000 });
+    await until('a converged report without blockers', convergedWithoutBlockers, {
+      seconds: 60,
+      everyMilliseconds: 1000,
+    });
   });
 });
 
-function giveFlag(document: Document, option: string): void {
+function addFlag(document: Document, option: string): void {
   document.setIn(['options', option, 'extra_args'], [flag]);
 }
 
-async function withFlag(component: Component): Promise<Container[]> {
+async function containersWithFlag(component: Component): Promise<Container[]> {
   return (await allContainers()).filter(({ name, command }) => name === component && command.includes(flag));
 }
 
-async function clear(): Promise<true | undefined> {
+async function convergedWithoutBlockers(): Promise<true | undefined> {
   const { outcome, blockers } = await lastReport();
   return (outcome === 'converged' && blockers.length === 0) || undefined;
 }

@@ -3,11 +3,11 @@ import { lab, reconcile, untilConverged } from './story.ts';
 
 export interface ReplacementNodes {
   /** The control plane to be replaced. */
-  readonly goes: string;
+  readonly outgoing: string;
   /** The other control planes. */
-  readonly stays: readonly string[];
+  readonly remaining: readonly string[];
   /** The spare machine, which is not part of the cluster. */
-  readonly free: string;
+  readonly incoming: string;
 }
 
 /** Chooses the nodes for a replacement. First finishes any work that an earlier test, or an earlier try, has left behind. */
@@ -19,8 +19,8 @@ export async function pickReplacementNodes(): Promise<ReplacementNodes> {
   const { nodes } = await acceptedDeclaration();
   const controlPlanes = nodes.flatMap(({ name, control_plane }) => (control_plane ? [name] : []));
   // Replace the last control plane, because kubectl connects to the first.
-  const [goes = '', ...stays] = controlPlanes.toReversed();
-  const free = lab.nodes().find(({ name }) => nodes.every((node) => node.name !== name));
-  if (free === undefined) throw new Error('every machine of the lab is declared');
-  return { goes, stays, free: free.name };
+  const [outgoing = '', ...remaining] = controlPlanes.toReversed();
+  const unused = lab.nodes().find(({ name }) => nodes.every((node) => node.name !== name));
+  if (unused === undefined) throw new Error('every machine of the lab is declared');
+  return { outgoing, remaining, incoming: unused.name };
 }

@@ -22,7 +22,7 @@ import {
   until,
 } from './story.ts';
 
-interface Live {
+interface LiveObject {
   metadata: { name: string; resourceVersion: string };
   data?: Record<string, string>;
   webhooks?: { clientConfig: { caBundle: string } }[];
@@ -35,8 +35,8 @@ function write(objects: readonly KubernetesObject[]): string {
   return file();
 }
 
-async function set(objects: readonly KubernetesObject[], ...flags: string[]): Promise<OperationReport> {
-  const said = await cke(
+async function setResources(objects: readonly KubernetesObject[], ...flags: string[]): Promise<OperationReport> {
+  const result = await cke(
     'resource',
     'set',
     write(objects),
@@ -47,17 +47,17 @@ async function set(objects: readonly KubernetesObject[], ...flags: string[]): Pr
     '--output',
     'json',
   );
-  expect(said.code, said.stderr).not.toBe(1);
-  return fromJson<OperationReport>(said.stdout);
+  expect(result.code, result.stderr).not.toBe(1);
+  return fromJson<OperationReport>(result.stdout);
 }
 
-const list = async (kind: string): Promise<Live[]> =>
-  fromJson<{ items: Live[] }>(
+const list = async (kind: string): Promise<LiveObject[]> =>
+  fromJson<{ items: LiveObject[] }>(
     await kubectl('get', kind, '-A', '-l', 'cke.cybozu.com/resource=user', '--output', 'json'),
   ).items;
 
-async function get(kind: string, name: string, namespace = 'default'): Promise<Live> {
-  return fromJson<Live>(await kubectl('get', kind, name, '-n', namespace, '--output', 'json'));
+async function get(kind: string, name: string, namespace = 'default'): Promise<LiveObject> {
+  return fromJson<LiveObject>(await kubectl('get', kind, name, '-n', namespace, '--output', 'json'));
 }
 
 const configMap = (name: string, data: Record<string, string>): KubernetesObject => ({
@@ -94,7 +94,7 @@ describe('user-defined Kubernetes objects', () => {
     expect(objects).toHaveLength(500);
     expect(new Set(objects.map(({ kind }) => kind)).size).toBeGreaterThanOrEqual(20);
     const began = Date.now();
-    const report = await set(objects);
+    const report = await setResources(objects);
     printMeasurement('500 objects, from the file into the cluster', seconds(Date.now() - began));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(await list('configmap')).toHaveLength(255);
@@ -110,10 +110,10 @@ describe('user-defined Kubernetes objects', () => {
     expect(dump).toContain('Secret/shop-b/web-7');
     expect(dump).not.toContain('a-password-of-the-story');
     expect(dump).not.toContain(Buffer.from(secretOf(7)).toString('base64'));
-    const told = await cke('resource', 'get', 'secret', 'shop-b/web-7', '--cluster', cluster);
-    expect(told.code, told.stderr).toBe(0);
-    expect(told.stdout).toContain('kind: Secret');
-    expect(told.stdout).not.toMatch(/^(data|stringData):/mu);
+    const result = await cke('resource', 'get', 'secret', 'shop-b/web-7', '--cluster', cluster);
+    expect(result.code, result.stderr).toBe(0);
+    expect(result.stdout).toContain('kind: Secret');
+    expect(result.stdout).not.toMatch(/^(data|stringData):/mu);
   });
 
   test('a second reconciliation changes nothing', async () => {
@@ -124,13 +124,13 @@ describe('user-defined Kubernetes objects', () => {
     expect(report).toMatchObject({ outcome: 'converged', done: [] });
     expect((await cke('resource', 'diff', write(objects), '--cluster', cluster)).code).toBe(0);
     const after = await list('configmap');
-    const versions = (lives: Live[]) => lives.map(({ metadata }) => metadata.resourceVersion);
+    const versions = (items: LiveObject[]) => items.map(({ metadata }) => metadata.resourceVersion);
     expect(versions(after)).toEqual(versions(before));
   });
 
   test('manual changes to fields that CKE manages are reverted, and other fields are kept', async () => {
-    const theirs = '{"data":{"key":"changed by hand","theirs":"stays"}}';
-    await kubectl('patch', 'configmap', 'web-4', '-n', 'shop-a', '--type=merge', '-p', theirs);
+    const manualPatch = '{"data":{"key":"changed by hand","theirs":"stays"}}';
+    await kubectl('patch', 'configmap', 'web-4', '-n', 'shop-a', '--type=merge', '-p', manualPatch);
     await kubectl('delete', 'configmap', 'web-6', '-n', 'shop-a');
     await reconcile();
     const done = (await history(3)).flatMap(({ report }) => report.done);
@@ -141,7 +141,7 @@ describe('user-defined Kubernetes objects', () => {
 
   test('an invalid object is reported with the API server’s message, and does not delay other objects', async () => {
     const bad = { ...configMap('bad', {}), data: { key: { not: 'a text' } } };
-    const report = await set([bad, configMap('good', { key: 'value' })]);
+    const report = await setResources([bad, configMap('good', { key: 'value' })]);
     expect(report.outcome).toBe('blocked');
     const refused = report.blockers.filter(({ gate }) => gate === 'resource-refused');
     expect(refused).toHaveLength(1);
@@ -149,7 +149,7 @@ describe('user-defined Kubernetes objects', () => {
     expect((await get('configmap', 'good')).data).toEqual({ key: 'value' });
     const listed = await cke('resource', 'list', '--cluster', cluster);
     expect(listed.code).toBe(3);
-    await set([configMap('bad', { key: 'a text' })]);
+    await setResources([configMap('bad', { key: 'a text' })]);
     expect((await get('configmap', 'bad')).data).toEqual({ key: 'a text' });
     expect((await cke('resource', 'list', '--cluster', cluster)).code).toBe(0);
   });
@@ -169,13 +169,16 @@ describe('user-defined Kubernetes objects', () => {
   });
 
   test('a certificate request for an invalid Service name is refused before anything is stored', async () => {
-    const wish = { ...webhookSecret, metadata: { name: 'wish', annotations: { 'cke.cybozu.com/issue-cert': 'a,b' } } };
-    const { code, stderr } = await cke('resource', 'set', write([wish]), '--cluster', cluster);
+    const invalidSecret = {
+      ...webhookSecret,
+      metadata: { name: 'wish', annotations: { 'cke.cybozu.com/issue-cert': 'a,b' } },
+    };
+    const { code, stderr } = await cke('resource', 'set', write([invalidSecret]), '--cluster', cluster);
     expect([code, stderr]).toEqual([1, expect.stringContaining('want the name of a Service, got "a,b"')]);
   });
 
   test('a webhook’s injected CA bundle verifies the certificate issued into its Secret', async () => {
-    const report = await set([webhookSecret, webhookConfiguration]);
+    const report = await setResources([webhookSecret, webhookConfiguration]);
     expect(report).toMatchObject({ outcome: 'converged' });
     const { data = {} } = await get('secret', 'hook-tls');
     const pem = (text = '') => Buffer.from(text, 'base64').toString();
@@ -190,15 +193,15 @@ describe('user-defined Kubernetes objects', () => {
   });
 
   test('objects that are taken out of the files are deleted, namespaces and CRDs only after an approval', async () => {
-    const report = await set([configMap('good', { key: 'value' })], '--prune');
+    const report = await setResources([configMap('good', { key: 'value' })], '--prune');
     expect(report.outcome).toBe('waiting');
-    const asked = (report.pending ?? []).map(({ target }) => target);
-    expect(asked).toContain('CustomResourceDefinition widgets.shop.example.com');
-    expect(asked).toEqual(expect.arrayContaining(namespaces.map((name) => `Namespace ${name}`)));
+    const pendingTargets = (report.pending ?? []).map(({ target }) => target);
+    expect(pendingTargets).toContain('CustomResourceDefinition widgets.shop.example.com');
+    expect(pendingTargets).toEqual(expect.arrayContaining(namespaces.map((name) => `Namespace ${name}`)));
     expect(await list('secret')).toEqual([]);
     expect((await list('configmap')).map(({ metadata }) => metadata.name)).toEqual(['good']);
     expect(await list('namespace')).toHaveLength(2);
-    expect((await lastReport()).pending).toHaveLength(asked.length);
+    expect((await lastReport()).pending).toHaveLength(pendingTargets.length);
     await approveAll();
     await until('the namespaces are gone', async () => (await list('namespace')).length === 0 || undefined, {
       seconds: 240,

@@ -11,13 +11,13 @@ const [url = ''] = argv.slice(2);
 function answers(): Promise<boolean> {
   return new Promise((resolve) => {
     // No credentials are needed: any response with a status below 500 counts.
-    const asked = request(url, { rejectUnauthorized: false, agent: false, timeout: 1_000 }, (response) => {
+    const req = request(url, { rejectUnauthorized: false, agent: false, timeout: 1_000 }, (response) => {
       response.resume().on('end', () => resolve((response.statusCode ?? 500) < 500));
       response.on('error', () => resolve(false));
     });
-    asked.on('timeout', () => asked.destroy());
-    asked.on('error', () => resolve(false));
-    asked.end();
+    req.on('timeout', () => req.destroy());
+    req.on('error', () => resolve(false));
+    req.end();
   });
 }
 

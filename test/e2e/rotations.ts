@@ -7,26 +7,26 @@ import { prepareKubectl } from './cluster-setup.ts';
 import { cke, cluster, kubectl, run } from './story.ts';
 
 /** Rotates a CA from the command line, including the restart of pods that hold the old CA, and waits until it is done. */
-export async function rotate(of: Rotatable): Promise<RotationProgress> {
+export async function rotate(authority: Rotatable): Promise<RotationProgress> {
   const options = ['--restart-pods', '--cluster', cluster, '--output', 'json'];
-  const { code, stdout, stderr } = await cke('certificates', 'rotate-ca', of, ...options);
-  if (code !== 0) throw new Error(`rotate-ca ${of} ended with ${code}: ${stderr.slice(-2000)}`);
+  const { code, stdout, stderr } = await cke('certificates', 'rotate-ca', authority, ...options);
+  if (code !== 0) throw new Error(`rotate-ca ${authority} ended with ${code}: ${stderr.slice(-2000)}`);
   return fromJson<RotationProgress>(stdout);
 }
 
 /** The names of an authority's issuers in Vault. */
-export async function issuersOf(of: Rotatable): Promise<(string | undefined)[]> {
-  if (of === tokenSigner) return (await recordedIssuers(of)) ?? [];
-  const path = `cke/${cluster}/ca-${of}`;
+export async function issuersOf(authority: Rotatable): Promise<(string | undefined)[]> {
+  if (authority === tokenSigner) return (await recordedIssuers(authority)) ?? [];
+  const path = `cke/${cluster}/ca-${authority}`;
   const ids = fromJson<string[]>(await run('vault', 'list', '-format=json', `${path}/issuers`));
   return Promise.all(
     ids.map(async (id) => (await run('vault', 'read', '-field=issuer_name', `${path}/issuer/${id}`)).trim()),
   );
 }
 
-async function recordedIssuers(of: Rotatable): Promise<string[] | undefined> {
+async function recordedIssuers(authority: Rotatable): Promise<string[] | undefined> {
   const stored = fromJson<{ trust?: Partial<Record<Rotatable, { issuer?: string }>> }>(await latestRevision());
-  const issuer = stored.trust?.[of]?.issuer;
+  const issuer = stored.trust?.[authority]?.issuer;
   return issuer === undefined ? undefined : [issuer];
 }
 
@@ -44,7 +44,7 @@ export async function expectOnlyNewCaPublished(old: Identity): Promise<void> {
   const deployment = await kubectl('get', 'deployment', 'ca-reader', '-o', 'json');
   expect(deployment).toContain('cke.cybozu.com/restarted-for');
   const name = ['-n', 'kube-system', 'extension-apiserver-authentication'];
-  const verifiers = await kubectl('get', 'configmap', ...name, '-o', 'jsonpath={.data.client-ca-file}');
-  expect(verifiers).not.toContain(old.ca.trim());
-  expect(verifiers.trim()).toBe(ca.trim());
+  const clientCaBundle = await kubectl('get', 'configmap', ...name, '-o', 'jsonpath={.data.client-ca-file}');
+  expect(clientCaBundle).not.toContain(old.ca.trim());
+  expect(clientCaBundle.trim()).toBe(ca.trim());
 }

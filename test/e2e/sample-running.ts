@@ -10,20 +10,20 @@ export interface RunningSampler {
 /** Repeatedly checks with each node's Docker whether a component is running. */
 export function sampleRunning(component: string, names: readonly string[]): RunningSampler {
   const stopped = new AbortController();
-  const several: string[][] = [];
-  const working = (async () => {
+  const overlaps: string[][] = [];
+  const loop = (async () => {
     while (!stopped.signal.aborted) {
-      const looks = names.map(async (name) => ({ name, seen: await containerOn(lab.node(name), component) }));
-      const off = (await Promise.all(looks)).filter(({ seen }) => !seen?.running).map(({ name }) => name);
-      if (off.length > 1) several.push(off);
+      const inspections = names.map(async (name) => ({ name, seen: await containerOn(lab.node(name), component) }));
+      const downNodes = (await Promise.all(inspections)).filter(({ seen }) => !seen?.running).map(({ name }) => name);
+      if (downNodes.length > 1) overlaps.push(downNodes);
       await sleep(150);
     }
   })();
   return {
     async stop() {
       stopped.abort();
-      await working;
-      return several;
+      await loop;
+      return overlaps;
     },
   };
 }

@@ -4,11 +4,11 @@ import { cke, cluster, printMeasurement, lab, seconds, until } from './story.ts'
 /** Seals Vault, and waits until `status` reports the seal and `sealedSeconds` have passed. Then runs `meanwhile` and unseals Vault. */
 export async function whileSealed(sealedSeconds: number, meanwhile: () => Promise<void>): Promise<void> {
   await lab.sealVault();
-  const sealed = performance.now();
+  const sealedAt = performance.now();
   try {
     await until('status reports that Vault is sealed', reportsVaultSealed, { seconds: 120, everyMilliseconds: 1000 });
-    printMeasurement('from sealing Vault until status reports it', seconds(performance.now() - sealed));
-    await sleep(Math.max(0, sealedSeconds * 1000 - (performance.now() - sealed)));
+    printMeasurement('from sealing Vault until status reports it', seconds(performance.now() - sealedAt));
+    await sleep(Math.max(0, sealedSeconds * 1000 - (performance.now() - sealedAt)));
     await meanwhile();
   } finally {
     await lab.unsealVault();

@@ -26,10 +26,10 @@ describe('the manager’s Vault and Temporal become unavailable during a bootstr
     await whileSealed(sealedSeconds, async () =>
       expect((await status()).status?.lastReport?.outcome).not.toBe('converged'),
     );
-    const unsealed = performance.now();
+    const unsealedAt = performance.now();
     // These activities run only after the etcd members have received their certificates from Vault.
     await untilActivityRuns('concludeBootstrap', 'restartMember', 'enableEtcdAuthentication');
-    printMeasurement('from unsealing Vault until etcd runs', seconds(performance.now() - unsealed));
+    printMeasurement('from unsealing Vault until etcd runs', seconds(performance.now() - unsealedAt));
     await lab.stopServer('temporal', 'kill');
     const { temporal } = lab.record().ports;
     await until('a closed port', async () => !(await isPortOpen('127.0.0.1', temporal)) || undefined, { seconds: 10 });
@@ -39,7 +39,7 @@ describe('the manager’s Vault and Temporal become unavailable during a bootstr
     printMeasurement('bootstrap with Vault sealed and Temporal killed', seconds(performance.now() - begun));
     await applied;
     expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [], failed: [] });
-    await expectClusterIntact({ declaration: readFileSync(file, 'utf8'), setsLost: Infinity });
+    await expectClusterIntact({ declaration: readFileSync(file, 'utf8'), interruptedFileSets: Infinity });
     await prepareKubectl();
   }, 1_200_000);
 });

@@ -6,11 +6,11 @@ import { fromJson } from './json.ts';
 import { ensureCluster } from './cluster-setup.ts';
 import { printMeasurement, kubectl, lab, seconds, until } from './story.ts';
 
-interface Request {
+interface SigningRequest {
   status: { certificate?: string; conditions?: { type: string; message: string }[] };
 }
 
-interface Asked {
+interface CsrOptions {
   name: string;
   subject: string;
   signer: string;
@@ -23,17 +23,21 @@ const key = join(lab.paths.directory, 'alice.key');
 const certificate = join(lab.paths.directory, 'alice.crt');
 
 /** Creates a CertificateSigningRequest and approves it, as a person would. */
-async function ask({ name, subject, signer, usages }: Asked): Promise<void> {
+async function createAndApprove({ name, subject, signer, usages }: CsrOptions): Promise<void> {
   const request = Buffer.from(makeCsr(subject, '-keyout', key)).toString('base64');
   const spec = { request, signerName: signer, usages, expirationSeconds: 3600 };
   const kind = { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest' };
-  const made = await lab.run('kubectl', ['create', '-f', '-'], JSON.stringify({ ...kind, metadata: { name }, spec }));
-  expect(made.stderr).toBe('');
+  const created = await lab.run(
+    'kubectl',
+    ['create', '-f', '-'],
+    JSON.stringify({ ...kind, metadata: { name }, spec }),
+  );
+  expect(created.stderr).toBe('');
   await kubectl('certificate', 'approve', name);
 }
 
-const look = async (name: string): Promise<Request['status']> =>
-  fromJson<Request>(await kubectl('get', 'csr', name, '--output', 'json')).status;
+const csrStatus = async (name: string): Promise<SigningRequest['status']> =>
+  fromJson<SigningRequest>(await kubectl('get', 'csr', name, '--output', 'json')).status;
 
 const clean = async () => {
   await kubectl('delete', 'csr', ...requests, '--ignore-not-found');
@@ -48,34 +52,37 @@ describe('kubectl certificate approve', () => {
 
   test('the certificate is issued, and gives kubectl the permissions of the certificate’s group', async () => {
     const signer = 'kubernetes.io/kube-apiserver-client';
-    await ask({ name: alice, subject: '/O=story-viewers/CN=alice', signer, usages: ['client auth'] });
+    await createAndApprove({ name: alice, subject: '/O=story-viewers/CN=alice', signer, usages: ['client auth'] });
     const begun = performance.now();
-    const given = await until('the certificate', async () => (await look(alice)).certificate, { seconds: 60 });
+    const issued = await until('the certificate', async () => (await csrStatus(alice)).certificate, { seconds: 60 });
     printMeasurement('from the approval to the certificate', seconds(performance.now() - begun));
-    writeFileSync(certificate, Buffer.from(given, 'base64'));
+    writeFileSync(certificate, Buffer.from(issued, 'base64'));
 
     const kubeconfig = readFileSync(lab.paths.kubeconfig, 'utf8');
-    const own = kubeconfig.replace(/client-certificate-data: .*/u, `client-certificate: ${certificate}`);
+    const withAliceCertificate = kubeconfig.replace(
+      /client-certificate-data: .*/u,
+      `client-certificate: ${certificate}`,
+    );
     const file = join(lab.paths.directory, 'alice.kubeconfig');
-    writeFileSync(file, own.replace(/client-key-data: .*/u, `client-key: ${key}`), { mode: 0o600 });
+    writeFileSync(file, withAliceCertificate.replace(/client-key-data: .*/u, `client-key: ${key}`), { mode: 0o600 });
     const asAlice = (...args: string[]) => lab.run('kubectl', ['--kubeconfig', file, ...args]);
     expect((await asAlice('auth', 'whoami')).stdout).toMatch(/Username\s+alice\n.*story-viewers/u);
     expect((await asAlice('get', 'nodes')).stderr).toContain('cannot list resource "nodes"');
     await kubectl('create', 'clusterrolebinding', 'story-viewers', '--clusterrole=view', '--group=story-viewers');
-    const pods = async () => (await asAlice('get', 'pods', '--namespace=kube-system')).code === 0 || undefined;
-    await until('pods that alice may see', pods, { seconds: 30 });
+    const canListPods = async () => (await asAlice('get', 'pods', '--namespace=kube-system')).code === 0 || undefined;
+    await until('pods that alice may see', canListPods, { seconds: 30 });
     expect((await asAlice('delete', 'namespace', 'default')).stderr).toContain('cannot delete resource "namespaces"');
     rmSync(file);
   });
 
   test('a request that breaks its signer’s rule fails and names the rule; a request for another signer is ignored', async () => {
     const usages = ['server auth', 'digital signature'];
-    await ask({ name: other, subject: '/CN=web', signer: 'example.com/own', usages });
-    await ask({ name: server, subject: '/CN=web', signer: 'kubernetes.io/kubelet-serving', usages });
-    const failed = async () => (await look(server)).conditions?.find(({ type }) => type === 'Failed');
+    await createAndApprove({ name: other, subject: '/CN=web', signer: 'example.com/own', usages });
+    await createAndApprove({ name: server, subject: '/CN=web', signer: 'kubernetes.io/kubelet-serving', usages });
+    const failed = async () => (await csrStatus(server)).conditions?.find(({ type }) => type === 'Failed');
     const { message } = await until('the condition Failed', failed, { seconds: 60 });
     expect(message).toContain('"system:nodes" alone');
-    expect(await look(server)).not.toHaveProperty('certificate');
-    expect(await look(other)).toEqual({ conditions: [expect.objectContaining({ type: 'Approved' })] });
+    expect(await csrStatus(server)).not.toHaveProperty('certificate');
+    expect(await csrStatus(other)).toEqual({ conditions: [expect.objectContaining({ type: 'Approved' })] });
   });
 });

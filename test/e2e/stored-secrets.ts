@@ -26,7 +26,7 @@ interface DirectApiRequest {
 }
 
 /** Sends a request directly to one control plane's API server, bypassing rivers. The status is 0 if there is no response. */
-function ask({ node, method, path: at, body }: DirectApiRequest): Promise<{ status: number; text: string }> {
+function ask({ node, method, path: requestPath, body }: DirectApiRequest): Promise<{ status: number; text: string }> {
   const { clusters, users } = parse(readFileSync(lab.paths.kubeconfig, 'utf8')) as Kubeconfig;
   const pem = (text = '') => Buffer.from(text, 'base64');
   const tls = {
@@ -36,18 +36,18 @@ function ask({ node, method, path: at, body }: DirectApiRequest): Promise<{ stat
   };
   const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
   return new Promise((resolve) => {
-    const silent = () => resolve({ status: 0, text: '' });
-    const url = `https://${lab.node(node).address}:6443${at}`;
+    const noResponse = () => resolve({ status: 0, text: '' });
+    const url = `https://${lab.node(node).address}:6443${requestPath}`;
     const headers = { 'Content-Type': type };
     const outgoing = request(url, { ...tls, method, headers, timeout: 5_000 }, (response) => {
       let text = '';
       response.setEncoding('utf8');
       response.on('data', (chunk: string) => (text += chunk));
-      response.on('error', silent);
+      response.on('error', noResponse);
       response.on('end', () => resolve({ status: response.statusCode ?? 0, text }));
     });
     outgoing.on('timeout', () => outgoing.destroy());
-    outgoing.on('error', silent);
+    outgoing.on('error', noResponse);
     outgoing.end(body === undefined ? undefined : JSON.stringify(body));
   });
 }
@@ -64,13 +64,13 @@ export async function createSecrets(count: number): Promise<void> {
     body: { metadata: { name: namespace } },
   });
   const queue = Array.from({ length: count }, (_, index) => index);
-  const lane = async () => {
+  const drainQueue = async () => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       const body = { metadata: { name: nameOf(next) }, data: dataOf(`first of ${next}`) };
       await ask({ node: 'cp-1', method: 'POST', path, body });
     }
   };
-  await Promise.all(Array.from({ length: 8 }, lane));
+  await Promise.all(Array.from({ length: 8 }, drainQueue));
 }
 
 export interface SecretTrafficLog {
@@ -83,30 +83,30 @@ export interface SecretTrafficLog {
 
 /** Keeps reading random Secrets from etcd through each API server, and writing random Secrets, until `signal` aborts. */
 export async function readAndWrite(count: number, signal: AbortSignal): Promise<SecretTrafficLog> {
-  const account: SecretTrafficLog = { samples: {}, unreadable: [], written: new Map() };
-  const some = () => Math.floor(Math.random() * count);
+  const log: SecretTrafficLog = { samples: {}, unreadable: [], written: new Map() };
+  const randomIndex = () => Math.floor(Math.random() * count);
   const read = async (node: string) => {
     while (!signal.aborted) {
-      const { status, text } = await ask({ node, method: 'GET', path: `${path}/${nameOf(some())}` });
-      if (status === 200) account.samples[node] = (account.samples[node] ?? 0) + 1;
-      else if (/transform|decrypt|prefix|cipher/i.test(text)) account.unreadable.push(`${node}: ${text.slice(0, 200)}`);
+      const { status, text } = await ask({ node, method: 'GET', path: `${path}/${nameOf(randomIndex())}` });
+      if (status === 200) log.samples[node] = (log.samples[node] ?? 0) + 1;
+      else if (/transform|decrypt|prefix|cipher/i.test(text)) log.unreadable.push(`${node}: ${text.slice(0, 200)}`);
       await sleep(100);
     }
   };
   const write = async () => {
     for (let number = 0; !signal.aborted; number++) {
-      const [index, node = 'cp-1'] = [some(), masters[number % masters.length]];
+      const [index, node = 'cp-1'] = [randomIndex(), masters[number % masters.length]];
       const value = `write ${number}`;
       const body = { data: dataOf(value) };
       const { status } = await ask({ node, method: 'PATCH', path: `${path}/${nameOf(index)}`, body });
-      if (status === 200) account.written.set(index, value);
+      if (status === 200) log.written.set(index, value);
       // Without a response, it is unknown whether the value was written.
-      if (status === 0) account.written.delete(index);
+      if (status === 0) log.written.delete(index);
       await sleep(100);
     }
   };
   await Promise.all([...masters.map(read), write()]);
-  return account;
+  return log;
 }
 
 /** Reads the Secrets through one API server, and returns those that lack the value last written to them. */
@@ -135,7 +135,7 @@ export async function countStoredSecretsBy(mark: (value: Uint8Array) => string):
     const stored = await ports.store.declarations.get(cluster, 'latest');
     const declaration = declarationOf(cluster, { text: '', ...stored });
     const credentials = await ownCredentials(ports.vault).etcd(declaration);
-    const reach = { cluster, nodes: controlPlanes(declaration), credentials };
+    const target = { cluster, nodes: controlPlanes(declaration), credentials };
     const counts: Record<string, number> = {};
     for (let after: string | undefined; ;) {
       const query = {
@@ -144,7 +144,7 @@ export async function countStoredSecretsBy(mark: (value: Uint8Array) => string):
         mark,
         ...(after !== undefined && { after }),
       };
-      const { entries, more } = await ports.etcd.page({ ...reach, query });
+      const { entries, more } = await ports.etcd.page({ ...target, query });
       for (const entry of entries) counts[entry.mark] = (counts[entry.mark] ?? 0) + 1;
       after = entries.at(-1)?.key;
       if (more === 'no') return counts;

@@ -22,14 +22,14 @@ export function cke(...args: string[]): Promise<RunResult> {
 
 /** Runs a command for the test cluster with `--output json`, and parses the output. Throws if the output is not JSON. */
 async function ask<T>(...args: string[]): Promise<T> {
-  const said = await inReusedClient({
+  const result = await inReusedClient({
     args: [...args, '--cluster', cluster, '--output', 'json'],
     env: lab.environment(),
   });
   try {
-    return fromJson<T>(said.stdout);
+    return fromJson<T>(result.stdout);
   } catch {
-    throw new Error(`cke-client ${args.join(' ')} ended with ${said.code}: ${said.stdout}${said.stderr}`);
+    throw new Error(`cke-client ${args.join(' ')} ended with ${result.code}: ${result.stdout}${result.stderr}`);
   }
 }
 

@@ -10,11 +10,11 @@ import { lab } from './story.ts';
 
 /** A component acting as a TLS client: its node, the files with its certificate and trusted CAs, and the endpoints it connects to. */
 interface TlsClient {
-  readonly who: string;
+  readonly component: string;
   readonly node: string;
   /** Either a kubeconfig, or a CA file and the path of a certificate and key without the .crt or .key extension. */
   readonly files: { kubeconfig: string } | { ca: string; pair: string };
-  readonly doors: readonly TlsEndpoint[];
+  readonly endpoints: readonly TlsEndpoint[];
 }
 
 /**
@@ -31,29 +31,34 @@ const masters = declaredNames.filter((name) => name.startsWith('cp-'));
 const pki = '/etc/kubernetes/pki';
 const [kubeletPort, apiPath] = [10_250, '/api/v1/namespaces/default'];
 
-const tlsEndpointsOf = (names: readonly string[], port: number, how: TlsEndpoint['how']): TlsEndpoint[] =>
-  names.map((node) => ({ node, port, how }));
+const tlsEndpointsOf = (names: readonly string[], port: number, probe: TlsEndpoint['how']): TlsEndpoint[] =>
+  names.map((node) => ({ node, port, how: probe }));
 
 /** The components whose connections rely on certificates from this authority. */
-export function tlsClientsOf(of: Rotatable): TlsClient[] {
+export function tlsClientsOf(authority: Rotatable): TlsClient[] {
   const api = tlsEndpointsOf(masters, ports.apiServer, { path: apiPath });
-  const client = (who: string, nodes: readonly string[]): TlsClient[] =>
-    nodes.map((node) => ({ who, node, files: { kubeconfig: `/etc/kubernetes/${who}/kubeconfig` }, doors: api }));
-  switch (of) {
+  const client = (component: string, nodes: readonly string[]): TlsClient[] =>
+    nodes.map((node) => ({
+      component: component,
+      node,
+      files: { kubeconfig: `/etc/kubernetes/${component}/kubeconfig` },
+      endpoints: api,
+    }));
+  switch (authority) {
     case 'etcd-peer':
       return masters.map((node) => ({
-        who: 'etcd',
+        component: 'etcd',
         node,
         files: { ca: '/etc/etcd/pki/ca-peer.crt', pair: '/etc/etcd/pki/peer' },
-        doors: tlsEndpointsOf(others(node), ports.etcdPeer, 'shake'),
+        endpoints: tlsEndpointsOf(others(node), ports.etcdPeer, 'shake'),
       }));
     case 'server':
     case 'etcd-client':
       return masters.map((node) => ({
-        who: 'kube-apiserver',
+        component: 'kube-apiserver',
         node,
         files: { ca: `${pki}/etcd-ca.crt`, pair: `${pki}/apiserver-etcd-client` },
-        doors: tlsEndpointsOf(masters, ports.etcdClient, 'shake'),
+        endpoints: tlsEndpointsOf(masters, ports.etcdClient, 'shake'),
       }));
     case 'kubernetes':
       return [
@@ -62,18 +67,18 @@ export function tlsClientsOf(of: Rotatable): TlsClient[] {
         ...client('controller-manager', masters),
         ...client('scheduler', masters),
         ...masters.map((node) => ({
-          who: 'kube-apiserver',
+          component: 'kube-apiserver',
           node,
           files: { ca: `${pki}/ca.crt`, pair: `${pki}/apiserver-kubelet-client` },
-          doors: tlsEndpointsOf(declaredNames, kubeletPort, { path: '/healthz' }),
+          endpoints: tlsEndpointsOf(declaredNames, kubeletPort, { path: '/healthz' }),
         })),
       ];
     case 'kubernetes-aggregation':
       return masters.map((node) => ({
-        who: 'front proxy',
+        component: 'front proxy',
         node,
         files: { ca: `${pki}/ca.crt`, pair: `${pki}/aggregation` },
-        doors: tlsEndpointsOf(masters, ports.apiServer, { path: apiPath, headers: frontProxyHeaders }),
+        endpoints: tlsEndpointsOf(masters, ports.apiServer, { path: apiPath, headers: frontProxyHeaders }),
       }));
     default:
       return [];
@@ -125,7 +130,7 @@ function tryTlsHandshake(target: ConnectionOptions): Promise<string> {
 
 function send(target: RequestOptions): Promise<string> {
   return new Promise((resolve) => {
-    const asked = request({ ...target, agent: false }, (response) => {
+    const req = request({ ...target, agent: false }, (response) => {
       let text = '';
       response.setEncoding('utf8');
       response.on('data', (chunk: string) => (text += chunk));
@@ -134,9 +139,9 @@ function send(target: RequestOptions): Promise<string> {
         resolve(wasAuthenticated(response.statusCode ?? 0, text) ? 'yes' : `it answers ${text}`),
       );
     });
-    asked.on('timeout', () => asked.destroy(new Error('no answer')));
-    asked.on('error', (error) => resolve(error.message));
-    asked.end();
+    req.on('timeout', () => req.destroy(new Error('no answer')));
+    req.on('error', (error) => resolve(error.message));
+    req.end();
   });
 }
 
@@ -145,50 +150,51 @@ const wasAuthenticated = (status: number, text: string): boolean =>
   status !== 401 && !text.includes('system:anonymous');
 
 export interface ConnectionSampler {
-  readonly seen: ConnectionStats;
+  readonly stats: ConnectionStats;
   stop(): Promise<ConnectionStats>;
 }
 
 interface ConnectionStats {
   samples: number;
-  talks: number;
-  away: number;
+  accepted: number;
+  unreachable: number;
   /** One message for each rejected connection, naming the two sides and the error. */
-  readonly disbelief: Set<string>;
+  readonly rejections: Set<string>;
 }
 
-/** Records the result of one connection attempt. See `probeTlsEndpoint` for the values of `said`. */
-export type RecordAttempt = (what: string, said: string) => void;
+/** Records the result of one connection attempt. See `probeTlsEndpoint` for the values of `result`. */
+export type RecordAttempt = (what: string, result: string) => void;
 
-/** Calls `look` repeatedly, at most once per second, until the sampler is stopped. */
-export function startConnectionSampler(look: (note: RecordAttempt) => Promise<unknown>): ConnectionSampler {
-  const seen: ConnectionStats = { samples: 0, talks: 0, away: 0, disbelief: new Set() };
-  const note: RecordAttempt = (what, said) => {
-    if (said === 'yes') seen.talks += 1;
-    else if (said === 'away') seen.away += 1;
-    else seen.disbelief.add(`${what}: ${said.slice(0, 200)}`);
+/** Calls `sample` repeatedly, at most once per second, until the sampler is stopped. */
+export function startConnectionSampler(sample: (record: RecordAttempt) => Promise<unknown>): ConnectionSampler {
+  const stats: ConnectionStats = { samples: 0, accepted: 0, unreachable: 0, rejections: new Set() };
+  const record: RecordAttempt = (what, result) => {
+    if (result === 'yes') stats.accepted += 1;
+    else if (result === 'away') stats.unreachable += 1;
+    else stats.rejections.add(`${what}: ${result.slice(0, 200)}`);
   };
   const stop = repeatUntilStopped(async () => {
-    await Promise.all([look(note), sleep(1_000)]);
-    seen.samples += 1;
+    await Promise.all([sample(record), sleep(1_000)]);
+    stats.samples += 1;
   });
-  return { seen, stop: () => stop().then(() => seen) };
+  return { stats, stop: () => stop().then(() => stats) };
 }
 
 /** Repeatedly tests every connection that relies on this authority, with the credentials of the component that is its client. */
-export function sampleTlsConnections(of: Rotatable): ConnectionSampler {
-  const talkers = tlsClientsOf(of);
-  return startConnectionSampler((note) => Promise.all(talkers.map((talker) => probeEndpointsOf(talker, note))));
+export function sampleTlsConnections(authority: Rotatable): ConnectionSampler {
+  const clients = tlsClientsOf(authority);
+  return startConnectionSampler((record) => Promise.all(clients.map((client) => probeEndpointsOf(client, record))));
 }
 
-async function probeEndpointsOf(talker: TlsClient, note: RecordAttempt): Promise<void> {
-  const identity = await identityOf(talker);
+async function probeEndpointsOf(client: TlsClient, record: RecordAttempt): Promise<void> {
+  const identity = await identityOf(client);
   await Promise.all(
-    talker.doors.map(async (door) => {
-      const first = await probeTlsEndpoint(door, identity);
+    client.endpoints.map(async (endpoint) => {
+      const first = await probeTlsEndpoint(endpoint, identity);
       // Retry a rejection once: the files may have been replaced between reading the CA, the certificate and the key.
-      const said = first === 'yes' || first === 'away' ? first : await probeTlsEndpoint(door, await identityOf(talker));
-      note(`${talker.who} of ${talker.node} to ${door.node}:${door.port}`, said);
+      const result =
+        first === 'yes' || first === 'away' ? first : await probeTlsEndpoint(endpoint, await identityOf(client));
+      record(`${client.component} of ${client.node} to ${endpoint.node}:${endpoint.port}`, result);
     }),
   );
 }

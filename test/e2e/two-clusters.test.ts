@@ -60,15 +60,20 @@ describe('two clusters managed by one worker', () => {
 
 /** Logs in to Vault as the worker does, with the role-id and secret-id from the files that `init` wrote. */
 async function login(name: string): Promise<string> {
-  const of = (file: string) => readFileSync(join(lab.paths.credentials, name, file), 'utf8').trim();
-  const args = ['-field=token', 'auth/approle/login', `role_id=${of('role-id')}`, `secret_id=${of('secret-id')}`];
+  const readCredential = (file: string) => readFileSync(join(lab.paths.credentials, name, file), 'utf8').trim();
+  const args = [
+    '-field=token',
+    'auth/approle/login',
+    `role_id=${readCredential('role-id')}`,
+    `secret_id=${readCredential('secret-id')}`,
+  ];
   return (await run('vault', 'write', ...args)).trim();
 }
 
 async function mayRead(token: string, path: string): Promise<string> {
   const mount = path.split('/').slice(0, -1).join('/');
   const name = path.split('/').at(-1) ?? '';
-  const asked = await lab.run('sh', ['-c', `VAULT_TOKEN=${token} vault read ${mount}/data/${name}`]);
-  if (asked.code === 0) return 'yes';
-  return asked.stderr.includes('permission denied') ? 'permission denied' : asked.stderr;
+  const result = await lab.run('sh', ['-c', `VAULT_TOKEN=${token} vault read ${mount}/data/${name}`]);
+  if (result.code === 0) return 'yes';
+  return result.stderr.includes('permission denied') ? 'permission denied' : result.stderr;
 }

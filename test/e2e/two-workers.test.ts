@@ -18,7 +18,7 @@ describe('two Temporal workers run at once, and one is killed during an operatio
       ...controlPlanes.map((node) => `${node}/kube-scheduler`),
       ...declaredNames.map((node) => `${node}/kubelet`),
     ].sort();
-    const [first = 0] = await lab.startWorkers({ count: 2 });
+    const [firstPid = 0] = await lab.startWorkers({ count: 2 });
     // Reset the declaration: if the test is retried, the first attempt may already have applied the changes below.
     await apply(writeDeclaration());
     const before = await containerIds();
@@ -31,12 +31,12 @@ describe('two Temporal workers run at once, and one is killed during an operatio
       }),
     );
     await untilActivityRuns('replaceContainer');
-    process.kill(first, 'SIGKILL');
+    process.kill(firstPid, 'SIGKILL');
     const report = await applied;
     printMeasurement('two workers, one killed: apply', seconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(replaced(before, await containerIds())).toEqual(wanted);
-    expect(await creations.end()).toEqual(Object.fromEntries(wanted.map((place) => [place, 1])));
+    expect(await creations.end()).toEqual(Object.fromEntries(wanted.map((key) => [key, 1])));
     expect(report.done.toSorted(), 'a step appears twice in the report').toEqual([...new Set(report.done)].sort());
   });
 
@@ -48,10 +48,10 @@ describe('two Temporal workers run at once, and one is killed during an operatio
     'a component that dies while no worker is running is repaired as soon as a worker starts (%s)',
     async (how) => {
       await lab.endWorkers(how);
-      const place = lab.node('worker-1');
-      await place.exec(['docker', 'kill', 'kube-proxy']);
+      const node = lab.node('worker-1');
+      await node.exec(['docker', 'kill', 'kube-proxy']);
       await lab.startWorkers();
-      await until('kube-proxy runs again', async () => (await containerOn(place, 'kube-proxy'))?.running || undefined, {
+      await until('kube-proxy runs again', async () => (await containerOn(node, 'kube-proxy'))?.running || undefined, {
         seconds: 90,
       });
     },

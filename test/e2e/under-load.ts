@@ -17,11 +17,11 @@ export interface DowntimeExcuses {
 }
 
 /**
- * Runs `story` while clients keep writing to registers, logs and ConfigMaps, and etcd is sampled once per second. Then checks that no
+ * Runs `scenario` while clients keep writing to registers, logs and ConfigMaps, and etcd is sampled once per second. Then checks that no
  * acknowledged write was lost, no value appeared that was never written, no read went back in time, and CKE never had more than one etcd
  * member down at once.
  */
-export async function underLoad<T>(what: string, story: (load: DowntimeExcuses) => Promise<T>): Promise<T> {
+export async function underLoad<T>(what: string, scenario: (load: DowntimeExcuses) => Promise<T>): Promise<T> {
   const credentials = await clientCredentials();
   const nodes = lab.nodes();
   const excused = new Set<string>();
@@ -36,14 +36,14 @@ export async function underLoad<T>(what: string, story: (load: DowntimeExcuses) 
     credentials.etcd,
   );
   let failure: unknown;
-  const result = await story({
+  const result = await scenario({
     excuse: (node) => void excused.add(node),
     readmit: (node) => void excused.delete(node),
   }).catch((error: unknown) => {
     failure = error;
     return undefined;
   });
-  // Run the checks even if `story` failed, because lost data may explain the failure.
+  // Run the checks even if `scenario` failed, because lost data may explain the failure.
   const samples = await sampler.stop();
   const history = await workload.stop();
   const { acknowledged, refused, unknown, reads, longestGap } = tally(history);

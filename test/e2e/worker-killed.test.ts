@@ -11,12 +11,12 @@ import { runningActivities, withTemporal } from './temporal-server.ts';
 import { expectClusterIntact } from './intact.ts';
 
 /** The activities during which the worker is killed, in the order in which a bootstrap reaches them. */
-const moments = ['checkNode', 'installFiles', 'replaceContainer', 'awaitHealthy', 'restartMember'];
+const killActivities = ['checkNode', 'installFiles', 'replaceContainer', 'awaitHealthy', 'restartMember'];
 
 interface Kill {
   readonly activity: string;
   /** How many file sets were being installed when the worker was killed. */
-  readonly sets: number;
+  readonly fileSets: number;
 }
 
 describe('the worker is killed with SIGKILL at five different moments of a bootstrap', () => {
@@ -33,31 +33,34 @@ describe('the worker is killed with SIGKILL at five different moments of a boots
     const applied = apply(file);
     const kills = await withTemporal((client) => killAtEachMoment(client, applied));
     printMeasurement('bootstrap with five kills of the worker', seconds(performance.now() - begun));
-    printMeasurement('killed in the middle of', kills.map(({ activity, sets }) => `${activity} (${sets})`).join(', '));
-    expect(kills.map(({ activity }) => activity)).toEqual(moments);
+    printMeasurement(
+      'killed in the middle of',
+      kills.map(({ activity, fileSets }) => `${activity} (${fileSets})`).join(', '),
+    );
+    expect(kills.map(({ activity }) => activity)).toEqual(killActivities);
     // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
     await untilConverged(300);
-    expect(onlyOnce(await creations.end()), 'containers that were made more than once').toEqual([]);
+    expect(createdTooOften(await creations.end()), 'containers that were made more than once').toEqual([]);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    const setsLost = kills.reduce((sum, { sets }) => sum + sets, 0);
-    await expectClusterIntact({ declaration: readFileSync(file, 'utf8'), setsLost });
+    const interruptedFileSets = kills.reduce((sum, { fileSets }) => sum + fileSets, 0);
+    await expectClusterIntact({ declaration: readFileSync(file, 'utf8'), interruptedFileSets });
     await prepareKubectl();
   }, 1_200_000);
 });
 
-/** Kills the worker once during each activity in `moments`, and starts a new worker. Returns when the apply has finished. */
+/** Kills the worker once during each activity in `killActivities`, and starts a new worker. Returns when the apply has finished. */
 async function killAtEachMoment(client: Client, applied: Promise<OperationReport>): Promise<Kill[]> {
   const kills: Kill[] = [];
-  const over = new AbortController();
-  void applied.catch(() => undefined).then(() => over.abort());
-  for (const activity of moments) {
+  const applyFinished = new AbortController();
+  void applied.catch(() => undefined).then(() => applyFinished.abort());
+  for (const activity of killActivities) {
     const [pid = 0] = await lab.startWorkers();
-    while (!over.signal.aborted && !(await runningActivities(client, pid)).includes(activity)) await sleep(20);
-    if (over.signal.aborted) break;
+    while (!applyFinished.signal.aborted && !(await runningActivities(client, pid)).includes(activity)) await sleep(20);
+    if (applyFinished.signal.aborted) break;
     process.kill(pid, 'SIGKILL');
     // Temporal has not noticed the kill yet, so the activities it lists as started are the ones that were interrupted.
-    const dyingIn = await runningActivities(client, pid);
-    kills.push({ activity, sets: dyingIn.filter((name) => name === 'installFiles').length });
+    const interrupted = await runningActivities(client, pid);
+    kills.push({ activity, fileSets: interrupted.filter((name) => name === 'installFiles').length });
     await lab.endWorkers('kill');
   }
   await lab.startWorkers();
@@ -66,8 +69,8 @@ async function killAtEachMoment(client: Client, applied: Promise<OperationReport
 }
 
 /** Lists the containers that were created too often. An etcd container is created twice: for the first start, then with its final spec. */
-function onlyOnce(counts: Record<string, number>): string[] {
-  return Object.entries(counts).flatMap(([place, count]) =>
-    count > (place.endsWith('/etcd') ? 2 : 1) ? [`${place}: ${count}`] : [],
+function createdTooOften(counts: Record<string, number>): string[] {
+  return Object.entries(counts).flatMap(([key, count]) =>
+    count > (key.endsWith('/etcd') ? 2 : 1) ? [`${key}: ${count}`] : [],
   );
 }

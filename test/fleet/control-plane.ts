@@ -34,9 +34,9 @@ export async function runProgram(
 /** A fake HAProxy: listens on the configured port and forwards connections to the first upstream. */
 export function runProxy(configuration: string, stopped: AbortSignal): Promise<number> {
   const [, port = ''] = /bind 127\.0\.0\.1:(\d+)/.exec(configuration) ?? [];
-  const [, host = '', to = ''] = /server \S+ ([\d.]+):(\d+)/.exec(configuration) ?? [];
+  const [, host = '', upstreamPort = ''] = /server \S+ ([\d.]+):(\d+)/.exec(configuration) ?? [];
   const server = createServer({ noDelay: true }, (socket) => {
-    const upstream = connect({ host, port: Number(to), noDelay: true });
+    const upstream = connect({ host, port: Number(upstreamPort), noDelay: true });
     socket.on('error', () => upstream.destroy()).on('close', () => upstream.destroy());
     upstream.on('error', () => socket.destroy()).on('close', () => socket.destroy());
     socket.pipe(upstream).pipe(socket);

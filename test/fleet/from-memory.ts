@@ -8,12 +8,12 @@ import { containersOf } from './hollow-nodes.ts';
 
 /** The dependencies needed to observe a cluster. etcd, Vault and Kubernetes are fakes that answer from `observation`. */
 export function fakeObservePorts(nodes: Nodes, observation: Observation): ObservePorts {
-  const nothing = async () => new Map();
+  const emptyMap = async () => new Map();
   return {
     nodes,
     store: {
       records: { all: async () => observation.records },
-      resources: { revisions: nothing, applied: nothing },
+      resources: { revisions: emptyMap, applied: emptyMap },
     },
     etcd: { observe: async () => observation.etcd, withDataVersions: async () => observation.etcd },
     kubernetes: { observe: async () => observation.kubernetes, probe: async () => ({ state: 'healthy' }) },

@@ -21,7 +21,7 @@ export interface HollowContainer {
 export type RunContainer = (container: HollowContainer, stopped: AbortSignal) => Promise<number>;
 
 export interface HollowDocker {
-  answer: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+  handleRequest: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   /** Like `docker kill`. Resolves with the milliseconds until a container of that name runs again. Gives up after two minutes. */
   kill: (name: string) => Promise<number>;
   isRunning: (name: string) => boolean;
@@ -46,9 +46,9 @@ const noSuchContainerReply: Reply = { status: 404, body: { message: 'No such con
 export function createHollowDocker(files: HollowFiles, run: RunContainer): HollowDocker {
   const containers = new Map<string, TrackedContainer>();
   const streams = new Set<ServerResponse>();
-  const awaited = new Map<string, () => void>();
+  const startWaiters = new Map<string, () => void>();
 
-  const tell = (Action: string, { id: ID, name, exitCode }: HollowContainer): void => {
+  const emitEvent = (Action: string, { id: ID, name, exitCode }: HollowContainer): void => {
     const Actor = { ID, Attributes: { name, ...(Action === 'die' && { exitCode: String(exitCode) }) } };
     const line = JSON.stringify({ Type: 'container', Action, Actor, timeNano: Date.now() * 1e6 });
     for (const stream of streams) stream.write(`${line}\n`);
@@ -57,15 +57,15 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
   const start = (container: TrackedContainer): void => {
     container.stop = new AbortController();
     Object.assign(container, { state: 'running', since: Date.now() });
-    tell('start', container);
-    awaited.get(container.name)?.();
+    emitEvent('start', container);
+    startWaiters.get(container.name)?.();
     container.ended = run(container, container.stop.signal).then((exitCode) => {
       Object.assign(container, { state: 'exited', since: Date.now(), exitCode });
-      tell('die', container);
+      emitEvent('die', container);
     });
   };
 
-  const end = async (container: TrackedContainer): Promise<void> => {
+  const stopContainer = async (container: TrackedContainer): Promise<void> => {
     container.stop.abort();
     await container.ended;
   };
@@ -76,12 +76,12 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
     const fresh = { id, name, request, state: 'created', since: Date.now(), exitCode: 0, log: [] } as const;
     const container: TrackedContainer = { ...fresh, log: [], stop: new AbortController(), ended: Promise.resolve() };
     containers.set(name, container);
-    tell('create', container);
+    emitEvent('create', container);
     return { status: 201, body: { Id: id, Warnings: [] } };
   };
 
   /** Handlers for requests about one container, keyed by HTTP method and last path segment. */
-  const calls: Record<
+  const handlers: Record<
     string,
     (container: TrackedContainer, request: IncomingMessage, path: string) => Reply | Promise<Reply>
   > = {
@@ -93,7 +93,7 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
     },
     'POST stop': async (container) => {
       if (container.state !== 'running') return { status: 304 };
-      await end(container);
+      await stopContainer(container);
       return { status: 204 };
     },
     'POST wait': async (container) => {
@@ -108,9 +108,9 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
       return { status: 200, body: Buffer.concat([head, text]) };
     },
     'DELETE ': async (container) => {
-      if (container.state === 'running') await end(container);
+      if (container.state === 'running') await stopContainer(container);
       containers.delete(container.name);
-      tell('destroy', container);
+      emitEvent('destroy', container);
       return { status: 204 };
     },
     'PUT archive': async (_container, request) => {
@@ -144,13 +144,14 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
     if (pathname === '/containers/create')
       return create(searchParams.get('name') ?? '', (await json(request)) as Docker.ContainerCreateOptions);
     const container = containers.get(key) ?? [...containers.values()].find(({ id }) => id === key);
-    const call = calls[`${request.method} ${verb}`];
-    if (call === undefined) return { status: 500, body: { message: `${request.method} ${pathname} is not simulated` } };
-    return container === undefined ? noSuchContainerReply : call(container, request, searchParams.get('path') ?? '');
+    const handler = handlers[`${request.method} ${verb}`];
+    if (handler === undefined)
+      return { status: 500, body: { message: `${request.method} ${pathname} is not simulated` } };
+    return container === undefined ? noSuchContainerReply : handler(container, request, searchParams.get('path') ?? '');
   };
 
   return {
-    async answer(request, response) {
+    async handleRequest(request, response) {
       if (request.url?.startsWith('/events')) {
         streams.add(response.on('close', () => streams.delete(response)));
         response.writeHead(200, { 'Content-Type': 'application/json' }).flushHeaders();
@@ -167,12 +168,12 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
         if (container?.state !== 'running') return reject(new Error(`${name} does not run`));
         const begun = performance.now();
         const runsAgain = () => {
-          awaited.delete(name);
+          startWaiters.delete(name);
           clearTimeout(timer);
           resolve(performance.now() - begun);
         };
         const timer = setTimeout(runsAgain, 120_000);
-        awaited.set(name, runsAgain);
+        startWaiters.set(name, runsAgain);
         container.stop.abort();
       }),
     isRunning: (name) => containers.get(name)?.state === 'running',

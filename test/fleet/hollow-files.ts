@@ -36,12 +36,13 @@ export function createHollowFiles(disk?: string): HollowFiles {
     const [, set = '', rest = ''] = /^(.*)\/\.\.data\/(.*)$/.exec(path) ?? [];
     return set === '' ? path : `${set}/${current.get(set)}/${rest}`;
   };
-  const removeBelow = (directory: string, kept = '\0'): void => {
-    for (const path of files.keys()) if (path.startsWith(`${directory}/`) && !path.startsWith(kept)) files.delete(path);
+  const removeBelow = (directory: string, keptPrefix = '\0'): void => {
+    for (const path of files.keys())
+      if (path.startsWith(`${directory}/`) && !path.startsWith(keptPrefix)) files.delete(path);
   };
   const onDisk = (path: string): string => `${disk}${path.slice(hostPrefix.length)}`;
 
-  const operate = (line: string): void => {
+  const applyOperation = (line: string): void => {
     const [verb = '', path = ''] = line.split('\t');
     if (verb !== 'withdraw-sets' && verb !== 'remove-tree') return;
     removeBelow(path);
@@ -75,20 +76,20 @@ export function createHollowFiles(disk?: string): HollowFiles {
     publish() {
       const operations = files.get(operationsFile)?.toString() ?? '';
       files.delete(operationsFile);
-      for (const line of operations.split('\n')) operate(line);
+      for (const line of operations.split('\n')) applyOperation(line);
       files.set(resolversFile, Buffer.from('/etc/resolv.conf\n'));
       files.set(damageFile, Buffer.alloc(0));
       for (const [path, bytes] of files)
         if (path.endsWith('/..pending')) switchSet(dirname(path), bytes.toString().trim());
     },
     stat(path) {
-      const say = (mode: number, size = 0, linkTarget = '') =>
+      const encodeStat = (mode: number, size = 0, linkTarget = '') =>
         Buffer.from(JSON.stringify({ mode, size, mtime: '2026-01-01T00:00:00Z', linkTarget })).toString('base64');
       const generation = path.endsWith('/..data') ? current.get(dirname(path)) : undefined;
-      if (generation !== undefined) return say(linkMode, 0, generation);
+      if (generation !== undefined) return encodeStat(linkMode, 0, generation);
       const file = files.get(resolve(path));
-      if (file !== undefined) return say(0o600, file.length);
-      return directories.has(path) || path.startsWith(programs) ? say(directoryMode + 0o755) : undefined;
+      if (file !== undefined) return encodeStat(0o600, file.length);
+      return directories.has(path) || path.startsWith(programs) ? encodeStat(directoryMode + 0o755) : undefined;
     },
     async read(path) {
       const bytes = files.get(resolve(path));

@@ -34,14 +34,17 @@ export function apiOf(address: string, files: HollowFiles): AskApi {
       };
       const tls = { ca: pki('ca.crt'), cert: pki('aggregation.crt'), key: pki('aggregation.key') };
       const options = { ...tls, agent, method, headers, timeout: 10_000 };
-      const asked = request(`https://${address}:${ports.apiServer}${path}`, options, (response) => {
-        const answered = text(response).then((said) => {
-          resolve({ status: response.statusCode ?? 0, answer: said === '' ? undefined : JSON.parse(said) });
+      const req = request(`https://${address}:${ports.apiServer}${path}`, options, (response) => {
+        const answered = text(response).then((responseText) => {
+          resolve({
+            status: response.statusCode ?? 0,
+            answer: responseText === '' ? undefined : JSON.parse(responseText),
+          });
         });
         answered.catch(reject);
       });
-      asked.on('timeout', () => asked.destroy(new Error(`${path}: no answer within 10 s`))).on('error', reject);
-      asked.end(body && JSON.stringify(body));
+      req.on('timeout', () => req.destroy(new Error(`${path}: no answer within 10 s`))).on('error', reject);
+      req.end(body && JSON.stringify(body));
     });
 }
 
@@ -87,8 +90,8 @@ export async function runKubelet(api: AskApi, kubelet: HollowKubelet, stopped: A
 /** Marks cluster DNS and the nodes' DNS caches as ready, because no real controllers or pods run. */
 export async function runControllers(api: AskApi, nodes: number, stopped: AbortSignal): Promise<void> {
   const workloads = '/apis/apps/v1/namespaces/kube-system';
-  const caches = { currentNumberScheduled: nodes, desiredNumberScheduled: nodes, numberReady: nodes };
-  const serve = async (path: string, status: object) =>
+  const daemonSetStatus = { currentNumberScheduled: nodes, desiredNumberScheduled: nodes, numberReady: nodes };
+  const patchStatus = async (path: string, status: object) =>
     (
       await api({
         method: 'PATCH',
@@ -97,9 +100,11 @@ export async function runControllers(api: AskApi, nodes: number, stopped: AbortS
         body: { status },
       })
     ).status;
-  const servers = { replicas: 2, readyReplicas: 2, availableReplicas: 2 };
-  await untilDone(stopped, () => serve(`deployments/${dnsNames.app}`, servers));
-  await untilDone(stopped, () => serve(`daemonsets/${dnsNames.cache}`, { ...caches, numberMisscheduled: 0 }));
+  const deploymentStatus = { replicas: 2, readyReplicas: 2, availableReplicas: 2 };
+  await untilDone(stopped, () => patchStatus(`deployments/${dnsNames.app}`, deploymentStatus));
+  await untilDone(stopped, () =>
+    patchStatus(`daemonsets/${dnsNames.cache}`, { ...daemonSetStatus, numberMisscheduled: 0 }),
+  );
 }
 
 /** Retries every second until the API server returns a 2xx status. */

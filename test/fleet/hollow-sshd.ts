@@ -15,15 +15,15 @@ export interface HollowSshd {
 /** One sshd for all nodes, which it tells apart by address. It accepts every login and forwards to `docker`. */
 export function createHollowSshd(names: ReadonlyMap<string, string>, docker: HttpServer): HollowSshd {
   const counts = { logins: 0, loginsAtOnce: 0 };
-  let underWay = 0;
+  let loginsInFlight = 0;
   const nodeOfChannel = new WeakMap<object, string>();
   const server = new ssh2.Server({ hostKeys: [newSshKey('fleet')] }, (client) => {
     const name = names.get(addressOf(client)) ?? '';
-    underWay += 1;
-    counts.loginsAtOnce = Math.max(counts.loginsAtOnce, underWay);
+    loginsInFlight += 1;
+    counts.loginsAtOnce = Math.max(counts.loginsAtOnce, loginsInFlight);
     client.on('authentication', (attempt) => attempt.accept());
     client.on('ready', () => {
-      underWay -= 1;
+      loginsInFlight -= 1;
       counts.logins += 1;
     });
     client.on('error', () => undefined);

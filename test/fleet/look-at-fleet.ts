@@ -24,7 +24,7 @@ export interface FleetOptions {
 }
 
 /** Describes a fleet that matches its declaration, except for the nodes that are down. */
-export function planFleet({ nodes, silent, closed, ...manner }: FleetOptions): Facts & { fleet: HollowFleet } {
+export function planFleet({ nodes, silent, closed, ...timing }: FleetOptions): Facts & { fleet: HollowFleet } {
   const facts = converged(declareFleet(nodes));
   const { declaration, observation } = facts;
   const names = declaration.nodes.map(({ name }) => name);
@@ -34,7 +34,7 @@ export function planFleet({ nodes, silent, closed, ...manner }: FleetOptions): F
     silent: names.slice(nodes - silent),
     closed: names.slice(nodes - silent - closed, nodes - silent),
   };
-  return { ...facts, fleet: { addresses, observation, ...manner, ...down } };
+  return { ...facts, fleet: { addresses, observation, ...timing, ...down } };
 }
 
 export interface FleetObserver {
@@ -77,7 +77,7 @@ export function createFleetObserver(
   });
   const ports = fakeObservePorts(nodes, observation);
   const environment = new MockActivityEnvironment();
-  const forever = ({ signal }: { signal: AbortSignal }) =>
+  const untilAborted = ({ signal }: { signal: AbortSignal }) =>
     new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve()));
   const quiet = createQuietNodeCache();
   const declarations = { get: async () => ({ declaration, revision: 1 }) };
@@ -85,8 +85,8 @@ export function createFleetObserver(
     quiet,
     nodes,
     declarations,
-    store: { ...ports.store, watch: forever },
-    followRequests: forever,
+    store: { ...ports.store, watch: untilAborted },
+    followRequests: untilAborted,
     stopping: new AbortController().signal,
     takeLooks: async () => undefined,
     wake: async () => undefined,

@@ -15,8 +15,8 @@ const nodes = await startHollowNodes(planFleet(options).fleet);
 
 function sendFleetStats(): void {
   const { user, system } = process.cpuUsage();
-  const told: FleetStats = { port: nodes.port, counts: nodes.count(), cpu: user + system };
-  process.send?.(told);
+  const stats: FleetStats = { port: nodes.port, counts: nodes.count(), cpu: user + system };
+  process.send?.(stats);
 }
 
 process.on('message', sendFleetStats);

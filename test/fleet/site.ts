@@ -34,12 +34,12 @@ export interface FleetSite {
   startWorkers: (count: number) => Promise<void>;
   endWorkers: () => Promise<void>;
   /** PIDs of the running workers. */
-  workers: () => number[];
+  workerPids: () => number[];
   /** PID of Temporal's server. */
-  temporal: () => number;
+  temporalPid: () => number;
   /** PID of the process that simulates the nodes. */
-  hollowNodes: () => number;
-  fleet: (order: FleetOrder) => Promise<FleetAnswer>;
+  hollowNodesPid: () => number;
+  sendOrder: (order: FleetOrder) => Promise<FleetAnswer>;
   close: () => Promise<void>;
 }
 
@@ -77,14 +77,14 @@ export async function openFleetSite(options: Omit<WholeFleetOptions, 'disk'>): P
       await Promise.all(Array.from({ length: count }, (_, index) => startWorkers(lab, paths, { from: index + 1 })));
     },
     endWorkers: () => endWorkers(paths, 'stop'),
-    workers: () =>
+    workerPids: () =>
       Array.from(
         { length: count },
         (_, index) => runningProcess(paths.record(`worker-${index + 1}`))?.pid ?? [],
       ).flat(),
-    temporal: () => runningProcess(paths.record('temporal'))?.pid ?? 0,
-    hollowNodes: () => child.pid ?? 0,
-    async fleet(order) {
+    temporalPid: () => runningProcess(paths.record('temporal'))?.pid ?? 0,
+    hollowNodesPid: () => child.pid ?? 0,
+    async sendOrder(order) {
       const answered = once(child, 'message');
       child.send(order);
       const [answer] = (await answered) as [FleetAnswer];

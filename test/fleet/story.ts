@@ -20,8 +20,8 @@ const nodes = 100;
 const site = await openFleetSite({ nodes, latency: 20, seed: 1 });
 
 /** Milliseconds until a killed kube-proxy runs again. */
-async function recovery(node: string): Promise<number> {
-  const { milliseconds = Number.NaN } = await site.fleet({ order: 'kill', node, component: 'kube-proxy' });
+async function measureRecovery(node: string): Promise<number> {
+  const { milliseconds = Number.NaN } = await site.sendOrder({ order: 'kill', node, component: 'kube-proxy' });
   process.stdout.write(`kube-proxy on ${node} runs again after ${milliseconds.toFixed(0)} ms\n`);
   return milliseconds;
 }
@@ -53,16 +53,16 @@ try {
   await site.cke(['apply', file, '--yes']);
   await site.cke(['status']);
   await requireObservationShared();
-  assert.ok((await recovery('worker-1')) < 30_000);
+  assert.ok((await measureRecovery('worker-1')) < 30_000);
 
   const silent = Array.from({ length: 30 }, (_, index) => `worker-${60 + index}`);
-  await site.fleet({ order: 'break', nodes: silent, fault: 'silent' });
-  await site.fleet({ order: 'break', nodes: ['worker-98'], fault: 'slow' });
-  await site.fleet({ order: 'break', nodes: ['worker-99'], fault: 'garbage' });
-  const said = await site.cke(['reconcile', '--wait', '--output', 'json'], [3]);
-  const { blockers } = JSON.parse(said) as OperationReport;
+  await site.sendOrder({ order: 'break', nodes: silent, fault: 'silent' });
+  await site.sendOrder({ order: 'break', nodes: ['worker-98'], fault: 'slow' });
+  await site.sendOrder({ order: 'break', nodes: ['worker-99'], fault: 'garbage' });
+  const output = await site.cke(['reconcile', '--wait', '--output', 'json'], [3]);
+  const { blockers } = JSON.parse(output) as OperationReport;
   assert.ok(blockers.length < 10, `32 sick nodes make ${blockers.length} blockers`);
-  assert.ok((await recovery('worker-2')) < 30_000);
+  assert.ok((await measureRecovery('worker-2')) < 30_000);
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
   process.exitCode = 1;

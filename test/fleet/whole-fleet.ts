@@ -65,7 +65,7 @@ function containerRunnerFor(node: Pick<HollowNode, 'name' | 'address' | 'files'>
   const { name, address, files } = node;
   const isControlPlane = name === 'cp-1';
   return async (container, stopped) => {
-    const forever = async () => {
+    const runUntilStopped = async () => {
       await untilAborted(stopped);
       return 137;
     };
@@ -86,55 +86,55 @@ function containerRunnerFor(node: Pick<HollowNode, 'name' | 'address' | 'files'>
         // All nodes share one loopback interface, so only cp-1 runs the proxy.
         return isControlPlane
           ? runProxy(files.published(`/etc/rivers/${container.name}/haproxy.cfg`), stopped)
-          : forever();
+          : runUntilStopped();
       case 'kube-controller-manager':
-        runControllers(apiServer(), nodes.length, stopped).catch(report);
+        runControllers(apiServer(), nodes.length, stopped).catch(logError);
         return runHealthPort({ container, files, port: ports.controllerManager }, stopped);
       case 'kube-scheduler':
         return runHealthPort({ container, files, port: ports.scheduler }, stopped);
       case 'kubelet': {
         const version = container.request.Image?.split(':').at(-1) ?? '';
-        runKubelet(apiServer(), { name, address, version }, stopped).catch(report);
-        return forever();
+        runKubelet(apiServer(), { name, address, version }, stopped).catch(logError);
+        return runUntilStopped();
       }
       default:
-        return forever();
+        return runUntilStopped();
     }
   };
 }
 
 function apiServer(): AskApi {
-  const [first] = hollow;
+  const [first] = hollowNodes;
   if (first === undefined) throw new Error('the fleet has no control plane');
   return (api ??= apiOf(first.address, first.files));
 }
 
-const report = (error: unknown): void => console.error(error);
+const logError = (error: unknown): void => console.error(error);
 
-const hollow = nodes.map(({ name, address }): HollowNode => {
+const hollowNodes = nodes.map(({ name, address }): HollowNode => {
   const files = createHollowFiles(name === 'cp-1' ? options.disk : undefined);
   return { name, address, files, docker: createHollowDocker(files, containerRunnerFor({ name, address, files })) };
 });
-const byName = new Map(hollow.map((node) => [node.name, node]));
-const byAddress = new Map(hollow.map((node) => [node.address, node]));
+const byName = new Map(hollowNodes.map((node) => [node.name, node]));
+const byAddress = new Map(hollowNodes.map((node) => [node.address, node]));
 
-const engine = createHttpServer((request, response) => {
+const dockerServer = createHttpServer((request, response) => {
   const name = sshd.nodeOf(request);
   const fault = faults.get(name);
   if (fault === 'garbage' && request.url?.startsWith('/containers/json')) {
     response.writeHead(200, { 'Content-Type': 'application/json' }).write('[');
-    const pour = () => {
+    const flood = () => {
       while (!response.destroyed && response.write('{"Id":"0","Names":["/etcd"],"Labels":{}},'.repeat(1000)));
     };
-    response.on('drain', pour);
-    pour();
+    response.on('drain', flood);
+    flood();
     return;
   }
-  const answer = () => void byName.get(name)?.docker.answer(request, response).catch(report);
+  const answer = () => void byName.get(name)?.docker.handleRequest(request, response).catch(logError);
   setTimeout(answer, fault === 'slow' ? 30_000 : latencyOf(options, name));
 });
-Object.assign(engine, { keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 });
-const sshd = createHollowSshd(new Map(hollow.map(({ name, address }) => [address, name])), engine);
+Object.assign(dockerServer, { keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 });
+const sshd = createHollowSshd(new Map(hollowNodes.map(({ name, address }) => [address, name])), dockerServer);
 
 const ssh = createServer({ noDelay: true }, (socket) => {
   const name = byAddress.get(socket.localAddress ?? '')?.name ?? '';
@@ -172,13 +172,13 @@ async function executeFleetOrder(order: FleetOrder): Promise<Partial<FleetAnswer
 
 process.on('message', (order: FleetOrder) => {
   executeFleetOrder(order)
-    .then((done) => {
+    .then((result) => {
       const { user, system } = process.cpuUsage();
-      const streams = hollow.reduce((sum, { docker }) => sum + docker.streams(), 0);
-      const answer: FleetAnswer = { cpu: user + system, logins: sshd.counts.logins, streams, ...done };
+      const streams = hollowNodes.reduce((sum, { docker }) => sum + docker.streams(), 0);
+      const answer: FleetAnswer = { cpu: user + system, logins: sshd.counts.logins, streams, ...result };
       process.send?.(answer);
     })
-    .catch(report);
+    .catch(logError);
 });
 process.on('disconnect', () => process.exit());
 ssh.listen(22, '0.0.0.0', () => process.send?.('ready'));

@@ -14,7 +14,7 @@ let count = 0;
 const { store, down } = await startTestStore({ timeoutMs: 3_000, now: () => now });
 afterAll(down);
 
-const question = (fingerprint: string): PendingApproval => ({
+const pendingApproval = (fingerprint: string): PendingApproval => ({
   kind: 'remove-node',
   target: 'w-9',
   from: 'worker',
@@ -25,12 +25,12 @@ const question = (fingerprint: string): PendingApproval => ({
   because: 'it has left the declaration',
   nodes: ['w-9'],
 });
-const later = (hours: number) => (now = new Date(now.getTime() + hours * 3_600_000));
-const ask = (...fingerprints: string[]) =>
-  store.approvals.request(cluster, fingerprints.map(question), { by: 'alice', expireAfterHours: 24, epoch });
+const advanceHours = (hours: number) => (now = new Date(now.getTime() + hours * 3_600_000));
+const requestApprovals = (...fingerprints: string[]) =>
+  store.approvals.request(cluster, fingerprints.map(pendingApproval), { by: 'alice', expireAfterHours: 24, epoch });
 const answer = (fingerprint: string, by = 'bob', given: 'approved' | 'rejected' = 'approved') =>
   store.approvals.answer(cluster, { fingerprint, answer: given, by });
-const refusal = (call: Promise<unknown>) =>
+const errorOf = (call: Promise<unknown>) =>
   call.then(
     () => 'no error',
     (error: unknown) => (error instanceof CkeError ? `${error.complaint.code}: ${error.message}` : String(error)),
@@ -38,18 +38,18 @@ const refusal = (call: Promise<unknown>) =>
 const state = async (fingerprint: string) =>
   approvalFacts(await store.approvals.list(cluster), 1, now).stateOf(fingerprint).state;
 
-async function fresh(): Promise<void> {
+async function useNewCluster(): Promise<void> {
   cluster = `c-${(count += 1)}`;
   epoch = await store.epochs.acquire(cluster);
 }
 
 describe('an approval request', () => {
-  beforeAll(fresh);
+  beforeAll(useNewCluster);
 
   test('keeps its first requester and its expiry time when it is repeated', async () => {
-    const [first] = await ask('q-1');
-    later(1);
-    const [again] = await ask('q-1');
+    const [first] = await requestApprovals('q-1');
+    advanceHours(1);
+    const [again] = await requestApprovals('q-1');
     expect(again).toEqual(first);
     expect(first).toMatchObject({ requestedBy: 'alice', expiresAt: '2026-01-02T00:00:00.000Z' });
     expect(await state('q-1')).toBe('open');
@@ -58,76 +58,85 @@ describe('an approval request', () => {
   test('cannot be created by an operation that a newer operation has superseded', async () => {
     const old = epoch;
     epoch = await store.epochs.acquire(cluster);
-    const asked = store.approvals.request(cluster, [question('q-2')], { by: 'x', expireAfterHours: 1, epoch: old });
-    expect(await refusal(asked)).toMatch(/^Fenced/);
+    const request = store.approvals.request(cluster, [pendingApproval('q-2')], {
+      by: 'x',
+      expireAfterHours: 1,
+      epoch: old,
+    });
+    expect(await errorOf(request)).toMatch(/^Fenced/);
   });
 });
 
 describe('an answer to an approval request', () => {
-  beforeAll(fresh);
+  beforeAll(useNewCluster);
 
   test('takes effect as soon as it is recorded, and names the person who gave it', async () => {
-    await ask('q-1');
+    await requestApprovals('q-1');
     expect(await answer('q-1')).toMatchObject({ answer: { answer: 'approved', by: 'bob' } });
     expect(await state('q-1')).toBe('approved');
   });
 
   test('is final: a second answer is refused, from the same person or from anyone else', async () => {
-    expect(await refusal(answer('q-1'))).toMatch(
+    expect(await errorOf(answer('q-1'))).toMatch(
       /^ApprovalRefused: q-1 can't be approved: you have approved it already/,
     );
-    expect(await refusal(answer('q-1', 'carol', 'rejected'))).toContain('bob has approved it already');
+    expect(await errorOf(answer('q-1', 'carol', 'rejected'))).toContain('bob has approved it already');
   });
 
   test('is accepted from only one of several people who answer at the same time', async () => {
-    await ask('q-2');
-    const all = await Promise.all(['a', 'b', 'c', 'd'].map((by) => refusal(answer('q-2', by))));
+    await requestApprovals('q-2');
+    const all = await Promise.all(['a', 'b', 'c', 'd'].map((by) => errorOf(answer('q-2', by))));
     expect(all.filter((one) => one === 'no error')).toHaveLength(1);
   });
 
   test('is refused if no approval was requested', async () => {
-    expect(await refusal(answer('q-9'))).toContain('no approval was requested');
+    expect(await errorOf(answer('q-9'))).toContain('no approval was requested');
   });
 
   test('is valid for one use: afterwards it allows nothing, and can’t be given again without a new request', async () => {
     await store.approvals.spend(cluster, ['q-1'], { epoch });
     expect(await state('q-1')).toBe('open');
-    expect(await refusal(answer('q-1'))).toContain('it was used at');
-    await ask('q-1');
+    expect(await errorOf(answer('q-1'))).toContain('it was used at');
+    await requestApprovals('q-1');
     expect(await state('q-1')).toBe('open');
-    expect(await refusal(answer('q-1'))).toBe('no error');
+    expect(await errorOf(answer('q-1'))).toBe('no error');
   });
 
   test('expires with its request; an expired request can’t be answered, but can be created again', async () => {
-    await ask('q-3');
+    await requestApprovals('q-3');
     await answer('q-3');
-    later(25);
+    advanceHours(25);
     expect(await state('q-3')).toBe('open');
-    await ask('q-4');
-    later(25);
-    expect(await refusal(answer('q-4'))).toContain('it expired at');
-    const [again] = await ask('q-4');
+    await requestApprovals('q-4');
+    advanceHours(25);
+    expect(await errorOf(answer('q-4'))).toContain('it expired at');
+    const [again] = await requestApprovals('q-4');
     expect(Date.parse(again?.expiresAt ?? '')).toBeGreaterThan(now.getTime());
     expect(again?.answer).toBeUndefined();
   });
 
   test('is stored with its reason if it is a rejection', async () => {
-    await ask('q-5');
+    await requestApprovals('q-5');
     await store.approvals.answer(cluster, { fingerprint: 'q-5', answer: 'rejected', by: 'bob', reason: 'not today' });
     const facts = approvalFacts(await store.approvals.list(cluster), 1, now);
     expect(facts.stateOf('q-5')).toEqual({ state: 'rejected', by: 'bob', reason: 'not today' });
   });
 
   test('stays valid in a converged cluster if it lets a change of the Secret encryption key skip a lost machine', async () => {
-    const lost = { ...question('q-7'), kind: 'change-encryption-key-without', target: 'cp-3', to: 'secretbox key-2' };
-    await store.approvals.request(cluster, [lost], { by: 'timer', expireAfterHours: 24, epoch });
+    const keyChange = {
+      ...pendingApproval('q-7'),
+      kind: 'change-encryption-key-without',
+      target: 'cp-3',
+      to: 'secretbox key-2',
+    };
+    await store.approvals.request(cluster, [keyChange], { by: 'timer', expireAfterHours: 24, epoch });
     await answer('q-7');
     const plan = { phase: 'converged' as const, steps: [], blockers: [], waits: [] };
     expect(obsoleteApprovals(await store.approvals.list(cluster), plan, now)).toEqual([]);
   });
 
   test('becomes obsolete when the cluster has converged, and not before', async () => {
-    await ask('q-6');
+    await requestApprovals('q-6');
     await answer('q-6');
     const records = await store.approvals.list(cluster);
     const plan = { phase: 'components' as const, steps: [], blockers: [], waits: [] };
@@ -146,40 +155,40 @@ describe('a policy that requires approval by another person', () => {
   const missingForRotation = (input: Parameters<typeof activities.missingForRotation>[0]) =>
     activities.missingForRotation(input);
   const approve = (by: string, fingerprint = 'q-1') =>
-    refusal(activities.answerApproval({ cluster, fingerprint, answer: 'approved', by }));
-  const own = (by: string) => `ApprovalRefused: ${by} can’t approve this change: ${by} asked for it`;
+    errorOf(activities.answerApproval({ cluster, fingerprint, answer: 'approved', by }));
+  const selfApprovalError = (by: string) => `ApprovalRefused: ${by} can’t approve this change: ${by} asked for it`;
   const versions = { kubernetesVersion: '1.37.3', defaults: 1 };
   const declare = (text: string, by: string) => store.declarations.put(cluster, text, { ...versions, by });
-  const askAbout = (asked: Partial<PendingApproval> & { fingerprint: string }) =>
-    store.approvals.request(cluster, [{ ...question(asked.fingerprint), ...asked }], {
+  const requestApproval = (overrides: Partial<PendingApproval> & { fingerprint: string }) =>
+    store.approvals.request(cluster, [{ ...pendingApproval(overrides.fingerprint), ...overrides }], {
       by: 'timer',
       expireAfterHours: 24,
       epoch,
     });
 
   beforeEach(async () => {
-    await fresh();
+    await useNewCluster();
     await store.approvals.putPolicy(cluster, policy, { epoch });
     await declare('name: x', 'alice');
   });
 
   test('whoever applied the revision can’t approve it, somebody else can', async () => {
-    await ask('q-1');
-    expect(await approve('alice')).toBe(own('alice'));
+    await requestApprovals('q-1');
+    expect(await approve('alice')).toBe(selfApprovalError('alice'));
     expect(await approve('bob')).toBe('no error');
   });
 
   test('whoever applied the declaration still can’t approve it after somebody else has rotated a CA', async () => {
     await store.declarations.putTrust(cluster, {}, { by: 'bob', expectedRevision: 1 });
     await store.declarations.putTrust(cluster, {}, { by: 'carol', expectedRevision: 2 });
-    await askAbout({ fingerprint: 'q-1', revision: 3 });
-    expect(await approve('alice')).toBe(own('alice'));
+    await requestApproval({ fingerprint: 'q-1', revision: 3 });
+    expect(await approve('alice')).toBe(selfApprovalError('alice'));
     expect(await approve('bob')).toBe('no error');
   });
 
   describe('when a change awaits approval and somebody else applies a second change', () => {
     const strict = 'approvals: {by_another_person: true, required_for: [outage]}';
-    const lowered = {
+    const weakenedPolicy = {
       kind: 'change-approvals',
       target: 'policy',
       from: 'outage, another person',
@@ -191,20 +200,20 @@ describe('a policy that requires approval by another person', () => {
       await declare(document({ approvals: strict }), 'carol');
       await declare(document(), 'alice');
       await declare(document({ ...fleet(1, 1) }), 'bob');
-      await askAbout({ ...lowered, fingerprint: 'q-1' });
-      expect(await approve('alice')).toBe(own('alice'));
+      await requestApproval({ ...weakenedPolicy, fingerprint: 'q-1' });
+      expect(await approve('alice')).toBe(selfApprovalError('alice'));
       expect(await approve('bob')).toBe('no error');
     });
 
     test('the author of an inventory template still can’t approve the first change, and everybody else can', async () => {
-      const generated = (text: string, templateBy: string) =>
+      const putFromInventory = (text: string, templateBy: string) =>
         store.declarations.put(cluster, text, { ...versions, by: 'inventory', templateBy });
-      await generated(document({ approvals: strict }), 'carol');
-      await generated(document(), 'alice');
-      await generated(document({ ...fleet(1, 1) }), 'bob');
+      await putFromInventory(document({ approvals: strict }), 'carol');
+      await putFromInventory(document(), 'alice');
+      await putFromInventory(document({ ...fleet(1, 1) }), 'bob');
       await store.inventory.setTemplate(cluster, { text: '', replaces: 4, by: 'bob' });
-      await askAbout({ ...lowered, fingerprint: 'q-1' });
-      expect(await approve('alice')).toBe(own('alice'));
+      await requestApproval({ ...weakenedPolicy, fingerprint: 'q-1' });
+      expect(await approve('alice')).toBe(selfApprovalError('alice'));
       expect(await approve('bob')).toBe('no error');
     });
 
@@ -212,8 +221,8 @@ describe('a policy that requires approval by another person', () => {
       await declare(document({ approvals: strict }), 'carol');
       await declare(document({ approvals: 'approvals: {by_another_person: true}' }), 'alice');
       await declare(document(), 'bob');
-      await askAbout({ ...lowered, fingerprint: 'q-1' });
-      for (const by of ['alice', 'bob']) expect(await approve(by)).toBe(own(by));
+      await requestApproval({ ...weakenedPolicy, fingerprint: 'q-1' });
+      for (const by of ['alice', 'bob']) expect(await approve(by)).toBe(selfApprovalError(by));
       expect(await approve('carol')).toBe('no error');
     });
   });
@@ -222,29 +231,29 @@ describe('a policy that requires approval by another person', () => {
     await store.inventory.setTemplate(cluster, { text: 'name: x', replaces: 1, by: 'dora' });
     await declare(document(fleet(1, 3)), 'alice');
     await declare(document(fleet(1, 2)), 'inventory, approved by carol');
-    await askAbout({ fingerprint: 'q-1', target: '10.0.0.4', revision: 3 });
-    expect(await approve('dora')).toBe(own('dora'));
-    expect(await approve('carol')).toBe(own('carol'));
+    await requestApproval({ fingerprint: 'q-1', target: '10.0.0.4', revision: 3 });
+    expect(await approve('dora')).toBe(selfApprovalError('dora'));
+    expect(await approve('carol')).toBe(selfApprovalError('carol'));
     expect(await approve('alice')).toBe('no error');
   });
 
   test('reboots and repairs can’t be approved by the person who requested them', async () => {
-    const asked = { target: 'w-9', askedBy: 'bob' };
-    const [reboot] = await askAbout({ ...asked, fingerprint: 'q-1', kind: 'reboot-node', risk: 'reboot' });
-    await askAbout({ ...asked, fingerprint: 'q-2', kind: 'repair-machine', risk: 'repair' });
+    const bobsRequest = { target: 'w-9', askedBy: 'bob' };
+    const [reboot] = await requestApproval({ ...bobsRequest, fingerprint: 'q-1', kind: 'reboot-node', risk: 'reboot' });
+    await requestApproval({ ...bobsRequest, fingerprint: 'q-2', kind: 'repair-machine', risk: 'repair' });
     expect(reboot).toMatchObject({ requestedBy: 'bob' });
     for (const fingerprint of ['q-1', 'q-2']) {
-      expect(await approve('bob', fingerprint)).toBe(own('bob'));
+      expect(await approve('bob', fingerprint)).toBe(selfApprovalError('bob'));
       expect(await approve('alice', fingerprint)).toBe('no error');
     }
   });
 
   test('nobody can approve a resource deletion while it is unknown who deleted the definition', async () => {
     const deletion = { kind: 'delete-resource', target: 'Namespace web', revision: 0, risk: 'data-loss' as const };
-    await askAbout({ ...deletion, fingerprint: 'q-1' });
+    await requestApproval({ ...deletion, fingerprint: 'q-1' });
     expect(await approve('bob')).toContain('there is no record of who requested it');
-    await askAbout({ ...deletion, fingerprint: 'q-2', askedBy: 'bob' });
-    expect(await approve('bob', 'q-2')).toBe(own('bob'));
+    await requestApproval({ ...deletion, fingerprint: 'q-2', askedBy: 'bob' });
+    expect(await approve('bob', 'q-2')).toBe(selfApprovalError('bob'));
     expect(await approve('alice', 'q-2')).toBe('no error');
   });
 
@@ -252,10 +261,10 @@ describe('a policy that requires approval by another person', () => {
     const rotation = { cluster, of: 'etcd-peer', to: 'root-1', by: 'bob' } as const;
     const missing = await missingForRotation(rotation);
     expect(missing).toMatch(/^the approval of another person: cke-client approve [0-9a-f]{20} --cluster c-/u);
-    const asked = approvalFacts(await store.approvals.list(cluster), 1, now).ofCampaigns ?? [];
-    expect(asked).toMatchObject([{ kind: 'rotate-ca', target: 'etcd-peer', askedBy: 'bob' }]);
-    const fingerprint = asked[0]?.fingerprint ?? '';
-    expect(await approve('bob', fingerprint)).toBe(own('bob'));
+    const pending = approvalFacts(await store.approvals.list(cluster), 1, now).ofCampaigns ?? [];
+    expect(pending).toMatchObject([{ kind: 'rotate-ca', target: 'etcd-peer', askedBy: 'bob' }]);
+    const fingerprint = pending[0]?.fingerprint ?? '';
+    expect(await approve('bob', fingerprint)).toBe(selfApprovalError('bob'));
     expect(await missingForRotation(rotation)).toBe(missing);
     expect(await approve('alice', fingerprint)).toBe('no error');
     expect(await missingForRotation(rotation)).toBeUndefined();
@@ -271,18 +280,30 @@ describe('a policy that requires approval by another person', () => {
     await missingForRotation(rotation);
     const fingerprint = (await store.approvals.list(cluster))[0]?.fingerprint ?? '';
     await activities.answerApproval({ cluster, fingerprint, answer: 'rejected', by: 'alice', reason: 'not today' });
-    expect(await refusal(missingForRotation(rotation))).toBe(
+    expect(await errorOf(missingForRotation(rotation))).toBe(
       'RotationRefused: etcd-peer is not rotated: alice rejected it: not today',
     );
-    const going = { from: 'root-0', to: 'root-1', by: 'bob', startedAt: now.toISOString(), since: now.toISOString() };
-    const begun: Rotation = { ...going, stage: 'trust-both', direction: 'forward', without: [], pods: 'ask' };
-    await store.declarations.putTrust(cluster, { 'etcd-peer': begun }, { by: 'bob', expectedRevision: 1 });
+    const rotationFields = {
+      from: 'root-0',
+      to: 'root-1',
+      by: 'bob',
+      startedAt: now.toISOString(),
+      since: now.toISOString(),
+    };
+    const inProgress: Rotation = {
+      ...rotationFields,
+      stage: 'trust-both',
+      direction: 'forward',
+      without: [],
+      pods: 'ask',
+    };
+    await store.declarations.putTrust(cluster, { 'etcd-peer': inProgress }, { by: 'bob', expectedRevision: 1 });
     expect(await missingForRotation({ ...rotation, to: 'root-2' })).toBeUndefined();
   });
 
   test('the policy cannot be changed by an operation that a newer operation has superseded', async () => {
     const old = epoch;
     epoch = await store.epochs.acquire(cluster);
-    expect(await refusal(store.approvals.putPolicy(cluster, policy, { epoch: old }))).toMatch(/^Fenced/);
+    expect(await errorOf(store.approvals.putPolicy(cluster, policy, { epoch: old }))).toMatch(/^Fenced/);
   });
 });

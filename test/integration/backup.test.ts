@@ -44,37 +44,32 @@ const backups = () => {
   } as never);
 };
 
-const kept = async () => (await store.backups.get('demo')).kept;
+const keptBackups = async () => (await store.backups.get('demo')).kept;
 
 test('a backup is a complete database at the reported revision; the newest two of three stay on disk and in the record', async () => {
   const taken = [];
   for (let n = 0; n < 3; n += 1) taken.push(await backups().backUpEtcd({ cluster: 'demo' }));
   const [, second, third] = taken.map((outcome) => (outcome.outcome === 'kept' ? outcome.backup : undefined));
-  expect(await kept()).toEqual([third, second]);
+  expect(await keptBackups()).toEqual([third, second]);
   const files = readdirSync(join(directory, 'demo')).map((name) => join(directory, 'demo', name));
   expect(new Set(files.map((path) => `${hostname()}:${path}`))).toEqual(new Set([second?.place, third?.place]));
   for (const path of files) expect(statSync(path).mode & 0o077).toBe(0);
-  const program = await resolveTools(['etcdutl'], silentProgress());
-  const status = await run(program('etcdutl'), [
-    'snapshot',
-    'status',
-    '--write-out=json',
-    files.toSorted().at(-1) ?? '',
-  ]);
+  const tools = await resolveTools(['etcdutl'], silentProgress());
+  const status = await run(tools('etcdutl'), ['snapshot', 'status', '--write-out=json', files.toSorted().at(-1) ?? '']);
   expect(JSON.parse(status)).toMatchObject({ revision: Number(third?.revision) });
 });
 
 test('a failed backup stays on record until a backup succeeds', async () => {
-  const lost = etcd.members[0];
+  const member = etcd.members[0];
   await backups().recordFailedBackup({ cluster: 'demo', because: 'etcd was away' });
   expect(await store.backups.get('demo')).toMatchObject({ failed: { because: 'etcd was away' } });
-  expect(await kept()).toHaveLength(2);
+  expect(await keptBackups()).toHaveLength(2);
   await backups().backUpEtcd({ cluster: 'demo' });
   expect(await store.backups.get('demo')).not.toHaveProperty('failed');
-  lost?.freeze();
+  member?.freeze();
   try {
     await expect(backups().backUpEtcd({ cluster: 'demo' })).rejects.toThrow();
   } finally {
-    lost?.thaw();
+    member?.thaw();
   }
 });

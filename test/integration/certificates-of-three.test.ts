@@ -24,13 +24,15 @@ const file = (program: string, name: string) => join(directory, program, name);
 let etcd: TestMember;
 
 /** Whether etcd accepts a client that presents this program's certificate. */
-function isServed(program: string): Promise<boolean> {
+function isAccepted(program: string): Promise<boolean> {
   const [ca, cert, key] = ['ca.crt', 'tls.crt', 'tls.key'].map((name) => readFileSync(file(program, name), 'utf8'));
   return new Promise((resolve) => {
     const options = { ca, cert, key, servername: 'manager', agent: false, timeout: 2_000 };
-    const asked = get(`${etcd.clientUrl}/health`, options, (response) => resolve(response.resume().statusCode === 200));
-    asked.on('timeout', () => asked.destroy());
-    asked.on('error', () => resolve(false));
+    const request = get(`${etcd.clientUrl}/health`, options, (response) =>
+      resolve(response.resume().statusCode === 200),
+    );
+    request.on('timeout', () => request.destroy());
+    request.on('error', () => resolve(false));
   });
 }
 
@@ -38,7 +40,7 @@ beforeAll(async () => {
   await makeThreeManagerCertificates(directory);
   const tools = await resolveTools(['etcd'], silentProgress());
   const authority = await createAuthority(directory);
-  etcd = new TestMember({ name: 'manager-1', address: '127.0.53.1', directory, etcd: tools('etcd'), authority });
+  etcd = new TestMember({ name: 'manager-1', address: '127.0.53.1', directory, binary: tools('etcd'), authority });
   // The compose file's TLS flags override TestMember's own, because etcd uses the last value of a repeated flag.
   const flags = services.etcd.command.filter((flag) => flag.includes('/tls/'));
   await etcd.launch([
@@ -46,7 +48,7 @@ beforeAll(async () => {
     `--initial-advertise-peer-urls=${etcd.peerUrl}`,
     `--initial-cluster=manager-1=${etcd.peerUrl}`,
   ]);
-  await vi.waitFor(async () => expect(await isServed('etcd')).toBe(true), { timeout: 30_000, interval: 200 });
+  await vi.waitFor(async () => expect(await isAccepted('etcd')).toBe(true), { timeout: 30_000, interval: 200 });
 });
 afterAll(async () => {
   await etcd?.end('SIGKILL');
@@ -54,14 +56,15 @@ afterAll(async () => {
 });
 
 test('with three managers, the management etcd accepts only the certificates of the worker, Patroni and etcdctl', async () => {
-  const served = await Promise.all(programs.map(isServed));
-  expect(programs.filter((_, index) => served[index])).toEqual(['etcd', 'postgres', 'manager']);
+  const accepted = await Promise.all(programs.map(isAccepted));
+  expect(programs.filter((_, index) => accepted[index])).toEqual(['etcd', 'postgres', 'manager']);
 });
 
 test('with three managers, Temporal accepts only the certificates of the worker and of Temporal’s own services', async () => {
-  const { TEMPORAL_TLS_SERVER_CA_CERT: own, TEMPORAL_TLS_CLIENT1_CA_CERT: others } = services.temporal.environment;
-  for (const believed of [own, others]) {
-    const verify = ['verify', '-partial_chain', '-trusted', believed.replace('/tls/', `${file('temporal', '')}/`)];
+  const { TEMPORAL_TLS_SERVER_CA_CERT: serverCa, TEMPORAL_TLS_CLIENT1_CA_CERT: clientCa } =
+    services.temporal.environment;
+  for (const trustedCa of [serverCa, clientCa]) {
+    const verify = ['verify', '-partial_chain', '-trusted', trustedCa.replace('/tls/', `${file('temporal', '')}/`)];
     const codes = await Promise.all(
       programs
         .map((program) => file(program, 'tls.crt'))

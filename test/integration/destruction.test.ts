@@ -3,14 +3,14 @@ import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/dec
 import { codeOf } from '../fixtures/code-of.ts';
 import { newCluster, startTestStore } from '../fixtures/test-store.ts';
 
-const order = { by: 'alice', data: 'trash' as const };
+const request = { by: 'alice', data: 'trash' as const };
 // Freeze the store's clock, so that tests can predict epochs, which are derived from the time.
 const now = new Date();
 const { store, down } = await startTestStore({ now: () => now });
 afterAll(down);
 
 /** Creates a cluster with every kind of record that the store keeps. Returns its name. */
-async function standing(): Promise<string> {
+async function createCluster(): Promise<string> {
   const cluster = newCluster();
   await store.declarations.put(cluster, 'name: a', { kubernetesVersion, defaults: 1, by: 'alice' });
   const epoch = await store.epochs.acquire(cluster);
@@ -18,7 +18,7 @@ async function standing(): Promise<string> {
   await store.hostKeys.pin(cluster, '10.0.0.1', 'SHA256:x');
   const node = { address: '10.0.0.1', user: 'cke', control_plane: true, ssh: { port: 22 } };
   await store.records.enrolNode(cluster, 'cp-1', node, { epoch });
-  const question = {
+  const approval = {
     kind: 'remove-node',
     target: 'w',
     from: 'worker',
@@ -26,7 +26,7 @@ async function standing(): Promise<string> {
     revision: 1,
     fingerprint: 'f'.repeat(20),
   };
-  await store.approvals.request(cluster, [{ ...question, risk: 'worker-removal', because: 'it left', nodes: ['w'] }], {
+  await store.approvals.request(cluster, [{ ...approval, risk: 'worker-removal', because: 'it left', nodes: ['w'] }], {
     by: 'bob',
     expireAfterHours: 1,
     epoch,
@@ -35,8 +35,8 @@ async function standing(): Promise<string> {
 }
 
 test('nothing but the destruction itself may change a cluster that is being destroyed', async () => {
-  const cluster = await standing();
-  const { epoch } = await store.destructions.begin(cluster, order);
+  const cluster = await createCluster();
+  const { epoch } = await store.destructions.begin(cluster, request);
   expect(await codeOf(store.epochs.assertCurrent(cluster, 1))).toBe('Fenced');
   expect(await codeOf(store.epochs.acquire(cluster))).toBe('ClusterDestroyed');
   expect(await codeOf(store.declarations.put(cluster, 'name: b', { kubernetesVersion, defaults: 1, by: 'bob' }))).toBe(
@@ -47,7 +47,7 @@ test('nothing but the destruction itself may change a cluster that is being dest
   );
   expect(await codeOf(store.epochs.assertCurrent(cluster, epoch))).toBe('no error');
   expect(
-    await store.destructions.begin(cluster, { ...order, by: 'carol' }),
+    await store.destructions.begin(cluster, { ...request, by: 'carol' }),
     'a second request joins the destruction in progress',
   ).toMatchObject({
     by: 'alice',
@@ -58,12 +58,12 @@ test('nothing but the destruction itself may change a cluster that is being dest
 test('a destruction takes its epoch from the clock, so nodes obey it even if a restored backup has an older epoch', async () => {
   const cluster = newCluster();
   await store.declarations.put(cluster, 'name: a', { kubernetesVersion, defaults: 1, by: 'alice' });
-  expect((await store.destructions.begin(cluster, order)).epoch).toBe(Math.floor(now.getTime() / 1000));
+  expect((await store.destructions.begin(cluster, request)).epoch).toBe(Math.floor(now.getTime() / 1000));
 });
 
 test('a destroyed cluster loses its records but keeps its host keys, and its name can be reused', async () => {
-  const cluster = await standing();
-  const { epoch } = await store.destructions.begin(cluster, order);
+  const cluster = await createCluster();
+  const { epoch } = await store.destructions.begin(cluster, request);
   await store.destructions.conclude(cluster, { left: [], epoch });
   expect(await store.destructions.conclude(cluster, { left: [], epoch }), 'again').toMatchObject({ left: [] });
   expect(await store.declarations.get(cluster, 'latest')).toBeUndefined();
@@ -89,12 +89,12 @@ test('a destroyed cluster loses its records but keeps its host keys, and its nam
 });
 
 test('a node that a destruction could not clean stays on record until it is cleaned or the cluster name is reused', async () => {
-  const cluster = await standing();
-  const first = await store.destructions.begin(cluster, order);
+  const cluster = await createCluster();
+  const first = await store.destructions.begin(cluster, request);
   const left = [{ node: 'cp-1', because: 'no answer' }];
   await store.destructions.conclude(cluster, { left, epoch: first.epoch });
   expect(Object.keys((await store.records.all(cluster)).nodes ?? {})).toEqual(['cp-1']);
-  const second = await store.destructions.begin(cluster, order);
+  const second = await store.destructions.begin(cluster, request);
   expect(second).toMatchObject({ left, epoch: first.epoch + 1, revision: 1 });
   expect(
     await codeOf(store.destructions.conclude(cluster, { left: [], epoch: first.epoch })),

@@ -6,7 +6,7 @@ import type { EtcdMember } from '../../cluster/observation.ts';
 import { reachOf, startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
 /** The CORRUPT alarm type in etcd's protocol. The client library's enum does not include it. */
-const corrupt: number = 2;
+const corruptAlarm: number = 2;
 
 let etcd: TestEtcd;
 let clusters: EtcdClusters;
@@ -33,7 +33,7 @@ test('only a corrupt member counts as out of sync; it is removed as corrupt, and
   const bad = (await members()).find(({ leader }) => leader === 'follower');
   const { clientUrl } = etcd.members.find(({ name }) => name !== bad?.node) ?? etcd.member('m1');
   const client = openEtcdClient({ endpoint: clientUrl, credentials: etcd.credentials, timeoutMs: 2_000 });
-  const alarm = { memberID: bad?.id ?? '', alarm: corrupt };
+  const alarm = { memberID: bad?.id ?? '', alarm: corruptAlarm };
   await client.maintenance.alarm({ action: 'Activate', ...alarm });
   await expect(client.put('a').value('b').exec()).rejects.toThrow('corrupt');
 

@@ -18,21 +18,21 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-people-'));
 const paused = { by: 'x', because: 'a test' };
 
 let etcd: TestEtcd;
-let people: TestAuthority;
+let peopleCa: TestAuthority;
 let gateway: ClientPort;
 /** The manager's own store, which connects directly to etcd. */
 let store: Store;
-const open: Pick<Store, 'close'>[] = [];
+const openClients: Pick<Store, 'close'>[] = [];
 
 beforeAll(async () => {
-  [etcd, people] = await Promise.all([startTestEtcd(3), createAuthority(directory)]);
-  const reach = { endpoints: etcd.members.map(({ clientUrl }) => clientUrl), credentials: etcd.credentials };
-  store = createStore(reach);
-  const connection = connectStore(reach);
-  open.push(store, connection);
+  [etcd, peopleCa] = await Promise.all([startTestEtcd(3), createAuthority(directory)]);
+  const connectOptions = { endpoints: etcd.members.map(({ clientUrl }) => clientUrl), credentials: etcd.credentials };
+  store = createStore(connectOptions);
+  const connection = connectStore(connectOptions);
+  openClients.push(store, connection);
   await store.access.setUp('manager');
   await etcd.authority.issue({ name: 'gateway', commonName: 'manager', addresses: ['127.0.0.1'] });
-  const { ca } = people.credentials('ca');
+  const { ca } = peopleCa.credentials('ca');
   gateway = await serveEtcdGateway({
     address: '127.0.0.1:0',
     shown: { ...etcd.authority.credentials('gateway'), ca },
@@ -42,7 +42,7 @@ beforeAll(async () => {
   await store.declarations.put(cluster, 'a: 1', { kubernetesVersion, defaults: 1, by: 'x' });
 });
 afterAll(async () => {
-  for (const one of open) one.close();
+  for (const one of openClients) one.close();
   gateway?.close();
   await etcd?.down();
   rmSync(directory, { recursive: true });
@@ -50,59 +50,59 @@ afterAll(async () => {
 
 /** Opens the store with a person's certificate. `at` is the endpoint, and defaults to the gateway. */
 async function storeOf(name: string, role: PersonRole, { user = name, at = `https://127.0.0.1:${gateway.port}` } = {}) {
-  await people.issue({ name, commonName: user, addresses: [] });
-  const credentials = { ...people.credentials(name), ca: etcd.credentials.ca };
-  const own = createStore({ endpoints: [at], credentials, person: { name, role } });
-  open.push(own);
-  return own;
+  await peopleCa.issue({ name, commonName: user, addresses: [] });
+  const credentials = { ...peopleCa.credentials(name), ca: etcd.credentials.ca };
+  const personStore = createStore({ endpoints: [at], credentials, person: { name, role } });
+  openClients.push(personStore);
+  return personStore;
 }
 
-async function admitted(name: string, role: PersonRole): Promise<Store> {
-  return storeOf(name, role, { user: await store.access.admit(name, role, [cluster]) });
+async function admit(name: string, role: PersonRole): Promise<Store> {
+  return storeOf(name, role, { user: await store.access.grantRole(name, role, [cluster]) });
 }
 
 test('a viewer can read but cannot change anything', async () => {
-  const own = await admitted('vera', 'viewer');
-  expect(await own.declarations.clusters()).toEqual([cluster]);
-  expect((await own.declarations.get(cluster, 'latest'))?.text).toBe('a: 1');
-  await expect(own.pauses.set(cluster, paused)).rejects.toThrow('does not let vera change this');
-  await expect(own.access.end('vera')).rejects.toThrow();
+  const viewer = await admit('vera', 'viewer');
+  expect(await viewer.declarations.clusters()).toEqual([cluster]);
+  expect((await viewer.declarations.get(cluster, 'latest'))?.text).toBe('a: 1');
+  await expect(viewer.pauses.set(cluster, paused)).rejects.toThrow('does not let vera change this');
+  await expect(viewer.access.revoke('vera')).rejects.toThrow();
 });
 
 test('an operator can pause existing clusters but cannot write a declaration', async () => {
-  const own = await admitted('otto', 'operator');
-  await own.pauses.set(cluster, paused);
+  const operator = await admit('otto', 'operator');
+  await operator.pauses.set(cluster, paused);
   expect(await store.pauses.get(cluster)).toMatchObject(paused);
-  await own.pauses.clear(cluster);
+  await operator.pauses.clear(cluster);
   expect(await store.pauses.get(cluster)).toBeUndefined();
-  await own.resources.change(cluster, { put: new Map(), remove: ['v1/ConfigMap/default/a'] });
+  await operator.resources.change(cluster, { put: new Map(), remove: ['v1/ConfigMap/default/a'] });
   const refused = 'does not let otto change this';
-  await expect(own.pauses.set('other', paused)).rejects.toThrow(refused);
+  await expect(operator.pauses.set('other', paused)).rejects.toThrow(refused);
   const declared = { kubernetesVersion, defaults: 1, by: 'otto' };
-  await expect(own.declarations.put(cluster, 'a: 2', declared)).rejects.toThrow(refused);
+  await expect(operator.declarations.put(cluster, 'a: 2', declared)).rejects.toThrow(refused);
 });
 
 test('a person who was never admitted, or whose access was revoked, cannot read anything', async () => {
   await expect((await storeOf('eve', 'viewer')).declarations.clusters()).rejects.toThrow('does not know eve');
-  const own = await admitted('lea', 'operator');
-  await own.declarations.clusters();
-  await store.access.end('lea');
-  await expect(own.declarations.clusters()).rejects.toThrow('does not know lea');
+  const operator = await admit('lea', 'operator');
+  await operator.declarations.clusters();
+  await store.access.revoke('lea');
+  await expect(operator.declarations.clusters()).rejects.toThrow('does not know lea');
 });
 
 test('a person cannot connect directly to an etcd member, and the manager’s programs cannot connect to the gateway', async () => {
-  const around = await storeOf('ada', 'administrator', { at: etcd.member('m1').clientUrl });
-  await expect(around.declarations.clusters()).rejects.toThrow('does not answer');
+  const direct = await storeOf('ada', 'administrator', { at: etcd.member('m1').clientUrl });
+  await expect(direct.declarations.clusters()).rejects.toThrow('does not answer');
   const program = createStore({ endpoints: [`https://127.0.0.1:${gateway.port}`], credentials: etcd.credentials });
-  open.push(program);
+  openClients.push(program);
   await expect(program.declarations.clusters()).rejects.toThrow('does not answer');
 });
 
 test('the gateway keeps working when an etcd member dies', async () => {
-  const own = await admitted('anna', 'operator');
+  const operator = await admit('anna', 'operator');
   await etcd.member('m1').end('SIGKILL');
   // The other members may have to elect a leader first.
-  const soon = { timeout: 30_000 };
-  await expect.poll(() => own.declarations.clusters().catch(String), soon).toEqual([cluster]);
-  await expect.poll(() => own.pauses.set(cluster, paused).catch(String), soon).toMatchObject(paused);
+  const longTimeout = { timeout: 30_000 };
+  await expect.poll(() => operator.declarations.clusters().catch(String), longTimeout).toEqual([cluster]);
+  await expect.poll(() => operator.pauses.set(cluster, paused).catch(String), longTimeout).toMatchObject(paused);
 });

@@ -13,14 +13,14 @@ const observe = () => clusters.observe(reachOf(etcd));
 const memberOn = (seen: EtcdObservation, node: string): Partial<EtcdMember> =>
   (seen.state === 'observed' && seen.members.find((member) => member.node === node)) || {};
 const membersOf = (seen: EtcdObservation): EtcdMember[] => (seen.state === 'observed' ? seen.members : []);
-const syncs = (seen: EtcdObservation) =>
+const syncStates = (seen: EtcdObservation) =>
   membersOf(seen)
     .map(({ node, sync }) => `${node} ${sync}`)
     .toSorted();
 /** A long timeout, because the machine may be busy. */
-const patiently = { timeout: 60_000 };
-const allSynced = async () =>
-  expect.poll(async () => syncs(await observe()), patiently).toEqual(['m1 synced', 'm2 synced', 'm3 synced']);
+const longTimeout = { timeout: 60_000 };
+const waitForAllSynced = async () =>
+  expect.poll(async () => syncStates(await observe()), longTimeout).toEqual(['m1 synced', 'm2 synced', 'm3 synced']);
 
 beforeAll(async () => {
   etcd = await startTestEtcd(3);
@@ -35,7 +35,7 @@ describe('observing an etcd cluster', () => {
   afterEach(async () => {
     for (const member of etcd.members) member.thaw();
     await Promise.all(etcd.members.filter(({ running }) => !running).map((member) => member.start()));
-    await allSynced();
+    await waitForAllSynced();
   });
 
   test('a healthy cluster has three synced voters and one leader, and repeated observations are fast', async () => {
@@ -53,9 +53,9 @@ describe('observing an etcd cluster', () => {
     ).toEqual(['follower', 'follower', 'leader']);
     const begun = performance.now();
     for (let n = 0; n < 20; n++) await observe();
-    const each = (performance.now() - begun) / 20;
-    console.log(`a look at three members: ${each.toFixed(1)} ms`);
-    expect(each).toBeLessThan(2_000);
+    const averageMs = (performance.now() - begun) / 20;
+    console.log(`a look at three members: ${averageMs.toFixed(1)} ms`);
+    expect(averageMs).toBeLessThan(2_000);
   });
 
   test('each member reports the etcd version that can read its data', async () => {
@@ -69,7 +69,9 @@ describe('observing an etcd cluster', () => {
   test('a stopped member is reported as out of sync, with the reason', async () => {
     await etcd.member('m2').end('SIGTERM');
     // If m2 was the leader, the other members first elect a new leader.
-    await expect.poll(async () => syncs(await observe()), patiently).toEqual(['m1 synced', 'm2 unsynced', 'm3 synced']);
+    await expect
+      .poll(async () => syncStates(await observe()), longTimeout)
+      .toEqual(['m1 synced', 'm2 unsynced', 'm3 synced']);
     expect(memberOn(await observe(), 'm2')).toMatchObject({
       sync: 'unsynced',
       because: expect.stringContaining('nothing listens'),
@@ -83,7 +85,7 @@ describe('observing an etcd cluster', () => {
     const seen = await observe();
     expect(performance.now() - begun).toBeLessThan(4_000);
     expect(memberOn(seen, frozen)).toMatchObject({ sync: 'unknown', because: expect.stringContaining('in time') });
-    expect(syncs(seen).filter((line) => line.endsWith(' synced'))).toHaveLength(2);
+    expect(syncStates(seen).filter((line) => line.endsWith(' synced'))).toHaveLength(2);
   });
 
   test('an observation finishes in time while the leader is frozen, and later observations show the new leader', async () => {
@@ -108,7 +110,7 @@ describe('observing an etcd cluster', () => {
   });
 });
 
-const kindOf = async (call: Promise<unknown>) =>
+const failureKindOf = async (call: Promise<unknown>) =>
   call.then(
     () => 'no error',
     (error: unknown) => (error instanceof EtcdCallError ? error.failure.kind : String(error)),
@@ -122,18 +124,24 @@ test('a failed call is classified correctly from the real server’s error messa
   });
   const seen = membersOf(await observe());
   const follower = seen.find(({ leader, node }) => leader === 'follower' && node !== 'm1')?.id ?? '';
-  expect(await kindOf(gateway.remove('12345')), 'member not found').toBe('maybe-applied');
-  expect(await kindOf(gateway.promote(follower)), 'can only promote a learner').toBe('maybe-applied');
-  const sameUrl = () => kindOf(gateway.addLearner(etcd.member('m2').peerUrl));
-  expect(await sameUrl(), 'unhealthy cluster, just after a start, or peer URL exists').toMatch(
+  expect(await failureKindOf(gateway.remove('12345')), 'member not found').toBe('maybe-applied');
+  expect(await failureKindOf(gateway.promote(follower)), 'can only promote a learner').toBe('maybe-applied');
+  const addDuplicateUrl = () => failureKindOf(gateway.addLearner(etcd.member('m2').peerUrl));
+  expect(await addDuplicateUrl(), 'unhealthy cluster, just after a start, or peer URL exists').toMatch(
     /^(wait|maybe-applied)$/u,
   );
-  await expect.poll(sameUrl, { timeout: 15_000, interval: 500 }).toBe('maybe-applied');
-  expect(await kindOf(gateway.moveLeader('12345')), 'bad transferee or not the leader').toMatch(/^(refused|wait)$/u);
-  expect(await kindOf(gateway.auth((auth) => auth.authEnable())), 'no root user').toBe('refused');
-  const nobody = openEtcdGateway({ endpoint: 'https://127.0.0.1:1', credentials: etcd.credentials, timeoutMs: 1_000 });
-  expect(await kindOf(nobody.status())).toBe('unavailable');
-  nobody.close();
+  await expect.poll(addDuplicateUrl, { timeout: 15_000, interval: 500 }).toBe('maybe-applied');
+  expect(await failureKindOf(gateway.moveLeader('12345')), 'bad transferee or not the leader').toMatch(
+    /^(refused|wait)$/u,
+  );
+  expect(await failureKindOf(gateway.auth((auth) => auth.authEnable())), 'no root user').toBe('refused');
+  const unreachable = openEtcdGateway({
+    endpoint: 'https://127.0.0.1:1',
+    credentials: etcd.credentials,
+    timeoutMs: 1_000,
+  });
+  expect(await failureKindOf(unreachable.status())).toBe('unavailable');
+  unreachable.close();
   gateway.close();
 });
 
@@ -167,54 +175,54 @@ describe('a member that lost its disk and was started with no initial flags', ()
   });
 
   test('is removed, added again as a learner and promoted; each call is harmless when repeated', async () => {
-    const reach = reachOf(etcd);
+    const target = reachOf(etcd);
     const m2 = etcd.member('m2');
     await expect.poll(async () => (await observe()).state, { timeout: 15_000 }).toBe('observed');
     const failed = memberOn(await observe(), 'm2').id ?? '';
-    const removal = { ...reach, memberId: failed, failedSeconds: 600, graceSeconds: 600 } as const;
-    const add = { ...reach, peerUrl: m2.peerUrl, wantedSize: 3, stableSeconds: 10 };
+    const removal = { ...target, memberId: failed, failedSeconds: 600, graceSeconds: 600 } as const;
+    const add = { ...target, peerUrl: m2.peerUrl, wantedSize: 3, stableSeconds: 10 };
     await expect(clusters.addLearner(add), 'add before remove').rejects.toThrow('has a member with the peer URL');
     await expect(clusters.removeFailedVoter({ ...removal, cause: 'none' })).rejects.toThrow('alone is no reason');
     await clusters.removeFailedVoter({ ...removal, cause: 'directory-lost' });
     await clusters.removeFailedVoter({ ...removal, cause: 'directory-lost' });
     await sleep(2_100);
-    const adding = () => clusters.addLearner(add).catch(String);
-    await expect.poll(adding, { timeout: 15_000, interval: 500 }).toMatch(/^\d+$/u);
-    const learner = await adding();
+    const tryAddLearner = () => clusters.addLearner(add).catch(String);
+    await expect.poll(tryAddLearner, { timeout: 15_000, interval: 500 }).toMatch(/^\d+$/u);
+    const learner = await tryAddLearner();
     expect(await clusters.addLearner(add), 'adopted').toBe(learner);
     expect(memberOn(await observe(), 'm2')).toMatchObject({
       role: 'learner',
       sync: 'unsynced',
       because: expect.stringContaining('never started'),
     });
-    const promotion = { ...reach, memberId: learner, directory: 'matches', caughtUpSeconds: 2 } as const;
+    const promotion = { ...target, memberId: learner, directory: 'matches', caughtUpSeconds: 2 } as const;
     await expect(clusters.promote(promotion)).rejects.toThrow('never started');
-    await m2.launch(etcd.initial([etcd.member('m1'), etcd.member('m3'), m2], 'existing'));
+    await m2.launch(etcd.initialFlags([etcd.member('m1'), etcd.member('m3'), m2], 'existing'));
     await expect.poll(async () => memberOn(await observe(), 'm2').sync, { timeout: 15_000 }).toBe('synced');
     await clusters.promote(promotion);
     await clusters.promote(promotion);
-    await allSynced();
+    await waitForAllSynced();
     expect(membersOf(await observe()).map(({ role }) => role)).toEqual(['voter', 'voter', 'voter']);
   });
 });
 
 test('a healthy voter is not removed from three voters, but is removed from four once it is not the leader', async () => {
-  const reach = reachOf(etcd);
-  const surplus = etcd.another();
+  const target = reachOf(etcd);
+  const surplus = etcd.newMember();
   const follower = membersOf(await observe()).find(({ leader }) => leader === 'follower');
-  const removal = { ...reach, memberId: follower?.id ?? '', wantedSize: 3, stableSeconds: 10 };
+  const removal = { ...target, memberId: follower?.id ?? '', wantedSize: 3, stableSeconds: 10 };
   await expect(clusters.removeHealthyVoter(removal)).rejects.toThrow('there are 3 voters and 3 are wanted');
   const grown = { ...reachOf(etcd), peerUrl: surplus.peerUrl, wantedSize: 3, stableSeconds: 10 };
   await expect
     .poll(() => clusters.addLearner(grown).catch(String), { timeout: 15_000, interval: 500 })
     .toMatch(/^\d+$/u);
-  await surplus.launch(etcd.initial(etcd.members, 'existing'));
-  const look = () => clusters.observe(grown);
-  await expect.poll(async () => memberOn(await look(), surplus.name).sync, { timeout: 15_000 }).toBe('synced');
-  const memberId = memberOn(await look(), surplus.name).id ?? '';
+  await surplus.launch(etcd.initialFlags(etcd.members, 'existing'));
+  const observeGrown = () => clusters.observe(grown);
+  await expect.poll(async () => memberOn(await observeGrown(), surplus.name).sync, { timeout: 15_000 }).toBe('synced');
+  const memberId = memberOn(await observeGrown(), surplus.name).id ?? '';
   await clusters.promote({ ...grown, memberId, directory: 'matches', caughtUpSeconds: 2 });
   await expect
-    .poll(async () => syncs(await look()).filter((line) => line.endsWith(' synced')).length, patiently)
+    .poll(async () => syncStates(await observeGrown()).filter((line) => line.endsWith(' synced')).length, longTimeout)
     .toBe(4);
   await clusters.moveLeader({ ...grown, to: memberId });
   await expect(clusters.removeHealthyVoter({ ...removal, ...grown, memberId })).rejects.toThrow(
@@ -224,10 +232,10 @@ test('a healthy voter is not removed from three voters, but is removed from four
   await clusters.removeHealthyVoter({ ...removal, ...grown, memberId });
   await surplus.end('SIGTERM');
   etcd.members.pop();
-  await allSynced();
+  await waitForAllSynced();
 });
 
-const withUser = async (name: string) => {
+const connectAs = async (name: string) => {
   await etcd.authority.issue({ name, commonName: name, addresses: [] });
   return openEtcdGateway({
     endpoint: etcd.member('m1').clientUrl,
@@ -238,20 +246,20 @@ const withUser = async (name: string) => {
 
 describe('authentication', () => {
   test('is enabled from a half-finished setup, can be enabled twice, and is observed as enabled', async () => {
-    const root = await withUser('root');
+    const root = await connectAs('root');
     await root.auth((auth) => auth.userAdd({ name: 'kube-apiserver', options: { no_password: true } }));
     await root.auth((auth) => auth.roleAdd({ name: 'kube-apiserver' }));
     await clusters.enableAuthentication(reachOf(etcd));
     await clusters.enableAuthentication(reachOf(etcd));
     expect(await observe()).toMatchObject({ authentication: 'enabled' });
-    await allSynced();
+    await waitForAllSynced();
     const { roles } = await root.auth((auth) => auth.userGet({ name: 'kube-apiserver' }));
     expect(roles.toSorted()).toEqual(['kube-apiserver', 'root']);
     root.close();
   });
 
   test('an application’s user can access only its own keys, even if its creation was interrupted earlier', async () => {
-    const root = await withUser('root');
+    const root = await connectAs('root');
     await root.auth((auth) => auth.roleAdd({ name: 'app' }));
     root.close();
     const wanted = { user: 'app', role: 'app', prefix: '/app/' };
@@ -267,14 +275,14 @@ describe('authentication', () => {
     for (const key of ['/app', '/app0', '/registry/secrets/a'])
       await expect(client.get(key).string(), key).rejects.toThrow('permission denied');
     client.close();
-    const all = { ...wanted, prefix: '/registry/' };
-    await expect(clusters.ensureUser({ ...reachOf(etcd), wanted: all })).rejects.toThrow('keys of Kubernetes');
+    const registryUser = { ...wanted, prefix: '/registry/' };
+    await expect(clusters.ensureUser({ ...reachOf(etcd), wanted: registryUser })).rejects.toThrow('keys of Kubernetes');
   });
 
   test('a certificate with an unknown user name is rejected, and the failure is classified as refused', async () => {
-    const stranger = await withUser('stranger');
+    const stranger = await connectAs('stranger');
     await expect(stranger.auth((auth) => auth.userList())).rejects.toThrow('user name not found');
-    expect(await kindOf(stranger.auth((auth) => auth.userList()))).toBe('refused');
+    expect(await failureKindOf(stranger.auth((auth) => auth.userList()))).toBe('refused');
     stranger.close();
   });
 });

@@ -29,20 +29,22 @@ test('between full observations, only control planes and nodes that have sent an
     worker.close();
     hollow.close();
   });
-  const listsOf = async (look: typeof worker.look) => {
+  const countListCalls = async (look: typeof worker.look) => {
     const before = hollow.count().lists;
     await look();
     return hollow.count().lists - before;
   };
-  const patience = { timeout: 60_000 };
+  const longTimeout = { timeout: 60_000 };
   worker.watch();
-  await expect.poll(() => listsOf(worker.lookAtChanged), patience).toBe(3);
-  expect(await listsOf(worker.look)).toBe(60);
+  await expect.poll(() => countListCalls(worker.lookAtChanged), longTimeout).toBe(3);
+  expect(await countListCalls(worker.look)).toBe(60);
   hollow.reportDeath('worker-9');
-  await expect.poll(() => listsOf(worker.lookAtChanged), patience).toBe(4);
+  await expect.poll(() => countListCalls(worker.lookAtChanged), longTimeout).toBe(4);
   expect((await worker.lookAtChanged()).nodes['worker-9']?.state).toBe('observed');
   hollow.close();
-  await expect.poll(async () => (await worker.lookAtChanged()).nodes['worker-9']?.state, patience).toBe('unreachable');
+  await expect
+    .poll(async () => (await worker.lookAtChanged()).nodes['worker-9']?.state, longTimeout)
+    .toBe('unreachable');
 });
 
 test('nodes that another worker has just found unchanged are not queried again by the worker that decides', async () => {
@@ -52,13 +54,13 @@ test('nodes that another worker has just found unchanged are not queried again b
   onTestFinished(() => {
     for (const one of [deciding, other, hollow]) one.close();
   });
-  const listsAfter = async (digests: string[]) => {
+  const countListCalls = async (digests: string[]) => {
     const before = hollow.count().lists;
     await deciding.lookAtUnconfirmed(digests);
     return hollow.count().lists - before;
   };
   deciding.watch();
   const digests = await other.lookAtShare();
-  await expect.poll(() => listsAfter(digests), { timeout: 60_000 }).toBe(3);
-  expect(await listsAfter(digests.slice(10))).toBe(13);
+  await expect.poll(() => countListCalls(digests), { timeout: 60_000 }).toBe(3);
+  expect(await countListCalls(digests.slice(10))).toBe(13);
 });

@@ -15,7 +15,7 @@ describe('a server that was set up by following Docker’s installation guide', 
   test('lacks what Kubernetes needs', async () => {
     expect(await criState()).toBe('');
     expect(await asOperator('cat /etc/resolv.conf')).toMatch(/^nameserver 127\.0\.0\.53$/m);
-    expect((await lab.node('cp-1').attempt(['ls', '/opt/cni/bin'])).code).not.toBe(0);
+    expect((await lab.node('cp-1').tryExec(['ls', '/opt/cni/bin'])).code).not.toBe(0);
   });
 
   test('can install packages with apt and apply new settings with systemctl, like any server', async () => {
@@ -26,7 +26,7 @@ describe('a server that was set up by following Docker’s installation guide', 
     );
     expect(await criState()).toBe('ok\n');
     await asOperator('sudo systemctl stop docker');
-    const { code, stdout } = await lab.node('cp-1').attempt(['systemctl', 'is-active', 'containerd', 'docker']);
+    const { code, stdout } = await lab.node('cp-1').tryExec(['systemctl', 'is-active', 'containerd', 'docker']);
     expect([code, stdout]).toEqual([3, 'active\ninactive\n']);
   });
 });

@@ -13,7 +13,7 @@ import { startVault, type TestVault } from './vault-server.ts';
 const anything = z.unknown();
 let server: TestVault;
 let vault: Vault;
-const kept = new Map<string, AppRoleCredentials>();
+const credentialsByCluster = new Map<string, AppRoleCredentials>();
 
 function initialise(cluster: string, kmsFrom: string[] = []) {
   const connection = { addresses: [server.address], caFile: server.caFile, token: server.rootToken };
@@ -21,7 +21,7 @@ function initialise(cluster: string, kmsFrom: string[] = []) {
     ...connection,
     cluster,
     kmsFrom,
-    ...(kept.has(cluster) && { credentials: kept.get(cluster) }),
+    ...(credentialsByCluster.has(cluster) && { credentials: credentialsByCluster.get(cluster) }),
   });
 }
 
@@ -32,11 +32,11 @@ beforeAll(async () => {
     ['beta', []],
     ['gamma', ['10.0.0.0/24']],
   ] as const)
-    kept.set(cluster, (await initialise(cluster, [...from])).credentials);
+    credentialsByCluster.set(cluster, (await initialise(cluster, [...from])).credentials);
   vault = createVault({
     addresses: [server.address],
     caFile: server.caFile,
-    credentials: async (cluster) => kept.get(cluster) ?? { roleId: 'unknown', secretId: 'unknown' },
+    credentials: async (cluster) => credentialsByCluster.get(cluster) ?? { roleId: 'unknown', secretId: 'unknown' },
   });
 });
 afterAll(() => server?.stop());
@@ -85,7 +85,7 @@ test('a transit key that was created for signing instead of wrapping is reported
   const mount = { path: 'sys/mounts/cke/delta/transit', body: { type: 'transit' } };
   const key = { path: 'cke/delta/transit/keys/secrets', body: { type: 'ed25519' } };
   for (const call of [mount, key]) await server.operator.write({ ...call, token: server.rootToken, shape: anything });
-  kept.set('delta', (await initialise('delta', ['127.0.0.1/32'])).credentials);
+  credentialsByCluster.set('delta', (await initialise('delta', ['127.0.0.1/32'])).credentials);
   expect(await complaintOf(vault.transitKey({ cluster: 'delta' }))).toMatchObject({
     message: 'delta: the transit key can neither wrap nor unwrap',
     got: 'cke/delta/transit/keys/secrets of type ed25519',
@@ -97,20 +97,20 @@ describe('the plugin', () => {
   test('logs in with its certificate; its arguments and environment variables hold no secret', async () => {
     const plugin = await pluginOf('alpha');
     await plugin.start();
-    expect(plugin.given.filter((text) => /token|secret-id|PRIVATE|hvs\./i.test(text))).toEqual([]);
+    expect(plugin.argsAndEnv.filter((text) => /token|secret-id|PRIVATE|hvs\./i.test(text))).toEqual([]);
     await plugin.remove();
   });
 
   test('cannot log in from a network that is not allowed, even with a valid certificate', async () => {
     const plugin = await pluginOf('gamma');
-    expect(await plugin.fail()).toMatch(/permission denied/i);
+    expect(await plugin.runUntilExit()).toMatch(/permission denied/i);
     await plugin.remove();
   });
 
   test('exits with the reason if it starts while Vault is sealed', async () => {
     const plugin = await pluginOf('alpha');
     await server.seal();
-    expect(await plugin.fail()).toMatch(/sealed/i);
+    expect(await plugin.runUntilExit()).toMatch(/sealed/i);
     await server.unseal();
     await plugin.start();
     await plugin.remove();

@@ -33,9 +33,9 @@ let configuration: string;
 beforeAll(async () => {
   vaultServer = await startVault();
   const connection = { addresses: [vaultServer.address], caFile: vaultServer.caFile };
-  const made = { ...connection, token: vaultServer.rootToken, cluster, kmsFrom: ['127.0.0.1/32'] };
-  const known: AppRoleCredentials = (await initialiseCluster(made)).credentials;
-  vault = createVault({ ...connection, credentials: async () => known });
+  const initOptions = { ...connection, token: vaultServer.rootToken, cluster, kmsFrom: ['127.0.0.1/32'] };
+  const appRole: AppRoleCredentials = (await initialiseCluster(initOptions)).credentials;
+  vault = createVault({ ...connection, credentials: async () => appRole });
   etcd = await startTestEtcd(1);
   credentials = await issueAdmin(etcd);
   configuration = await vault.encryptionConfiguration({ cluster, ciphers: ['kms vault', 'identity'] });
@@ -56,10 +56,10 @@ afterAll(async () => {
 const startServer = ({ endpoint }: TestPlugin, address = loopbackAddress()): Promise<TestApiServer> =>
   startApiServer(etcd, { encryption: configuration.replace(kmsEndpoint, endpoint), address });
 
-const at = (server: TestApiServer | undefined) => ({ cluster, addresses: [server?.address ?? ''], credentials });
+const targetOf = (server: TestApiServer | undefined) => ({ cluster, addresses: [server?.address ?? ''], credentials });
 
 const write = (server: TestApiServer | undefined, name: string, bytes = 20) =>
-  pool.call(at(server), 'writing a Secret', ({ send }) =>
+  pool.call(targetOf(server), 'writing a Secret', ({ send }) =>
     send({
       method: 'POST',
       path: corePath('secrets', { namespace: 'default' }),
@@ -68,7 +68,9 @@ const write = (server: TestApiServer | undefined, name: string, bytes = 20) =>
   );
 
 const read = (server: TestApiServer | undefined, name: string) =>
-  pool.call(at(server), 'reading a Secret', (from) => readCore(from, 'secrets', { namespace: 'default', name }));
+  pool.call(targetOf(server), 'reading a Secret', (client) =>
+    readCore(client, 'secrets', { namespace: 'default', name }),
+  );
 
 /** The names of the Secrets that are not encrypted with `cipher`. */
 async function notWrittenWith(cipher: Cipher): Promise<string[]> {
@@ -87,14 +89,14 @@ async function notWrittenWith(cipher: Cipher): Promise<string[]> {
 }
 
 /** Explains why not every API server knows this key version yet. Returns undefined if they all do. */
-function unnoticed(version: number): Promise<string | undefined> {
+function whyNotInUse(version: number): Promise<string | undefined> {
   const base = accepted(document());
   const [first] = base.nodes;
   if (first === undefined) throw new Error('no node');
-  const masters = servers.map(({ address }, index) => ({ ...first, name: `cp-${index + 1}`, address }));
-  const declaration = { ...base, nodes: masters };
-  const own = { etcd: async () => credentials, kubernetes: async () => credentials };
-  return whyKmsVersionNotInUse({ declaration, version, without: [], kubernetes, credentials: own });
+  const controlPlanes = servers.map(({ address }, index) => ({ ...first, name: `cp-${index + 1}`, address }));
+  const declaration = { ...base, nodes: controlPlanes };
+  const credentialSource = { etcd: async () => credentials, kubernetes: async () => credentials };
+  return whyKmsVersionNotInUse({ declaration, version, without: [], kubernetes, credentials: credentialSource });
 }
 
 describe('Secrets with data keys wrapped by Vault', () => {
@@ -104,7 +106,7 @@ describe('Secrets with data keys wrapped by Vault', () => {
     expect((await read(servers[1], 'small')).data).toHaveProperty('value');
     expect((await read(servers[0], 'large')).data).toHaveProperty('value');
     expect(await notWrittenWith('kms v1')).toEqual([]);
-    expect(await unnoticed(1)).toBeUndefined();
+    expect(await whyNotInUse(1)).toBeUndefined();
   });
 
   test('can be read and written while Vault is sealed, and the API servers count as ready', async () => {
@@ -135,15 +137,15 @@ describe('Secrets with data keys wrapped by Vault', () => {
 
   test('a new key version is reported as in use only once the API servers have noticed it, which takes about a minute', async () => {
     expect(await vault.ensureTransitVersionAfter({ cluster, than: 1 })).toBe(2);
-    expect(await unnoticed(2)).toMatch(/^the API server on cp-\d does not know of kms v2 yet/);
-    for (let second = 0; second < 150 && (await unnoticed(2)) !== undefined; second += 1) await sleep(1000);
-    expect(await unnoticed(2)).toBeUndefined();
+    expect(await whyNotInUse(2)).toMatch(/^the API server on cp-\d does not know of kms v2 yet/);
+    for (let second = 0; second < 150 && (await whyNotInUse(2)) !== undefined; second += 1) await sleep(1000);
+    expect(await whyNotInUse(2)).toBeUndefined();
     expect(await notWrittenWith('kms v2')).toEqual(['large', 'small', 'written-meanwhile']);
   });
 
   test('once the Secrets are rewritten, nothing in etcd needs the old key version, and Vault can drop it', async () => {
     for (const [index, name] of ['large', 'small', 'written-meanwhile'].entries())
-      await kubernetes.rewriteSecret({ ...at(servers[index % 2]), namespace: 'default', name });
+      await kubernetes.rewriteSecret({ ...targetOf(servers[index % 2]), namespace: 'default', name });
     expect(await notWrittenWith('kms v2')).toEqual([]);
     await vault.dropTransitVersionsBefore({ cluster, version: 2 });
     const [plugin] = plugins;

@@ -16,8 +16,8 @@ import { declaration, issueAdmin, startApiServer, type TestApiServer } from '../
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
 const kubernetes = createKubernetes();
-const nobodys: OwnedAttributes = { labels: [], annotations: [], taints: [] };
-const nothingThere = '127.9.9.9';
+const nothingOwned: OwnedAttributes = { labels: [], annotations: [], taints: [] };
+const unusedAddress = '127.9.9.9';
 let etcd: TestEtcd;
 let first: TestApiServer;
 let second: TestApiServer;
@@ -57,7 +57,7 @@ describe('the readiness probe of an API server', () => {
   });
 
   test('a closed port counts as unhealthy', async () => {
-    const health = await kubernetes.probe({ ...servers(), address: nothingThere });
+    const health = await kubernetes.probe({ ...servers(), address: unusedAddress });
     expect(health).toEqual({ state: 'unhealthy', because: 'nothing listens on port 6443 yet' });
   });
 
@@ -86,7 +86,7 @@ describe('the readiness probe of an API server', () => {
 });
 
 const strategicMergePatch = 'application/strategic-merge-patch+json';
-const sliceNamed = (namespace: string, name: string) =>
+const endpointSlicePath = (namespace: string, name: string) =>
   pathOf({ apiVersion: 'discovery.k8s.io/v1', plural: 'endpointslices', namespace, name });
 
 describe('built-in objects', () => {
@@ -182,7 +182,7 @@ describe('endpoints of the API', () => {
     await createServerPool().call(servers(), 'a change by hand', ({ send }) =>
       send({
         method: 'PATCH',
-        path: sliceNamed('default', 'kubernetes'),
+        path: endpointSlicePath('default', 'kubernetes'),
         query: { fieldManager: 'somebody' },
         contentType: strategicMergePatch,
         body: { endpoints: [{ addresses: ['10.0.0.11'] }, { addresses: ['10.0.0.99'] }] },
@@ -199,13 +199,13 @@ describe('endpoints of etcd', () => {
     await kubernetes.setEtcdEndpoints({ ...servers(), ...wanted });
     expect((await observed()).etcdEndpoints).toEqual(wanted);
     await createServerPool().call(servers(), 'a deletion by hand', ({ send }) =>
-      send({ method: 'DELETE', path: sliceNamed('kube-system', 'cke-etcd') }),
+      send({ method: 'DELETE', path: endpointSlicePath('kube-system', 'cke-etcd') }),
     );
     expect((await observed()).etcdEndpoints).toEqual({ ready: [], notReady: [] });
   });
 });
 
-const live = async () => (await observed()).nodes.find(({ name }) => name === 'worker-9');
+const liveNode = async () => (await observed()).nodes.find(({ name }) => name === 'worker-9');
 
 function node(fields: Partial<NodeDeclaration>): NodeDeclaration {
   const [cp] = declaration.nodes;
@@ -236,31 +236,37 @@ describe('attributes of a node', () => {
       taints: [{ key: 'gpu', value: '', effect: 'NoSchedule' }],
     });
     let labelsAtClaim: Record<string, string> | undefined;
-    const claim = async () => {
-      labelsAtClaim = (await live())?.labels;
+    const recordOwned = async () => {
+      labelsAtClaim = (await liveNode())?.labels;
     };
     const owned = await kubernetes.updateNodeAttributes({
       ...servers(),
       declaration,
       node: wanted,
-      owned: nobodys,
-      claim,
+      owned: nothingOwned,
+      recordOwned,
     });
     expect(labelsAtClaim).not.toHaveProperty('ours');
     expect(owned).toEqual({ labels: ['ours'], annotations: ['note'], taints: ['gpu:NoSchedule'] });
-    expect(await live()).toMatchObject({ labels: { ours: '1', theirs: 'yes' }, annotations: { note: 'x' } });
-    expect((await live())?.taints.map(({ key }) => key)).toEqual(expect.arrayContaining(['theirs', 'gpu']));
-    const none = await kubernetes.updateNodeAttributes({ ...servers(), declaration, node: node({}), owned, claim });
-    expect(none).toEqual(nobodys);
-    expect((await live())?.labels).not.toHaveProperty('ours');
-    expect((await live())?.taints.map(({ key }) => key)).toContain('theirs');
-    expect((await live())?.taints.map(({ key }) => key)).not.toContain('gpu');
+    expect(await liveNode()).toMatchObject({ labels: { ours: '1', theirs: 'yes' }, annotations: { note: 'x' } });
+    expect((await liveNode())?.taints.map(({ key }) => key)).toEqual(expect.arrayContaining(['theirs', 'gpu']));
+    const none = await kubernetes.updateNodeAttributes({
+      ...servers(),
+      declaration,
+      node: node({}),
+      owned,
+      recordOwned,
+    });
+    expect(none).toEqual(nothingOwned);
+    expect((await liveNode())?.labels).not.toHaveProperty('ours');
+    expect((await liveNode())?.taints.map(({ key }) => key)).toContain('theirs');
+    expect((await liveNode())?.taints.map(({ key }) => key)).not.toContain('gpu');
   });
 
   test('concurrent changes by somebody else are not lost', async () => {
     let writes = 0;
     const pool = createServerPool();
-    const claim = async () => {
+    const recordOwned = async () => {
       if (writes++ > 2) return;
       await pool.call(servers(), 'a change by hand', ({ send }) =>
         send({
@@ -275,11 +281,11 @@ describe('attributes of a node', () => {
       ...servers(),
       declaration,
       node: node({ labels: { ours: '2' } }),
-      owned: nobodys,
-      claim,
+      owned: nothingOwned,
+      recordOwned,
     });
     expect(writes).toBe(4);
-    expect((await live())?.labels).toMatchObject({
+    expect((await liveNode())?.labels).toMatchObject({
       ours: '2',
       'hand-1': '1',
       'hand-2': '1',
@@ -294,8 +300,8 @@ describe('attributes of a node', () => {
       ...servers(),
       declaration,
       node: absent,
-      owned: nobodys,
-      claim: async () => {},
+      owned: nothingOwned,
+      recordOwned: async () => {},
     });
     expect((await complaintOf(call)).complaint).toMatchObject({ code: 'KubernetesRefused', remedy: 'retry' });
   });
@@ -303,7 +309,7 @@ describe('attributes of a node', () => {
 
 describe('choosing an API server', () => {
   test('the next server is used if the first does not answer', async () => {
-    const addresses = [nothingThere, second.address];
+    const addresses = [unusedAddress, second.address];
     expect((await kubernetes.observe({ declaration, addresses, credentials })).state).toBe('observed');
   });
 
@@ -320,7 +326,7 @@ describe('choosing an API server', () => {
   test('if no server is available, the error says so and contains no secret', async () => {
     const [object] = builtInObjects({ declaration, upstreams: [] });
     if (object === undefined) throw new Error('no object');
-    const error = await complaintOf(kubernetes.apply({ ...servers([nothingThere]), object }));
+    const error = await complaintOf(kubernetes.apply({ ...servers([unusedAddress]), object }));
     expect(error.complaint).toMatchObject({ code: 'KubernetesUnavailable', remedy: 'retry' });
     expect(JSON.stringify(error.complaint)).not.toContain('PRIVATE KEY');
   });

@@ -26,7 +26,7 @@ const template = new URL('../../examples/inventory/sabakan.yaml', import.meta.ur
 const directory = mkdtempSync(join(tmpdir(), 'cke-mute-'));
 
 /** Typical arguments for each command, for the cluster in examples/production.yaml. */
-const calls: Record<string, string[]> = {
+const argsByCommand: Record<string, string[]> = {
   init: ['production'],
   validate: [file],
   plan: [file],
@@ -101,12 +101,12 @@ const calls: Record<string, string[]> = {
 
 let etcd: TestEtcd;
 let silent: Awaited<ReturnType<typeof startSilentServer>>;
-let greeting: Awaited<ReturnType<typeof startHangingTemporal>>;
+let hangingTemporal: Awaited<ReturnType<typeof startHangingTemporal>>;
 
 beforeAll(async () => {
   etcd = await startTestEtcd(1);
   silent = await startSilentServer();
-  greeting = await startHangingTemporal();
+  hangingTemporal = await startHangingTemporal();
   const endpoints = etcd.members.map(({ clientUrl }) => clientUrl);
   const store = createStore({ endpoints, credentials: etcd.credentials });
   await store.declarations.put('production', readFileSync(file, 'utf8'), {
@@ -122,7 +122,7 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   silent?.stop();
-  greeting?.stop();
+  hangingTemporal?.stop();
   rmSync(directory, { recursive: true });
   await etcd?.down();
 });
@@ -142,7 +142,7 @@ function settingsFor({ store, temporal }: { store: string; temporal: string }): 
 }
 
 test('the table of calls covers every command', () => {
-  expect(new Set(Object.keys(calls))).toEqual(new Set(allCommands(program()).filter(hasOwnAction).map(pathOf)));
+  expect(new Set(Object.keys(argsByCommand))).toEqual(new Set(allCommands(program()).filter(hasOwnAction).map(pathOf)));
 });
 
 describe.each([
@@ -150,10 +150,10 @@ describe.each([
   ['Temporal and Vault', () => ({ store: etcd.member('m1').clientUrl, temporal: silent.address })],
   [
     'Temporal after it has accepted the connection',
-    () => ({ store: etcd.member('m1').clientUrl, temporal: greeting.address }),
+    () => ({ store: etcd.member('m1').clientUrl, temporal: hangingTemporal.address }),
   ],
 ])('no response from %s', (_who, servers) => {
-  const ended = new Map<string, string>();
+  const outcomes = new Map<string, string>();
 
   beforeAll(async () => {
     vi.stubEnv('CKE_CONFIG', settingsFor(servers()));
@@ -161,20 +161,23 @@ describe.each([
     vi.stubEnv('XDG_CONFIG_HOME', directory);
     vi.stubEnv('VAULT_TOKEN', 'planted');
     for (const stream of [process.stdout, process.stderr]) vi.spyOn(stream, 'write').mockReturnValue(true);
-    const late = new Promise<void>((resolve) => setTimeout(resolve, limitMs));
-    const ends = Object.entries(calls).map(async ([command, rest]) => {
+    const deadline = new Promise<void>((resolve) => setTimeout(resolve, limitMs));
+    const runs = Object.entries(argsByCommand).map(async ([command, rest]) => {
       const run = program().parseAsync([...command.split(' '), ...rest], { from: 'user' });
-      ended.set(command, await run.then(() => 'told what it saw', explainFailure));
+      outcomes.set(command, await run.then(() => 'told what it saw', explainFailure));
     });
-    await Promise.race([Promise.all(ends), late]);
+    await Promise.race([Promise.all(runs), deadline]);
     vi.restoreAllMocks();
     vi.unstubAllEnvs();
     process.exitCode = 0;
   }, limitMs + 60_000);
 
-  test.each(Object.keys(calls))('%s exits within two minutes, without reporting an unexpected error', (command) => {
-    expect(ended.get(command) ?? 'it still runs').not.toMatch(/still runs|unexpected:/u);
-  });
+  test.each(Object.keys(argsByCommand))(
+    '%s exits within two minutes, without reporting an unexpected error',
+    (command) => {
+      expect(outcomes.get(command) ?? 'it still runs').not.toMatch(/still runs|unexpected:/u);
+    },
+  );
 });
 
 test('the client exits even if an unresponsive server keeps the connection open', async () => {
@@ -182,7 +185,7 @@ test('the client exits even if an unresponsive server keeps the connection open'
   const main = new URL('../../client/main.ts', import.meta.url).pathname;
   const argv = [main, 'status', '--config', config, '--cluster', 'production'];
   const child = spawn(execPath, argv, { env, stdio: ['ignore', 'ignore', 'pipe'], timeout: limitMs });
-  const [said, [code]] = await Promise.all([text(child.stderr), once(child, 'exit')]);
-  expect(said).toContain('the management etcd');
+  const [stderr, [code]] = await Promise.all([text(child.stderr), once(child, 'exit')]);
+  expect(stderr).toContain('the management etcd');
   expect(code).toBe(1);
 });

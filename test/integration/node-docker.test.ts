@@ -5,20 +5,20 @@ import type { ContainerSpec } from '../../cluster/components/spec.ts';
 import { presentVersions } from '../../lab/versions.ts';
 import { complaintOf, startTestNode, type TestNode } from '../fixtures/lab-node.ts';
 
-let it: TestNode;
+let testNode: TestNode;
 let docker: NodeDocker;
 
 beforeAll(async () => {
-  it = await startTestNode('node-docker');
-  docker = it.open().docker(it.target);
+  testNode = await startTestNode('node-docker');
+  docker = testNode.open().docker(testNode.target);
 });
 beforeEach(() => inNode('docker rm -f rivers etcd kubelet 2>/dev/null || true'));
-afterAll(() => it?.stop());
+afterAll(() => testNode?.stop());
 
 /** A long timeout, because the machine that hosts the lab may be busy. */
-const patiently = { timeout: 60_000 };
+const longTimeout = { timeout: 60_000 };
 
-const inNode = (script: string) => it.host.exec(['sh', '-c', script]);
+const inNode = (script: string) => testNode.host.exec(['sh', '-c', script]);
 
 /** A container that runs until it is stopped. */
 const spec: ContainerSpec = {
@@ -34,8 +34,8 @@ const spec: ContainerSpec = {
 };
 const labels = { 'cke.cluster': 'demo', 'cke.spec': '{"some":"json"}' };
 
-async function run(name = 'rivers', other: Partial<ContainerSpec> = {}): Promise<string> {
-  const { id } = await docker.create({ name, spec: { ...spec, ...other }, labels });
+async function run(name = 'rivers', overrides: Partial<ContainerSpec> = {}): Promise<string> {
+  const { id } = await docker.create({ name, spec: { ...spec, ...overrides }, labels });
   await docker.start(id);
   return id;
 }
@@ -55,7 +55,7 @@ describe('a container', () => {
     });
     // Docker reads stdout and stderr concurrently, so the order of the lines is random.
     const logged = async () => (await docker.logs(created.id, 5)).toSorted();
-    await expect.poll(logged, patiently).toEqual(['hello from rivers', 'second']);
+    await expect.poll(logged, longTimeout).toEqual(['hello from rivers', 'second']);
     expect(await docker.stop(created.id, 5)).toBe('stopped');
     expect(await docker.list()).toMatchObject([{ state: 'exited', exitCode: 3, upSeconds: 0 }]);
     expect(await docker.remove(created.id)).toBe('removed');
@@ -84,8 +84,8 @@ describe('a container', () => {
     expect((await inside('hostname')).trim()).toBe('cp-1');
     expect(await inside('cat /name')).toBe('cp-1\n');
     expect(await inside('cat /proc/1/comm')).toMatch(/tini/);
-    expect((await it.host.attempt(['docker', 'exec', id, 'touch', '/x'])).stderr).toContain('Read-only');
-    expect((await it.host.attempt(['docker', 'exec', id, 'touch', '/made/x'])).stderr).toContain('Read-only');
+    expect((await testNode.host.tryExec(['docker', 'exec', id, 'touch', '/x'])).stderr).toContain('Read-only');
+    expect((await testNode.host.tryExec(['docker', 'exec', id, 'touch', '/made/x'])).stderr).toContain('Read-only');
     await inside('touch /scratch/x /kubelet/x');
     const seen: unknown = JSON.parse(await inNode(`docker inspect ${id} --format '{{json .HostConfig}}'`));
     expect(seen).toMatchObject({
@@ -98,12 +98,12 @@ describe('a container', () => {
 
   test('whose required directory is missing is refused, and the directory is not created', async () => {
     const mounts = [{ source: '/var/lib/gone', destination: '/d', access: 'rw', source_kind: 'required' } as const];
-    const said = await complaintOf(docker.create({ name: 'etcd', spec: { ...spec, mounts }, labels }));
-    expect(said).toMatchObject({
+    const complaint = await complaintOf(docker.create({ name: 'etcd', spec: { ...spec, mounts }, labels }));
+    expect(complaint).toMatchObject({
       code: 'DockerFailed',
       got: expect.stringContaining('bind source path does not exist'),
     });
-    expect((await it.host.attempt(['test', '-e', '/var/lib/gone'])).code).toBe(1);
+    expect((await testNode.host.tryExec(['test', '-e', '/var/lib/gone'])).code).toBe(1);
   });
 
   test('whose required directory was removed while it was stopped does not start', async () => {
@@ -125,7 +125,7 @@ describe('a container', () => {
 
   test('that keeps crashing shows its restart count and its log', async () => {
     const id = await run('rivers', { command: ['sh', '-c', 'echo dying; exit 7'], restart: 'always' });
-    await expect.poll(async () => (await docker.inspect(id))?.restarts, patiently).toBeGreaterThan(1);
+    await expect.poll(async () => (await docker.inspect(id))?.restarts, longTimeout).toBeGreaterThan(1);
     expect(await docker.logs(id, 1)).toEqual(['dying']);
   });
 });
@@ -147,7 +147,7 @@ describe('a Docker call that arrives late', () => {
     const old = await run();
     await docker.stop(old, 1);
     await docker.remove(old);
-    const now = await run();
+    const newer = await run();
     expect([await docker.start(old), await docker.stop(old, 1), await docker.remove(old)]).toEqual([
       'gone',
       'gone',
@@ -155,7 +155,7 @@ describe('a Docker call that arrives late', () => {
     ]);
     expect(await docker.logs(old, 5)).toEqual([]);
     expect(await docker.inspect(old)).toBeUndefined();
-    expect(await docker.list()).toMatchObject([{ id: now, state: 'running' }]);
+    expect(await docker.list()).toMatchObject([{ id: newer, state: 'running' }]);
   });
 
   test('never removes a running container', async () => {
@@ -186,8 +186,8 @@ describe('images', () => {
 
   test('missing from the registry cause ImageMissing on create and on pull, and the pull error names the image', async () => {
     const image = '127.0.0.1:5999/nobody/nothing:1';
-    const said = await complaintOf(docker.pull(image));
-    expect(said).toMatchObject({ code: 'ImageMissing', message: expect.stringContaining(image) });
+    const complaint = await complaintOf(docker.pull(image));
+    expect(complaint).toMatchObject({ code: 'ImageMissing', message: expect.stringContaining(image) });
     const create = docker.create({ name: 'rivers', spec: { ...spec, image }, labels });
     expect((await complaintOf(create)).code).toBe('ImageMissing');
   });
@@ -195,20 +195,20 @@ describe('images', () => {
 
 describe('events', () => {
   test('are reported for our containers only, until the listener aborts', async () => {
-    const listening = new AbortController();
+    const controller = new AbortController();
     const seen: ContainerEvent[] = [];
     const open = Promise.withResolvers<void>();
     const following = docker.events({
-      signal: listening.signal,
+      signal: controller.signal,
       onEvent: (event) => seen.push(event),
       onOpen: () => open.resolve(),
     });
     await open.promise;
     await inNode('docker run --rm --network none --name stranger cke.lab/busybox:1 true');
     const id = await run('etcd', { command: ['sh', '-c', 'exit 5'] });
-    await expect.poll(() => seen.map(({ action }) => action), patiently).toEqual(['create', 'start', 'die']);
+    await expect.poll(() => seen.map(({ action }) => action), longTimeout).toEqual(['create', 'start', 'die']);
     expect(seen.at(-1)).toMatchObject({ container: 'etcd', id, exitCode: 5 });
-    listening.abort();
+    controller.abort();
     await following;
   });
 
@@ -218,11 +218,11 @@ describe('events', () => {
       docker.events({ signal: AbortSignal.timeout(60_000), onEvent: () => undefined, onOpen: () => open.resolve() }),
     );
     await open.promise;
-    await it.host.stopService('dockerd');
+    await testNode.host.stopService('dockerd');
     try {
       expect(await following).toMatchObject({ code: 'DockerFailed', node: 'cp-1' });
     } finally {
-      await it.host.startService('dockerd');
+      await testNode.host.startService('dockerd');
       await expect
         .poll(
           () =>
@@ -230,7 +230,7 @@ describe('events', () => {
               () => 'up',
               () => 'down',
             ),
-          patiently,
+          longTimeout,
         )
         .toBe('up');
     }
@@ -248,23 +248,23 @@ test('Docker reports the facts that preflight needs', async () => {
 });
 
 /** The problems that preflight finds on the node. Ignores swap and cgroup version 1, which the lab's host may have. */
-async function lacking(): Promise<string[]> {
-  const found = await it.open().preflight(it.declaration, it.node, (image) => docker.pull(image));
+async function preflightProblems(): Promise<string[]> {
+  const found = await testNode.open().preflight(testNode.declaration, testNode.node, (image) => docker.pull(image));
   return found.filter((sentence) => !/^swap|^it has cgroup version 1/u.test(sentence));
 }
 
 describe('the preflight check before a node is first changed', () => {
   test('finds no problem on a correctly prepared node', async () => {
-    expect(await lacking()).toEqual([]);
+    expect(await preflightProblems()).toEqual([]);
   });
 
   test('reports all problems at once, and leaves no container behind', async () => {
     await inNode('sysctl -qw net.ipv4.ip_forward=0; mv /run/containerd/containerd.sock /run/containerd/other.sock');
     const server = '$s = IO::Socket::INET->new(LocalPort => 6443, Listen => 1) or die; sleep 600';
     await inNode(`setsid perl -MIO::Socket::INET -e '${server}' >/dev/null 2>&1 & echo $! >/tmp/server.pid`);
-    await expect.poll(() => inNode('ss -Hltn sport = :6443'), patiently).not.toBe('');
+    await expect.poll(() => inNode('ss -Hltn sport = :6443'), longTimeout).not.toBe('');
     try {
-      expect(await lacking()).toEqual([
+      expect(await preflightProblems()).toEqual([
         'there is no CRI socket at /run/containerd/containerd.sock: systemctl enable --now containerd',
         'net/ipv4/ip_forward is 0, want 1: sysctl -w net.ipv4.ip_forward=1 && echo net.ipv4.ip_forward=1 >/etc/sysctl.d/99-cke-ip_forward.conf',
         "port 6443 is in use, and kube-apiserver needs it: find the program that uses it, and stop that program: ss -ltnp 'sport = :6443'",

@@ -4,25 +4,25 @@ import type { FileSet } from '../../activities/node/file-set.ts';
 import type { NodeFiles } from '../../activities/node/files.ts';
 import { complaintOf, startTestNode, type TestNode } from '../fixtures/lab-node.ts';
 
-let it: TestNode;
+let testNode: TestNode;
 let files: NodeFiles;
 
 beforeAll(async () => {
-  it = await startTestNode('node-files');
-  files = it.open().files(it.declaration, it.node);
+  testNode = await startTestNode('node-files');
+  files = testNode.open().files(testNode.declaration, testNode.node);
   await files.prepare();
 });
-afterAll(() => it?.stop());
+afterAll(() => testNode?.stop());
 
 /** A long timeout, because the machine that hosts the lab may be busy. */
-const patiently = { timeout: 60_000 };
+const longTimeout = { timeout: 60_000 };
 
-const inNode = (script: string) => it.host.exec(['sh', '-c', script]);
+const inNode = (script: string) => testNode.host.exec(['sh', '-c', script]);
 
 const operation = (epoch: number, cluster = 'demo') => ({ cluster, epoch });
 
 /** A fake certificate and key. Both files have the same content, so a reader can check that they belong together. */
-function pair(component: string, content: string): FileSet {
+function pairSet(component: string, content: string): FileSet {
   const file = (name: string, mode: '0600' | '0644') => ({
     path: `/etc/kubernetes/pki/${component}.${name}`,
     mode,
@@ -47,13 +47,13 @@ function cniSet(name: string): FileSet {
   };
 }
 
-async function installFour(worker: NodeFiles, side: string): Promise<void> {
-  for (let turn = 0; turn < 4; turn += 1) await worker.installFileSet(pair(side, `${side}-${turn}`));
+async function installFour(worker: NodeFiles, component: string): Promise<void> {
+  for (let turn = 0; turn < 4; turn += 1) await worker.installFileSet(pairSet(component, `${component}-${turn}`));
 }
 
 describe('a set of files', () => {
   test('is installed at the paths that its readers use, with the right modes, owners and manifest', async () => {
-    const { generation } = await files.installFileSet(pair('apiserver', 'one'));
+    const { generation } = await files.installFileSet(pairSet('apiserver', 'one'));
     const listing = await inNode(
       'cd /etc/kubernetes/pki && stat -L -c "%n %a %U %G" * && cat apiserver.key && readlink apiserver.crt',
     );
@@ -74,37 +74,39 @@ describe('a set of files', () => {
   });
 
   test('is switched atomically: no reader ever sees a key with the wrong certificate', async () => {
-    await files.installFileSet(pair('proxy', 'start'));
+    await files.installFileSet(pairSet('proxy', 'start'));
     await inNode('rm -f /tmp/reading /tmp/enough');
-    const reader = it.host.exec(['sh', '-c', readPairs]);
-    const spent: number[] = [];
+    const reader = testNode.host.exec(['sh', '-c', readPairs]);
+    const durations: number[] = [];
     try {
-      await expect.poll(async () => (await it.host.attempt(['test', '-e', '/tmp/reading'])).code, patiently).toBe(0);
+      await expect
+        .poll(async () => (await testNode.host.tryExec(['test', '-e', '/tmp/reading'])).code, longTimeout)
+        .toBe(0);
       for (let turn = 0; turn < 12; turn += 1) {
         const start = performance.now();
-        await files.installFileSet(pair('proxy', `turn-${turn}`));
-        spent.push(performance.now() - start);
+        await files.installFileSet(pairSet('proxy', `turn-${turn}`));
+        durations.push(performance.now() - start);
       }
     } finally {
       await inNode(': >/tmp/enough');
     }
-    const said = (await reader).trim().split('\n');
-    expect(said.filter((line) => line.startsWith('torn'))).toEqual([]);
-    const read = Number(said.find((line) => line.startsWith('read '))?.split(' ')[1]);
-    const different = Number(said.find((line) => line.startsWith('different '))?.split(' ')[1]);
+    const lines = (await reader).trim().split('\n');
+    expect(lines.filter((line) => line.startsWith('torn'))).toEqual([]);
+    const read = Number(lines.find((line) => line.startsWith('read '))?.split(' ')[1]);
+    const different = Number(lines.find((line) => line.startsWith('different '))?.split(' ')[1]);
     console.log(
       `${read} reads, ${different} different contents; a publication takes`,
-      spent.map(Math.round).join(' '),
+      durations.map(Math.round).join(' '),
       'ms',
     );
     expect(different).toBeGreaterThan(3);
   });
 
   test('keeps the previous generation but none older; files dropped from the set lose their public path', async () => {
-    const set = pair('scheduler', 'a');
+    const set = pairSet('scheduler', 'a');
     await files.installFileSet(set);
-    await files.installFileSet(pair('scheduler', 'b'));
-    await files.installFileSet({ ...pair('scheduler', 'c'), files: set.files.slice(0, 1) });
+    await files.installFileSet(pairSet('scheduler', 'b'));
+    await files.installFileSet({ ...pairSet('scheduler', 'c'), files: set.files.slice(0, 1) });
     expect((await inNode('ls -A /etc/kubernetes/.sets/scheduler')).trim().split('\n')).toEqual([
       '..data',
       expect.stringMatching(/^\.\.gen-db0000/),
@@ -114,15 +116,15 @@ describe('a set of files', () => {
   });
 
   test('whose upload was interrupted or damaged is never published', async () => {
-    await files.installFileSet(pair('kubelet', 'good'));
+    await files.installFileSet(pairSet('kubelet', 'good'));
     await inNode(
       `cd /etc/kubernetes/.sets/kubelet && cp -a "$(readlink ..data)" ..gen-harmed && : >..gen-harmed/pki/kubelet.key && echo ..gen-harmed >..pending`,
     );
-    await files.installFileSet(pair('other', 'x'));
+    await files.installFileSet(pairSet('other', 'x'));
     expect(await inNode('docker logs cke-files 2>&1 | tail -n 1')).toContain('..gen-harmed is damaged');
     expect(await inNode('cat /etc/kubernetes/pki/kubelet.key')).toBe('good');
     expect(await inNode('cat /etc/kubernetes/pki/other.key'), 'other sets are still published').toBe('x');
-    await files.installFileSet(pair('kubelet', 'better'));
+    await files.installFileSet(pairSet('kubelet', 'better'));
     expect(await inNode('cat /etc/kubernetes/pki/kubelet.key')).toBe('better');
   });
 
@@ -130,7 +132,7 @@ describe('a set of files', () => {
     await inNode(
       'rm /etc/kubernetes/pki/apiserver.crt; rm /etc/kubernetes/pki/apiserver.key; echo mine >/etc/kubernetes/pki/apiserver.key',
     );
-    await files.installFileSet(pair('apiserver', 'two'));
+    await files.installFileSet(pairSet('apiserver', 'two'));
     expect(await inNode('cat /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key')).toBe('twotwo');
   });
 
@@ -142,21 +144,21 @@ describe('a set of files', () => {
   });
 
   test('can be installed while another worker installs a different set', async () => {
-    const second = it.open().files(it.declaration, it.node);
+    const second = testNode.open().files(testNode.declaration, testNode.node);
     await Promise.all([installFour(files, 'left'), installFour(second, 'right'), installFour(files, 'middle')]);
     expect(await inNode('cat /etc/kubernetes/pki/left.key /etc/kubernetes/pki/right.crt')).toBe('left-3right-3');
   });
 
   test('leaves no secret in Docker’s inspect, logs or diff output for the file container', async () => {
     const secret = randomBytes(16).toString('hex');
-    await files.installFileSet(pair('secret', secret));
-    const told = await inNode('docker inspect cke-files; docker logs cke-files 2>&1; docker diff cke-files');
-    expect(told).not.toContain(secret);
+    await files.installFileSet(pairSet('secret', secret));
+    const output = await inNode('docker inspect cke-files; docker logs cke-files 2>&1; docker diff cke-files');
+    expect(output).not.toContain(secret);
     expect(await inNode('cat /etc/kubernetes/pki/secret.key')).toBe(secret);
   });
 
   test('with a path outside its root is refused', async () => {
-    const set = pair('apiserver', 'x');
+    const set = pairSet('apiserver', 'x');
     for (const path of ['/etc/shadow', '/etc/kubernetes/../shadow', '/etc/kubernetes/a b', '/etc/kubernetes']) {
       const bad = { ...set, files: [{ path, mode: '0600' as const, bytes: Buffer.from('x') }] };
       expect((await complaintOf(files.installFileSet(bad))).code).toBe('InvalidRequest');
@@ -165,15 +167,15 @@ describe('a set of files', () => {
 
   test('from a newer operation is neither replaced nor removed by an older operation; each cluster has its own epochs', async () => {
     const content = () => inNode('cat /etc/kubernetes/pki/fenced.key');
-    await files.installFileSet({ ...pair('fenced', 'newer'), by: operation(9) });
-    expect((await complaintOf(files.installFileSet({ ...pair('fenced', 'late'), by: operation(8) }))).code).toBe(
+    await files.installFileSet({ ...pairSet('fenced', 'newer'), by: operation(9) });
+    expect((await complaintOf(files.installFileSet({ ...pairSet('fenced', 'late'), by: operation(8) }))).code).toBe(
       'Fenced',
     );
     expect(await content()).toBe('newer');
     await complaintOf(files.removeFileSets(operation(8)));
     expect(await content()).toBe('newer');
-    await files.installFileSet({ ...pair('fenced', 'again'), by: operation(9) });
-    await files.installFileSet({ ...pair('fenced', 'theirs'), by: operation(2, 'other') });
+    await files.installFileSet({ ...pairSet('fenced', 'again'), by: operation(9) });
+    await files.installFileSet({ ...pairSet('fenced', 'theirs'), by: operation(2, 'other') });
     expect(await content()).toBe('theirs');
     await files.removeFileSets(operation(9));
     expect(await inNode('find /etc/kubernetes /etc/cni/net.d -type f -o -type l')).toBe('');
@@ -181,7 +183,7 @@ describe('a set of files', () => {
 
   test('is installed even if somebody removed the file container: the container is recreated', async () => {
     await inNode('docker rm -f cke-files');
-    await files.installFileSet(pair('apiserver', 'three'));
+    await files.installFileSet(pairSet('apiserver', 'three'));
     expect(await inNode('cat /etc/kubernetes/pki/apiserver.key')).toBe('three');
   });
 });
@@ -253,7 +255,7 @@ describe('settings that depend on the node', () => {
   test('missing CNI programs are installed from the image, and a network plug-in’s programs are kept', async () => {
     await inNode('rm -rf /opt/cni/bin && mkdir /opt/cni/bin && echo mine >/opt/cni/bin/bridge');
     expect((await files.stat('/opt/cni/bin/loopback')).state).toBe('absent');
-    await files.installCniPrograms(it.declaration.images['cni-plugins'] ?? '');
+    await files.installCniPrograms(testNode.declaration.images['cni-plugins'] ?? '');
     expect(await inNode('cat /opt/cni/bin/bridge')).toBe('mine\n');
     expect(await inNode('CNI_COMMAND=VERSION /opt/cni/bin/loopback </dev/null')).toContain('cniVersion');
     expect(await inNode('ls -A /opt/cni/bin | grep next; docker ps -aq --filter name=cke-cni')).toBe('');

@@ -6,21 +6,21 @@ import type { NodeDocker } from '../../activities/node/docker.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { complaintOf, startTestNode, type TestNode } from '../fixtures/lab-node.ts';
 
-let it: TestNode;
+let testNode: TestNode;
 
 const complaintCode = (error: unknown) => (error instanceof CkeError ? error.complaint.code : String(error));
 
-const get = (_cluster: string, address: string) => Promise.resolve(it.pinned.get(address));
+const getPinnedKey = (_cluster: string, address: string) => Promise.resolve(testNode.pinned.get(address));
 
 beforeAll(async () => {
-  it = await startTestNode('node');
+  testNode = await startTestNode('node');
 });
-afterAll(() => it?.stop());
+afterAll(() => testNode?.stop());
 
 /** A long timeout, because the machine that hosts the lab may be busy. */
-const patiently = { timeout: 60_000 };
+const longTimeout = { timeout: 60_000 };
 
-const inNode = (script: string) => it.host.exec(['sh', '-c', script]);
+const inNode = (script: string) => testNode.host.exec(['sh', '-c', script]);
 
 /** Runs `then` with `lines` added at the top of sshd's configuration. Restarts sshd before and after, which closes open connections. */
 async function withSshd(lines: string, then: () => Promise<void>): Promise<void> {
@@ -37,22 +37,22 @@ async function withSshd(lines: string, then: () => Promise<void>): Promise<void>
 }
 
 async function restartSshd(): Promise<void> {
-  await it.host.stopService('sshd');
+  await testNode.host.stopService('sshd');
   // Wait for the old sshd to exit: while it still listens, it would be mistaken for the new sshd.
-  await until(async () => (await it.host.attempt(['pkill', '-x', 'sshd'])).code !== 0);
-  await it.host.startService('sshd');
-  await until(async () => (await it.host.attempt(['sh', '-c', 'ss -Hltn sport = :22 | grep -q .'])).code === 0);
+  await until(async () => (await testNode.host.tryExec(['pkill', '-x', 'sshd'])).code !== 0);
+  await testNode.host.startService('sshd');
+  await until(async () => (await testNode.host.tryExec(['sh', '-c', 'ss -Hltn sport = :22 | grep -q .'])).code === 0);
 }
 
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  const limit = Date.now() + patiently.timeout;
-  while (!(await holds())) {
+async function until(condition: () => Promise<boolean>): Promise<void> {
+  const limit = Date.now() + longTimeout.timeout;
+  while (!(await condition())) {
     if (Date.now() > limit) throw new Error('it did not happen within a minute');
     await sleep(50);
   }
 }
 
-const untilUsed = (docker: NodeDocker) =>
+const untilReachable = (docker: NodeDocker) =>
   until(() =>
     docker.list().then(
       () => true,
@@ -62,66 +62,66 @@ const untilUsed = (docker: NodeDocker) =>
 
 describe('the error explains why a node cannot be used', () => {
   test('nothing answers at the node’s address', async () => {
-    const target = { ...it.target, address: '10.255.255.1' };
-    const said = await complaintOf(
-      it
+    const target = { ...testNode.target, address: '10.255.255.1' };
+    const complaint = await complaintOf(
+      testNode
         .open({ deadlines: { ...defaultDeadlines, connect: 500 } })
         .docker(target)
         .list(),
     );
-    expect(said).toMatchObject({ code: 'NodeUnreachable', node: 'cp-1', remedy: 'retry' });
-    expect(said.message).toContain('cp-1 (10.255.255.1)');
+    expect(complaint).toMatchObject({ code: 'NodeUnreachable', node: 'cp-1', remedy: 'retry' });
+    expect(complaint.message).toContain('cp-1 (10.255.255.1)');
   });
 
   test('sshd is down', async () => {
-    const said = await complaintOf(
-      it
+    const complaint = await complaintOf(
+      testNode
         .open()
-        .docker({ ...it.target, port: 2222 })
+        .docker({ ...testNode.target, port: 2222 })
         .list(),
     );
-    expect(said).toMatchObject({ code: 'NodeUnreachable', got: 'ECONNREFUSED' });
+    expect(complaint).toMatchObject({ code: 'NodeUnreachable', got: 'ECONNREFUSED' });
   });
 
   test('the key is not authorised', async () => {
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
     const other = privateKey.export({ type: 'pkcs1', format: 'pem' }).toString();
-    const said = await complaintOf(
-      it
+    const complaint = await complaintOf(
+      testNode
         .open({ privateKey: () => Promise.resolve(other) })
-        .docker(it.target)
+        .docker(testNode.target)
         .list(),
     );
-    expect(said).toMatchObject({ code: 'NodeAuthentication', remedy: 'never' });
-    expect(JSON.stringify(said)).not.toContain(other.slice(40, 80));
+    expect(complaint).toMatchObject({ code: 'NodeAuthentication', remedy: 'never' });
+    expect(JSON.stringify(complaint)).not.toContain(other.slice(40, 80));
   });
 
   test('the value in Vault is not a private key', async () => {
-    const said = await complaintOf(
-      it
+    const complaint = await complaintOf(
+      testNode
         .open({ privateKey: () => Promise.resolve('hello') })
-        .docker(it.target)
+        .docker(testNode.target)
         .list(),
     );
-    expect(said.code).toBe('NodeAuthentication');
+    expect(complaint.code).toBe('NodeAuthentication');
   });
 
   test('the host key differs from the declared or pinned key', async () => {
-    const target = { ...it.target, user: 'stranger' };
+    const target = { ...testNode.target, user: 'stranger' };
     const declared = { ...target, hostKey: `SHA256:${'A'.repeat(43)}` };
-    const said = await complaintOf(it.open().docker(declared).list());
-    expect(said).toMatchObject({ code: 'NodeHostKeyChanged', remedy: 'never' });
-    expect(said.got).toMatch(/SHA256:/);
+    const complaint = await complaintOf(testNode.open().docker(declared).list());
+    expect(complaint).toMatchObject({ code: 'NodeHostKeyChanged', remedy: 'never' });
+    expect(complaint.got).toMatch(/SHA256:/);
     const pinned = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA';
     const hostKeys = { get: () => Promise.resolve(pinned), pin: () => Promise.reject(new Error('must not pin')) };
-    expect((await complaintOf(it.open({ hostKeys }).docker(target).list())).code).toBe('NodeHostKeyChanged');
+    expect((await complaintOf(testNode.open({ hostKeys }).docker(target).list())).code).toBe('NodeHostKeyChanged');
     await complaintOf(
-      it
+      testNode
         .open()
         .docker({ ...target, user: 'nobody-known' })
         .list(),
     );
-    await expect.poll(() => inNode('cat /var/log/lab/sshd.log'), patiently).toContain('nobody-known');
+    await expect.poll(() => inNode('cat /var/log/lab/sshd.log'), longTimeout).toContain('nobody-known');
     expect(
       await inNode('cat /var/log/lab/sshd.log'),
       'no login may be attempted at a host with the wrong key',
@@ -129,27 +129,27 @@ describe('the error explains why a node cannot be used', () => {
   });
 
   test('Docker is not running', async () => {
-    await it.host.stopService('dockerd');
-    await until(async () => (await it.host.attempt(['test', '-e', '/run/lab/dockerd.pid'])).code === 0);
+    await testNode.host.stopService('dockerd');
+    await until(async () => (await testNode.host.tryExec(['test', '-e', '/run/lab/dockerd.pid'])).code === 0);
     await until(async () => !(await inNode('pgrep -x dockerd || true')).trim());
     try {
-      const said = await complaintOf(it.open().docker(it.target).list());
-      expect(said).toMatchObject({
+      const complaint = await complaintOf(testNode.open().docker(testNode.target).list());
+      expect(complaint).toMatchObject({
         code: 'DockerMissing',
         got: expect.stringMatching(/does not exist|nothing listens/),
       });
     } finally {
-      await it.host.startService('dockerd');
-      await until(async () => (await it.host.attempt(['docker', 'version'])).code === 0);
+      await testNode.host.startService('dockerd');
+      await until(async () => (await testNode.host.tryExec(['docker', 'version'])).code === 0);
     }
   });
 
   test('the user is not in group docker', async () => {
     await inNode('gpasswd -d cke docker');
     try {
-      const said = await complaintOf(it.open().docker(it.target).list());
-      expect(said).toMatchObject({ code: 'DockerDenied', got: expect.stringContaining('permission denied') });
-      expect(said.fix).toContain('usermod -aG docker cke');
+      const complaint = await complaintOf(testNode.open().docker(testNode.target).list());
+      expect(complaint).toMatchObject({ code: 'DockerDenied', got: expect.stringContaining('permission denied') });
+      expect(complaint.fix).toContain('usermod -aG docker cke');
     } finally {
       await inNode('gpasswd -a cke docker');
     }
@@ -157,29 +157,29 @@ describe('the error explains why a node cannot be used', () => {
 
   test('sshd has socket forwarding disabled', async () => {
     await withSshd('AllowStreamLocalForwarding no', async () => {
-      const said = await complaintOf(it.open().docker(it.target).list());
-      expect(said).toMatchObject({ code: 'DockerForwardingOff', remedy: 'never' });
+      const complaint = await complaintOf(testNode.open().docker(testNode.target).list());
+      expect(complaint).toMatchObject({ code: 'DockerForwardingOff', remedy: 'never' });
     });
   });
 
   test('there is no error once all faults are undone', async () => {
-    expect(await it.open().docker(it.target).list()).toEqual([]);
+    expect(await testNode.open().docker(testNode.target).list()).toEqual([]);
   });
 });
 
-async function logins(): Promise<number> {
+async function countLogins(): Promise<number> {
   const log = await inNode('cat /var/log/lab/sshd.log');
   return log.split('\n').filter((line) => /Accepted|Failed|authenticating user/.test(line)).length;
 }
 
 describe('connections', () => {
   test('the key of an unknown host is pinned once, after the login, and reused for later connections', async () => {
-    it.pinned.clear();
-    await it.open().docker(it.target).list();
-    expect([...it.pinned]).toEqual([[it.target.address, expect.stringMatching(/^ssh-ed25519 AAAA/)]]);
-    await it
-      .open({ hostKeys: { get, pin: () => Promise.reject(new Error('pinned twice')) } })
-      .docker(it.target)
+    testNode.pinned.clear();
+    await testNode.open().docker(testNode.target).list();
+    expect([...testNode.pinned]).toEqual([[testNode.target.address, expect.stringMatching(/^ssh-ed25519 AAAA/)]]);
+    await testNode
+      .open({ hostKeys: { get: getPinnedKey, pin: () => Promise.reject(new Error('pinned twice')) } })
+      .docker(testNode.target)
       .list();
   });
 
@@ -190,86 +190,88 @@ describe('connections', () => {
       get: () => Promise.reject(new Error('the pinned key must not be read')),
       pin: () => Promise.reject(new Error('no key may be pinned')),
     };
-    const target = { ...it.target, ...(hostKey !== undefined && { hostKey }) };
-    expect(await it.open({ hostKeys }).docker(target).list()).toEqual([]);
+    const target = { ...testNode.target, ...(hostKey !== undefined && { hostKey }) };
+    expect(await testNode.open({ hostKeys }).docker(target).list()).toEqual([]);
   });
 
   test('many callers share one login, and a hundred requests take little time', async () => {
-    const before = await logins();
-    const docker = it.open().docker(it.target);
+    const before = await countLogins();
+    const docker = testNode.open().docker(testNode.target);
     await Promise.all(Array.from({ length: 20 }, () => docker.list()));
     const start = performance.now();
     for (let request = 0; request < 100; request += 1) await docker.list();
-    const spent = performance.now() - start;
-    console.log(`100 requests one after the other: ${Math.round(spent)} ms`);
-    expect(spent).toBeLessThan(15_000);
-    expect((await logins()) - before).toBe(1);
+    const elapsedMs = performance.now() - start;
+    console.log(`100 requests one after the other: ${Math.round(elapsedMs)} ms`);
+    expect(elapsedMs).toBeLessThan(15_000);
+    expect((await countLogins()) - before).toBe(1);
   });
 
   test('after the private key is replaced, the new key is used', async () => {
-    const privateKey = vi.fn(it.privateKey);
-    const docker = it.open({ privateKey, deadlines: { ...defaultDeadlines, keyCheck: 0 } }).docker(it.target);
+    const privateKey = vi.fn(testNode.privateKey);
+    const docker = testNode
+      .open({ privateKey, deadlines: { ...defaultDeadlines, keyCheck: 0 } })
+      .docker(testNode.target);
     await docker.list();
     privateKey.mockResolvedValue('another one');
     await docker.events({ signal: AbortSignal.timeout(200), onEvent: () => undefined }).catch(() => undefined);
-    await expect.poll(() => docker.list().then(() => 'fine', complaintCode), patiently).toBe('NodeAuthentication');
+    await expect.poll(() => docker.list().then(() => 'fine', complaintCode), longTimeout).toBe('NodeAuthentication');
   });
 
   test('a lost connection is dialled again on the next use', async () => {
-    const docker = it.open().docker(it.target);
+    const docker = testNode.open().docker(testNode.target);
     await docker.list();
     await restartSshd();
     expect(await docker.list()).toEqual([]);
   });
 
   test('a call to a node that stops responding fails at its deadline, and the node is used again when it is back', async () => {
-    const nodes = it.open({ deadlines: { ...defaultDeadlines, list: 1_000, channel: 1_000, connect: 1_000 } });
-    const docker = nodes.docker(it.target);
+    const nodes = testNode.open({ deadlines: { ...defaultDeadlines, list: 1_000, channel: 1_000, connect: 1_000 } });
+    const docker = nodes.docker(testNode.target);
     await docker.list();
-    await it.host.partition();
+    await testNode.host.partition();
     try {
       const start = Date.now();
       expect((await complaintOf(docker.list())).code).toBe('NodeUnreachable');
       expect(Date.now() - start).toBeLessThan(4_000);
     } finally {
-      await it.host.heal();
+      await testNode.host.heal();
     }
-    await untilUsed(docker);
+    await untilReachable(docker);
   });
 
   test('a hanging Docker is not mistaken for an unreachable node', async () => {
-    const docker = it.open({ deadlines: { ...defaultDeadlines, list: 1_000 } }).docker(it.target);
+    const docker = testNode.open({ deadlines: { ...defaultDeadlines, list: 1_000 } }).docker(testNode.target);
     await docker.list();
     await inNode('kill -STOP $(cat /run/lab/dockerd.pid)');
     try {
-      const said = await complaintOf(docker.list());
-      expect(said).toMatchObject({ code: 'DockerFailed', got: 'no answer within 1 s' });
+      const complaint = await complaintOf(docker.list());
+      expect(complaint).toMatchObject({ code: 'DockerFailed', got: 'no answer within 1 s' });
     } finally {
       await inNode('kill -CONT $(cat /run/lab/dockerd.pid)');
     }
-    await untilUsed(docker);
+    await untilReachable(docker);
   });
 
   test('the event stream fails when a node stops responding, even though the node never closes the connection', async () => {
     const open = Promise.withResolvers<void>();
-    const docker = it.open().docker(it.target);
+    const docker = testNode.open().docker(testNode.target);
     const signal = AbortSignal.timeout(60_000);
     const following = complaintOf(docker.events({ signal, onEvent: () => undefined, onOpen: () => open.resolve() }));
     await open.promise;
-    await it.host.partition();
+    await testNode.host.partition();
     try {
       const start = Date.now();
       expect((await following).code).toBe('NodeUnreachable');
       expect(Date.now() - start).toBeLessThan(25_000);
     } finally {
-      await it.host.heal();
+      await testNode.host.heal();
     }
-    await untilUsed(docker);
+    await untilReachable(docker);
   });
 
   test('a node can be reached through a bastion', async () => {
-    const bastion = { address: it.target.address, port: it.target.port, user: it.target.user };
-    const target = { ...it.target, name: 'inner', address: '127.0.0.1', bastion };
-    expect(await it.open().docker(target).list()).toEqual([]);
+    const bastion = { address: testNode.target.address, port: testNode.target.port, user: testNode.target.user };
+    const target = { ...testNode.target, name: 'inner', address: '127.0.0.1', bastion };
+    expect(await testNode.open().docker(target).list()).toEqual([]);
   });
 });

@@ -18,7 +18,7 @@ const machines = [
   ...[21, 22, 23].map((octet) => ['worker', octet] as const),
 ];
 
-const text = (cluster: string, maxConcurrent: number) => `name: ${cluster}
+const declarationText = (cluster: string, maxConcurrent: number) => `name: ${cluster}
 nodes:
 ${machines.map(([role, octet]) => `  - {address: 10.0.0.${octet}, hostname: ${role}-${octet % 10}, user: cke, control_plane: ${role === 'cp'}}`).join('\n')}
 service_subnet: 10.96.0.0/16
@@ -26,62 +26,64 @@ pod_subnet: 10.244.0.0/16
 update_strategy: {max_concurrent_updates: ${maxConcurrent}}
 `;
 
-const { observation: asItWas } = converged();
-const asItIs: Observation = all(stopped('kubelet', 'worker-1'))(converged()).observation;
+const { observation: originalObservation } = converged();
+const changedObservation: Observation = all(stopped('kubelet', 'worker-1'))(converged()).observation;
 
 /** The plan for a declaration text, and the revision that the text would get if it were accepted. */
-async function looked(cluster: string, declaration: string, observation: Observation) {
+async function previewPlan(cluster: string, declaration: string, observation: Observation) {
   const latest = await store.declarations.get(cluster, 'latest');
-  const wished = previewAcceptance({ cluster, latest, text: declaration });
-  const approvals = approvalFacts([], wished.revision, new Date());
-  const plan = decide({ declaration: wished.declaration, observation, setAside: [], approvals });
-  return { plan, ...wished };
+  const preview = previewAcceptance({ cluster, latest, text: declaration });
+  const approvals = approvalFacts([], preview.revision, new Date());
+  const plan = decide({ declaration: preview.declaration, observation, setAside: [], approvals });
+  return { plan, ...preview };
 }
 
-/** What `plan --out` saves for a declaration text, given the original observation (`asItWas`). */
-async function planned(cluster: string, declaration: string): Promise<PlannedChange> {
-  const { plan, revision } = await looked(cluster, declaration, asItWas);
-  const identity = identityOf({ plan, observation: asItWas, revision, text: declaration });
+/** What `plan --out` saves for a declaration text, given the original observation (`originalObservation`). */
+async function savedPlanOf(cluster: string, declaration: string): Promise<PlannedChange> {
+  const { plan, revision } = await previewPlan(cluster, declaration, originalObservation);
+  const identity = identityOf({ plan, observation: originalObservation, revision, text: declaration });
   const rest = { version: 1, madeAt: new Date().toISOString(), by: 'alice' } as const;
   return { ...rest, cluster, declaration, revision, identity };
 }
 
 /** Tries to accept a saved plan, and returns the latest accepted revision afterwards. */
-async function offer(saved: PlannedChange, observation: Observation): Promise<number | undefined> {
-  const look = await looked(saved.cluster, saved.declaration, observation);
-  await acceptSavedPlan({ store, saved, ...look, observation });
+async function tryAccept(saved: PlannedChange, observation: Observation): Promise<number | undefined> {
+  const preview = await previewPlan(saved.cluster, saved.declaration, observation);
+  await acceptSavedPlan({ store, saved, ...preview, observation });
   return (await store.declarations.get(saved.cluster, 'latest'))?.revision;
 }
 
 describe('a saved plan with its declaration', () => {
   test('is accepted if the cluster is unchanged, and a repeated attempt succeeds without a new revision', async () => {
     const cluster = newCluster();
-    await store.declarations.put(cluster, text(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
-    const saved = await planned(cluster, text(cluster, 2));
-    expect(await offer(saved, asItWas)).toBe(2);
+    await store.declarations.put(cluster, declarationText(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
+    const saved = await savedPlanOf(cluster, declarationText(cluster, 2));
+    expect(await tryAccept(saved, originalObservation)).toBe(2);
     expect(await store.declarations.get(cluster, 'latest')).toMatchObject({ revision: 2, by: 'alice' });
-    expect(await offer(saved, asItWas)).toBe(2);
+    expect(await tryAccept(saved, originalObservation)).toBe(2);
   });
 
   test('is refused if a node has changed since planning, and no revision is stored', async () => {
     const cluster = newCluster();
-    await store.declarations.put(cluster, text(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
-    const saved = await planned(cluster, text(cluster, 2));
-    await expect(offer(saved, asItIs)).rejects.toThrow('worker-1 is not as it was when the plan was made');
+    await store.declarations.put(cluster, declarationText(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
+    const saved = await savedPlanOf(cluster, declarationText(cluster, 2));
+    await expect(tryAccept(saved, changedObservation)).rejects.toThrow(
+      'worker-1 is not as it was when the plan was made',
+    );
     expect((await store.declarations.get(cluster, 'latest'))?.revision).toBe(1);
   });
 
   test('is refused if somebody has applied another declaration since planning', async () => {
     const cluster = newCluster();
-    await store.declarations.put(cluster, text(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
-    const saved = await planned(cluster, text(cluster, 2));
-    await store.declarations.put(cluster, text(cluster, 3), { kubernetesVersion, defaults: 1, by: 'bob' });
-    await expect(offer(saved, asItWas)).rejects.toThrow('somebody applied a declaration');
+    await store.declarations.put(cluster, declarationText(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
+    const saved = await savedPlanOf(cluster, declarationText(cluster, 2));
+    await store.declarations.put(cluster, declarationText(cluster, 3), { kubernetesVersion, defaults: 1, by: 'bob' });
+    await expect(tryAccept(saved, originalObservation)).rejects.toThrow('somebody applied a declaration');
     expect((await store.declarations.get(cluster, 'latest'))?.by).toBe('bob');
   });
 
   test('can be the first revision of a cluster', async () => {
     const cluster = newCluster();
-    expect(await offer(await planned(cluster, text(cluster, 1)), asItWas)).toBe(1);
+    expect(await tryAccept(await savedPlanOf(cluster, declarationText(cluster, 1)), originalObservation)).toBe(1);
   });
 });

@@ -38,8 +38,8 @@ const parsed = declare();
 const declaration = { ...parsed, etcd_backup: { schedule: '0 * * * *', retention: 2, directory } };
 
 function ports() {
-  const change = async (_cluster: string, changed: (before: BackupRecord) => BackupRecord) =>
-    void (record = changed(record));
+  const change = async (_cluster: string, update: (before: BackupRecord) => BackupRecord) =>
+    void (record = update(record));
   const { ca, ...drill } = etcd.authority.credentials('drill');
   return {
     declarations: { get: async () => ({ declaration, revision: 1 }) },
@@ -60,8 +60,8 @@ test('the drill passes if the restored snapshot has the cluster’s keys, and le
   const records = { all: async () => ({ etcd: { state: 'never' } }) };
   const { nodes } = reachOf(etcd);
   const snapshot: EtcdClusters['snapshot'] = (order) => clusters.snapshot({ ...order, nodes });
-  const taking = { store: { ...store, records }, credentials, etcd: { snapshot }, snapshots: directory };
-  await snapshotBeforeChange(taking as never, declaration);
+  const snapshotPorts = { store: { ...store, records }, credentials, etcd: { snapshot }, snapshots: directory };
+  await snapshotBeforeChange(snapshotPorts as never, declaration);
   expect(record.counted?.keys).toEqual({ '/mine/': 1, '/registry/pods/': 2, '/registry/secrets/': 1, plain: 1 });
   const home = join(directory, 'test');
   mkdirSync(join(home, 'drill-of-a-killed-worker'));

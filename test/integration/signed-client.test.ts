@@ -53,9 +53,9 @@ test('the API server authenticates a user by a signed certificate, and grants on
   const key = join(directory, 'alice.key');
   const request = Buffer.from(makeCsr('/O=viewers/O=dev/CN=alice', '-keyout', key)).toString('base64');
   const spec = { request, signerName: 'kubernetes.io/kube-apiserver-client', usages: ['client auth'] };
-  const kind = { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest', metadata: { name: 'alice' } };
+  const csr = { apiVersion: 'certificates.k8s.io/v1', csr: 'CertificateSigningRequest', metadata: { name: 'alice' } };
   await pool.call(servers, 'a request', ({ send }) =>
-    send({ method: 'POST', path: requestsPath, body: { ...kind, spec } }),
+    send({ method: 'POST', path: requestsPath, body: { ...csr, spec } }),
   );
   const conditions = [{ type: 'Approved', status: 'True', reason: 'Test', message: 'by a test' }];
   const contentType = 'application/merge-patch+json';
@@ -68,16 +68,16 @@ test('the API server authenticates a user by a signed certificate, and grants on
     declarations: { get: async () => ({ declaration, revision: 1 }) },
     fence: { mayAct: async () => undefined },
     kubernetes: {
-      openRequest: (asked) => kubernetes.openRequest({ ...asked, ...servers }),
-      answerRequest: (answered) => kubernetes.answerRequest({ ...answered, ...servers }),
+      openRequest: (input) => kubernetes.openRequest({ ...input, ...servers }),
+      answerRequest: (input) => kubernetes.answerRequest({ ...input, ...servers }),
     },
     credentials: { kubernetes: async () => admin } as never,
     vault,
   });
   await activities.signRequests({ cluster, revision: 1, epoch: 1, names: ['alice'] });
 
-  const answered = await pool.call(servers, 'a look', ({ send }) => send({ method: 'GET', path }));
-  const { certificate } = (answered as { status: { certificate: string } }).status;
+  const signed = await pool.call(servers, 'a look', ({ send }) => send({ method: 'GET', path }));
+  const { certificate } = (signed as { status: { certificate: string } }).status;
   const alice = {
     ca: admin.ca,
     certificate: Buffer.from(certificate, 'base64').toString(),
@@ -91,5 +91,7 @@ test('the API server authenticates a user by a signed certificate, and grants on
   expect(whoami).toMatchObject({
     status: { userInfo: { username: 'alice', groups: expect.arrayContaining(['viewers', 'dev']) } },
   });
-  expect(await codeOf(pool.call(asAlice, 'listing nodes', (as) => listCore(as, 'nodes')))).toBe('KubernetesRefused');
+  expect(await codeOf(pool.call(asAlice, 'listing nodes', (client) => listCore(client, 'nodes')))).toBe(
+    'KubernetesRefused',
+  );
 });

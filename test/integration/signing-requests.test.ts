@@ -28,16 +28,16 @@ afterAll(async () => {
 });
 
 const servers = () => ({ cluster: 'demo', addresses: [first.address, second.address], credentials });
-const client = 'kubernetes.io/kube-apiserver-client';
+const clientSigner = 'kubernetes.io/kube-apiserver-client';
 
-interface Made {
+interface RequestOptions {
   name: string;
   signer?: string;
   /** A person's decision on the request; absent if nobody has decided yet. */
-  said?: 'Approved' | 'Denied';
+  decision?: 'Approved' | 'Denied';
 }
 
-async function make({ name, signer = client, said }: Made): Promise<void> {
+async function createRequest({ name, signer = clientSigner, decision }: RequestOptions): Promise<void> {
   const spec = { request: Buffer.from(makeCsr('/O=viewers/CN=alice')).toString('base64'), signerName: signer };
   const object = { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest', metadata: { name } };
   await pool.call(servers(), 'a request', ({ send }) =>
@@ -47,8 +47,8 @@ async function make({ name, signer = client, said }: Made): Promise<void> {
       body: { ...object, spec: { ...spec, usages: ['client auth'], expirationSeconds: 3600 } },
     }),
   );
-  if (said === undefined) return;
-  const conditions = [{ type: said, status: 'True', reason: 'Test', message: 'by a test' }];
+  if (decision === undefined) return;
+  const conditions = [{ type: decision, status: 'True', reason: 'Test', message: 'by a test' }];
   await pool.call(servers(), 'an answer', ({ send }) =>
     send({
       method: 'PATCH',
@@ -59,10 +59,10 @@ async function make({ name, signer = client, said }: Made): Promise<void> {
   );
 }
 
-async function seen(): Promise<unknown> {
-  const look = await kubernetes.observe({ declaration, addresses: servers().addresses, credentials });
-  if (look.state !== 'observed') throw new Error(look.because);
-  return look.approvedRequests;
+async function approvedRequests(): Promise<unknown> {
+  const observation = await kubernetes.observe({ declaration, addresses: servers().addresses, credentials });
+  if (observation.state !== 'observed') throw new Error(observation.because);
+  return observation.approvedRequests;
 }
 
 async function openRequest(name: string) {
@@ -76,17 +76,17 @@ const statusOf = (name: string) =>
 
 describe('signing requests that await a certificate', () => {
   test('only approved requests for Kubernetes’ built-in signers await a certificate', async () => {
-    expect(await seen()).toBeUndefined();
-    await make({ name: 'nobody-said-anything' });
-    await make({ name: 'denied', said: 'Denied' });
-    await make({ name: 'of-another-signer', signer: 'example.com/own', said: 'Approved' });
-    await make({ name: 'approved', said: 'Approved' });
-    expect(await seen()).toEqual([{ name: 'approved', signer: client }]);
+    expect(await approvedRequests()).toBeUndefined();
+    await createRequest({ name: 'nobody-said-anything' });
+    await createRequest({ name: 'denied', decision: 'Denied' });
+    await createRequest({ name: 'of-another-signer', signer: 'example.com/own', decision: 'Approved' });
+    await createRequest({ name: 'approved', decision: 'Approved' });
+    expect(await approvedRequests()).toEqual([{ name: 'approved', signer: clientSigner }]);
     for (const name of ['nobody-said-anything', 'denied', 'of-another-signer', 'never-there'])
       expect(await kubernetes.openRequest({ ...servers(), name })).toBeUndefined();
     expect((await openRequest('approved')).asked).toMatchObject({
       state: 'readable',
-      request: { signer: client, commonName: 'alice', organizations: ['viewers'], expirationSeconds: 3600 },
+      request: { signer: clientSigner, commonName: 'alice', organizations: ['viewers'], expirationSeconds: 3600 },
     });
   });
 
@@ -94,7 +94,7 @@ describe('signing requests that await a certificate', () => {
     const open = await openRequest('approved');
     const { certificate } = credentials;
     await kubernetes.answerRequest({ ...servers(), open, answer: { certificate } });
-    expect(await seen()).toBeUndefined();
+    expect(await approvedRequests()).toBeUndefined();
     const late = kubernetes.answerRequest({ ...servers(), open, answer: { failed: 'too late' } });
     expect(await codeOf(late)).toBe('KubernetesRefused');
     const status = { certificate: Buffer.from(certificate).toString('base64'), conditions: [{ type: 'Approved' }] };
@@ -102,34 +102,36 @@ describe('signing requests that await a certificate', () => {
   });
 
   test('a failed request no longer awaits a certificate, and its status gives the reason', async () => {
-    await make({ name: 'bad', said: 'Approved' });
+    await createRequest({ name: 'bad', decision: 'Approved' });
     await kubernetes.answerRequest({ ...servers(), open: await openRequest('bad'), answer: { failed: 'no' } });
-    expect(await seen()).toBeUndefined();
+    expect(await approvedRequests()).toBeUndefined();
     const failed = { type: 'Failed', status: 'True', reason: 'SignerValidationFailure', message: 'no' };
     expect(await statusOf('bad')).toMatchObject({ status: { conditions: [{ type: 'Approved' }, failed] } });
   });
 });
 
 test('an approved request raises an alarm, even if it was approved before the watch started or after an API server stopped', async () => {
-  const rung = new Map<string, () => void>();
-  const ringsFor = (name: string) =>
-    new Promise<void>((resolve) => rung.set(`CertificateSigningRequest ${name} awaits its certificate`, resolve));
-  const own = new AbortController();
-  const before = ringsFor('before');
-  await make({ name: 'before', said: 'Approved' });
-  const over = followSigningRequests({
+  const alarmWaiters = new Map<string, () => void>();
+  const alarmFor = (name: string) =>
+    new Promise<void>((resolve) =>
+      alarmWaiters.set(`CertificateSigningRequest ${name} awaits its certificate`, resolve),
+    );
+  const controller = new AbortController();
+  const before = alarmFor('before');
+  await createRequest({ name: 'before', decision: 'Approved' });
+  const following = followSigningRequests({
     servers: async () => servers(),
-    alarms: { raise: ({ because }) => rung.get(because)?.() },
-    signal: own.signal,
+    alarms: { raise: ({ because }) => alarmWaiters.get(because)?.() },
+    signal: controller.signal,
   });
   await before;
-  const now = ringsFor('now');
-  await make({ name: 'now', said: 'Approved' });
+  const now = alarmFor('now');
+  await createRequest({ name: 'now', decision: 'Approved' });
   await now;
-  const later = ringsFor('later');
+  const later = alarmFor('later');
   await first.stop();
-  await make({ name: 'later', said: 'Approved' });
+  await createRequest({ name: 'later', decision: 'Approved' });
   await later;
-  own.abort();
-  await over;
+  controller.abort();
+  await following;
 });

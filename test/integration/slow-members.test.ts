@@ -14,9 +14,9 @@ import { TlsMember } from '../fixtures/tls-member.ts';
 
 const network = `127.${randomInt(10, 250)}.${randomInt(1, 250)}`;
 const addresses = [1, 2, 3].map((number) => `${network}.${number}`);
-const entrance = { host: `${network}.100`, port: 12379 };
+const proxyAddress = { host: `${network}.100`, port: 12379 };
 const directory = mkdtempSync(join(tmpdir(), 'cke-test-proxy-'));
-const patiently = { timeout: 60_000, interval: 100 };
+const longTimeout = { timeout: 60_000, interval: 100 };
 
 let root: string;
 let authority: TestAuthority;
@@ -37,7 +37,7 @@ beforeEach(async () => {
   members = addresses.map((address) => new TlsMember({ name: address, address, port: 2379, credentials }));
   await Promise.all(members.map((member) => member.open()));
   proxy = startProxy({ root, directory, configuration: configuration() });
-  await expect.poll(() => open().then(({ isOpen }) => isOpen, String), patiently).toBe(true);
+  await expect.poll(() => open().then(({ isOpen }) => isOpen, String), longTimeout).toBe(true);
   sessions = await sessionsWithAll();
 });
 afterEach(async () => {
@@ -56,10 +56,10 @@ function configuration(): string {
   return file.text
     .replaceAll('/etc/rivers/etcd-rivers', '/mnt')
     .replaceAll('10.0.0.', `${network}.`)
-    .replace('127.0.0.1:', `${entrance.host}:`);
+    .replace('127.0.0.1:', `${proxyAddress.host}:`);
 }
 
-const open = (): Promise<Session> => Session.open(entrance, authority.credentials('client'));
+const open = (): Promise<Session> => Session.open(proxyAddress, authority.credentials('client'));
 
 /** Opens one connection to each member. This takes several tries, because the proxy picks a member at random. */
 async function sessionsWithAll(): Promise<Session[]> {
@@ -73,13 +73,13 @@ async function sessionsWithAll(): Promise<Session[]> {
 }
 
 /** Which members new connections reach. */
-async function reached(): Promise<string[]> {
-  const several = await Promise.all(Array.from({ length: 12 }, open));
-  for (const session of several) session.close();
-  return [...new Set(several.map(({ member }) => member))].toSorted();
+async function reachedMembers(): Promise<string[]> {
+  const opened = await Promise.all(Array.from({ length: 12 }, open));
+  for (const session of opened) session.close();
+  return [...new Set(opened.map(({ member }) => member))].toSorted();
 }
 
-const says = (text: string) => expect.poll(() => proxy.log(), patiently).toContain(text);
+const waitForLog = (text: string) => expect.poll(() => proxy.log(), longTimeout).toContain(text);
 
 const areOpen = () => sessions.map(({ isOpen }) => isOpen);
 
@@ -94,43 +94,43 @@ describe('etcd-rivers', () => {
   test('a member that is too slow for health checks keeps its connections; new connections go to the other members', async () => {
     const [slow, others] = oneAndOthers();
     slow.delayMilliseconds = 3_000;
-    await says(`Server etcd/${slow.name} is DOWN`);
-    expect(await reached()).toEqual(others);
-    expect(await sessions[0]?.ask()).toBe(slow.name);
+    await waitForLog(`Server etcd/${slow.name} is DOWN`);
+    expect(await reachedMembers()).toEqual(others);
+    expect(await sessions[0]?.currentMember()).toBe(slow.name);
   });
 
   test('if all members are too slow, no connection is closed and new connections are still accepted', async () => {
     for (const member of members) member.delayMilliseconds = 3_000;
-    for (const member of members) await says(`Server etcd/${member.name} is DOWN`);
-    expect(await Promise.all(sessions.map((session) => session.ask()))).toEqual(addresses);
+    for (const member of members) await waitForLog(`Server etcd/${member.name} is DOWN`);
+    expect(await Promise.all(sessions.map((session) => session.currentMember()))).toEqual(addresses);
     expect(addresses).toContain((await open()).member);
   });
 
   test('a member that reports not ready gets no new connections', async () => {
     const [unready, others] = oneAndOthers();
     unready.readyStatus = 503;
-    await says(`Server etcd/${unready.name} is DOWN`);
-    expect(await reached()).toEqual(others);
+    await waitForLog(`Server etcd/${unready.name} is DOWN`);
+    expect(await reachedMembers()).toEqual(others);
     expect(areOpen()).toEqual([true, true, true]);
   });
 
   test('a member that refuses connections is skipped at once', async () => {
     const [gone, others] = oneAndOthers();
     gone.close();
-    expect(await reached()).toEqual(others);
-    await expect.poll(areOpen, patiently).toEqual([false, true, true]);
+    expect(await reachedMembers()).toEqual(others);
+    await expect.poll(areOpen, longTimeout).toEqual([false, true, true]);
   });
 
   test('connections to a powered-off machine are closed, whether idle or in use; other connections stay open', async () => {
     const [gone, others] = oneAndOthers();
     const [inUse] = await sessionsWithAll();
-    await cut(gone.address);
-    inUse?.ask().catch(() => undefined);
+    await dropPackets(gone.address);
+    inUse?.currentMember().catch(() => undefined);
     try {
-      await expect.poll(areOpen, patiently).toEqual([false, true, true]);
-      await expect.poll(() => inUse?.isOpen, patiently).toBe(false);
-      await says(`Server etcd/${gone.name} is DOWN`);
-      expect(await reached()).toEqual(others);
+      await expect.poll(areOpen, longTimeout).toEqual([false, true, true]);
+      await expect.poll(() => inUse?.isOpen, longTimeout).toBe(false);
+      await waitForLog(`Server etcd/${gone.name} is DOWN`);
+      expect(await reachedMembers()).toEqual(others);
     } finally {
       await nft('delete table inet cke_test_proxy');
     }
@@ -138,7 +138,7 @@ describe('etcd-rivers', () => {
 });
 
 /** Silently drops all packets to and from this address. */
-async function cut(address: string): Promise<void> {
+async function dropPackets(address: string): Promise<void> {
   await nft(`add table inet cke_test_proxy
 add chain inet cke_test_proxy out { type filter hook output priority 0; }
 add rule inet cke_test_proxy out ip daddr ${address} drop

@@ -57,7 +57,7 @@ test('a history entry omits `until` values of waits that an older worker would n
 describe('access granted to people', () => {
   test('is recorded for a year, in time order, and only for its own cluster', async () => {
     const cluster = newCluster();
-    const given = (at: string, serial: string) => ({
+    const issuedRecord = (at: string, serial: string) => ({
       at,
       by: 'alice@bastion',
       user: 'alice',
@@ -65,7 +65,10 @@ describe('access granted to people', () => {
       serial,
       notAfter: '2026-01-03T00:00:00.000Z',
     });
-    const [first, second] = [given('2026-01-01T00:00:00.000Z', '0a:0b'), given('2026-01-02T00:00:00.000Z', '0c:0d')];
+    const [first, second] = [
+      issuedRecord('2026-01-01T00:00:00.000Z', '0a:0b'),
+      issuedRecord('2026-01-02T00:00:00.000Z', '0c:0d'),
+    ];
     await store.issued.append(cluster, second);
     await store.issued.append(cluster, first);
     expect(await store.issued.list(cluster, 10)).toEqual([second, first]);

@@ -9,7 +9,7 @@ afterAll(down);
 
 describe('resources', () => {
   const key = (index: number) => `-/ConfigMap/default/c-${index}`;
-  const wish = (index: number) => ({
+  const definition = (index: number) => ({
     object: {
       apiVersion: 'v1',
       kind: 'ConfigMap',
@@ -19,7 +19,7 @@ describe('resources', () => {
     by: 'alice',
     at: '2026-01-01T00:00:00.000Z',
   });
-  const many = new Map(Array.from({ length: 250 }, (_, index) => [key(index), wish(index)]));
+  const many = new Map(Array.from({ length: 250 }, (_, index) => [key(index), definition(index)]));
 
   test('a change too large for one etcd request is stored in parts, and each resource has a revision', async () => {
     const cluster = newCluster();
@@ -27,8 +27,8 @@ describe('resources', () => {
     const revisions = await store.resources.revisions(cluster);
     expect(revisions.size).toBe(250);
     const one = (await store.resources.definitions(cluster, [key(7), key(999)])).get(key(7));
-    expect(one).toEqual({ resource: wish(7), revision: revisions.get(key(7)) });
-    await store.resources.change(cluster, { put: new Map([[key(7), wish(8)]]), remove: [key(9)] });
+    expect(one).toEqual({ resource: definition(7), revision: revisions.get(key(7)) });
+    await store.resources.change(cluster, { put: new Map([[key(7), definition(8)]]), remove: [key(9)] });
     const after = await store.resources.revisions(cluster);
     expect(after.get(key(7))).not.toBe(revisions.get(key(7)));
     expect(after.get(key(8))).toBe(revisions.get(key(8)));
@@ -39,7 +39,7 @@ describe('resources', () => {
     const cluster = newCluster();
     const epoch = await store.epochs.acquire(cluster);
     const define = async () => {
-      await store.resources.change(cluster, { put: new Map([[key(1), wish(1)]]), remove: [] });
+      await store.resources.change(cluster, { put: new Map([[key(1), definition(1)]]), remove: [] });
       const revision = (await store.resources.revisions(cluster)).get(key(1)) ?? '';
       await store.resources.putApplied(cluster, new Map([[key(1), { apiVersion: 'v1', revision }]]), { epoch });
     };
@@ -68,13 +68,13 @@ describe('resources', () => {
   test('a change notifies watchers', async () => {
     const cluster = newCluster();
     const seen: IntentChange[] = [];
-    const end = new AbortController();
-    const watching = store.watch({ cluster, signal: end.signal, onChange: (change) => seen.push(change) });
+    const controller = new AbortController();
+    const watching = store.watch({ cluster, signal: controller.signal, onChange: (change) => seen.push(change) });
     for (let index = 0; seen.length === 0; index += 1) {
-      await store.resources.change(cluster, { put: new Map([[key(index), wish(index)]]), remove: [] });
+      await store.resources.change(cluster, { put: new Map([[key(index), definition(index)]]), remove: [] });
       await sleep(100);
     }
-    end.abort();
+    controller.abort();
     await watching;
     expect(seen[0]?.what).toBe('resources');
   });

@@ -11,7 +11,7 @@ import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 import { newCluster } from '../fixtures/test-store.ts';
 
 /** The machine may be busy. */
-const patiently = { timeout: 60_000 };
+const longTimeout = { timeout: 60_000 };
 
 let etcd: TestEtcd;
 let store: Store;
@@ -129,22 +129,22 @@ describe('fencing', () => {
     const cluster = newCluster();
     const old = await epochs.acquire(cluster);
     const epoch = await epochs.acquire(cluster);
-    const wish = await reboots.ask(cluster, 'n', 'alice');
-    expect(await reboots.ask(cluster, 'n', 'bob')).toEqual(wish);
-    const begun = { ...wish, begun: { at: wish.at, bootId: 'b-1' } };
+    const request = await reboots.ask(cluster, 'n', 'alice');
+    expect(await reboots.ask(cluster, 'n', 'bob')).toEqual(request);
+    const begun = { ...request, begun: { at: request.at, bootId: 'b-1' } };
     expect(await codeOf(reboots.update(cluster, 'n', begun, { epoch: old }))).toBe('Fenced');
     await reboots.update(cluster, 'n', begun, { epoch });
     expect((await records.all(cluster)).reboots).toEqual({ n: begun });
-    const told = { at: wish.at, bootId: 'b-1' };
+    const told = { at: request.at, bootId: 'b-1' };
     const postponed = { times: 1, because: 'no such program', until: '2126-01-01T00:00:00.000Z', told };
-    await reboots.update(cluster, 'n', { ...wish, postponed }, { epoch });
-    const hurried = await reboots.ask(cluster, 'n', 'bob');
-    expect(hurried, 'a repeated request ends the postponement').toMatchObject({
-      ...wish,
+    await reboots.update(cluster, 'n', { ...request, postponed }, { epoch });
+    const repeated = await reboots.ask(cluster, 'n', 'bob');
+    expect(repeated, 'a repeated request ends the postponement').toMatchObject({
+      ...request,
       postponed: { times: 1, told },
     });
-    expect(Date.parse(hurried.postponed?.until ?? '')).toBeLessThanOrEqual(Date.now());
-    expect((await records.all(cluster)).reboots).toEqual({ n: hurried });
+    expect(Date.parse(repeated.postponed?.until ?? '')).toBeLessThanOrEqual(Date.now());
+    expect((await records.all(cluster)).reboots).toEqual({ n: repeated });
     await reboots.update(cluster, 'n', begun, { epoch });
     expect(await reboots.cancel(cluster, 'n')).toEqual(begun);
     await reboots.update(cluster, 'n', begun, { epoch });
@@ -160,33 +160,34 @@ describe('fencing', () => {
     const cluster = newCluster();
     const old = await epochs.acquire(cluster);
     const epoch = await epochs.acquire(cluster);
-    const wish = { address: '10.0.0.9', machineType: 'a', operation: 'b', by: 'alice', source: 'person' } as const;
-    const asked = await repairs.ask(cluster, wish);
-    expect(await repairs.ask(cluster, { ...wish, by: 'bob' })).toEqual(asked);
-    const next = (record: RepairRecord) => ({ ...record, step: record.step + 1 });
-    expect(await codeOf(repairs.change(cluster, wish.address, next, { epoch: old }))).toBe('Fenced');
-    expect(await repairs.change(cluster, wish.address, next, { epoch })).toEqual({ ...asked, step: 1 });
+    const request = { address: '10.0.0.9', machineType: 'a', operation: 'b', by: 'alice', source: 'person' } as const;
+    const created = await repairs.ask(cluster, request);
+    expect(await repairs.ask(cluster, { ...request, by: 'bob' })).toEqual(created);
+    const advanceStep = (record: RepairRecord) => ({ ...record, step: record.step + 1 });
+    expect(await codeOf(repairs.change(cluster, request.address, advanceStep, { epoch: old }))).toBe('Fenced');
+    expect(await repairs.change(cluster, request.address, advanceStep, { epoch })).toEqual({ ...created, step: 1 });
     const postponed = { times: 1, because: 'a budget', until: '2126-01-01T00:00:00.000Z' };
-    await repairs.change(cluster, wish.address, (record) => ({ ...record, postponed }), { epoch });
+    await repairs.change(cluster, request.address, (record) => ({ ...record, postponed }), { epoch });
     expect(
-      await repairs.ask(cluster, { ...wish, operation: 'c' }),
+      await repairs.ask(cluster, { ...request, operation: 'c' }),
       'a request for another operation keeps the postponement',
     ).toMatchObject({ postponed });
-    const hurried = await repairs.ask(cluster, wish);
-    expect(Date.parse(hurried.postponed?.until ?? '')).toBeLessThanOrEqual(Date.now());
-    expect(await repairs.delete(cluster, wish.address), 'an unfinished repair is not deleted').toBeUndefined();
-    expect(await repairs.cancel(cluster, wish.address, 'bob')).toMatchObject({ over: { result: 'cancelled' } });
-    expect(await repairs.change(cluster, wish.address, next, { epoch })).toBeUndefined();
+    const repeated = await repairs.ask(cluster, request);
+    expect(Date.parse(repeated.postponed?.until ?? '')).toBeLessThanOrEqual(Date.now());
+    expect(await repairs.delete(cluster, request.address), 'an unfinished repair is not deleted').toBeUndefined();
+    expect(await repairs.cancel(cluster, request.address, 'bob')).toMatchObject({ over: { result: 'cancelled' } });
+    expect(await repairs.change(cluster, request.address, advanceStep, { epoch })).toBeUndefined();
     expect((await records.all(cluster)).repairs).toMatchObject({ '10.0.0.9': { step: 1, by: 'alice' } });
-    expect(await repairs.ask(cluster, { ...wish, by: 'bob' })).toMatchObject({ by: 'bob', step: 0 });
+    expect(await repairs.ask(cluster, { ...request, by: 'bob' })).toMatchObject({ by: 'bob', step: 0 });
   });
 
   test('repair requests from an inventory skip machines that already have an entry, and respect the limit', async () => {
     const { repairs } = store;
     const cluster = newCluster();
-    const wish = (address: string) =>
+    const requestFor = (address: string) =>
       ({ address, machineType: 'a', operation: 'b', by: 'sabakan', source: 'inventory' }) as const;
-    const ask = (addresses: string[], most: number) => repairs.askForInventory(cluster, addresses.map(wish), { most });
+    const ask = (addresses: string[], limit: number) =>
+      repairs.askForInventory(cluster, addresses.map(requestFor), { most: limit });
     expect(await ask(['10.0.0.1', '10.0.0.2'], 1)).toEqual({ added: [], tooMany: 1 });
     expect(await ask(['10.0.0.1', '10.0.0.2'], 2)).toEqual({ added: ['10.0.0.1', '10.0.0.2'], tooMany: 0 });
     await repairs.cancel(cluster, '10.0.0.1', 'alice');
@@ -205,13 +206,15 @@ describe('fencing', () => {
       token: 't',
       memberships: { n: { directory: 'm-1', state: 'first-start' } },
     } as const;
-    const next = await store.records.putEtcdRecord(cluster, started, { version, epoch: old });
-    expect(await store.records.putEtcdRecord(cluster, started, { version, epoch: old }), 'repeated').toBe(next);
+    const nextVersion = await store.records.putEtcdRecord(cluster, started, { version, epoch: old });
+    expect(await store.records.putEtcdRecord(cluster, started, { version, epoch: old }), 'repeated').toBe(nextVersion);
     const done = { ...started, state: 'done' } as const;
     expect(await codeOf(store.records.putEtcdRecord(cluster, done, { version, epoch: old }))).toBe('StoreConflict');
     const epoch = await store.epochs.acquire(cluster);
-    expect(await codeOf(store.records.putEtcdRecord(cluster, done, { version: next, epoch: old }))).toBe('Fenced');
-    await store.records.putEtcdRecord(cluster, done, { version: next, epoch });
+    expect(await codeOf(store.records.putEtcdRecord(cluster, done, { version: nextVersion, epoch: old }))).toBe(
+      'Fenced',
+    );
+    await store.records.putEtcdRecord(cluster, done, { version: nextVersion, epoch });
     const owned = { labels: ['a'], annotations: [], taints: [] };
     expect(await codeOf(store.records.putOwnedAttributes(cluster, 'n', owned, { epoch: old }))).toBe('Fenced');
     await store.records.putOwnedAttributes(cluster, 'n', owned, { epoch });
@@ -274,7 +277,7 @@ async function untilWatched(cluster: string, seen: Seen): Promise<void> {
   }
 }
 
-const butResources = (seen: Seen) => seen.filter((what) => what !== 'resources');
+const withoutResources = (seen: Seen) => seen.filter((what) => what !== 'resources');
 
 describe('watch', () => {
   test('a watch reports new declarations and pauses, but not the program’s own writes', async () => {
@@ -287,7 +290,7 @@ describe('watch', () => {
     await store.declarations.put(cluster, 'x', { kubernetesVersion, defaults: 1, by: 'x' });
     await store.pauses.set(cluster, { by: 'x', because: 'y' });
     await store.pauses.clear(cluster);
-    await expect.poll(() => butResources(seen), patiently).toEqual(['declaration', 'pause', 'pause']);
+    await expect.poll(() => withoutResources(seen), longTimeout).toEqual(['declaration', 'pause', 'pause']);
     stop.abort();
     await watching;
   });
@@ -301,42 +304,45 @@ describe('when members of the management etcd fail', () => {
 
   test('a member that is down or frozen is skipped, and a watch continues on another member', async () => {
     const cluster = newCluster();
-    const own = open();
+    const client = open();
     const seen: Seen = [];
     const stop = new AbortController();
-    const watching = own.watch({ cluster, onChange: ({ what }) => seen.push(what), signal: stop.signal });
+    const watching = client.watch({ cluster, onChange: ({ what }) => seen.push(what), signal: stop.signal });
     await untilWatched(cluster, seen);
     await etcd.member('m1').end('SIGTERM');
-    await expect.poll(() => butResources(seen), patiently).toEqual(['unknown']);
+    await expect.poll(() => withoutResources(seen), longTimeout).toEqual(['unknown']);
     await expect
-      .poll(() => codeOf(own.declarations.put(cluster, 'x', { kubernetesVersion, defaults: 1, by: 'x' })), patiently)
+      .poll(
+        () => codeOf(client.declarations.put(cluster, 'x', { kubernetesVersion, defaults: 1, by: 'x' })),
+        longTimeout,
+      )
       .toBe('no error');
-    await expect.poll(() => butResources(seen), patiently).toEqual(['unknown', 'declaration']);
+    await expect.poll(() => withoutResources(seen), longTimeout).toEqual(['unknown', 'declaration']);
     stop.abort();
     await watching;
-    own.close();
+    client.close();
   });
 
   test('if no member answers, a call fails in time and the error names the endpoints', async () => {
-    const own = open();
-    await own.epochs.current('x');
+    const client = open();
+    await client.epochs.current('x');
     for (const member of etcd.members) member.freeze();
     const begun = performance.now();
-    await expect(own.declarations.get('x', 'latest')).rejects.toThrow(etcd.member('m1').clientUrl);
+    await expect(client.declarations.get('x', 'latest')).rejects.toThrow(etcd.member('m1').clientUrl);
     expect(performance.now() - begun).toBeLessThan(6_000);
     for (const member of etcd.members) member.thaw();
-    await expect.poll(() => codeOf(own.epochs.current('x')), patiently).toBe('no error');
-    own.close();
+    await expect.poll(() => codeOf(client.epochs.current('x')), longTimeout).toBe('no error');
+    client.close();
   });
 
   test('a client certificate from another CA is refused as StoreUnavailable, and the error contains no secrets', async () => {
     const foreign = await startTestEtcd(1);
-    const own = createStore({ endpoints: [etcd.member('m2').clientUrl], credentials: foreign.credentials });
-    const error = await own.epochs.current('x').catch((caught: unknown) => caught);
+    const client = createStore({ endpoints: [etcd.member('m2').clientUrl], credentials: foreign.credentials });
+    const error = await client.epochs.current('x').catch((caught: unknown) => caught);
     expect(error).toBeInstanceOf(CkeError);
     expect(error).toMatchObject({ complaint: { code: 'StoreUnavailable' } });
     expect(JSON.stringify(error)).not.toContain('PRIVATE');
-    own.close();
+    client.close();
     await foreign.down();
   });
 });

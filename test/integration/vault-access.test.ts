@@ -16,37 +16,38 @@ const anything = z.unknown();
 
 let server: TestVault;
 let vault: Vault;
-let other: string;
-const kept = new Map<string, AppRoleCredentials>();
+let kubeletSerial: string;
+const credentialsByCluster = new Map<string, AppRoleCredentials>();
 
 beforeAll(async () => {
   server = await startVault();
   const connection = { addresses: [server.address], caFile: server.caFile };
   for (const cluster of ['alpha', 'beta'])
-    kept.set(
+    credentialsByCluster.set(
       cluster,
       (await initialiseCluster({ ...connection, token: server.rootToken, cluster, kmsFrom: ['10.0.0.0/24'] }))
         .credentials,
     );
   vault = createVault({
     ...connection,
-    credentials: async (cluster) => kept.get(cluster) ?? { roleId: 'unknown-role', secretId: 'unknown-secret' },
-    saveCredentials: async (cluster, fresh) => void kept.set(cluster, fresh),
+    credentials: async (cluster) =>
+      credentialsByCluster.get(cluster) ?? { roleId: 'unknown-role', secretId: 'unknown-secret' },
+    saveCredentials: async (cluster, fresh) => void credentialsByCluster.set(cluster, fresh),
   });
   const { issued } = await vault.issue({ cluster: 'alpha', request: requestFor('kubelet') });
-  other = issued.serial;
+  kubeletSerial = issued.serial;
 });
 
 afterAll(() => server.stop());
 
-async function loginToken(cluster: string, { roleId, secretId } = heldBy(cluster)): Promise<string> {
+async function loginToken(cluster: string, { roleId, secretId } = credentialsOf(cluster)): Promise<string> {
   const shape = z.object({ auth: z.object({ client_token: z.string() }) });
   const body = { role_id: roleId, secret_id: secretId };
   return (await server.operator.write({ path: 'auth/approle/login', body, shape })).auth.client_token;
 }
 
-function heldBy(cluster: string): AppRoleCredentials {
-  return kept.get(cluster) ?? { roleId: '', secretId: '' };
+function credentialsOf(cluster: string): AppRoleCredentials {
+  return credentialsByCluster.get(cluster) ?? { roleId: '', secretId: '' };
 }
 
 describe('what a stolen token of the worker cannot do', () => {
@@ -127,12 +128,12 @@ describe('what a stolen token of the worker cannot do', () => {
     ['revoke certificates', 'POST', 'cke/alpha/ca-kubernetes/revoke', { serial_number: 'of a kubelet' }],
   ])('%s', async (_what, method, path, body = {}) => {
     const token = await loginToken('alpha');
-    const filled = 'serial_number' in body ? { serial_number: other } : body;
-    const ask = { path, token, shape: anything };
+    const filled = 'serial_number' in body ? { serial_number: kubeletSerial } : body;
+    const request = { path, token, shape: anything };
     const call = {
-      GET: () => server.operator.read(ask),
-      LIST: () => server.operator.list(ask),
-      POST: () => server.operator.write({ ...ask, body: filled }),
+      GET: () => server.operator.read(request),
+      LIST: () => server.operator.list(request),
+      POST: () => server.operator.write({ ...request, body: filled }),
     }[method];
     expect(await codeOf(call())).toBe('VaultDenied');
   });
@@ -147,16 +148,16 @@ describe('what a stolen token of the worker cannot do', () => {
     expect(await server.operator.write({ ...wrapped, token: server.rootToken })).toBeDefined();
     const exportable = { path: 'cke/alpha/transit/keys/secrets/config', body: { exportable: true }, shape: anything };
     expect(await server.operator.write({ ...exportable, token: server.rootToken })).toBeDefined();
-    const ask = { token: server.rootToken, shape: anything };
-    expect(await server.operator.read({ ...ask, path: 'cke/beta/secrets/data/encryption' })).toBeDefined();
-    expect(await server.operator.list({ ...ask, path: 'cke/alpha/secrets/metadata' })).toBeDefined();
-    expect(await server.operator.list({ ...ask, path: 'auth/approle/role/cke-alpha/secret-id' })).toBeDefined();
+    const request = { token: server.rootToken, shape: anything };
+    expect(await server.operator.read({ ...request, path: 'cke/beta/secrets/data/encryption' })).toBeDefined();
+    expect(await server.operator.list({ ...request, path: 'cke/alpha/secrets/metadata' })).toBeDefined();
+    expect(await server.operator.list({ ...request, path: 'auth/approle/role/cke-alpha/secret-id' })).toBeDefined();
   });
 });
 
 describe('the secret-id', () => {
   test('expires after 30 days, and is not renewed while it is fresh', async () => {
-    const body = { secret_id: heldBy('alpha').secretId };
+    const body = { secret_id: credentialsOf('alpha').secretId };
     const shape = z.object({ data: z.object({ secret_id_ttl: z.number() }) });
     const path = 'auth/approle/role/cke-alpha/secret-id/lookup';
     const { data } = await server.operator.write({ path, token: server.rootToken, body, shape });
@@ -168,18 +169,23 @@ describe('the secret-id', () => {
     const role = 'auth/approle/role/cke-beta';
     const token = server.rootToken;
     await server.operator.write({ path: role, token, body: { secret_id_ttl: 0 }, shape: anything });
-    const made = z.object({ data: z.object({ secret_id: z.string() }) });
-    const endless = await server.operator.write({ path: `${role}/secret-id`, token, body: {}, shape: made });
-    const old = { ...heldBy('beta'), secretId: endless.data.secret_id };
-    kept.set('beta', old);
+    const secretIdResponse = z.object({ data: z.object({ secret_id: z.string() }) });
+    const nonExpiring = await server.operator.write({
+      path: `${role}/secret-id`,
+      token,
+      body: {},
+      shape: secretIdResponse,
+    });
+    const old = { ...credentialsOf('beta'), secretId: nonExpiring.data.secret_id };
+    credentialsByCluster.set('beta', old);
     expect(await vault.renewSecretId({ cluster: 'beta', when: 'due' })).toBe('renewed');
-    expect(heldBy('beta').secretId).not.toBe(old.secretId);
+    expect(credentialsOf('beta').secretId).not.toBe(old.secretId);
     expect(await loginToken('beta', old)).toMatch(/^hvs/);
     expect(await loginToken('beta')).toMatch(/^hvs/);
   });
 
   test('is invalid at once after a manual rotation, and the worker keeps working', async () => {
-    const old = heldBy('alpha');
+    const old = credentialsOf('alpha');
     expect(await vault.renewSecretId({ cluster: 'alpha', when: 'now' })).toBe('renewed');
     expect(await codeOf(loginToken('alpha', old))).toBe('VaultFailed');
     expect(await loginToken('alpha')).toMatch(/^hvs/);
@@ -188,7 +194,7 @@ describe('the secret-id', () => {
 
   test('is still valid at a later init, and is not replaced', async () => {
     const connection = { addresses: [server.address], caFile: server.caFile, token: server.rootToken };
-    const again = await initialiseCluster({ ...connection, cluster: 'alpha', credentials: heldBy('alpha') });
+    const again = await initialiseCluster({ ...connection, cluster: 'alpha', credentials: credentialsOf('alpha') });
     expect(again).toMatchObject({ secretId: 'kept', changes: [] });
   });
 });
@@ -210,35 +216,35 @@ describe('tidy', () => {
     const seen = await server.operator.read({ path: `${path}/tidy-status`, token, shape: status });
     expect(seen?.data).toMatchObject({ tidy_cert_store: true });
     const shape = z.object({ data: z.object({ keys: z.array(z.string()) }) });
-    expect((await server.operator.list({ path: `${path}/certs`, token, shape }))?.data.keys).toContain(other);
+    expect((await server.operator.list({ path: `${path}/certs`, token, shape }))?.data.keys).toContain(kubeletSerial);
   });
 });
 
 test('the SSH key is rotated in Vault in three idempotent stages', async () => {
   const call = { client: server.operator, token: server.rootToken, cluster: 'alpha' };
-  const seen = () => vault.sshKeys({ cluster: 'alpha' });
-  const [first, special] = [1, 2].map(() => ssh2.utils.generateKeyPairSync('ed25519').private);
+  const sshKeys = () => vault.sshKeys({ cluster: 'alpha' });
+  const [first, perAddressKey] = [1, 2].map(() => ssh2.utils.generateKeyPairSync('ed25519').private);
   await initialiseCluster({
     addresses: [server.address],
     caFile: server.caFile,
     token: server.rootToken,
     cluster: 'alpha',
-    credentials: heldBy('alpha'),
+    credentials: credentialsOf('alpha'),
     ...(first !== undefined && { sshPrivateKey: first }),
-    ...(special !== undefined && { sshPrivateKeysByAddress: { '10.0.0.9': special } }),
+    ...(perAddressKey !== undefined && { sshPrivateKeysByAddress: { '10.0.0.9': perAddressKey } }),
   });
   expect(await sshKeyStage(call)).toBe('settled');
   await makeNextSshKey(call);
-  const { next } = await seen();
+  const { next } = await sshKeys();
   await makeNextSshKey(call);
-  expect(await seen()).toEqual({ current: first, next, own: ['10.0.0.9'] });
+  expect(await sshKeys()).toEqual({ current: first, next, own: ['10.0.0.9'] });
   expect(await sshKeyStage(call)).toBe('authorising');
   await useNextSshKey(call);
   await useNextSshKey(call);
-  expect(await seen()).toEqual({ current: next, previous: first, own: ['10.0.0.9'] });
+  expect(await sshKeys()).toEqual({ current: next, previous: first, own: ['10.0.0.9'] });
   expect(await sshKeyStage(call)).toBe('withdrawing');
   await makeNextSshKey(call);
   await forgetPreviousSshKey(call);
   await forgetPreviousSshKey(call);
-  expect(await seen()).toEqual({ current: next, own: ['10.0.0.9'] });
+  expect(await sshKeys()).toEqual({ current: next, own: ['10.0.0.9'] });
 });

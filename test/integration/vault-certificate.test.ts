@@ -18,10 +18,10 @@ const noCredentials = () => Promise.reject(new Error('there are no secret-ids'))
 
 beforeAll(async () => {
   server = await startVault();
-  const made = await makeClientCertificate({ authority: server.directory, commonName: 'manager', days: 1 });
+  const pair = await makeClientCertificate({ authority: server.directory, commonName: 'manager', days: 1 });
   const [certFile, keyFile] = [join(server.directory, 'client.crt'), join(server.directory, 'client.key')];
-  writeFileSync(certFile, made.certificate);
-  writeFileSync(keyFile, made.privateKey);
+  writeFileSync(certFile, pair.certificate);
+  writeFileSync(keyFile, pair.privateKey);
   connection = { addresses: [server.address], caFile: server.caFile, certFile, keyFile };
   for (const cluster of ['alpha', 'beta'])
     await initialiseByCertificate({ ...connection, token: server.rootToken, cluster });
@@ -44,9 +44,9 @@ test('a second init changes nothing', async () => {
   expect(again.changes).toEqual([]);
 });
 
-const readsWith = async (named: typeof connection) =>
+const tryRead = async (options: typeof connection) =>
   codeOf(
-    createVault({ ...named, credentials: noCredentials }).authorityBundle({
+    createVault({ ...options, credentials: noCredentials }).authorityBundle({
       cluster: 'alpha',
       authority: 'kubernetes',
     }),
@@ -61,7 +61,7 @@ test('a manually created certificate can log in with any name', async () => {
   const [certFile, keyFile] = [join(server.directory, 'other.crt'), join(server.directory, 'other.key')];
   writeFileSync(certFile, certificate);
   writeFileSync(keyFile, privateKey);
-  expect(await readsWith({ ...connection, certFile, keyFile })).toBe('no error');
+  expect(await tryRead({ ...connection, certFile, keyFile })).toBe('no error');
 });
 
 test('in a setup with three managers, the worker’s certificate can log in and those of the other programs cannot', async () => {
@@ -69,19 +69,23 @@ test('in a setup with three managers, the worker’s certificate can log in and 
   await makeThreeManagerCertificates(home);
   const caFile = join(home, 'both.crt');
   writeFileSync(caFile, [server.caFile, join(home, 'ca/ca.crt')].map((file) => readFileSync(file, 'utf8')).join(''));
-  const of = (program: string) => {
+  const connectionOf = (program: string) => {
     const [certFile, keyFile] = [join(home, program, 'tls.crt'), join(home, program, 'tls.key')];
     return { addresses: connection.addresses, caFile, certFile, keyFile };
   };
-  const before = { caFile, certFile: connection.certFile, boundCidrs: [] };
+  const legacyLogin = { caFile, certFile: connection.certFile, boundCidrs: [] };
   // Set up the login as earlier releases did: it accepts every certificate from the CA.
-  await ensureManagerLogin({ client: server.operator, token: server.rootToken, cluster: 'alpha' }, before);
-  expect(await readsWith(of('temporal'))).toBe('no error');
-  await initialiseByCertificate({ ...of('manager'), token: server.rootToken, cluster: 'alpha' });
-  expect(await readsWith(of('manager'))).toBe('no error');
+  await ensureManagerLogin({ client: server.operator, token: server.rootToken, cluster: 'alpha' }, legacyLogin);
+  expect(await tryRead(connectionOf('temporal'))).toBe('no error');
+  await initialiseByCertificate({ ...connectionOf('manager'), token: server.rootToken, cluster: 'alpha' });
+  expect(await tryRead(connectionOf('manager'))).toBe('no error');
   for (const program of ['etcd', 'vault', 'postgres', 'temporal'])
-    expect(await readsWith(of(program)), program).toBe('VaultDenied');
-  const again = await initialiseByCertificate({ ...of('manager'), token: server.rootToken, cluster: 'alpha' });
+    expect(await tryRead(connectionOf(program)), program).toBe('VaultDenied');
+  const again = await initialiseByCertificate({
+    ...connectionOf('manager'),
+    token: server.rootToken,
+    cluster: 'alpha',
+  });
   expect(again.changes).toEqual([]);
 });
 

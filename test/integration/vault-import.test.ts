@@ -12,7 +12,7 @@ import { startVault, type TestVault } from './vault-server.ts';
 
 const cluster = 'prod';
 const anything = z.unknown();
-const leafAnswer = z.object({ data: z.object({ certificate: z.string() }) });
+const issueResponse = z.object({ data: z.object({ certificate: z.string() }) });
 
 const privateKey = (): string =>
   generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }).toString();
@@ -29,14 +29,14 @@ const cke = {
 
 let server: TestVault;
 let vault: Vault;
-let known: AppRoleCredentials = { roleId: 'none', secretId: 'none' };
+let appRole: AppRoleCredentials = { roleId: 'none', secretId: 'none' };
 const leaves = new Map<Authority, X509Certificate>();
 
 beforeAll(async () => {
   server = await startVault();
-  vault = createVault({ addresses: [server.address], caFile: server.caFile, credentials: async () => known });
+  vault = createVault({ addresses: [server.address], caFile: server.caFile, credentials: async () => appRole });
   await write('sys/auth/approle', { type: 'approle' });
-  for (const authority of authorities) leaves.set(authority, await layOutAuthority(authority));
+  for (const authority of authorities) leaves.set(authority, await setUpCkeCa(authority));
   await write('sys/mounts/cke/secrets', { type: 'kv' });
   await write('cke/secrets/ssh', cke.ssh);
   await write('cke/secrets/k8s', { aescbc: JSON.stringify({ keys: cke.aescbc }) });
@@ -49,7 +49,7 @@ const write = (path: string, body: Record<string, unknown>) =>
   server.operator.write({ path, token: server.rootToken, body, shape: anything });
 
 /** Sets up a CA as `ckecli vault init` does, with a role that allows any name. Returns a certificate issued with that role. */
-async function layOutAuthority(authority: Authority): Promise<X509Certificate> {
+async function setUpCkeCa(authority: Authority): Promise<X509Certificate> {
   const mount = `cke/ca-${authority}`;
   await write(`sys/mounts/${mount}`, {
     type: 'pki',
@@ -61,20 +61,20 @@ async function layOutAuthority(authority: Authority): Promise<X509Certificate> {
   await write(`${mount}/roles/system`, { ttl: '87600h', max_ttl: '87600h', allow_any_name: 'true' });
   const body = { common_name: 'cp-1', exclude_cn_from_sans: 'true' };
   const path = `${mount}/issue/system`;
-  const { data } = await server.operator.write({ path, token: server.rootToken, body, shape: leafAnswer });
+  const { data } = await server.operator.write({ path, token: server.rootToken, body, shape: issueResponse });
   return new X509Certificate(data.certificate);
 }
 
-async function takeOver(name = cluster, serviceAccountKey = cke.serviceAccountKey) {
-  const place = { addresses: [server.address], caFile: server.caFile, token: server.rootToken };
-  const done = await initialiseCluster({
-    ...place,
+async function importCluster(name = cluster, serviceAccountKey = cke.serviceAccountKey) {
+  const connection = { addresses: [server.address], caFile: server.caFile, token: server.rootToken };
+  const result = await initialiseCluster({
+    ...connection,
     cluster: name,
     importCke: { serviceAccountKey },
-    credentials: known,
+    credentials: appRole,
   });
-  known = done.credentials;
-  return done.changes;
+  appRole = result.credentials;
+  return result.changes;
 }
 
 const complaintOf = (call: Promise<unknown>) =>
@@ -87,7 +87,7 @@ const bundleOf = (authority: Authority) => vault.authorityBundle({ cluster, auth
 
 describe('importing a cluster from CKE', () => {
   test('a file that is not a service account key is refused, and the error says where to find the key', async () => {
-    const complaint = await complaintOf(takeOver(cluster, 'no key'));
+    const complaint = await complaintOf(importCluster(cluster, 'no key'));
     expect(complaint).toMatchObject({
       code: 'InvalidRequest',
       fix: expect.stringContaining('/cke/service-account/key'),
@@ -95,7 +95,7 @@ describe('importing a cluster from CKE', () => {
   });
 
   test('everything is imported, and CKE’s own access is revoked', async () => {
-    const changes = await takeOver();
+    const changes = await importCluster();
     expect(changes.filter((change) => change.includes('CA of CKE'))).toHaveLength(authorities.length);
     expect(changes.filter((change) => change.includes("CKE's access"))).toHaveLength(2);
     const policy = { path: 'sys/policies/acl/cke', token: server.rootToken, shape: anything };
@@ -132,7 +132,7 @@ describe('importing a cluster from CKE', () => {
   });
 
   test('repeating the import changes nothing', async () => {
-    expect(await takeOver()).toEqual([]);
+    expect(await importCluster()).toEqual([]);
   });
 
   test('an imported CA can be rotated, which deletes the old CA and its key', async () => {
@@ -148,15 +148,15 @@ describe('importing a cluster from CKE', () => {
   });
 
   test('an import into a second cluster reports that CKE’s CAs are no longer there', async () => {
-    const complaint = await complaintOf(takeOver('other'));
+    const complaint = await complaintOf(importCluster('other'));
     expect(complaint?.message).toMatch(/no CA at cke\/ca-server/);
   });
 
   test('a cluster that has its own CAs is refused before anything is changed', async () => {
     const authority = 'server';
-    await layOutAuthority(authority);
+    await setUpCkeCa(authority);
     const before = await bundleOf(authority);
-    expect((await complaintOf(takeOver()))?.message).toBe(`${cluster} has CAs of its own: server`);
+    expect((await complaintOf(importCluster()))?.message).toBe(`${cluster} has CAs of its own: server`);
     expect(await bundleOf(authority)).toBe(before);
   });
 });

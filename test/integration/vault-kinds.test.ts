@@ -25,39 +25,39 @@ const servers = {
 describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   let program: string | undefined;
   let server: TestVault;
-  let pair: AppRoleCredentials;
+  let appRole: AppRoleCredentials;
 
   beforeAll(async () => {
     program = await servers[kind]();
     if (program === undefined) return;
     server = await startVault(program);
-    pair = (await init({ kmsFrom: ['10.0.0.0/24'], sshPrivateKey: newKey() })).credentials;
+    appRole = (await init({ kmsFrom: ['10.0.0.0/24'], sshPrivateKey: newKey() })).credentials;
   });
   afterAll(() => server?.stop());
 
   const connection = () => ({ addresses: [server.address], caFile: server.caFile });
   const init = (options: Partial<InitialiseOptions> = {}) =>
-    initialiseCluster({ ...connection(), token: server.rootToken, cluster, credentials: pair, ...options });
+    initialiseCluster({ ...connection(), token: server.rootToken, cluster, credentials: appRole, ...options });
   const write = (path: string, body = {}) =>
     server.operator.write({ path, token: server.rootToken, body, shape: anything });
 
   /** The Vault client of a separate worker, as if on another machine. */
-  const worker = (credentials = pair): Vault =>
+  const worker = (credentials = appRole): Vault =>
     createVault({
       ...connection(),
       credentials: async () => credentials,
-      saveCredentials: async (_cluster, fresh) => void (pair = fresh),
+      saveCredentials: async (_cluster, fresh) => void (appRole = fresh),
     });
-  const stranger = (): AppRoleCredentials => ({ ...pair, secretId: randomUUID() });
-  const works = (vault = worker()) => vault.firstCiphers({ cluster });
+  const staleCredentials = (): AppRoleCredentials => ({ ...appRole, secretId: randomUUID() });
+  const tryRead = (vault = worker()) => vault.firstCiphers({ cluster });
 
-  const where = (name: string, only: () => Promise<void>) =>
+  const testIfAvailable = (name: string, body: () => Promise<void>) =>
     test(name, async (context) => {
       if (program === undefined) context.skip(`${kind} is not available here`);
-      await only();
+      await body();
     });
 
-  where('a worker can issue, sign, read and rotate with what init has created', async () => {
+  testIfAvailable('a worker can issue, sign, read and rotate with what init has created', async () => {
     const vault = worker();
     expect((await vault.issue({ cluster, request: requestFor('kubelet') })).issued.kind).toBe('kubelet');
     const drill = drillCertificate(converged().declaration);
@@ -70,40 +70,49 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect((await init()).changes).toEqual([]);
   });
 
-  where('a secret-id expires as its role specifies, is kept while it is fresh, and can be rotated', async () => {
-    const path = `auth/approle/role/cke-${cluster}/secret-id/lookup`;
-    const shape = z.object({ data: z.object({ creation_time: z.string(), expiration_time: z.string() }) });
-    const { data } = await server.operator.write({
-      path,
-      token: server.rootToken,
-      body: { secret_id: pair.secretId },
-      shape,
-    });
-    const life = Date.parse(data.expiration_time) - Date.parse(data.creation_time);
-    expect(Math.round(life / 86_400_000)).toBe(30);
-    expect(await worker().renewSecretId({ cluster, when: 'due' })).toBe('kept');
-    const old = pair;
-    expect(await worker().renewSecretId({ cluster, when: 'now' })).toBe('renewed');
-    await expect(works(worker(old))).rejects.toMatchObject({ complaint: { code: 'VaultDenied', remedy: 'never' } });
-    expect(await works()).toEqual(['secretbox key-1']);
-  });
+  testIfAvailable(
+    'a secret-id expires as its role specifies, is kept while it is fresh, and can be rotated',
+    async () => {
+      const path = `auth/approle/role/cke-${cluster}/secret-id/lookup`;
+      const shape = z.object({ data: z.object({ creation_time: z.string(), expiration_time: z.string() }) });
+      const { data } = await server.operator.write({
+        path,
+        token: server.rootToken,
+        body: { secret_id: appRole.secretId },
+        shape,
+      });
+      const lifetimeMs = Date.parse(data.expiration_time) - Date.parse(data.creation_time);
+      expect(Math.round(lifetimeMs / 86_400_000)).toBe(30);
+      expect(await worker().renewSecretId({ cluster, when: 'due' })).toBe('kept');
+      const old = appRole;
+      expect(await worker().renewSecretId({ cluster, when: 'now' })).toBe('renewed');
+      await expect(tryRead(worker(old))).rejects.toMatchObject({ complaint: { code: 'VaultDenied', remedy: 'never' } });
+      expect(await tryRead()).toEqual(['secretbox key-1']);
+    },
+  );
 
-  where('repeated login attempts by a worker with an old secret-id do not lock out other workers', async () => {
-    const old = worker(stranger());
-    for (let turn = 0; turn < 10; turn++) await expect(works(old)).rejects.toThrow(/refused the AppRole login/);
-    expect(await works()).toEqual(['secretbox key-1']);
-  });
+  testIfAvailable(
+    'repeated login attempts by a worker with an old secret-id do not lock out other workers',
+    async () => {
+      const old = worker(staleCredentials());
+      for (let turn = 0; turn < 10; turn++) await expect(tryRead(old)).rejects.toThrow(/refused the AppRole login/);
+      expect(await tryRead()).toEqual(['secretbox key-1']);
+    },
+  );
 
-  where('a role locked by many logins with old secret-ids is reported, and init unlocks the role', async () => {
-    for (let machine = 0; machine < 5; machine++) await works(worker(stranger())).catch(() => undefined);
-    await expect(works()).rejects.toMatchObject({
-      complaint: { message: expect.stringContaining('temporarily locked'), remedy: 'retry' },
-    });
-    await init();
-    expect(await works()).toEqual(['secretbox key-1']);
-  });
+  testIfAvailable(
+    'a role locked by many logins with old secret-ids is reported, and init unlocks the role',
+    async () => {
+      for (let machine = 0; machine < 5; machine++) await tryRead(worker(staleCredentials())).catch(() => undefined);
+      await expect(tryRead()).rejects.toMatchObject({
+        complaint: { message: expect.stringContaining('temporarily locked'), remedy: 'retry' },
+      });
+      await init();
+      expect(await tryRead()).toEqual(['secretbox key-1']);
+    },
+  );
 
-  where('after kv delete of the SSH keys, init --ssh-key stores the new key', async () => {
+  testIfAvailable('after kv delete of the SSH keys, init --ssh-key stores the new key', async () => {
     const state = () => sshKeyState({ ...connection(), cluster, token: server.rootToken });
     await server.operator.remove({ path: `cke/${cluster}/secrets/data/ssh`, token: server.rootToken });
     expect(await state()).toBe('missing');
@@ -113,14 +122,19 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await worker().sshPrivateKey({ cluster, address: '10.0.0.11' })).toBe(key);
   });
 
-  where('init refuses to replace deleted keys that data depends on, and its suggested fix works', async () => {
-    const before = await worker().serviceAccountKeys({ cluster });
-    await server.operator.remove({ path: `cke/${cluster}/secrets/data/service-account`, token: server.rootToken });
-    await expect(init()).rejects.toMatchObject({
-      complaint: { fix: expect.stringContaining(`undelete -mount=cke/${cluster}/secrets -versions=1 service-account`) },
-    });
-    await write(`cke/${cluster}/secrets/undelete/service-account`, { versions: [1] });
-    expect((await init()).changes).toEqual([]);
-    expect(await worker().serviceAccountKeys({ cluster })).toEqual(before);
-  });
+  testIfAvailable(
+    'init refuses to replace deleted keys that data depends on, and its suggested fix works',
+    async () => {
+      const before = await worker().serviceAccountKeys({ cluster });
+      await server.operator.remove({ path: `cke/${cluster}/secrets/data/service-account`, token: server.rootToken });
+      await expect(init()).rejects.toMatchObject({
+        complaint: {
+          fix: expect.stringContaining(`undelete -mount=cke/${cluster}/secrets -versions=1 service-account`),
+        },
+      });
+      await write(`cke/${cluster}/secrets/undelete/service-account`, { versions: [1] });
+      expect((await init()).changes).toEqual([]);
+      expect(await worker().serviceAccountKeys({ cluster })).toEqual(before);
+    },
+  );
 });

@@ -11,7 +11,7 @@ import { requestFor } from './vault-requests.ts';
 
 const cluster = 'production';
 const anything = z.unknown();
-const logged = z.object({ auth: z.object({ client_token: z.string() }) });
+const loginResponse = z.object({ auth: z.object({ client_token: z.string() }) });
 
 /** The certificate-related part of the policy of an older release, whose workers wrote all PKI roles themselves. */
 const olderPolicy = `
@@ -29,27 +29,27 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   });
   afterAll(() => manager?.stop());
 
-  const where = (name: string, only: (manager: TestManager) => Promise<void>) =>
+  const testIfAvailable = (name: string, body: (manager: TestManager) => Promise<void>) =>
     test(name, async (context) => {
       if (manager === undefined) return context.skip(`${kind} is not available here`);
-      await only(manager);
+      await body(manager);
     });
 
   /** The token that somebody gets with a copy of the worker's login. */
-  async function tokenOfCopy({ server, credentials }: TestManager): Promise<string> {
+  async function stolenToken({ server, credentials }: TestManager): Promise<string> {
     const { roleId, secretId } = await credentials();
     const body = { role_id: roleId, secret_id: secretId };
-    return (await server.operator.write({ path: 'auth/approle/login', body, shape: logged })).auth.client_token;
+    return (await server.operator.write({ path: 'auth/approle/login', body, shape: loginResponse })).auth.client_token;
   }
 
-  where(
+  testIfAvailable(
     'a copied login can write PKI roles only for 48-hour kubeconfigs and for signing requests of non-administrators',
-    async (own) => {
-      const token = await tokenOfCopy(own);
+    async (setup) => {
+      const token = await stolenToken(setup);
       const write = (role: string, body: Record<string, unknown>) => {
         const path = `cke/${cluster}/ca-kubernetes/roles/${role}`;
         return codeOf(
-          own.server.operator.write({ path, token, body: { allow_any_name: true, ...body }, shape: anything }),
+          setup.server.operator.write({ path, token, body: { allow_any_name: true, ...body }, shape: anything }),
         );
       };
       for (const role of ['mine', 'kubelet', 'admin-system-masters']) expect(await write(role, {})).toBe('VaultDenied');
@@ -63,20 +63,28 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  where('a copied login gets certificates valid for at most a year, or two days for administrator certificates', async (own) => {
-    const token = await tokenOfCopy(own);
-    const issued = z.object({ data: z.object({ expiration: z.number() }) });
-    const issue = (role: string, body: Record<string, unknown>) => {
-      const path = `cke/${cluster}/ca-kubernetes/issue/${role}`;
-      return own.server.operator.write({ path, token, body: { common_name: 'mine', ...body }, shape: issued });
-    };
-    const daysOf = async (role: string) =>
-      Math.round(((await issue(role, { ttl: '87600h' })).data.expiration - Date.now() / 1000) / 86_400);
-    expect([await daysOf('kubelet'), await daysOf('admin-system-masters')]).toEqual([366, 2]);
-    expect(await codeOf(issue('kubelet', { not_after: '2036-01-01T00:00:00Z' }))).toBe('VaultDenied');
-  });
+  testIfAvailable(
+    'a copied login gets certificates valid for at most a year, or two days for administrator certificates',
+    async (setup) => {
+      const token = await stolenToken(setup);
+      const issueResponse = z.object({ data: z.object({ expiration: z.number() }) });
+      const issue = (role: string, body: Record<string, unknown>) => {
+        const path = `cke/${cluster}/ca-kubernetes/issue/${role}`;
+        return setup.server.operator.write({
+          path,
+          token,
+          body: { common_name: 'mine', ...body },
+          shape: issueResponse,
+        });
+      };
+      const daysOf = async (role: string) =>
+        Math.round(((await issue(role, { ttl: '87600h' })).data.expiration - Date.now() / 1000) / 86_400);
+      expect([await daysOf('kubelet'), await daysOf('admin-system-masters')]).toEqual([366, 2]);
+      expect(await codeOf(issue('kubelet', { not_after: '2036-01-01T00:00:00Z' }))).toBe('VaultDenied');
+    },
+  );
 
-  where('kubeconfigs can still be issued for groups that were never used before', async ({ worker }) => {
+  testIfAvailable('kubeconfigs can still be issued for groups that were never used before', async ({ worker }) => {
     for (const organizations of [['ops', 'dev'], ['system:masters', 'dev'], ['cke:administrators-eu']]) {
       const request = { ...requestFor('admin'), commonName: 'alice', organizations };
       const { certificate } = await worker().issue({ cluster, request });
@@ -85,8 +93,8 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     }
   });
 
-  where('repeating an interrupted init deletes the PKI roles that somebody has widened', async (own) => {
-    const { server, worker, init } = own;
+  testIfAvailable('repeating an interrupted init deletes the PKI roles that somebody has widened', async (setup) => {
+    const { server, worker, init } = setup;
     const request = { ...requestFor('admin'), organizations: ['ops'] };
     await worker().issue({ cluster, request });
     await init();
@@ -110,37 +118,42 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await init()).toEqual([]);
   });
 
-  where('if a role is missing, the error names the command that writes it, and that command works', async (own) => {
-    const { server, worker, init } = own;
-    const path = `cke/${cluster}/ca-kubernetes/roles/scheduler`;
-    await server.operator.remove({ path, token: server.rootToken });
-    const asked = { cluster, request: requestFor('scheduler') };
-    await expect(worker().issue(asked)).rejects.toMatchObject({
-      complaint: {
-        message:
-          'production: Vault cannot issue a certificate with the role scheduler, and only an operator may write that role',
-        got: expect.stringContaining('unknown role') as string,
-        fix: 'cke-client init production',
-        remedy: 'retry',
-      },
-    });
-    expect(await codeOf(worker().issue({ cluster, request: requestFor('kubelet') }))).toBe('no error');
-    expect(await init()).toEqual(['wrote the PKI roles scheduler']);
-    expect(await codeOf(worker().issue(asked))).toBe('no error');
-  });
+  testIfAvailable(
+    'if a role is missing, the error names the command that writes it, and that command works',
+    async (setup) => {
+      const { server, worker, init } = setup;
+      const path = `cke/${cluster}/ca-kubernetes/roles/scheduler`;
+      await server.operator.remove({ path, token: server.rootToken });
+      const input = { cluster, request: requestFor('scheduler') };
+      await expect(worker().issue(input)).rejects.toMatchObject({
+        complaint: {
+          message:
+            'production: Vault cannot issue a certificate with the role scheduler, and only an operator may write that role',
+          got: expect.stringContaining('unknown role') as string,
+          fix: 'cke-client init production',
+          remedy: 'retry',
+        },
+      });
+      expect(await codeOf(worker().issue({ cluster, request: requestFor('kubelet') }))).toBe('no error');
+      expect(await init()).toEqual(['wrote the PKI roles scheduler']);
+      expect(await codeOf(worker().issue(input))).toBe('no error');
+    },
+  );
 
-  where('a CA is still valid for ten years, including a CA created by a rotation', async ({ worker }) => {
+  testIfAvailable('a CA is still valid for ten years, including a CA created by a rotation', async ({ worker }) => {
     await worker().prepareIssuer({ cluster, of: 'etcd-peer', name: 'next' });
     const bundle = await worker().authorityBundle({ cluster, authority: 'etcd-peer' });
-    const ends = bundle.split(/(?<=-----END CERTIFICATE-----\n)/u).map((pem) => new X509Certificate(pem).validToDate);
-    expect(ends.map((end) => Math.round((end.getTime() - Date.now()) / 86_400_000))).toEqual([3650, 3650]);
+    const expiries = bundle
+      .split(/(?<=-----END CERTIFICATE-----\n)/u)
+      .map((pem) => new X509Certificate(pem).validToDate);
+    expect(expiries.map((end) => Math.round((end.getTime() - Date.now()) / 86_400_000))).toEqual([3650, 3650]);
   });
 
-  where('lifetimes beyond a year need another init, and the error says so', async ({ worker, init }) => {
+  testIfAvailable('lifetimes beyond a year need another init, and the error says so', async ({ worker, init }) => {
     const lifetimeHours = 10_000;
-    const asked = { cluster, request: { ...requestFor('scheduler'), lifetimeHours } };
+    const input = { cluster, request: { ...requestFor('scheduler'), lifetimeHours } };
     const error = await worker()
-      .issue(asked)
+      .issue(input)
       .catch((reason: unknown) => reason);
     expect(error instanceof CkeError && error.complaint).toMatchObject({
       got: expect.stringContaining(`want ${lifetimeHours}`) as string,
@@ -150,25 +163,28 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       change.replace(/ of .* to /u, ' to '),
     );
     expect(new Set(limited)).toEqual(new Set([`limited certificates to ${lifetimeHours} hours`]));
-    expect(await codeOf(worker().issue(asked))).toBe('no error');
+    expect(await codeOf(worker().issue(input))).toBe('no error');
   });
 
-  where('a token has a hard expiry, and the worker logs in again automatically', async ({ server, worker, init }) => {
-    const path = `auth/approle/role/cke-${cluster}`;
-    const role = z.object({ data: z.object({ token_explicit_max_ttl: z.number() }) });
-    const token = server.rootToken;
-    expect((await server.operator.read({ path, token, shape: role }))?.data.token_explicit_max_ttl).toBe(86_400);
-    await server.operator.write({ path, token, body: { token_explicit_max_ttl: 8 }, shape: anything });
-    const running = worker();
-    for (const seconds of [0, 3, 3, 3, 3]) {
-      await sleep(seconds * 1000);
-      expect(await codeOf(running.firstCiphers({ cluster }))).toBe('no error');
-    }
-    expect(await init()).toContain('wrote the AppRole cke-production');
-  });
+  testIfAvailable(
+    'a token has a hard expiry, and the worker logs in again automatically',
+    async ({ server, worker, init }) => {
+      const path = `auth/approle/role/cke-${cluster}`;
+      const role = z.object({ data: z.object({ token_explicit_max_ttl: z.number() }) });
+      const token = server.rootToken;
+      expect((await server.operator.read({ path, token, shape: role }))?.data.token_explicit_max_ttl).toBe(86_400);
+      await server.operator.write({ path, token, body: { token_explicit_max_ttl: 8 }, shape: anything });
+      const running = worker();
+      for (const seconds of [0, 3, 3, 3, 3]) {
+        await sleep(seconds * 1000);
+        expect(await codeOf(running.firstCiphers({ cluster }))).toBe('no error');
+      }
+      expect(await init()).toContain('wrote the AppRole cke-production');
+    },
+  );
 
-  where('a login that is bound to a network works only from there', async ({ worker, init }) => {
-    const works = () =>
+  testIfAvailable('a login that is bound to a network works only from there', async ({ worker, init }) => {
+    const tryRead = () =>
       worker()
         .firstCiphers({ cluster })
         .then(
@@ -176,44 +192,49 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
           (error: unknown) => (error instanceof CkeError ? error.complaint.got : error),
         );
     await init({ boundCidrs: ['10.0.0.0/8'] });
-    expect(await works()).toContain('init --bound-cidr does not name this machine');
+    expect(await tryRead()).toContain('init --bound-cidr does not name this machine');
     await init({ boundCidrs: ['127.0.0.1', '::1/128'] });
-    expect(await works()).toBe('works');
+    expect(await tryRead()).toBe('works');
     expect(await init({ boundCidrs: ['127.0.0.1', '::1/128'] })).toEqual([]);
     expect(await init()).toEqual([]);
   });
 
-  where('a cluster initialised by an older release keeps working, and init upgrades its Vault setup', async (own) => {
-    const { server, worker, init } = own;
-    const write = (path: string, body: Record<string, unknown>) =>
-      server.operator.write({ path, token: server.rootToken, body, shape: anything });
-    await write(`sys/policies/acl/cke-${cluster}`, { policy: olderPolicy });
-    for (const { authority, name } of preparedRoles.filter((role) => role.authority !== 'vault-kms'))
-      await server.operator.remove({ path: `cke/${cluster}/ca-${authority}/roles/${name}`, token: server.rootToken });
-    await write(`auth/approle/role/cke-${cluster}`, { token_explicit_max_ttl: 0 });
-    await write(`sys/mounts/cke/${cluster}/ca-server/tune`, { max_lease_ttl: '87600h' });
-    await write(`cke/${cluster}/ca-kubernetes/roles/planted`, { allow_any_name: true, max_ttl: '87600h' });
-    const issueAll = async () => {
-      for (const one of certificateKinds.filter((name) => name !== 'vault-kms'))
-        expect(await codeOf(worker().issue({ cluster, request: requestFor(one) })), one).toBe('no error');
-      const issuer = await worker().currentIssuer({ cluster, of: 'kubernetes' });
-      expect(await codeOf(worker().issue({ cluster, request: { ...requestFor('kubelet'), issuer } }))).toBe('no error');
-    };
-    const warnings = vi.spyOn(console, 'warn').mockReturnValue();
-    await issueAll();
-    expect((await own.cke(['kubeconfig'])).stdout).toContain('kind: Config');
-    expect(warnings.mock.calls.join()).toContain('To remove this right, run: cke-client init production');
-    warnings.mockClear();
-    expect(await init()).toEqual([
-      'limited certificates of cke/production/ca-server to 8784 hours',
-      // Init keeps the roles that the worker wrote above, except `kubelet`, which the worker tied to a specific issuer.
-      'wrote the PKI roles kubelet, admin-cke-administrators',
-      'wrote the policy cke-production',
-      'wrote the AppRole cke-production',
-      'deleted other PKI roles: 1',
-    ]);
-    await issueAll();
-    expect(warnings).not.toHaveBeenCalled();
-    warnings.mockRestore();
-  });
+  testIfAvailable(
+    'a cluster initialised by an older release keeps working, and init upgrades its Vault setup',
+    async (setup) => {
+      const { server, worker, init } = setup;
+      const write = (path: string, body: Record<string, unknown>) =>
+        server.operator.write({ path, token: server.rootToken, body, shape: anything });
+      await write(`sys/policies/acl/cke-${cluster}`, { policy: olderPolicy });
+      for (const { authority, name } of preparedRoles.filter((role) => role.authority !== 'vault-kms'))
+        await server.operator.remove({ path: `cke/${cluster}/ca-${authority}/roles/${name}`, token: server.rootToken });
+      await write(`auth/approle/role/cke-${cluster}`, { token_explicit_max_ttl: 0 });
+      await write(`sys/mounts/cke/${cluster}/ca-server/tune`, { max_lease_ttl: '87600h' });
+      await write(`cke/${cluster}/ca-kubernetes/roles/planted`, { allow_any_name: true, max_ttl: '87600h' });
+      const issueAll = async () => {
+        for (const one of certificateKinds.filter((name) => name !== 'vault-kms'))
+          expect(await codeOf(worker().issue({ cluster, request: requestFor(one) })), one).toBe('no error');
+        const issuer = await worker().currentIssuer({ cluster, of: 'kubernetes' });
+        expect(await codeOf(worker().issue({ cluster, request: { ...requestFor('kubelet'), issuer } }))).toBe(
+          'no error',
+        );
+      };
+      const warnings = vi.spyOn(console, 'warn').mockReturnValue();
+      await issueAll();
+      expect((await setup.cke(['kubeconfig'])).stdout).toContain('kind: Config');
+      expect(warnings.mock.calls.join()).toContain('To remove this right, run: cke-client init production');
+      warnings.mockClear();
+      expect(await init()).toEqual([
+        'limited certificates of cke/production/ca-server to 8784 hours',
+        // Init keeps the roles that the worker wrote above, except `kubelet`, which the worker tied to a specific issuer.
+        'wrote the PKI roles kubelet, admin-cke-administrators',
+        'wrote the policy cke-production',
+        'wrote the AppRole cke-production',
+        'deleted other PKI roles: 1',
+      ]);
+      await issueAll();
+      expect(warnings).not.toHaveBeenCalled();
+      warnings.mockRestore();
+    },
+  );
 });

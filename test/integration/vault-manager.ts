@@ -42,7 +42,7 @@ export async function startManager(program: string): Promise<TestManager> {
   const { caFile, address, directory: home, rootToken: token } = server;
   const text = readFileSync(new URL('../../examples/production.yaml', import.meta.url), 'utf8');
   await store.access.setUp('root');
-  await store.access.switchOn();
+  await store.access.enableAuth();
   await store.declarations.put(cluster, text, { kubernetesVersion, defaults: 1, by: 'alice' });
   const directory = join(home, 'credentials');
   const [ca_file, cert_file, key_file] = ['ca.crt', 'root.crt', 'root.key'].map((name) => etcd.authority.file(name));
@@ -58,10 +58,10 @@ export async function startManager(program: string): Promise<TestManager> {
   const connection = { addresses: [address], caFile };
   const credentials = () => readAppRoleCredentials({ directory, cluster });
   const init = async (options: Partial<InitialiseOptions> = {}) => {
-    const present = await credentials().catch(() => undefined);
-    const made = await initialiseCluster({ ...connection, token, cluster, credentials: present, ...options });
-    await writeAppRoleCredentials({ directory, cluster }, made.credentials);
-    return made.changes;
+    const existing = await credentials().catch(() => undefined);
+    const result = await initialiseCluster({ ...connection, token, cluster, credentials: existing, ...options });
+    await writeAppRoleCredentials({ directory, cluster }, result.credentials);
+    return result.changes;
   };
   await init();
   return {

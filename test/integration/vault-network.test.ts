@@ -19,7 +19,7 @@ const body = { secret_id: 'planted-secret-id' };
 const shape = z.unknown();
 
 let vault: TestVault;
-const planted: Server[] = [];
+const fakeServers: Server[] = [];
 
 beforeAll(async () => {
   vault = await startVault();
@@ -27,30 +27,30 @@ beforeAll(async () => {
 
 afterEach(() => {
   vi.unstubAllEnvs();
-  for (const server of planted.splice(0)) server.close();
+  for (const server of fakeServers.splice(0)) server.close();
 });
 
 afterAll(() => vault.stop());
 
-type Answer = (request: IncomingMessage, response: ServerResponse) => void;
+type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /** Starts a fake server with a certificate that the client trusts. Returns its address and the requests it has received. */
-async function plant(answer: Answer) {
-  const asked: IncomingMessage[] = [];
+async function startFakeServer(handler: Handler) {
+  const requests: IncomingMessage[] = [];
   const server = createHttpsServer(vault.tls, (request, response) => {
-    asked.push(request);
-    answer(request, response);
+    requests.push(request);
+    handler(request, response);
   });
   return {
     address: `https://127.0.0.1:${await listen(server)}`,
-    asked,
+    asked: requests,
     closeConnections: () => server.closeAllConnections(),
   };
 }
 
 async function listen(server: Server): Promise<number> {
   const port = await freePort();
-  planted.push(server);
+  fakeServers.push(server);
   await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
   return port;
 }
@@ -70,17 +70,17 @@ async function complaintOf(call: Promise<unknown>) {
   return error.complaint;
 }
 
-const mounts = { path: 'sys/mounts', shape };
+const mountsRequest = { path: 'sys/mounts', shape };
 
 describe('redirects', () => {
   test.each([301, 302, 307, 308])('the token is not sent to the target of a %i redirect', async (status) => {
-    const elsewhere = await plant((_, response) => response.end('{}'));
-    const redirecting = await plant((_, response) =>
+    const elsewhere = await startFakeServer((_, response) => response.end('{}'));
+    const redirecting = await startFakeServer((_, response) =>
       response.writeHead(status, { location: `${elsewhere.address}/v1/x` }).end(),
     );
     const client = clientOf([redirecting.address]);
     const complaints = [
-      await complaintOf(client.read({ ...mounts, token })),
+      await complaintOf(client.read({ ...mountsRequest, token })),
       await complaintOf(client.write({ path: 'auth/approle/login', token, body, shape })),
     ];
     for (const { code, message } of complaints) {
@@ -92,10 +92,10 @@ describe('redirects', () => {
   });
 
   test('if a standby redirects, the next server in the list is tried', async () => {
-    const standby = await plant((_, response) => response.writeHead(307, { location: vault.address }).end());
+    const standby = await startFakeServer((_, response) => response.writeHead(307, { location: vault.address }).end());
     const client = clientOf([standby.address, vault.address]);
-    await client.read({ ...mounts, token: vault.rootToken });
-    await client.read({ ...mounts, token: vault.rootToken });
+    await client.read({ ...mountsRequest, token: vault.rootToken });
+    await client.read({ ...mountsRequest, token: vault.rootToken });
     expect(standby.asked).toHaveLength(1);
   });
 });
@@ -104,7 +104,7 @@ describe('deadlines', () => {
   test('a call times out if the server accepts the connection and stays silent', async () => {
     const port = await listen(createTcpServer(() => undefined));
     const started = performance.now();
-    const complaint = await complaintOf(clientOf([`https://127.0.0.1:${port}`], 400).read({ ...mounts, token }));
+    const complaint = await complaintOf(clientOf([`https://127.0.0.1:${port}`], 400).read({ ...mountsRequest, token }));
     expect(complaint).toMatchObject({
       code: 'VaultUnreachable',
       remedy: 'retry',
@@ -114,29 +114,31 @@ describe('deadlines', () => {
   });
 
   test('a call times out if the server never answers the request, and a write is not resent to the next server', async () => {
-    const silent = await plant(() => undefined);
-    const next = await plant((_, response) => response.end('{}'));
+    const silent = await startFakeServer(() => undefined);
+    const next = await startFakeServer((_, response) => response.end('{}'));
     const client = clientOf([silent.address, next.address], 400);
     expect((await complaintOf(client.write({ path: 'auth/approle/login', body, shape }))).code).toBe(
       'VaultUnreachable',
     );
     expect([silent.asked.length, next.asked.length]).toEqual([1, 0]);
-    await client.read({ ...mounts, token });
+    await client.read({ ...mountsRequest, token });
     expect([silent.asked.length, next.asked.length]).toEqual([2, 1]);
   });
 
   test('a call times out if the server’s response never ends', async () => {
-    const endless = await plant((_, response) => {
+    const endless = await startFakeServer((_, response) => {
       const timer = setInterval(() => response.write(' '), 20);
       response.on('close', () => clearInterval(timer));
     });
-    const complaint = await complaintOf(clientOf([endless.address], 400).read({ ...mounts, token }));
+    const complaint = await complaintOf(clientOf([endless.address], 400).read({ ...mountsRequest, token }));
     expect(complaint.got).toBe('no answer within the deadline');
   });
 
   test('a call fails if the server’s response is far too large', async () => {
-    const flooding = await plant((_, response) => response.end('x'.repeat(5 * 1024 * 1024)));
-    expect((await complaintOf(clientOf([flooding.address]).read({ ...mounts, token }))).got).toBe('answer too long');
+    const flooding = await startFakeServer((_, response) => response.end('x'.repeat(5 * 1024 * 1024)));
+    expect((await complaintOf(clientOf([flooding.address]).read({ ...mountsRequest, token }))).got).toBe(
+      'answer too long',
+    );
   });
 });
 
@@ -157,7 +159,7 @@ describe('several servers', () => {
   test('if the active server is gone, a write waits until the standby has become active', async () => {
     const down = `https://127.0.0.1:${await freePort()}`;
     const withoutActive = '{"errors":["local node not active but active cluster node not found"]}';
-    const standby = await plant((_, response) => {
+    const standby = await startFakeServer((_, response) => {
       if (standby.asked.length < 4) response.writeHead(500).end(withoutActive);
       else response.end('{}');
     });
@@ -167,19 +169,21 @@ describe('several servers', () => {
 
   test('if one server is down and the other is sealed, the error reports that Vault is sealed', async () => {
     const down = `https://127.0.0.1:${await freePort()}`;
-    const sealed = await plant((_, response) => response.writeHead(503).end('{"errors":["Vault is sealed"]}'));
+    const sealed = await startFakeServer((_, response) =>
+      response.writeHead(503).end('{"errors":["Vault is sealed"]}'),
+    );
     for (const addresses of [
       [down, sealed.address],
       [sealed.address, down],
     ]) {
-      expect((await complaintOf(clientOf(addresses).read({ ...mounts, token }))).code).toBe('VaultSealed');
+      expect((await complaintOf(clientOf(addresses).read({ ...mountsRequest, token }))).code).toBe('VaultSealed');
     }
   });
 
   test('an idle connection closed by the server causes no failure', async () => {
-    const closing = await plant((_, response) => response.end('{}'));
+    const closing = await startFakeServer((_, response) => response.end('{}'));
     const client = clientOf([closing.address]);
-    await client.read({ ...mounts, token });
+    await client.read({ ...mountsRequest, token });
     closing.closeConnections();
     await client.write({ path: 'auth/approle/login', body, shape });
     expect(closing.asked).toHaveLength(2);
@@ -191,7 +195,7 @@ describe('trust', () => {
     vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
     vi.stubEnv('VAULT_SKIP_VERIFY', '1');
     const other = await startVault();
-    const complaint = await complaintOf(clientOf([other.address]).read({ ...mounts, token }));
+    const complaint = await complaintOf(clientOf([other.address]).read({ ...mountsRequest, token }));
     await other.stop();
     expect(complaint).toMatchObject({ code: 'VaultUnreachable', remedy: 'never' });
     expect(complaint.fix).toMatch(/vault.ca_file/);
@@ -200,10 +204,10 @@ describe('trust', () => {
   test('the error reports that the server certificate is for other names', async () => {
     const elsewhere = vault.address.replace('127.0.0.1', '127.0.0.2');
     const server = createHttpsServer(vault.tls, (_, response) => response.end('{}'));
-    planted.push(server);
+    fakeServers.push(server);
     const { port: otherPort } = new URL(elsewhere);
     await new Promise<void>((resolve) => server.listen(Number(otherPort), '127.0.0.2', resolve));
-    const complaint = await complaintOf(clientOf([elsewhere]).read({ ...mounts, token }));
+    const complaint = await complaintOf(clientOf([elsewhere]).read({ ...mountsRequest, token }));
     expect(complaint.got).toBe('its certificate is for other names');
   });
 
@@ -223,11 +227,11 @@ describe('trust', () => {
     vi.stubEnv('VAULT_TOKEN', 'hvs.from-the-environment');
     vi.stubEnv('VAULT_NAMESPACE', 'elsewhere');
     vi.stubEnv('VAULT_PREFIX', '/elsewhere');
-    const seen = await plant((_, response) => response.end('{}'));
-    await clientOf([seen.address]).write({ path: 'auth/approle/login', body, shape });
-    expect(seen.asked[0]?.url).toBe('/v1/auth/approle/login');
-    expect(seen.asked[0]?.headers).not.toHaveProperty('x-vault-token');
-    expect(seen.asked[0]?.headers).not.toHaveProperty('x-vault-namespace');
+    const fake = await startFakeServer((_, response) => response.end('{}'));
+    await clientOf([fake.address]).write({ path: 'auth/approle/login', body, shape });
+    expect(fake.asked[0]?.url).toBe('/v1/auth/approle/login');
+    expect(fake.asked[0]?.headers).not.toHaveProperty('x-vault-token');
+    expect(fake.asked[0]?.headers).not.toHaveProperty('x-vault-namespace');
     expect(proxied).toEqual([]);
     expect(env['VAULT_TOKEN']).toBe('hvs.from-the-environment');
   });
@@ -245,9 +249,9 @@ describe('trust', () => {
   test.each(['', 'sys/../auth', 'a//b', 'a?b=c', 'A/b', 'a/b#c', '/a', 'a/%2e%2e/b', 'a/b/', 'a{{b}}'])(
     'the path %j is refused before anything is sent',
     async (path) => {
-      const seen = await plant((_, response) => response.end('{}'));
-      expect((await complaintOf(clientOf([seen.address]).read({ path, token, shape }))).code).toBe('InvalidRequest');
-      expect(seen.asked).toHaveLength(0);
+      const fake = await startFakeServer((_, response) => response.end('{}'));
+      expect((await complaintOf(clientOf([fake.address]).read({ path, token, shape }))).code).toBe('InvalidRequest');
+      expect(fake.asked).toHaveLength(0);
     },
   );
 
@@ -266,8 +270,11 @@ test.each([
   [500, 'VaultFailed', 'retry'],
   [503, 'VaultFailed', 'retry'],
 ])('a %i response is classified, and a secret in it is not leaked', async (status, code, remedy) => {
-  const server = await plant((_, response) =>
+  const server = await startFakeServer((_, response) =>
     response.writeHead(status).end(JSON.stringify({ errors: [`no: ${token}`] })),
   );
-  expect(await complaintOf(clientOf([server.address]).read({ ...mounts, token }))).toMatchObject({ code, remedy });
+  expect(await complaintOf(clientOf([server.address]).read({ ...mountsRequest, token }))).toMatchObject({
+    code,
+    remedy,
+  });
 });

@@ -21,9 +21,9 @@ const sshPrivateKey = generateKeyPairSync('rsa', { modulusLength: 2048 })
   .privateKey.export({ type: 'pkcs1', format: 'pem' })
   .toString();
 
-const logged = z.object({ auth: z.object({ client_token: z.string() }) });
+const loginResponse = z.object({ auth: z.object({ client_token: z.string() }) });
 /** The fields are optional because the response to writing a role lacks them. */
-const issued = z.object({ data: z.object({ expiration: z.number().optional() }).nullish() }).optional();
+const issueResponse = z.object({ data: z.object({ expiration: z.number().optional() }).nullish() }).optional();
 
 describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   let manager: TestManager | undefined;
@@ -36,10 +36,10 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   });
   afterAll(() => manager?.stop());
 
-  const where = (name: string, only: (manager: TestManager) => Promise<void>) =>
+  const testIfAvailable = (name: string, body: (manager: TestManager) => Promise<void>) =>
     test(name, async (context) => {
       if (manager === undefined) return context.skip(`${kind} is not available here`);
-      await only(manager);
+      await body(manager);
     });
 
   let laptops = 0;
@@ -51,23 +51,23 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     { server, cke, worker }: TestManager,
     person: string,
     flags: string[],
-    managers: Record<string, string> = {},
+    managerEnv: Record<string, string> = {},
   ) {
-    const made = await cke(['login-file', person, '--ca', join(server.directory, 'ca'), ...flags], managers);
-    expect(made.code, made.stderr).toBe(0);
+    const loginFile = await cke(['login-file', person, '--ca', join(server.directory, 'ca'), ...flags], managerEnv);
+    expect(loginFile.code, loginFile.stderr).toBe(0);
     const home = join(server.directory, `laptop-${(laptops += 1)}`);
     mkdirSync(home);
-    writeFileSync(join(home, 'login.cke'), made.stdout);
-    const laptop = { XDG_CONFIG_HOME: home, CKE_CONFIG: '', VAULT_TOKEN: '' };
-    expect((await cke(['login', join(home, 'login.cke')], laptop)).code).toBe(0);
-    const { files } = readLoginFile(made.stdout, 'login.cke');
+    writeFileSync(join(home, 'login.cke'), loginFile.stdout);
+    const laptopEnv = { XDG_CONFIG_HOME: home, CKE_CONFIG: '', VAULT_TOKEN: '' };
+    expect((await cke(['login', join(home, 'login.cke')], laptopEnv)).code).toBe(0);
+    const { files } = readLoginFile(loginFile.stdout, 'login.cke');
     const vaultOf = (name: string) => {
       const [roleId = '', secretId = ''] = ['role-id', 'secret-id'].map((id) =>
         files[`credentials/${name}/${id}`]?.trim(),
       );
       return worker({ roleId, secretId });
     };
-    return { type: (words: string[]) => cke(words, laptop), vaultOf, vault: vaultOf(cluster) };
+    return { runCke: (args: string[]) => cke(args, laptopEnv), vaultOf, vault: vaultOf(cluster) };
   }
 
   /** An operator who calls Vault directly, as with the `vault` command. */
@@ -75,42 +75,53 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     const call = { client: server.operator, token: server.rootToken, cluster };
     const login = await makePersonLogin(call, { person: 'olga', role: 'operator', days: 1, namespace: 'default' });
     const body = { role_id: login.roleId, secret_id: login.secretId };
-    const { auth } = await server.operator.write({ path: 'auth/approle/login', body, shape: logged });
-    const write = (path: string, asked: Record<string, unknown>) =>
-      server.operator.write({ path: `cke/${cluster}/${path}`, token: auth.client_token, body: asked, shape: issued });
+    const { auth } = await server.operator.write({ path: 'auth/approle/login', body, shape: loginResponse });
+    const write = (path: string, fields: Record<string, unknown>) =>
+      server.operator.write({
+        path: `cke/${cluster}/${path}`,
+        token: auth.client_token,
+        body: fields,
+        shape: issueResponse,
+      });
     return { vault: worker(login), write };
   }
 
-  where('a viewer gets neither an SSH key nor a kubeconfig, and the error names the missing role', async (own) => {
-    const { type, vault } = await laptopOf(own, 'vera', ['--role', 'viewer']);
-    const refused = await type(['kubeconfig']);
-    expect(refused.code).toBe(1);
-    expect(refused.stderr).toContain('Vault does not let vera do this for production');
-    expect(refused.stderr).toContain('login-file vera --role operator --ssh vera@MANAGER');
+  testIfAvailable(
+    'a viewer gets neither an SSH key nor a kubeconfig, and the error names the missing role',
+    async (setup) => {
+      const { runCke, vault } = await laptopOf(setup, 'vera', ['--role', 'viewer']);
+      const refused = await runCke(['kubeconfig']);
+      expect(refused.code).toBe(1);
+      expect(refused.stderr).toContain('Vault does not let vera do this for production');
+      expect(refused.stderr).toContain('login-file vera --role operator --ssh vera@MANAGER');
+      await expect(vault.sshPrivateKey({ cluster, address: '10.0.0.1' })).rejects.toThrow('denied access');
+      await expect(vault.renewSecretId({ cluster, when: 'now' })).rejects.toThrow('denied access');
+      expect(await vault.payloadKeys({ cluster, namespace: 'default' })).toBeDefined();
+      expect(await vault.authorityBundle({ cluster, authority: 'kubernetes' })).toContain('BEGIN CERTIFICATE');
+    },
+  );
+
+  testIfAvailable(
+    'a viewer cannot write to the management etcd, and the error names the role that can',
+    async (setup) => {
+      const { runCke } = await laptopOf(setup, 'vito', ['--role', 'viewer']);
+      const refused = await runCke(['pause', '--reason', 'a test']);
+      expect(refused.code).toBe(1);
+      expect(refused.stderr).toContain('the management etcd does not let vito change this');
+      expect(refused.stderr).toContain('want   a login for the role operator');
+    },
+  );
+
+  testIfAvailable('an operator gets a kubeconfig, but no SSH key', async (setup) => {
+    const { runCke, vault } = await laptopOf(setup, 'otto', ['--role', 'operator']);
+    expect((await runCke(['kubeconfig'])).stdout).toContain('kind: Config');
     await expect(vault.sshPrivateKey({ cluster, address: '10.0.0.1' })).rejects.toThrow('denied access');
-    await expect(vault.renewSecretId({ cluster, when: 'now' })).rejects.toThrow('denied access');
-    expect(await vault.payloadKeys({ cluster, namespace: 'default' })).toBeDefined();
-    expect(await vault.authorityBundle({ cluster, authority: 'kubernetes' })).toContain('BEGIN CERTIFICATE');
   });
 
-  where('a viewer cannot write to the management etcd, and the error names the role that can', async (own) => {
-    const { type } = await laptopOf(own, 'vito', ['--role', 'viewer']);
-    const refused = await type(['pause', '--reason', 'a test']);
-    expect(refused.code).toBe(1);
-    expect(refused.stderr).toContain('the management etcd does not let vito change this');
-    expect(refused.stderr).toContain('want   a login for the role operator');
-  });
-
-  where('an operator gets a kubeconfig, but no SSH key', async (own) => {
-    const { type, vault } = await laptopOf(own, 'otto', ['--role', 'operator']);
-    expect((await type(['kubeconfig'])).stdout).toContain('kind: Config');
-    await expect(vault.sshPrivateKey({ cluster, address: '10.0.0.1' })).rejects.toThrow('denied access');
-  });
-
-  where(
+  testIfAvailable(
     'an operator can issue certificates for applications’ etcd users, but not for our own etcd users',
-    async (own) => {
-      const { vault, write } = await operatorWithVault(own);
+    async (setup) => {
+      const { vault, write } = await operatorWithVault(setup);
       for (const path of ['ca-etcd-client/issue/etcd-user-any', 'ca-etcd-client/issuer/default/issue/etcd-user-any']) {
         for (const name of ['root', 'kube-apiserver', 'etcd-rivers'])
           expect(await codeOf(write(path, { common_name: name })), name).toBe('VaultDenied');
@@ -120,8 +131,8 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  where('a PKI role written by an operator limits each certificate to 48 hours', async (own) => {
-    const { write } = await operatorWithVault(own);
+  testIfAvailable('a PKI role written by an operator limits each certificate to 48 hours', async (setup) => {
+    const { write } = await operatorWithVault(setup);
     const role = 'ca-kubernetes/roles/admin-groups-mine';
     const any = { allow_any_name: true, enforce_hostnames: false };
     for (const limit of [
@@ -132,27 +143,27 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     ])
       expect(await codeOf(write(role, { ...any, ...limit })), JSON.stringify(limit)).toBe('VaultDenied');
     await write(role, { ...any, max_ttl: '172800' });
-    const asked = { common_name: 'system:kube-controller-manager', ttl: '8000h' };
-    const { expiration = 0 } = (await write('ca-kubernetes/issue/admin-groups-mine', asked))?.data ?? {};
+    const request = { common_name: 'system:kube-controller-manager', ttl: '8000h' };
+    const { expiration = 0 } = (await write('ca-kubernetes/issue/admin-groups-mine', request))?.data ?? {};
     expect(Math.round((expiration - Date.now() / 1000) / 3600)).toBe(48);
   });
 
-  where(
+  testIfAvailable(
     'without --role, the login is an administrator’s: it reads what the worker reads, and one command revokes it',
-    async (own) => {
-      const { type, vault } = await laptopOf(own, 'alice', []);
+    async (setup) => {
+      const { runCke, vault } = await laptopOf(setup, 'alice', []);
       expect(await vault.sshPrivateKey({ cluster, address: '10.0.0.1' })).toBe(sshPrivateKey);
-      const refused = await type(['vault', 'rotate-secret-id']);
+      const refused = await runCke(['vault', 'rotate-secret-id']);
       expect(refused.stderr).toContain('fix    run the same command on the manager');
-      await own.cke(['vault', 'revoke-access', '--login', 'alice']);
+      await setup.cke(['vault', 'revoke-access', '--login', 'alice']);
       expect(await codeOf(vault.sshPrivateKey({ cluster, address: '10.0.0.1' }))).toBe('VaultDenied');
     },
   );
 
-  where(
+  testIfAvailable(
     'a manager that logs in by certificate needs --people to create login files, and the roles in those files are enforced',
-    async (own) => {
-      const { server, cke } = own;
+    async (setup) => {
+      const { server, cke } = setup;
       const home = server.directory;
       const { certificate, privateKey } = await makeClientCertificate({
         authority: home,
@@ -164,77 +175,86 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       const files = { certFile: join(home, 'own.crt'), keyFile: join(home, 'own.key'), caFile: server.caFile };
       await initialiseByCertificate({ addresses: [server.address], ...files, token: server.rootToken, cluster });
       const forPeople = readFileSync(join(home, 'cke.yaml'), 'utf8');
-      const { vault, ...others } = JSON.parse(forPeople);
+      const { vault, ...otherSettings } = JSON.parse(forPeople);
       const byCertificate = { ...vault, cert_file: files.certFile, key_file: files.keyFile };
-      writeFileSync(join(home, 'three.yaml'), JSON.stringify({ ...others, vault: byCertificate }));
-      const three = { CKE_CONFIG: join(home, 'three.yaml') };
-      const without = await cke(['login-file', 'pia', '--role', 'viewer', '--ca', join(home, 'ca')], three);
-      expect(without.stderr).toContain('this manager can’t limit what one person reads in Vault');
+      writeFileSync(join(home, 'three.yaml'), JSON.stringify({ ...otherSettings, vault: byCertificate }));
+      const threeManagersEnv = { CKE_CONFIG: join(home, 'three.yaml') };
+      const withoutPeople = await cke(
+        ['login-file', 'pia', '--role', 'viewer', '--ca', join(home, 'ca')],
+        threeManagersEnv,
+      );
+      expect(withoutPeople.stderr).toContain('this manager can’t limit what one person reads in Vault');
 
-      const { vault: pias } = await laptopOf(own, 'pia', ['--people', join(home, 'cke.yaml')], three);
-      expect(await pias.sshPrivateKey({ cluster, address: '10.0.0.1' }), 'an administrator').toBe(sshPrivateKey);
-      const { vault: noras } = await laptopOf(
-        own,
+      const { vault: piaVault } = await laptopOf(setup, 'pia', ['--people', join(home, 'cke.yaml')], threeManagersEnv);
+      expect(await piaVault.sshPrivateKey({ cluster, address: '10.0.0.1' }), 'an administrator').toBe(sshPrivateKey);
+      const { vault: noraVault } = await laptopOf(
+        setup,
         'nora',
         ['--people', join(home, 'cke.yaml'), '--role', 'viewer'],
-        three,
+        threeManagersEnv,
       );
-      await expect(noras.sshPrivateKey({ cluster, address: '10.0.0.1' })).rejects.toThrow('denied access');
-      const ended = await cke(['vault', 'revoke-access', '--login', 'nora'], three);
-      expect(ended.stdout).toContain('management etcd and Temporal: deleted the user nora');
-      await expect(noras.payloadKeys({ cluster, namespace: 'default' })).rejects.toThrow();
+      await expect(noraVault.sshPrivateKey({ cluster, address: '10.0.0.1' })).rejects.toThrow('denied access');
+      const revoked = await cke(['vault', 'revoke-access', '--login', 'nora'], threeManagersEnv);
+      expect(revoked.stdout).toContain('management etcd and Temporal: deleted the user nora');
+      await expect(noraVault.payloadKeys({ cluster, namespace: 'default' })).rejects.toThrow();
     },
   );
 
-  where('revoke-access --login permanently revokes one person’s logins', async (own) => {
-    const { type } = await laptopOf(own, 'lea', ['--role', 'operator']);
-    expect((await type(['kubeconfig'])).code).toBe(0);
-    const ended = await own.cke(['vault', 'revoke-access', '--login', 'lea']);
-    expect(ended.stdout).toContain('production: ended 1 secret-ids and 1 tokens of lea');
-    expect(ended.stdout).toContain('management etcd and Temporal: deleted the user lea');
-    const refused = await type(['kubeconfig']);
+  testIfAvailable('revoke-access --login permanently revokes one person’s logins', async (setup) => {
+    const { runCke } = await laptopOf(setup, 'lea', ['--role', 'operator']);
+    expect((await runCke(['kubeconfig'])).code).toBe(0);
+    const revoked = await setup.cke(['vault', 'revoke-access', '--login', 'lea']);
+    expect(revoked.stdout).toContain('production: ended 1 secret-ids and 1 tokens of lea');
+    expect(revoked.stdout).toContain('management etcd and Temporal: deleted the user lea');
+    const refused = await runCke(['kubeconfig']);
     expect(refused.stderr).toContain('the management etcd does not know lea');
-    const again = await laptopOf(own, 'lea', ['--role', 'operator']);
-    expect((await again.type(['kubeconfig'])).code).toBe(0);
-    expect((await type(['kubeconfig'])).stderr).toBe(refused.stderr);
-    expect(await own.worker().firstCiphers({ cluster })).toBeDefined();
-    const unknown = await own.cke(['vault', 'revoke-access', '--login', 'nobody']);
+    const again = await laptopOf(setup, 'lea', ['--role', 'operator']);
+    expect((await again.runCke(['kubeconfig'])).code).toBe(0);
+    expect((await runCke(['kubeconfig'])).stderr).toBe(refused.stderr);
+    expect(await setup.worker().firstCiphers({ cluster })).toBeDefined();
+    const unknown = await setup.cke(['vault', 'revoke-access', '--login', 'nobody']);
     expect(unknown.stderr).toContain('nobody has no login to Vault of their own');
   });
 
-  where('revoke-access --login also revokes the login for a cluster that has no declaration yet', async (own) => {
-    const { address, caFile, directory, rootToken: token } = own.server;
-    const { credentials } = await initialiseCluster({ addresses: [address], caFile, token, cluster: 'staging' });
-    const place = { directory: join(directory, 'credentials'), cluster: 'staging' };
-    await writeAppRoleCredentials(place, credentials);
-    const { vaultOf } = await laptopOf(own, 'nils', []);
-    const staging = vaultOf('staging');
-    expect(await codeOf(staging.firstCiphers({ cluster: 'staging' }))).toBe('no error');
-    // The login must be revoked even if the worker's files for the cluster are gone.
-    rmSync(join(place.directory, 'staging'), { recursive: true });
-    const ended = await own.cke(['vault', 'revoke-access', '--login', 'nils']);
-    expect(ended.stdout).toContain('production: ended 1 secret-ids');
-    expect(ended.stdout).toContain('staging: ended 1 secret-ids and 1 tokens of nils');
-    expect(await codeOf(staging.firstCiphers({ cluster: 'staging' }))).toBe('VaultDenied');
-  });
+  testIfAvailable(
+    'revoke-access --login also revokes the login for a cluster that has no declaration yet',
+    async (setup) => {
+      const { address, caFile, directory, rootToken: token } = setup.server;
+      const { credentials } = await initialiseCluster({ addresses: [address], caFile, token, cluster: 'staging' });
+      const location = { directory: join(directory, 'credentials'), cluster: 'staging' };
+      await writeAppRoleCredentials(location, credentials);
+      const { vaultOf } = await laptopOf(setup, 'nils', []);
+      const staging = vaultOf('staging');
+      expect(await codeOf(staging.firstCiphers({ cluster: 'staging' }))).toBe('no error');
+      // The login must be revoked even if the worker's files for the cluster are gone.
+      rmSync(join(location.directory, 'staging'), { recursive: true });
+      const revoked = await setup.cke(['vault', 'revoke-access', '--login', 'nils']);
+      expect(revoked.stdout).toContain('production: ended 1 secret-ids');
+      expect(revoked.stdout).toContain('staging: ended 1 secret-ids and 1 tokens of nils');
+      expect(await codeOf(staging.firstCiphers({ cluster: 'staging' }))).toBe('VaultDenied');
+    },
+  );
 
-  where('login-file warns if a role is not enforced yet, and prints the command that enforces it', async (own) => {
-    const { etcd } = loadSettings(join(own.server.directory, 'cke.yaml'));
-    const etcdctl = (await resolveTools(['etcdctl'], silentProgress()))('etcdctl');
-    const type = (command: string) =>
-      run(etcdctl, command.split(' '), {
-        env: {
-          ETCDCTL_ENDPOINTS: etcd.endpoints.join(),
-          ETCDCTL_CACERT: etcd.ca_file,
-          ETCDCTL_CERT: etcd.cert_file,
-          ETCDCTL_KEY: etcd.key_file,
-        },
-      });
-    const making = ['login-file', 'vera', '--role', 'viewer', '--ca', join(own.server.directory, 'ca')];
-    await type('auth disable');
-    const { stderr } = await own.cke(making);
-    expect(stderr).toContain('the role of vera is not enforced yet');
-    await type(/docker compose exec etcd etcdctl (.*)/u.exec(stderr)?.[1] ?? '');
-    expect((await own.cke(making)).stderr).not.toContain('is not enforced');
-  });
+  testIfAvailable(
+    'login-file warns if a role is not enforced yet, and prints the command that enforces it',
+    async (setup) => {
+      const { etcd } = loadSettings(join(setup.server.directory, 'cke.yaml'));
+      const etcdctl = (await resolveTools(['etcdctl'], silentProgress()))('etcdctl');
+      const runEtcdctl = (command: string) =>
+        run(etcdctl, command.split(' '), {
+          env: {
+            ETCDCTL_ENDPOINTS: etcd.endpoints.join(),
+            ETCDCTL_CACERT: etcd.ca_file,
+            ETCDCTL_CERT: etcd.cert_file,
+            ETCDCTL_KEY: etcd.key_file,
+          },
+        });
+      const loginFileArgs = ['login-file', 'vera', '--role', 'viewer', '--ca', join(setup.server.directory, 'ca')];
+      await runEtcdctl('auth disable');
+      const { stderr } = await setup.cke(loginFileArgs);
+      expect(stderr).toContain('the role of vera is not enforced yet');
+      await runEtcdctl(/docker compose exec etcd etcdctl (.*)/u.exec(stderr)?.[1] ?? '');
+      expect((await setup.cke(loginFileArgs)).stderr).not.toContain('is not enforced');
+    },
+  );
 });

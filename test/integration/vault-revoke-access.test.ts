@@ -8,15 +8,15 @@ import { startManager, type TestManager, vaultPrograms } from './vault-manager.t
 import { requestFor } from './vault-requests.ts';
 import type { TestVault } from './vault-server.ts';
 
-const loggedIn = z.object({ auth: z.object({ client_token: z.string() }) });
-const made = z.object({ data: z.object({ secret_id: z.string() }) });
+const loginResponse = z.object({ auth: z.object({ client_token: z.string() }) });
+const secretIdResponse = z.object({ data: z.object({ secret_id: z.string() }) });
 
 /** Uses a copy of the worker's login to create an additional secret-id, as a thief could. */
-async function furtherLogin({ operator }: TestVault, copy: AppRoleCredentials): Promise<AppRoleCredentials> {
+async function createExtraSecretId({ operator }: TestVault, copy: AppRoleCredentials): Promise<AppRoleCredentials> {
   const body = { role_id: copy.roleId, secret_id: copy.secretId };
-  const { auth } = await operator.write({ path: 'auth/approle/login', body, shape: loggedIn });
+  const { auth } = await operator.write({ path: 'auth/approle/login', body, shape: loginResponse });
   const path = 'auth/approle/role/cke-production/secret-id';
-  const { data } = await operator.write({ path, token: auth.client_token, body: {}, shape: made });
+  const { data } = await operator.write({ path, token: auth.client_token, body: {}, shape: secretIdResponse });
   return { ...copy, secretId: data.secret_id };
 }
 
@@ -29,35 +29,35 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   });
   afterAll(() => manager?.stop());
 
-  const where = (name: string, only: (manager: TestManager) => Promise<void>) =>
+  const testIfAvailable = (name: string, body: (manager: TestManager) => Promise<void>) =>
     test(name, async (context) => {
       if (manager === undefined) return context.skip(`${kind} is not available here`);
-      await only(manager);
+      await body(manager);
     });
 
-  const issues = (vault: Vault) => codeOf(vault.issue({ cluster: 'production', request: requestFor('scheduler') }));
+  const tryIssue = (vault: Vault) => codeOf(vault.issue({ cluster: 'production', request: requestFor('scheduler') }));
 
-  where('a copied login survives rotate-secret-id, but not revoke-access', async ({ worker, ...own }) => {
+  testIfAvailable('a copied login survives rotate-secret-id, but not revoke-access', async ({ worker, ...setup }) => {
     const running = worker();
-    const thief = worker(await furtherLogin(own.server, await own.credentials()));
-    expect(await issues(running)).toBe('no error');
+    const thief = worker(await createExtraSecretId(setup.server, await setup.credentials()));
+    expect(await tryIssue(running)).toBe('no error');
 
-    const rotated = await own.cke(['vault', 'rotate-secret-id']);
+    const rotated = await setup.cke(['vault', 'rotate-secret-id']);
     expect(rotated.stdout).toContain('cke-client vault revoke-access --cluster production');
-    expect(await issues(thief)).toBe('no error');
+    expect(await tryIssue(thief)).toBe('no error');
 
-    const revoked = await own.cke(['vault', 'revoke-access', '--yes']);
+    const revoked = await setup.cke(['vault', 'revoke-access', '--yes']);
     expect(revoked.code, revoked.stderr).toBe(0);
     expect(revoked.stdout).toMatch(
       /production: ended 2 secret-ids and [2-9] tokens; this machine has a new secret-id/u,
     );
-    expect(await issues(thief)).toBe('VaultDenied');
+    expect(await tryIssue(thief)).toBe('VaultDenied');
     expect(await codeOf(thief.renewSecretId({ cluster: 'production', when: 'now' }))).toBe('VaultDenied');
-    expect(await issues(running)).toBe('no error');
-    expect(await own.init()).toEqual([]);
+    expect(await tryIssue(running)).toBe('no error');
+    expect(await setup.init()).toEqual([]);
   });
 
-  where('the logins of another cluster keep working', async ({ server, worker, cke }) => {
+  testIfAvailable('the logins of another cluster keep working', async ({ server, worker, cke }) => {
     const { credentials } = await initialiseCluster({
       addresses: [server.address],
       caFile: server.caFile,
@@ -70,15 +70,18 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(await codeOf(other.firstCiphers({ cluster: 'staging' }))).toBe('no error');
   });
 
-  where('nothing is changed without confirmation, or without an authorised token', async ({ worker, cke }) => {
-    const running = worker();
-    const unasked = await cke(['vault', 'revoke-access']);
-    expect(unasked).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining('there is no terminal to ask on') as string,
-    });
-    const untrusted = await cke(['vault', 'revoke-access', '--yes'], { VAULT_TOKEN: 'hvs.not-an-operator' });
-    expect(untrusted).toMatchObject({ code: 1, stderr: expect.stringContaining('nothing was changed') as string });
-    expect(await issues(running)).toBe('no error');
-  });
+  testIfAvailable(
+    'nothing is changed without confirmation, or without an authorised token',
+    async ({ worker, cke }) => {
+      const running = worker();
+      const unconfirmed = await cke(['vault', 'revoke-access']);
+      expect(unconfirmed).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('there is no terminal to ask on') as string,
+      });
+      const unauthorised = await cke(['vault', 'revoke-access', '--yes'], { VAULT_TOKEN: 'hvs.not-an-operator' });
+      expect(unauthorised).toMatchObject({ code: 1, stderr: expect.stringContaining('nothing was changed') as string });
+      expect(await tryIssue(running)).toBe('no error');
+    },
+  );
 });

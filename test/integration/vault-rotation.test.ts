@@ -121,9 +121,11 @@ describe('the worker has no more rights than rotations need', () => {
       body: { role_id: credentials.roleId, secret_id: credentials.secretId },
       shape: z.object({ auth: z.object({ client_token: z.string() }) }),
     });
-    const asked = { path: `cke/alpha/${path}`, token: auth.client_token };
+    const request = { path: `cke/alpha/${path}`, token: auth.client_token };
     const call =
-      how === 'remove' ? server.operator.remove(asked) : server.operator.write({ ...asked, body: {}, shape: anything });
+      how === 'remove'
+        ? server.operator.remove(request)
+        : server.operator.write({ ...request, body: {}, shape: anything });
     expect(await codeOf(call)).toBe('VaultDenied');
   });
 });

@@ -28,7 +28,7 @@ export interface TestVault {
   stop(): Promise<void>;
 }
 
-const initialised = z.object({ keys_base64: z.array(z.string()).min(1), root_token: z.string() });
+const initResponse = z.object({ keys_base64: z.array(z.string()).min(1), root_token: z.string() });
 
 /** `program` is the path of another server that implements Vault's API. The default is the lab's Vault. */
 export async function startVault(program?: string): Promise<TestVault> {
@@ -45,7 +45,7 @@ export async function startVault(program?: string): Promise<TestVault> {
   const caFile = join(directory, 'ca.crt');
   const operator = createVaultClient({ addresses: [address], caFile });
   const answer = await eventually(() =>
-    operator.write({ path: 'sys/init', body: { secret_shares: 1, secret_threshold: 1 }, shape: initialised }),
+    operator.write({ path: 'sys/init', body: { secret_shares: 1, secret_threshold: 1 }, shape: initResponse }),
   );
   const [key] = answer.keys_base64;
   const token = answer.root_token;
@@ -114,10 +114,10 @@ listener "tcp" {
 }
 
 async function makeCertificates(directory: string): Promise<void> {
-  const at = (file: string) => join(directory, file);
+  const pathOf = (file: string) => join(directory, file);
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
   const ca = ['req', '-x509', ...key, '-days', '2', '-subj', '/CN=test CA', '-addext', 'keyUsage=critical,keyCertSign'];
-  await run('openssl', [...ca, '-keyout', at('ca.key'), '-out', at('ca.crt')]);
+  await run('openssl', [...ca, '-keyout', pathOf('ca.key'), '-out', pathOf('ca.crt')]);
   await run('openssl', [
     'req',
     '-new',
@@ -125,21 +125,21 @@ async function makeCertificates(directory: string): Promise<void> {
     '-subj',
     '/CN=vault',
     '-keyout',
-    at('server.key'),
+    pathOf('server.key'),
     '-out',
-    at('server.csr'),
+    pathOf('server.csr'),
   ]);
-  writeFileSync(at('server.ext'), 'subjectAltName=DNS:localhost,IP:127.0.0.1\nextendedKeyUsage=serverAuth\n');
-  const signed = [
+  writeFileSync(pathOf('server.ext'), 'subjectAltName=DNS:localhost,IP:127.0.0.1\nextendedKeyUsage=serverAuth\n');
+  const signingFlags = [
     '-CA',
-    at('ca.crt'),
+    pathOf('ca.crt'),
     '-CAkey',
-    at('ca.key'),
+    pathOf('ca.key'),
     '-CAcreateserial',
     '-days',
     '2',
     '-extfile',
-    at('server.ext'),
+    pathOf('server.ext'),
   ];
-  await run('openssl', ['x509', '-req', '-in', at('server.csr'), ...signed, '-out', at('server.crt')]);
+  await run('openssl', ['x509', '-req', '-in', pathOf('server.csr'), ...signingFlags, '-out', pathOf('server.crt')]);
 }

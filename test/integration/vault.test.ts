@@ -27,20 +27,23 @@ const listing = z.object({ data: z.object({ keys: z.array(z.string()) }) });
 
 let server: TestVault;
 let vault: Vault;
-const known = new Map<string, AppRoleCredentials>();
+const credentialsByCluster = new Map<string, AppRoleCredentials>();
 
 beforeAll(async () => {
   server = await startVault();
   vault = createVault({ addresses: [server.address], caFile: server.caFile, credentials });
   for (const cluster of ['alpha', 'beta']) {
-    known.set(cluster, (await initialise({ cluster, sshPrivateKey, kmsFrom: ['10.0.0.0/24'] })).credentials);
+    credentialsByCluster.set(
+      cluster,
+      (await initialise({ cluster, sshPrivateKey, kmsFrom: ['10.0.0.0/24'] })).credentials,
+    );
   }
 });
 
 afterAll(() => server.stop());
 
 async function credentials(cluster: string): Promise<AppRoleCredentials> {
-  return known.get(cluster) ?? { roleId: 'unknown-role', secretId: 'unknown-secret' };
+  return credentialsByCluster.get(cluster) ?? { roleId: 'unknown-role', secretId: 'unknown-secret' };
 }
 
 function initialise(
@@ -56,7 +59,12 @@ async function complaintOf(call: Promise<unknown>) {
     (reason: unknown) => reason,
   );
   const text = inspect(error, { depth: 20, showHidden: true });
-  const secrets = [server.rootToken, ...[...known.values()].map(({ secretId }) => secretId), 'PRIVATE KEY', 'hvs.'];
+  const secrets = [
+    server.rootToken,
+    ...[...credentialsByCluster.values()].map(({ secretId }) => secretId),
+    'PRIVATE KEY',
+    'hvs.',
+  ];
   expect(secrets.filter((secret) => text.includes(secret))).toEqual([]);
   if (!(error instanceof CkeError)) throw error;
   return error.complaint;
@@ -64,29 +72,29 @@ async function complaintOf(call: Promise<unknown>) {
 
 describe('init', () => {
   test('a second init changes nothing and keeps the secret-id', async () => {
-    const before = known.get('alpha');
+    const before = credentialsByCluster.get('alpha');
     const second = await initialise({ cluster: 'alpha', sshPrivateKey, credentials: before });
     expect(second).toMatchObject({ credentials: before, secretId: 'kept', changes: [] });
   });
 
   test('credentials that Vault does not accept are replaced', async () => {
-    const lost = { roleId: known.get('beta')?.roleId ?? '', secretId: 'never-made-by-vault' };
-    const second = await initialise({ cluster: 'beta', credentials: lost });
+    const invalid = { roleId: credentialsByCluster.get('beta')?.roleId ?? '', secretId: 'never-made-by-vault' };
+    const second = await initialise({ cluster: 'beta', credentials: invalid });
     expect(second.secretId).toBe('new');
     expect(second.changes).toEqual(['created a secret-id for the AppRole cke-beta']);
   });
 
   test('reports whether the SSH key is still missing', async () => {
-    const asked = { addresses: [server.address], caFile: server.caFile, token: server.rootToken, cluster: 'gamma' };
-    expect(await sshKeyState(asked)).toBe('missing');
+    const options = { addresses: [server.address], caFile: server.caFile, token: server.rootToken, cluster: 'gamma' };
+    expect(await sshKeyState(options)).toBe('missing');
     await initialise({ cluster: 'gamma', sshPrivateKey });
-    expect(await sshKeyState(asked)).toBe('stored');
+    expect(await sshKeyState(options)).toBe('stored');
   });
 
   test('a policy that somebody changed is restored', async () => {
     const body = { policy: 'path "*" { capabilities = ["sudo"] }' };
     await server.operator.write({ path: 'sys/policies/acl/cke-beta', token: server.rootToken, body, shape: anything });
-    const repaired = await initialise({ cluster: 'beta', credentials: known.get('beta') });
+    const repaired = await initialise({ cluster: 'beta', credentials: credentialsByCluster.get('beta') });
     expect(repaired.changes).toEqual(['wrote the policy cke-beta']);
   });
 
@@ -155,8 +163,8 @@ describe('certificates', () => {
   test('short-lived certificates are not stored in Vault', async () => {
     const { issued } = await vault.issue({ cluster: 'alpha', request: requestFor('admin') });
     const path = 'cke/alpha/ca-kubernetes/certs';
-    const kept = await server.operator.list({ path, token: server.rootToken, shape: listing });
-    expect(kept?.data.keys).not.toContain(issued.serial);
+    const stored = await server.operator.list({ path, token: server.rootToken, shape: listing });
+    expect(stored?.data.keys).not.toContain(issued.serial);
   });
 
   test.each([
@@ -164,12 +172,12 @@ describe('certificates', () => {
     ['the address of a load balancer', '10.0.0.10'],
   ])('a handshake with an API server via %s verifies only after the declaration lists that host', async (_, host) => {
     const ca = await vault.authorityBundle({ cluster: 'alpha', authority: 'kubernetes' });
-    const shake = async (request: CertificateRequest) => {
+    const handshakeWith = async (request: CertificateRequest) => {
       const { certificate, privateKey } = await vault.issue({ cluster: 'alpha', request });
       return handshake({ cert: certificate, key: privateKey, ca, host });
     };
-    expect(await shake(requestFor('apiserver'))).toBe('ERR_TLS_CERT_ALTNAME_INVALID');
-    expect(await shake(requestFor('apiserver', { sans: ['k8s.example.com', '10.0.0.10'] }))).toBe('verified');
+    expect(await handshakeWith(requestFor('apiserver'))).toBe('ERR_TLS_CERT_ALTNAME_INVALID');
+    expect(await handshakeWith(requestFor('apiserver', { sans: ['k8s.example.com', '10.0.0.10'] }))).toBe('verified');
   });
 
   test('if a node’s address changes, its next certificate has the new address', async () => {
@@ -186,19 +194,22 @@ describe('certificates', () => {
     ['with short lifetimes', { max_ttl: 3600 }, 'it expires in 1.0 hours, want 720'],
     ['for another name', { allowed_domains: ['elsewhere.example.com'] }, 'HTTP 400: common name system:kube-proxy'],
     ['for another group', { organization: ['system:masters'] }, 'organizations: got system:masters'],
-  ])('if somebody rewrites a role %s, its certificates are rejected, and init restores the role', async (_, change, got) => {
-    const asked = { cluster: 'alpha', request: requestFor('kube-proxy') };
-    const { parameters } = preparedRoles.find(({ name }) => name === 'kube-proxy') ?? {};
-    const path = 'cke/alpha/ca-kubernetes/roles/kube-proxy';
-    const body = { ...parameters, ...change };
-    await server.operator.write({ path, token: server.rootToken, body, shape: anything });
-    const complaint = await complaintOf(vault.issue(asked));
-    expect(complaint).toMatchObject({ code: 'VaultFailed', fix: 'cke-client init alpha', remedy: 'retry' });
-    expect(complaint.got).toContain(got);
-    const repaired = await initialise({ cluster: 'alpha', credentials: known.get('alpha') });
-    expect(repaired.changes).toEqual(['wrote the PKI roles kube-proxy']);
-    await vault.issue(asked);
-  });
+  ])(
+    'if somebody rewrites a role %s, its certificates are rejected, and init restores the role',
+    async (_, change, got) => {
+      const input = { cluster: 'alpha', request: requestFor('kube-proxy') };
+      const { parameters } = preparedRoles.find(({ name }) => name === 'kube-proxy') ?? {};
+      const path = 'cke/alpha/ca-kubernetes/roles/kube-proxy';
+      const body = { ...parameters, ...change };
+      await server.operator.write({ path, token: server.rootToken, body, shape: anything });
+      const complaint = await complaintOf(vault.issue(input));
+      expect(complaint).toMatchObject({ code: 'VaultFailed', fix: 'cke-client init alpha', remedy: 'retry' });
+      expect(complaint.got).toContain(got);
+      const repaired = await initialise({ cluster: 'alpha', credentials: credentialsByCluster.get('alpha') });
+      expect(repaired.changes).toEqual(['wrote the PKI roles kube-proxy']);
+      await vault.issue(input);
+    },
+  );
 
   test('a certificate can be issued with an email address as the user name, and with two groups', async () => {
     const request: CertificateRequest = {
@@ -283,13 +294,13 @@ describe('access', () => {
   });
 
   test('credential files that other users can read are refused', async () => {
-    const place = { directory: server.directory, cluster: 'alpha' };
+    const location = { directory: server.directory, cluster: 'alpha' };
     const pair = { roleId: 'a-role-id', secretId: 'a-secret-id' };
-    expect((await complaintOf(readAppRoleCredentials(place))).code).toBe('NotInitialised');
-    await writeAppRoleCredentials(place, pair);
-    expect(await readAppRoleCredentials(place)).toEqual(pair);
+    expect((await complaintOf(readAppRoleCredentials(location))).code).toBe('NotInitialised');
+    await writeAppRoleCredentials(location, pair);
+    expect(await readAppRoleCredentials(location)).toEqual(pair);
     chmodSync(`${server.directory}/alpha/secret-id`, 0o640);
-    expect(await complaintOf(readAppRoleCredentials(place))).toMatchObject({
+    expect(await complaintOf(readAppRoleCredentials(location))).toMatchObject({
       code: 'SettingsInvalid',
       got: 'mode 0640',
     });

@@ -3,13 +3,13 @@ import { expect, test } from 'vitest';
 import { inOwnNetwork } from '../fleet/own-network.ts';
 
 // No retry: the test takes minutes on a slow machine, and a second attempt would use up the time of other tests.
-const patience = { timeout: 600_000, retry: 0 };
+const testOptions = { timeout: 600_000, retry: 0 };
 
 test(
   'two workers build a cluster of 100 hollow nodes, and keep managing healthy nodes while other nodes are unhealthy',
-  patience,
+  testOptions,
   async () => {
-    const story = fileURLToPath(import.meta.resolve('../fleet/story.ts'));
-    expect(await inOwnNetwork(story, [])).toBe(0);
+    const script = fileURLToPath(import.meta.resolve('../fleet/story.ts'));
+    expect(await inOwnNetwork(script, [])).toBe(0);
   },
 );

@@ -18,21 +18,21 @@ import { cke, cluster, kubectl, lab, reconcile, until } from '../e2e/story.ts';
 const group = 'weather.example.com';
 const apiService = `v1.${group}`;
 const service = { name: 'weather', namespace: 'default' };
-const patient = { seconds: 120, everyMilliseconds: 1000 };
+const pollOptions = { seconds: 120, everyMilliseconds: 1000 };
 
 /** What kube-apiserver publishes for aggregated API servers: the front proxy's CA and its allowed names. */
-interface Published {
+interface FrontProxyConfig {
   readonly authority: string;
   readonly names: readonly string[];
 }
 
 /** The users whose requests kube-apiserver has forwarded, according to the request headers. */
-const askers: { user: string; groups: string; by: string }[] = [];
+const forwardedUsers: { user: string; groups: string; by: string }[] = [];
 
 const header = (request: IncomingMessage, name: string): string => String(request.headers[name] ?? '');
 
 /** Serves an API with a single kind. It trusts the user headers only if the client presents the front proxy's certificate. */
-function answering({ names }: Published) {
+function createHandler({ names }: FrontProxyConfig) {
   return (request: IncomingMessage) => {
     const { socket, url = '' } = request;
     const by = socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate().subject?.CN : undefined;
@@ -40,7 +40,7 @@ function answering({ names }: Published) {
     const [path = ''] = url.split('?');
     if (path.endsWith('/reports')) {
       const user = header(request, 'x-remote-user');
-      askers.push({ user, groups: header(request, 'x-remote-group'), by });
+      forwardedUsers.push({ user, groups: header(request, 'x-remote-group'), by });
       const metadata = { name: 'today', namespace: 'default' };
       return {
         status: 200,
@@ -69,9 +69,9 @@ function answering({ names }: Published) {
 
 const typeOf = (kind: string) => ({ apiVersion: `${group}/v1`, kind });
 
-async function published(): Promise<Published> {
-  const at = ['configmap', 'extension-apiserver-authentication', '--namespace', 'kube-system', '--output', 'json'];
-  const { data } = fromJson<{ data: Record<string, string> }>(await kubectl('get', ...at));
+async function frontProxyConfig(): Promise<FrontProxyConfig> {
+  const args = ['configmap', 'extension-apiserver-authentication', '--namespace', 'kube-system', '--output', 'json'];
+  const { data } = fromJson<{ data: Record<string, string> }>(await kubectl('get', ...args));
   return {
     authority: data['requestheader-client-ca-file'] ?? '',
     names: fromJson<string[]>(data['requestheader-allowed-names'] ?? '[]'),
@@ -109,15 +109,15 @@ const objects = (port: number): KubernetesObject[] => [
 
 const file = () => join(lab.paths.directory, 'aggregation.yaml');
 
-async function set(wanted: readonly KubernetesObject[]): Promise<OperationReport> {
+async function setResources(wanted: readonly KubernetesObject[]): Promise<OperationReport> {
   writeAtomically(file(), wanted.map((object) => stringify(object)).join('---\n'));
-  const said = await cke('resource', 'set', file(), '--wait', '--cluster', cluster, '--output', 'json');
-  expect(said.code, said.stderr).toBe(0);
-  return fromJson<OperationReport>(said.stdout);
+  const result = await cke('resource', 'set', file(), '--wait', '--cluster', cluster, '--output', 'json');
+  expect(result.code, result.stderr).toBe(0);
+  return fromJson<OperationReport>(result.stdout);
 }
 
 /** The certificate and key that cke has issued, PEM. */
-async function issued(): Promise<{ cert: string; key: string }> {
+async function issuedPair(): Promise<{ cert: string; key: string }> {
   const { data } = fromJson<{ data: Record<string, string> }>(
     await kubectl('get', 'secret', 'weather-tls', '--output', 'json'),
   );
@@ -126,14 +126,18 @@ async function issued(): Promise<{ cert: string; key: string }> {
 }
 
 /** Calls the aggregated server directly with a user header, with or without a client certificate. Returns the HTTP status. */
-function directly(port: number, identity: { cert?: string; key?: string }): Promise<number> {
+function callDirectly(port: number, identity: { cert?: string; key?: string }): Promise<number> {
   return new Promise((resolve, reject) => {
     const options = { ...identity, rejectUnauthorized: false, agent: false, headers: { 'X-Remote-User': 'root' } };
-    const asked = httpsRequest(`https://${outsideAddress()}:${port}/apis/${group}/v1/reports`, options, (response) => {
-      response.resume();
-      resolve(response.statusCode ?? 0);
-    });
-    asked.on('error', reject).end();
+    const outgoing = httpsRequest(
+      `https://${outsideAddress()}:${port}/apis/${group}/v1/reports`,
+      options,
+      (response) => {
+        response.resume();
+        resolve(response.statusCode ?? 0);
+      },
+    );
+    outgoing.on('error', reject).end();
   });
 }
 
@@ -142,17 +146,17 @@ describe('an aggregated API server', () => {
   beforeAll(async () => {
     await ensureCluster();
     const [secret = objects(0)[0]] = objects(0);
-    if (secret !== undefined) await set([secret]);
-    const proxy = await published();
-    const tls = { ...(await issued()), ca: proxy.authority, requestCert: true, rejectUnauthorized: false };
-    server = await serveOutside(answering(proxy), tls);
-    expect(await set(objects(server.port))).toMatchObject({ failed: [], blockers: [] });
+    if (secret !== undefined) await setResources([secret]);
+    const proxy = await frontProxyConfig();
+    const tls = { ...(await issuedPair()), ca: proxy.authority, requestCert: true, rejectUnauthorized: false };
+    server = await serveOutside(createHandler(proxy), tls);
+    expect(await setResources(objects(server.port))).toMatchObject({ failed: [], blockers: [] });
     await kubectl('wait', `apiservice/${apiService}`, '--for=condition=Available', '--timeout=120s');
   });
   afterAll(async () => {
     await cke('resource', 'delete', '--file', file(), '--cluster', cluster);
     const gone = async () => (await lab.run('kubectl', ['get', 'apiservice', apiService])).code === 1 || undefined;
-    await until('the APIService is gone', gone, patient);
+    await until('the APIService is gone', gone, pollOptions);
     await server?.stop();
     await ensureCluster();
   });
@@ -172,21 +176,21 @@ describe('an aggregated API server', () => {
         if (code !== 0) throw new Error(stderr);
         return stdout.trim();
       };
-      expect(await until(`a list of reports through ${name}`, listed, patient)).toBe(`report.${group}/today`);
+      expect(await until(`a list of reports through ${name}`, listed, pollOptions)).toBe(`report.${group}/today`);
     }
     expect(await kubectl('api-resources', `--api-group=${group}`)).toContain('Report');
   });
 
   test('gets the user’s identity from the front proxy, after verifying the proxy’s certificate', async () => {
-    const { names } = await published();
-    askers.length = 0;
+    const { names } = await frontProxyConfig();
+    forwardedUsers.length = 0;
     await kubectl('get', `reports.${group}`, '--as', 'alice', '--as-group', 'system:masters');
-    const [last] = askers.slice(-1);
+    const [last] = forwardedUsers.slice(-1);
     expect(last).toEqual({ user: 'alice', groups: expect.stringContaining('system:masters'), by: names[0] });
     const refused = await lab.run('kubectl', ['get', `reports.${group}`, '--as', 'bob']);
     expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('cannot list resource "reports"')]);
     expect(
-      askers.map(({ user }) => user),
+      forwardedUsers.map(({ user }) => user),
       'an unauthorised request is not forwarded',
     ).not.toContain('bob');
   });
@@ -194,8 +198,8 @@ describe('an aggregated API server', () => {
   test('refuses direct requests, both without a certificate and with an administrator’s certificate', async () => {
     const { port = 0 } = server ?? {};
     const { cert, key } = await newIdentity();
-    expect(await directly(port, {})).toBe(401);
-    expect(await directly(port, { cert, key })).toBe(401);
+    expect(await callDirectly(port, {})).toBe(401);
+    expect(await callDirectly(port, { cert, key })).toBe(401);
   });
 
   test('when it is down, only its own API is unavailable', async () => {

@@ -27,19 +27,19 @@ export async function startBucket(address: string, directory: string) {
   const endpoint = `http://${address}:8333`;
   // Pass a copy of the credentials, because the client adds a field to that object.
   const client = new S3Client({ endpoint, region: 'us-east-1', credentials: { ...credentials }, forcePathStyle: true });
-  const created = async () => {
+  const createBucket = async () => {
     for (let failure = ''; ; await sleep(1000)) {
       try {
         await client.send(new CreateBucketCommand({ Bucket: bucket }));
         return;
       } catch (error) {
-        const said = String(error);
-        if (said !== failure) process.stdout.write(`    waiting for the bucket: ${said}\n`);
-        failure = said;
+        const message = String(error);
+        if (message !== failure) process.stdout.write(`    waiting for the bucket: ${message}\n`);
+        failure = message;
       }
     }
   };
-  const failure = await Promise.race([created(), ended]);
+  const failure = await Promise.race([createBucket(), ended]);
   client.destroy();
   if (failure !== undefined) throw new Error(failure);
   const stop = async () => {

@@ -7,11 +7,11 @@ import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, printMeasurement, lab, seconds } from '../e2e/story.ts';
 import { controlPlanes } from './upgrading.ts';
 
-const loops = 60;
+const busyProcesses = 60;
 const minutes = 10;
 
 /** The number of connections that a node's kernel has aborted because the peer stopped acknowledging. */
-function givenUp(name: string): number {
+function abortedConnections(name: string): number {
   const lines = readFileSync(`/proc/${lab.node(name).pid()}/net/netstat`, 'utf8').split('\n');
   const [names = [], values = []] = lines.filter((line) => line.startsWith('TcpExt:')).map((line) => line.split(' '));
   const value = Number(values[names.indexOf('TCPAbortOnTimeout')]);
@@ -19,10 +19,10 @@ function givenUp(name: string): number {
   return value;
 }
 
-const ofAll = () => Object.fromEntries(controlPlanes.map((name) => [name, givenUp(name)]));
+const abortsByNode = () => Object.fromEntries(controlPlanes.map((name) => [name, abortedConnections(name)]));
 
 /** Declares kube-apiserver's log verbosity. Changing it recreates kube-apiserver on one control plane after another. */
-const logging = (verbosity: number) =>
+const declareVerbosity = (verbosity: number) =>
   writeDeclaration((document) =>
     document.setIn(['options', 'kube-api', 'extra_args'], document.createNode([`--v=${verbosity}`])),
   );
@@ -31,18 +31,18 @@ beforeAll(ensureCluster);
 afterAll(() => apply(writeDeclaration()));
 
 test(
-  `with ${loops} busy processes, changes are still applied and no connection to a running machine is dropped`,
+  `with ${busyProcesses} busy processes, changes are still applied and no connection to a running machine is dropped`,
   { timeout: 1_800_000, retry: 0 },
   async () => {
-    const before = ofAll();
+    const before = abortsByNode();
     const end = Date.now() + minutes * 60_000;
-    const busy = Array.from({ length: loops }, () =>
+    const busy = Array.from({ length: busyProcesses }, () =>
       spawn('timeout', [String(minutes * 60), 'sh', '-c', 'while :; do :; done'], { stdio: 'ignore' }),
     );
     try {
       for (let change = 1; Date.now() < end; change += 1) {
         const begun = performance.now();
-        const { outcome, failed, blockers } = await apply(logging(1 + (change % 2)));
+        const { outcome, failed, blockers } = await apply(declareVerbosity(1 + (change % 2)));
         printMeasurement(
           `change ${change}, load ${loadavg()[0]?.toFixed(0)}: apply`,
           seconds(performance.now() - begun),
@@ -52,6 +52,6 @@ test(
     } finally {
       for (const one of busy) one.kill();
     }
-    expect(ofAll()).toEqual(before);
+    expect(abortsByNode()).toEqual(before);
   },
 );

@@ -26,22 +26,22 @@ import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, lab, run, until } from '../e2e/story.ts';
 
 /** The most verbose logging, for both the worker and its libraries. */
-const talkative = { CKE_LOG_LEVEL: 'debug', DEBUG: '*' };
+const debugEnv = { CKE_LOG_LEVEL: 'debug', DEBUG: '*' };
 
 describe('no secret leaks to places that people and programs can read', () => {
   const secrets: Secret[] = [];
-  const seen = { own: '', told: [] as string[], refusals: '' };
+  const captured = { secretSources: '', webhookRequests: [] as string[], refusals: '' };
   let receiver: Server | undefined;
 
   beforeAll(async () => {
     await ensureCluster();
-    const { told, url, server } = await openReceiver();
+    const { requests, url, server } = await openReceiver();
     receiver = server;
-    seen.told = told;
+    captured.webhookRequests = requests;
     const entries = [`canary=${url}`, `signing_key=${canaries.signingKey}`];
     await run('vault', 'kv', 'put', `-mount=cke/${cluster}/secrets`, 'notifications', ...entries);
     await lab.endWorkers();
-    await lab.startWorkers({ environment: talkative });
+    await lab.startWorkers({ environment: debugEnv });
     await apply(
       writeDeclaration((document) =>
         document.setIn(['notifications'], {
@@ -52,11 +52,11 @@ describe('no secret leaks to places that people and programs can read', () => {
     await setSecret();
     const rotated = await cke('certificates', 'rotate', '--node', 'cp-1', '--cluster', cluster);
     expect(rotated.code, rotated.stderr).toBe(0);
-    seen.refusals = await collectRefusalOutput();
-    await until('two calls to the webhook', () => told.length > 1 || undefined, { seconds: 120 });
+    captured.refusals = await collectRefusalOutput();
+    await until('two calls to the webhook', () => requests.length > 1 || undefined, { seconds: 120 });
     const known = await knownSecrets();
     secrets.push(...known.secrets);
-    seen.own = known.own;
+    captured.secretSources = known.legitimateText;
   });
   afterAll(async () => {
     receiver?.close();
@@ -69,7 +69,7 @@ describe('no secret leaks to places that people and programs can read', () => {
 
   test('control: the search finds each secret in the place where it belongs', () => {
     printMeasurement('secrets that are looked for', secrets.length);
-    for (const { what, needles } of secrets) expect(hits(seen.own, needles), what).toBeGreaterThan(0);
+    for (const { what, needles } of secrets) expect(hits(captured.secretSources, needles), what).toBeGreaterThan(0);
   });
 
   test.each<[string, () => Promise<string> | string, RegExp]>([
@@ -82,8 +82,8 @@ describe('no secret leaks to places that people and programs can read', () => {
     ['the dump of the management etcd', managementEtcd, /^cke\/story\//m],
     ['the dump of the cluster’s etcd', clusterEtcd, /\/registry\/secrets\/default\/canary/],
     ['the command lines and environments of all processes', commandLines, /kube-apiserver/],
-    ['the requests sent to webhooks', () => seen.told.join('\n'), /"event":/],
-    ['the output of refused commands', () => seen.refusals, /canary-refused/],
+    ['the requests sent to webhooks', () => captured.webhookRequests.join('\n'), /"event":/],
+    ['the output of refused commands', () => captured.refusals, /canary-refused/],
   ])('%s', async (what, read, marker) => {
     const text = await read();
     printMeasurement(`searched ${what}`, `${Math.round(text.length / 1024)} KiB`);

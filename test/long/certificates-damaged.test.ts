@@ -18,7 +18,7 @@ interface Case {
   readonly node: string;
   /** The path of the files, without the extension. */
   readonly path: string;
-  readonly damage: (place: {
+  readonly damage: (context: {
     address: string;
     read: (file: string) => Promise<string>;
   }) => Promise<Partial<ForgedPair>>;
@@ -88,7 +88,7 @@ const cases: readonly Case[] = [
 ];
 
 /** Overwrites the very files that a component reads, as somebody with root on the node could. */
-async function spoil({ node: name, path, damage }: Case): Promise<void> {
+async function applyDamage({ node: name, path, damage }: Case): Promise<void> {
   const node = lab.node(name);
   const read = (extension: string) => node.exec(['cat', `${path}.${extension}`]);
   const { certificate, key } = await damage({ address: node.address, read });
@@ -111,7 +111,7 @@ describe('certificates on nodes', () => {
   test('are detected and recreated automatically when damaged, and history gives the reason', async () => {
     const client = retryingApiClient(controlPlanes);
     const begun = Date.now();
-    for (const one of cases) await spoil(one);
+    for (const one of cases) await applyDamage(one);
     for (const { what, because } of cases)
       await until(
         `${what} in history`,
@@ -122,11 +122,11 @@ describe('certificates on nodes', () => {
         },
       );
     printMeasurement('six damaged certificates found and repaired', seconds(Date.now() - begun));
-    await until('files as they were installed', async () => (await isSound()) || undefined, {
+    await until('files as they were installed', async () => (await checkPasses()) || undefined, {
       seconds: 180,
       everyMilliseconds: 1000,
     });
-    expect(await unfittingPairs()).toEqual([]);
+    expect(await mismatchedPairs()).toEqual([]);
     expect(await client.stop()).toBeGreaterThan(0);
     expect(client.failed, 'requests that failed despite retries').toEqual([]);
   });
@@ -137,8 +137,8 @@ describe('certificates on nodes', () => {
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
     const { requests, issued } = await countVaultRequests(async () => {
-      const said = await cke('certificates', 'rotate', '--cluster', cluster);
-      expect(said.code, said.stderr).toBe(0);
+      const result = await cke('certificates', 'rotate', '--cluster', cluster);
+      expect(result.code, result.stderr).toBe(0);
     });
     printMeasurement(
       'renewal of all certificates on 3 control planes and 2 workers',
@@ -157,11 +157,11 @@ describe('certificates on nodes', () => {
       'certificates that stayed',
     ).toEqual([]);
     expect(await etcdContainers(), 'etcd is not restarted for a certificate').toEqual(members);
-    expect(await unfittingPairs()).toEqual([]);
+    expect(await mismatchedPairs()).toEqual([]);
   });
 });
 
-async function isSound(): Promise<boolean> {
+async function checkPasses(): Promise<boolean> {
   return (await cke('certificates', 'check', '--cluster', cluster)).code === 0;
 }
 
@@ -169,8 +169,8 @@ async function pairs() {
   return (await Promise.all(declaredNames.map((name) => pairsOn(lab.node(name))))).flat();
 }
 
-async function unfittingPairs() {
-  return (await pairs()).filter(({ fits }) => !fits);
+async function mismatchedPairs() {
+  return (await pairs()).filter(({ keyMatches }) => !keyMatches);
 }
 
 async function serials(): Promise<string[]> {
@@ -178,5 +178,5 @@ async function serials(): Promise<string[]> {
 }
 
 async function etcdContainers(): Promise<Record<string, string>> {
-  return Object.fromEntries(Object.entries(await containerIds()).filter(([place]) => place.endsWith('/etcd')));
+  return Object.fromEntries(Object.entries(await containerIds()).filter(([container]) => container.endsWith('/etcd')));
 }

@@ -17,14 +17,14 @@ interface Results {
   Controls: { tests: { results: { test_number: string; test_desc: string; status: string; scored: boolean }[] }[] }[];
 }
 
-const names = ['cp-1', 'worker-1'];
+const nodeNames = ['cp-1', 'worker-1'];
 
 beforeAll(async () => {
   await lab.down();
   await lab.up({ controlPlanes: 1, workers: 1 });
   await run('cke-client', 'init', cluster, '--ssh-key', lab.paths.sshKey);
   await lab.startWorkers();
-  expect(await apply(writeDeclaration(undefined, names))).toMatchObject({ outcome: 'converged', failed: [] });
+  expect(await apply(writeDeclaration(undefined, nodeNames))).toMatchObject({ outcome: 'converged', failed: [] });
 });
 
 describe('a new cluster', () => {
@@ -34,20 +34,20 @@ describe('a new cluster', () => {
     expect(await kubectl('auth', 'whoami')).toMatch(/Groups\s+\[cke:administrators system:authenticated\]/u);
     expect(await kubectl('auth', 'can-i', '*', '*')).toContain('yes');
 
-    const own = join(lab.paths.directory, 'master');
-    writeFileSync(own, await kubeconfig('--group', 'system:masters'), { mode: 0o600 });
+    const mastersKubeconfig = join(lab.paths.directory, 'master');
+    writeFileSync(mastersKubeconfig, await kubeconfig('--group', 'system:masters'), { mode: 0o600 });
     await run('cke-client', 'pause', '--cluster', cluster, '--reason', 'a kubeconfig was stolen');
-    await kubectl('--kubeconfig', own, 'delete', 'clusterrolebinding', 'cke:administrators');
-    const mayAll = async () => (await lab.run('kubectl', ['auth', 'can-i', '*', '*'])).stdout.trim();
-    await until('no rights', async () => (await mayAll()) === 'no' || undefined, { seconds: 10 });
+    await kubectl('--kubeconfig', mastersKubeconfig, 'delete', 'clusterrolebinding', 'cke:administrators');
+    const canDoEverything = async () => (await lab.run('kubectl', ['auth', 'can-i', '*', '*'])).stdout.trim();
+    await until('no rights', async () => (await canDoEverything()) === 'no' || undefined, { seconds: 10 });
     const { stderr } = await lab.run('cke-client', ['kubeconfig', '--cluster', cluster]);
     expect(stderr).toContain('this kubeconfig has no rights');
 
     await run('cke-client', 'resume', '--cluster', cluster);
-    await until('all rights again', async () => (await mayAll()) === 'yes' || undefined, { seconds: 60 });
+    await until('all rights again', async () => (await canDoEverything()) === 'yes' || undefined, { seconds: 60 });
   });
 
-  test.each(names)('kube-bench finds no failure on %s', async (name) => {
+  test.each(nodeNames)('kube-bench finds no failure on %s', async (name) => {
     const node = lab.node(name);
     const directory = join(node.disk, 'kube-bench');
     const sources = await moduleSources('kube-bench', 'github.com/aquasecurity/kube-bench');
@@ -55,11 +55,11 @@ describe('a new cluster', () => {
     copyFileSync((await resolveTools(['kube-bench'], new Progress()))('kube-bench'), join(directory, 'kube-bench'));
     copyFileSync(join(repository, 'docs', 'kube-bench.yaml'), join(directory, 'kube-bench.yaml'));
     const wanted = name.startsWith('cp-') ? command : command.replace(/--targets \S+/, '--targets node');
-    const said = await node.exec(['sh', '-ec', `cd /var/lib/kube-bench && PATH=.:$PATH ${wanted.trim()} --json`]);
-    const results = fromJson<Results>(said).Controls.flatMap(({ tests }) => tests.flatMap((group) => group.results));
+    const output = await node.exec(['sh', '-ec', `cd /var/lib/kube-bench && PATH=.:$PATH ${wanted.trim()} --json`]);
+    const results = fromJson<Results>(output).Controls.flatMap(({ tests }) => tests.flatMap((group) => group.results));
     const automated = results.filter(({ scored, test_number: id }) => scored && !skipped.includes(id));
-    const others = automated.filter(({ status }) => status !== 'PASS');
-    expect(others.map(({ test_number, test_desc }) => `${test_number} ${test_desc}`)).toEqual([]);
+    const notPassed = automated.filter(({ status }) => status !== 'PASS');
+    expect(notPassed.map(({ test_number, test_desc }) => `${test_number} ${test_desc}`)).toEqual([]);
     expect(automated.length).toBeGreaterThan(name.startsWith('cp-') ? 50 : 10);
   });
 });

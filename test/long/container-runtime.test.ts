@@ -9,25 +9,26 @@ import { apply, cke, kubectl, lab, run, status } from '../e2e/story.ts';
 const node = 'old-1';
 const pod = 'tenant';
 
-const withOld = () => writeDeclaration((document) => document.addIn(['nodes'], document.createNode(nodeEntry(node))));
+const withOldNode = () =>
+  writeDeclaration((document) => document.addIn(['nodes'], document.createNode(nodeEntry(node))));
 
 async function prepare(...options: string[]): Promise<PreparedNode[]> {
-  const { stdout } = await cke('nodes', 'prepare', withOld(), node, '--yes', '--output', 'json', ...options);
+  const { stdout } = await cke('nodes', 'prepare', withOldNode(), node, '--yes', '--output', 'json', ...options);
   return fromJson<PreparedNode[]>(stdout);
 }
 
-const field = (path: string) => run('kubectl', 'get', 'node', node, `--output=jsonpath={${path}}`);
+const nodeField = (path: string) => run('kubectl', 'get', 'node', node, `--output=jsonpath={${path}}`);
 
 describe('a node in service runs containerd 1', () => {
   beforeAll(async () => {
     await ensureCluster();
     await lab.addNode(node, { system: 'trixie', setup: 'as-installed' });
     await prepare();
-    expect(await apply(withOld())).toMatchObject({ outcome: 'converged' });
+    expect(await apply(withOldNode())).toMatchObject({ outcome: 'converged' });
     await untilReady(node, 'True');
     await run('kubectl', 'run', pod, '--image=cke.lab/echo:1', `--overrides=${JSON.stringify(overrides)}`);
     await kubectl('wait', `pod/${pod}`, '--for=condition=Ready', '--timeout=60s');
-    sellContainerd2();
+    fakeContainerd2Repository();
   });
   afterAll(async () => {
     await kubectl('delete', 'pod', pod, '--ignore-not-found', '--force', '--grace-period=0');
@@ -52,32 +53,32 @@ describe('a node in service runs containerd 1', () => {
       '--output=jsonpath={.status.containerStatuses[0].containerID}',
     );
     expect(await prepare('--upgrade-runtime')).toMatchObject([{ node, state: 'ready' }]);
-    const ranMeanwhile = await lab.node(node).exec(['cat', '/root/tasks-at-upgrade']);
-    expect(ranMeanwhile).toContain('RUNNING');
-    expect(ranMeanwhile).not.toContain(container.replace('containerd://', ''));
-    expect(await field('.status.nodeInfo.containerRuntimeVersion')).toMatch(/^containerd:\/\/v?2\./);
-    expect(await field('.spec.unschedulable')).toBe('');
+    const tasksAtUpgrade = await lab.node(node).exec(['cat', '/root/tasks-at-upgrade']);
+    expect(tasksAtUpgrade).toContain('RUNNING');
+    expect(tasksAtUpgrade).not.toContain(container.replace('containerd://', ''));
+    expect(await nodeField('.status.nodeInfo.containerRuntimeVersion')).toMatch(/^containerd:\/\/v?2\./);
+    expect(await nodeField('.spec.unschedulable')).toBe('');
     await run('kubectl', 'run', pod, '--image=cke.lab/echo:1', `--overrides=${JSON.stringify(overrides)}`);
     await kubectl('wait', `pod/${pod}`, '--for=condition=Ready', '--timeout=60s');
   });
 
   test('a second run has nothing to do, and neither has reconcile', async () => {
     expect(await prepare('--upgrade-runtime')).toEqual([{ node, state: 'ready', ran: [] }]);
-    expect(await apply(withOld())).toMatchObject({ outcome: 'converged', done: [] });
+    expect(await apply(withOldNode())).toMatchObject({ outcome: 'converged', done: [] });
   });
 });
 
 const overrides = { spec: { nodeName: node, terminationGracePeriodSeconds: 0 } };
 
 /** Stands in for Docker's package repository, which the lab cannot reach: a fake `apt-get` installs containerd from a newer Debian. */
-function sellContainerd2(): void {
+function fakeContainerd2Repository(): void {
   const rootOf = (name: string) => `/proc/${lab.node(name).pid()}/root`;
   for (const program of ['containerd', 'containerd-shim-runc-v2'])
     cpSync(`${rootOf(spare)}/usr/bin/${program}`, `${rootOf(node)}/root/${program}`);
-  const script = (name: string, text: string) =>
+  const writeScript = (name: string, text: string) =>
     writeFileSync(`${rootOf(node)}/usr/local/sbin/${name}`, `#!/bin/sh\n${text}\n`, { mode: 0o755 });
-  script('apt-cache', "echo '  Candidate: 2.1'");
-  script(
+  writeScript('apt-cache', "echo '  Candidate: 2.1'");
+  writeScript(
     'apt-get',
     `case "$*" in *containerd.io) ;; *) exit 0 ;; esac
 ctr --namespace k8s.io tasks list >/root/tasks-at-upgrade

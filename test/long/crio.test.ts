@@ -11,7 +11,7 @@ import type { Registry } from './registry.ts';
 
 const node = workerNames[0] ?? '';
 const pod = 'on-crio';
-const onCrio = () =>
+const crioDeclaration = () =>
   writeDeclaration((document) => document.setIn(['options', 'kubelet', 'cri_endpoint'], `unix://${crioSocket}`));
 
 let registry: Registry | undefined;
@@ -22,7 +22,7 @@ describe('a cluster runs its pods on CRI-O', () => {
     await freshLab({ systems: ['bookworm'] });
     registry = await startRegistry();
     const images = imageRecipes.flatMap(({ name, forPods }) => (forPods === 'yes' ? [name] : []));
-    for (const name of [...images, busyboxImage]) await registry.hold(name, name);
+    for (const name of [...images, busyboxImage]) await registry.push(name, name);
     const programs = await crioPrograms();
     for (const name of declaredNames) await startCrio(name, programs, registry);
     await lab.startWorkers();
@@ -34,7 +34,7 @@ describe('a cluster runs its pods on CRI-O', () => {
 
   test('all nodes report CRI-O as their runtime, DNS is ready, and nothing is left to do', async () => {
     const begun = performance.now();
-    expect(await apply(onCrio())).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
+    expect(await apply(crioDeclaration())).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     await prepareKubectl();
     const { items } = fromJson<{ items: NodeObject[] }>(await kubectl('get', 'nodes', '--output', 'json'));
     expect(items.map(({ status }) => status.nodeInfo.containerRuntimeVersion)).toEqual(
@@ -48,7 +48,7 @@ describe('a cluster runs its pods on CRI-O', () => {
 
   test('kubectl logs and kubectl exec work for a pod, and the pod resolves DNS names', async () => {
     const overrides = { spec: { nodeName: node, terminationGracePeriodSeconds: 0 } };
-    const says = 'echo it runs; exec sleep 3600';
+    const podScript = 'echo it runs; exec sleep 3600';
     await run(
       'kubectl',
       'run',
@@ -58,7 +58,7 @@ describe('a cluster runs its pods on CRI-O', () => {
       '--',
       'sh',
       '-c',
-      says,
+      podScript,
     );
     await kubectl('wait', `pod/${pod}`, '--for=condition=Ready', '--timeout=60s');
     expect(await kubectl('logs', pod)).toBe('it runs\n');
@@ -71,9 +71,9 @@ describe('a cluster runs its pods on CRI-O', () => {
     const before = await containerOfPod();
     await lab.endWorkers();
     await lab.node(node).stopService('dockerd');
-    await until('a stopped kubelet', async () => ((await kubelet()) ? undefined : true), { seconds: 60 });
+    await until('a stopped kubelet', async () => ((await isKubeletUp()) ? undefined : true), { seconds: 60 });
     await lab.node(node).startService('dockerd');
-    await until('kubelet after the restart', kubelet, { seconds: 60 });
+    await until('kubelet after the restart', isKubeletUp, { seconds: 60 });
     await untilReady(node, 'True');
     expect(await containerOfPod()).toEqual(before);
     await lab.startWorkers();
@@ -94,7 +94,7 @@ async function containerOfPod(): Promise<{ id: string | undefined; restarts: num
   return { id: first?.containerID, restarts: first?.restartCount };
 }
 
-async function kubelet(): Promise<true | undefined> {
+async function isKubeletUp(): Promise<true | undefined> {
   const answer = await lab.node(node).fetch('http://127.0.0.1:10248/healthz');
   if (answer === undefined) return undefined;
   return (await containerOn(lab.node(node), 'kubelet'))?.running === true || undefined;

@@ -48,7 +48,7 @@ export async function startCrio(name: string, programs: string, registry: Regist
   await node.exec(['sh', '-ec', 'setsid crio >/var/log/lab/crio.log 2>&1 </dev/null &']);
   await until(
     `CRI-O on ${name}`,
-    async () => (await node.attempt(['test', '-S', crioSocket])).code === 0 || undefined,
+    async () => (await node.tryExec(['test', '-S', crioSocket])).code === 0 || undefined,
     {
       seconds: 30,
     },

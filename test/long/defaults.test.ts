@@ -10,18 +10,18 @@ import { beginKeyChange, untilKeyChanged, readEncryptionRecord } from '../e2e/ke
 import { freshLab, prepareKubectl } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, kubectl, lab, planOf, run, seconds, until } from '../e2e/story.ts';
 
-const first = (document: Document): void => document.set('defaults', 1);
-const second = (document: Document): void => document.set('defaults', 2);
+const withDefaults1 = (document: Document): void => document.set('defaults', 1);
+const withDefaults2 = (document: Document): void => document.set('defaults', 2);
 
 /** Declares `defaults: 2`, with the keys for Secrets wrapped by Vault. */
-const byVault = (document: Document): void => {
-  second(document);
+const withVaultKms = (document: Document): void => {
+  withDefaults2(document);
   const { gateway, ports } = lab.record();
   const vault = { address: `https://${gateway}:${ports.vault}`, ca: readFileSync(lab.paths.pki('ca.crt'), 'utf8') };
   document.set('secrets_encryption', document.createNode({ provider: 'kms', vault }));
 };
 
-const ours = async (): Promise<Container[]> =>
+const componentContainers = async (): Promise<Container[]> =>
   (await allContainers()).filter(({ name, running }) => running && components.some((component) => component === name));
 
 /** Names every file set that has a file visible inside the container. */
@@ -31,14 +31,14 @@ async function visibleSets({ node, pid }: Container): Promise<string[]> {
   return [...new Set([...found.matchAll(/\/\.sets\/([^/]+)\//gu)].map(([, set = '']) => set))];
 }
 
-async function expectWalls(): Promise<void> {
-  for (const one of await ours()) {
-    const place = `${one.name} on ${one.node}`;
-    expect(await visibleSets(one), place).toEqual([one.name]);
-    const { HostConfig } = await dockerOf(lab.node(one.node)).getContainer(one.name).inspect();
-    const isPrivileged = one.name === 'kubelet' || one.name === 'kube-proxy';
-    expect([place, HostConfig.Privileged, HostConfig.CapDrop]).toEqual([
-      place,
+async function expectContainersIsolated(): Promise<void> {
+  for (const container of await componentContainers()) {
+    const where = `${container.name} on ${container.node}`;
+    expect(await visibleSets(container), where).toEqual([container.name]);
+    const { HostConfig } = await dockerOf(lab.node(container.node)).getContainer(container.name).inspect();
+    const isPrivileged = container.name === 'kubelet' || container.name === 'kube-proxy';
+    expect([where, HostConfig.Privileged, HostConfig.CapDrop]).toEqual([
+      where,
       isPrivileged,
       isPrivileged ? null : ['ALL'],
     ]);
@@ -50,7 +50,7 @@ describe('a cluster with defaults 1', () => {
     await freshLab({ images: 'kms too' });
     await run('cke-client', 'init', cluster, '--kms-from', lab.record().subnet);
     await lab.startWorkers();
-    expect(await apply(writeDeclaration(first))).toMatchObject({ outcome: 'converged' });
+    expect(await apply(writeDeclaration(withDefaults1))).toMatchObject({ outcome: 'converged' });
     await prepareKubectl();
     await kubectl('apply', '--filename', join(repository, 'lab', 'demo-workload.yaml'));
     await kubectl('rollout', 'status', 'deployment/echo', '--timeout=120s');
@@ -63,13 +63,13 @@ describe('a cluster with defaults 1', () => {
   });
 
   test('moves to defaults 2 when declared: the plan gives the reason, and each container sees only its own files', async () => {
-    expect(JSON.stringify((await planOf(writeDeclaration(second))).steps)).toContain(
+    expect(JSON.stringify((await planOf(writeDeclaration(withDefaults2))).steps)).toContain(
       'capabilities: as Docker has them',
     );
     const begun = performance.now();
-    expect(await apply(writeDeclaration(second))).toMatchObject({ outcome: 'converged', failed: [] });
+    expect(await apply(writeDeclaration(withDefaults2))).toMatchObject({ outcome: 'converged', failed: [] });
     printMeasurement('switch to defaults 2 for 3 control planes and 2 workers', seconds(performance.now() - begun));
-    await expectWalls();
+    await expectContainersIsolated();
   });
 
   test('health ports of kubelet and kube-proxy answer on their node only', async () => {
@@ -97,16 +97,18 @@ describe('a cluster with defaults 1', () => {
 
   test('etcd and API servers still load new certificates without a restart', async () => {
     const before = await containerIds();
-    const said = await cke('certificates', 'rotate', '--cluster', cluster);
-    expect(said.code, said.stderr).toBe(0);
-    expect(replaced(before, await containerIds()).filter((place) => /etcd$|apiserver$/u.test(place))).toEqual([]);
+    const result = await cke('certificates', 'rotate', '--cluster', cluster);
+    expect(result.code, result.stderr).toBe(0);
+    expect(replaced(before, await containerIds()).filter((container) => /etcd$|apiserver$/u.test(container))).toEqual(
+      [],
+    );
   });
 
   test('the Vault KMS plugin wraps keys, and its container is isolated like the others', async () => {
-    await apply(writeDeclaration(byVault));
+    await apply(writeDeclaration(withVaultKms));
     await beginKeyChange();
     await untilKeyChanged();
     expect((await readEncryptionRecord()).settled).toEqual(['kms v1']);
-    await expectWalls();
+    await expectContainersIsolated();
   });
 });

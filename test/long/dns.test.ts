@@ -28,7 +28,7 @@ import { startUpstream } from '../e2e/upstream-dns.ts';
 
 const externalAddress = '192.0.2.7';
 /** The kubelet refreshes a pod's mounted ConfigMaps about once a minute. */
-const untilMounted = { seconds: 300, everyMilliseconds: 2000 };
+const configMapRefreshWait = { seconds: 300, everyMilliseconds: 2000 };
 
 beforeAll(startPods);
 afterAll(async () => {
@@ -37,11 +37,11 @@ afterAll(async () => {
 });
 
 describe('names outside of the cluster', () => {
-  let stop: () => Promise<void> = async () => {};
+  let stopUpstream: () => Promise<void> = async () => {};
   beforeAll(async () => {
-    stop = await startUpstream(outsideAddress(), externalAddress);
+    stopUpstream = await startUpstream(outsideAddress(), externalAddress);
   });
-  afterAll(() => stop());
+  afterAll(() => stopUpstream());
 
   test('changed dns_servers take effect on every node without a restart of any DNS pod', async () => {
     const restarts = async () =>
@@ -52,18 +52,22 @@ describe('names outside of the cluster', () => {
         .sort();
     await apply(writeDeclaration());
     // Use a new name for each run, because the caches remember the names of earlier runs.
-    const external = `www-${Date.now()}.example.org`;
+    const externalName = `www-${Date.now()}.example.org`;
     const before = await restarts();
-    expect(await lookUp(await somePod(), external), 'no upstream DNS server is declared yet').toBeUndefined();
+    expect(await lookUp(await somePod(), externalName), 'no upstream DNS server is declared yet').toBeUndefined();
     const file = writeDeclaration((document) => document.set('dns_servers', [outsideAddress()]));
-    const changed = Date.now();
+    const changedAt = Date.now();
     expect(await apply(file)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    expect(await stepsDoneSince(changed)).toEqual([
+    expect(await stepsDoneSince(changedAt)).toEqual([
       'apply 2 Kubernetes objects: ConfigMap/kube-system/cluster-dns, ConfigMap/kube-system/node-dns',
     ]);
     const begun = performance.now();
     for (const pod of await dnsClientPods()) {
-      const found = await until(`${external} on ${pod.spec.nodeName}`, () => lookUp(pod, external), untilMounted);
+      const found = await until(
+        `${externalName} on ${pod.spec.nodeName}`,
+        () => lookUp(pod, externalName),
+        configMapRefreshWait,
+      );
       expect(found.addresses).toEqual([externalAddress]);
     }
     printMeasurement('new dns_servers in effect on all nodes', `${seconds(performance.now() - begun)} after apply`);
@@ -90,14 +94,14 @@ describe('the DNS caches export Prometheus metrics', () => {
 });
 
 describe('CoreDNS is gone, and comes back', () => {
-  const edited = ['--namespace', 'kube-system', 'deployment/cluster-dns'];
+  const coreDnsDeployment = ['--namespace', 'kube-system', 'deployment/cluster-dns'];
 
   test('names that were queried before still resolve; reconcile reverts the edited field and nothing else', async () => {
     const pod = await somePod();
     await untilResolved(pod, serviceDnsName('kubernetes'));
     await run('cke-client', 'pause', '--cluster', cluster, '--reason', 'a story without CoreDNS');
-    await kubectl('scale', ...edited, '--replicas=0');
-    await kubectl('label', ...edited, 'example.com/theirs=yes', '--overwrite');
+    await kubectl('scale', ...coreDnsDeployment, '--replicas=0');
+    await kubectl('label', ...coreDnsDeployment, 'example.com/theirs=yes', '--overwrite');
     await kubectl(
       'wait',
       '--namespace',
@@ -116,9 +120,9 @@ describe('CoreDNS is gone, and comes back', () => {
 
     await run('cke-client', 'resume', '--cluster', cluster);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    await kubectl('rollout', 'status', ...edited, '--timeout=240s');
+    await kubectl('rollout', 'status', ...coreDnsDeployment, '--timeout=240s');
     const live = fromJson<{ metadata: { labels: Record<string, string> }; spec: { replicas: number } }>(
-      await kubectl('get', ...edited, '--output', 'json'),
+      await kubectl('get', ...coreDnsDeployment, '--output', 'json'),
     );
     expect(live).toMatchObject({ metadata: { labels: { 'example.com/theirs': 'yes' } }, spec: { replicas: 2 } });
     expect((await untilResolved(pod, neverAsked)).addresses).toEqual(['10.96.0.10']);

@@ -26,7 +26,7 @@ describe('Docker is restarted on a node', () => {
   });
 
   test('a pod keeps running and all our containers restart automatically, even with no worker running', async () => {
-    const before = await container();
+    const before = await podContainer();
     const pid = await processOf(before.id);
     await lab.endWorkers();
     const begun = performance.now();
@@ -35,20 +35,20 @@ describe('Docker is restarted on a node', () => {
     expect(await processOf(before.id), 'the pod’s process while Docker is down').toBe(pid);
     await lab.node(node).startService('dockerd');
     for (const name of ['rivers', 'kubelet', 'kube-proxy'])
-      await until(`${name} after the restart`, () => runs(name), { seconds: 60 });
+      await until(`${name} after the restart`, () => isRunning(name), { seconds: 60 });
     printMeasurement(
       'from Docker’s restart until the components run, without a worker',
       seconds(performance.now() - begun),
     );
     await untilReady(node, 'True');
-    expect(await container()).toEqual(before);
+    expect(await podContainer()).toEqual(before);
     expect(await processOf(before.id)).toBe(pid);
   });
 
   test('the worker finds nothing to do afterwards', async () => {
     await lab.startWorkers();
     expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [], failed: [] });
-    expect((await container()).restarts).toBe(0);
+    expect((await podContainer()).restarts).toBe(0);
   });
 });
 
@@ -56,7 +56,7 @@ const overrides = { spec: { nodeName: node, terminationGracePeriodSeconds: 0 } }
 
 const removePod = () => kubectl('delete', 'pod', pod, '--ignore-not-found', '--force', '--grace-period=0');
 
-async function container(): Promise<{ id: string; restarts: number }> {
+async function podContainer(): Promise<{ id: string; restarts: number }> {
   const { status } = fromJson<PodObject>(await kubectl('get', 'pod', pod, '--output', 'json'));
   const [first] = status.containerStatuses ?? [];
   if (first?.containerID === undefined || first.state.running === undefined) throw new Error('the pod does not run');
@@ -75,9 +75,9 @@ async function processOf(id: string): Promise<string> {
 }
 
 async function dockerIsDown(): Promise<true | undefined> {
-  return (await lab.node(node).attempt(['docker', 'version'])).code !== 0 || undefined;
+  return (await lab.node(node).tryExec(['docker', 'version'])).code !== 0 || undefined;
 }
 
-async function runs(name: string): Promise<true | undefined> {
+async function isRunning(name: string): Promise<true | undefined> {
   return (await containerOn(lab.node(node), name))?.running === true || undefined;
 }

@@ -25,7 +25,7 @@ import { typeAtTerminal } from './terminal.ts';
  * These tests run the documentation's commands verbatim on the cluster of `npm run demo`. Each test continues from
  * the state that the earlier tests left.
  */
-const story = { retry: 0, timeout: 900_000 };
+const testOptions = { retry: 0, timeout: 900_000 };
 
 const inDemo: GuideSubstitution = { guide: 'prod', here: 'demo' };
 const yes = { 'Type yes': 'yes' };
@@ -34,18 +34,18 @@ const system = 'forky';
 const [demo = '', , removal = ''] = (blocksOf('README.md', 'CKE on Temporal', 3)[0] ?? '').split('\n');
 
 /** Runs a command from README.md in the checkout, with this test's lab name. */
-async function typedInCheckout(commands: string): Promise<void> {
+async function runInCheckout(commands: string): Promise<void> {
   const environment = { ...process.env, CKE_LAB_NAME: lab.name };
   const { code, shown } = await typeAtTerminal({ directory: repository, environment, commands });
   expect(code, shown).toBe(0);
 }
 
-const firmware = new AbortController();
-let powered: Promise<void> | undefined;
+const powerOnAbort = new AbortController();
+let powerOnLoop: Promise<void> | undefined;
 
 /** Powers on every machine that has shut down to reboot. Errors are ignored, because the lab may be adding or removing the machine. */
 async function keepPowered(): Promise<void> {
-  for (; !firmware.signal.aborted; await sleep(500))
+  for (; !powerOnAbort.signal.aborted; await sleep(500))
     for (const node of lab.nodes())
       if ((await node.state().catch(() => 'gone')) === 'off') await node.powerOn().catch(() => undefined);
 }
@@ -53,45 +53,47 @@ async function keepPowered(): Promise<void> {
 beforeAll(async () => {
   await lab.down();
   await lab.up({ controlPlanes: 0, workers: 0, images: 'kms too' });
-  await typedInCheckout(demo);
+  await runInCheckout(demo);
   copyFileSync(join(lab.paths.directory, 'cluster.yaml'), inReaderDirectory('cluster.yaml'));
   copyFileSync(lab.paths.kubeconfig, inReaderDirectory('admin.kubeconfig'));
-  powered = keepPowered();
+  powerOnLoop = keepPowered();
 });
 afterAll(async () => {
-  firmware.abort();
-  await powered;
-  await typedInCheckout(removal);
+  powerOnAbort.abort();
+  await powerOnLoop;
+  await runInCheckout(removal);
   rmSync(directory, { recursive: true });
 });
 
-test('a plan is saved, and carried out later (approvals.md)', story, async () => {
+test('a plan is saved, and carried out later (approvals.md)', testOptions, async () => {
   const [plan = '', apply = ''] = linesOf('approvals.md', 'Save a plan');
   editNode('worker-1', { labels: { rack: 'r1' } });
   await runDocumentedCommands(plan, { code: 2 });
   expect(await runDocumentedCommands(apply)).toContain('converged');
 });
 
-test('a node is changed (nodes.md)', story, async () => {
+test('a node is changed (nodes.md)', testOptions, async () => {
   const [plan = '', apply = ''] = linesOf('nodes.md', 'Nodes');
   editNode('worker-1', { labels: { rack: 'r2' } });
   expect(await runDocumentedCommands(plan, { code: 2 })).toContain('1 step to do');
   expect(await runDocumentedCommands(apply)).toContain('converged');
 });
 
-test('reboots wait for an approval (reboots.md, approvals.md)', story, async () => {
+test('reboots wait for an approval (reboots.md, approvals.md)', testOptions, async () => {
   const [some = '', all = '', list = '', cancel = '', pause = '', resume = ''] = linesOf('reboots.md', 'Reboots');
   const [status = '', approve = '', reject = ''] = linesOf('approvals.md', 'Steps that wait');
   edit((document) => document.set('approvals', { required_for: ['reboot'] }));
   await runDocumentedCommands('cke-client apply cluster.yaml');
   expect(await runDocumentedCommands(some)).toContain('to be rebooted: worker-1, worker-2');
   await untilShown('cke-client status', /approve \w+[^]*approve \w+/u);
-  const asked = [...(await runDocumentedCommands(status, { code: 3 })).matchAll(/cke-client approve (\w+)/gu)];
-  const question = (index: number) => ({
-    instead: [{ guide: '3f9c2a71d04be85c6a10', here: asked[index]?.[1] ?? '' }],
+  const approvalRequests = [
+    ...(await runDocumentedCommands(status, { code: 3 })).matchAll(/cke-client approve (\w+)/gu),
+  ];
+  const withFingerprint = (index: number) => ({
+    instead: [{ guide: '3f9c2a71d04be85c6a10', here: approvalRequests[index]?.[1] ?? '' }],
   });
-  expect(await runDocumentedCommands(reject, question(0))).toContain('It will not be carried out');
-  expect(await runDocumentedCommands(approve, question(1))).toContain('It begins now');
+  expect(await runDocumentedCommands(reject, withFingerprint(0))).toContain('It will not be carried out');
+  expect(await runDocumentedCommands(approve, withFingerprint(1))).toContain('It begins now');
   expect(await runDocumentedCommands(list)).toMatch(/worker-1 .*\n.*worker-2/u);
   expect(await runDocumentedCommands(cancel)).toContain('cancelled: worker-1');
   await runDocumentedCommands(pause);
@@ -101,7 +103,7 @@ test('reboots wait for an approval (reboots.md, approvals.md)', story, async () 
   expect(await runDocumentedCommands(all)).toContain('rebooted: worker-1, worker-2');
 });
 
-test('machines are repaired (repairs.md)', story, async () => {
+test('machines are repaired (repairs.md)', testOptions, async () => {
   const lines = linesOf('repairs.md', 'Repairs');
   const [add = '', outside = '', list = '', cancel = '', forget = '', pause = '', resume = ''] = lines;
   const operation = {
@@ -136,7 +138,7 @@ spec:
     spec: { containers: [{ name: api, image: 'cke.lab/echo:1' }] }
 `;
 
-test('Kubernetes objects are managed in the cluster (resources.md)', story, async () => {
+test('Kubernetes objects are managed in the cluster (resources.md)', testOptions, async () => {
   const lines = linesOf('resources.md', 'Kubernetes objects');
   const [diff = '', set = '', chart = '', list = '', get = '', remove = ''] = lines;
   mkdirSync(inReaderDirectory('manifests'));
@@ -153,7 +155,7 @@ test('Kubernetes objects are managed in the cluster (resources.md)', story, asyn
   expect(await runDocumentedCommands(remove)).toContain('- Deployment web/api');
 });
 
-test('the manager’s secrets are stored in Vault (backups.md, images.md, notifications.md)', story, async () => {
+test('the manager’s secrets are stored in Vault (backups.md, images.md, notifications.md)', testOptions, async () => {
   const [bucket = ''] = blocksOf('backups.md', 'Where the snapshots are', 1);
   const [login = ''] = blocksOf('images.md', 'Private registries', 1);
   const [webhooks = ''] = blocksOf('notifications.md', 'Notifications', 1);
@@ -163,10 +165,10 @@ test('the manager’s secrets are stored in Vault (backups.md, images.md, notifi
   expect(await runDocumentedCommands('vault kv get -mount=cke/demo/secrets registries')).toMatch(/harbor +robot:…/u);
 });
 
-test('the commands for troubleshooting name resolution work (dns.md)', story, async () => {
+test('the commands for troubleshooting name resolution work (dns.md)', testOptions, async () => {
   const [logs = '', pods = '', lookup = ''] = blocksOf('dns.md', 'Something does not resolve', 3);
-  const [ofCaches = '', listening = ''] = logs.split('\n');
-  expect(await runDocumentedCommands(ofCaches)).toContain('[pod/node-dns-');
+  const [cacheLogs = '', listening = ''] = logs.split('\n');
+  expect(await runDocumentedCommands(cacheLogs)).toContain('[pod/node-dns-');
   expect(await lab.node('worker-1').exec(['sh', '-c', listening])).toContain(':53');
   expect(await runDocumentedCommands(pods)).toContain('cluster-dns-');
   const [pod = ''] = (await runDocumentedCommands('kubectl -n kube-system get pods -l k8s-app=unbound -o name')).split(
@@ -178,7 +180,7 @@ test('the commands for troubleshooting name resolution work (dns.md)', story, as
   );
 });
 
-test('the manager pauses (operations.md, nodes.md)', story, async () => {
+test('the manager pauses (operations.md, nodes.md)', testOptions, async () => {
   const [pause = '', resume = ''] = linesOf('operations.md', 'Something is wrong');
   const [onNode = ''] = blocksOf('nodes.md', 'Work on a node', 1);
   expect(await runDocumentedCommands(pause)).toContain('paused');
@@ -186,12 +188,12 @@ test('the manager pauses (operations.md, nodes.md)', story, async () => {
   await runDocumentedCommands(onNode, { instead: [{ guide: 'worker-3', here: 'worker-2' }] });
 });
 
-test('people get access by a CertificateSigningRequest (certificates.md)', story, async () => {
+test('people get access by a CertificateSigningRequest (certificates.md)', testOptions, async () => {
   const [request = ''] = blocksOf('certificates.md', 'CertificateSigningRequests', 1);
   expect(await runDocumentedCommands(request)).toMatch(/Username +alice/u);
 });
 
-test('kubeconfigs and Vault logins are revoked (keys.md)', story, async () => {
+test('kubeconfigs and Vault logins are revoked (keys.md)', testOptions, async () => {
   const [kubeconfigs = ''] = blocksOf('keys.md', 'Take kubeconfigs back', 1);
   const [exchange = ''] = blocksOf('keys.md', 'Rotate the worker', 1);
   const [logins = ''] = blocksOf('keys.md', 'End copied logins', 1);
@@ -206,7 +208,7 @@ test('kubeconfigs and Vault logins are revoked (keys.md)', story, async () => {
   );
 });
 
-test('the cluster follows an inventory of its machines (inventory.md)', story, async () => {
+test('the cluster follows an inventory of its machines (inventory.md)', testOptions, async () => {
   const [plan = '', set = '', run = ''] = linesOf('inventory.md', 'Machines from an inventory');
   const machines = declaredNodes().map(({ address, hostname, control_plane: isControlPlane }) => {
     const role = isControlPlane ? 'cs' : 'compute';
@@ -229,26 +231,29 @@ test('the cluster follows an inventory of its machines (inventory.md)', story, a
   await runDocumentedCommands('cke-client apply cluster.yaml');
 });
 
-test.each(inlineCommands)('$command ($page)', story, async ({ command, code = 0 }) => {
+test.each(inlineCommands)('$command ($page)', testOptions, async ({ command, code = 0 }) => {
   const values = { NAME: 'demo', FILE: 'cluster.yaml' };
-  const here = Object.entries(values).reduce(
+  const substituted = Object.entries(values).reduce(
     (line, [placeholder, value]) => line.replaceAll(placeholder, value),
     command,
   );
-  await runDocumentedCommands(here, { code });
+  await runDocumentedCommands(substituted, { code });
 });
 
-test('a control plane is replaced (nodes.md)', story, async () => {
+test('a control plane is replaced (nodes.md)', testOptions, async () => {
   const [replace = ''] = blocksOf('nodes.md', 'Replace a node', 1);
   const { address } = await lab.addNode('cp-7', { system });
-  const said = await runDocumentedCommands(replace, { instead: [{ guide: '10.0.0.17', here: address }], answers: yes });
-  expect(said, 'a control plane gets no keys before a person has confirmed its host key').toMatch(/cp-7 .* SHA256:/u);
-  expect(said).toContain('converged');
+  const output = await runDocumentedCommands(replace, {
+    instead: [{ guide: '10.0.0.17', here: address }],
+    answers: yes,
+  });
+  expect(output, 'a control plane gets no keys before a person has confirmed its host key').toMatch(/cp-7 .* SHA256:/u);
+  expect(output).toContain('converged');
   editNode('cp-2', { address, hostname: 'cp-7' });
   expect(await runDocumentedCommands('cke-client plan cluster.yaml')).toContain('Nothing to do');
 });
 
-test('a field that requires a stopped kubelet is changed (nodes.md)', story, async () => {
+test('a field that requires a stopped kubelet is changed (nodes.md)', testOptions, async () => {
   const [pause = '', stop = '', apply = '', resume = ''] = linesOf('nodes.md', 'Fields that need a stopped kubelet');
   const instead = [{ guide: 'gpu-1', here: 'worker-2' }];
   await runDocumentedCommands(pause, { instead });
@@ -262,7 +267,7 @@ test('a field that requires a stopped kubelet is changed (nodes.md)', story, asy
   expect(await runDocumentedCommands('cke-client reconcile --wait')).toContain('converged');
 });
 
-test('the new host key of a reinstalled machine is accepted (errors.md)', story, async () => {
+test('the new host key of a reinstalled machine is accepted (errors.md)', testOptions, async () => {
   const [scan = '', accept = ''] = linesOf('errors.md', 'NodeHostKeyChanged');
   const node = lab.node('worker-2');
   await node.exec(['sh', '-c', 'cd /etc/ssh; rm ssh_host_*; ssh-keygen -q -t ed25519 -N "" -f ssh_host_ed25519_key']);
@@ -273,15 +278,15 @@ test('the new host key of a reinstalled machine is accepted (errors.md)', story,
     { guide: / +#.*/gu, here: ' | ssh-keygen -lf -' },
   ];
   const key = /SHA256:\S+/u.exec(await runDocumentedCommands(scan, { instead }))?.[0] ?? '';
-  const here = [
+  const substitutions = [
     { guide: 'NODE', here: 'worker-2' },
     { guide: 'SHA256:…', here: key },
   ];
-  await runDocumentedCommands(accept, { instead: here });
+  await runDocumentedCommands(accept, { instead: substitutions });
   expect(await runDocumentedCommands('cke-client reconcile --wait')).toContain('converged');
 });
 
-test('certificates and keys are renewed (certificates.md, keys.md, secrets-encryption.md)', story, async () => {
+test('certificates and keys are renewed (certificates.md, keys.md, secrets-encryption.md)', testOptions, async () => {
   const [certificates = '', access = ''] = blocksOf('certificates.md', 'Certificates', 2);
   const [authority = ''] = blocksOf('keys.md', 'Rotate a CA', 1);
   const [secrets = ''] = blocksOf('secrets-encryption.md', 'Rotate the key, or', 1);
@@ -295,7 +300,7 @@ test('certificates and keys are renewed (certificates.md, keys.md, secrets-encry
   expect(await runDocumentedCommands(secrets)).toContain('Secrets are encrypted with secretbox key-2');
 });
 
-test('the encryption key for Secrets moves into Vault (secrets-encryption.md)', story, async () => {
+test('the encryption key for Secrets moves into Vault (secrets-encryption.md)', testOptions, async () => {
   const [prepare = '', change = ''] = blocksOf('secrets-encryption.md', 'Keys that never leave Vault', 2);
   const [apply = '', rotate = ''] = change.split('\n');
   const { gateway, ports, subnet } = lab.record();
@@ -333,7 +338,7 @@ async function declareProd(create: string): Promise<void> {
 
 test(
   'a cluster is built on a new server, and its SSH key rotated (README.md, servers.md, keys.md)',
-  story,
+  testOptions,
   async () => {
     const [key = '', user = ''] = blocksOf('servers.md', 'Create the key', 2);
     const [, build = ''] = blocksOf('README.md', 'CKE on Temporal', 3);
@@ -363,28 +368,30 @@ test(
   },
 );
 
-test('Kubernetes is upgraded, and an etcd downgrade is enabled and cancelled (upgrades.md)', story, async () => {
+test('Kubernetes is upgraded, and an etcd downgrade is enabled and cancelled (upgrades.md)', testOptions, async () => {
   const [versions = '', , plan = '', pull = '', apply = ''] = linesOf('upgrades.md', 'Upgrade Kubernetes');
-  const [back = ''] = blocksOf('upgrades.md', 'Go back to an older etcd', 1);
+  const [downgradeCommands = ''] = blocksOf('upgrades.md', 'Go back to an older etcd', 1);
   expect(await runDocumentedCommands(forProd(versions))).toContain(presentVersions.kubernetes);
   // The lab has no later patch release, so tag the current images with that version too.
   const later = presentVersions.kubernetes.replace(/\d+$/u, (patch) => String(Number(patch) + 1));
-  const rename = `docker images --format '{{.Repository}}:{{.Tag}}' | sed -n 's/:v${presentVersions.kubernetes}$//p' |
+  const retagScript = `docker images --format '{{.Repository}}:{{.Tag}}' | sed -n 's/:v${presentVersions.kubernetes}$//p' |
   while read -r name; do docker tag "$name:v${presentVersions.kubernetes}" "$name:v${later}"; done`;
-  await lab.node('server-1').exec(['sh', '-c', rename]);
+  await lab.node('server-1').exec(['sh', '-c', retagScript]);
   edit((document) => document.set('kubernetes_version', later), 'prod/cluster.yaml');
   expect(await runDocumentedCommands(forProd(plan), { code: 2 })).toContain('kube-apiserver');
   await runDocumentedCommands(forProd(pull));
   expect(await runDocumentedCommands(forProd(apply))).toContain('converged');
 
   // Unset the lab's ETCDCTL_ variables, which point to the management etcd.
-  const tell = forProd(`unset "\${!ETCDCTL_@}"\n${back}`);
-  expect(await runDocumentedCommands(tell)).toContain('Downgrade enable success');
-  const stay = { guide: 'downgrade enable 3.6', here: 'downgrade cancel' };
-  expect(await runDocumentedCommands(tell, { instead: [stay] })).toContain('Downgrade cancel success');
+  const enableDowngrade = forProd(`unset "\${!ETCDCTL_@}"\n${downgradeCommands}`);
+  expect(await runDocumentedCommands(enableDowngrade)).toContain('Downgrade enable success');
+  const cancelDowngrade = { guide: 'downgrade enable 3.6', here: 'downgrade cancel' };
+  expect(await runDocumentedCommands(enableDowngrade, { instead: [cancelDowngrade] })).toContain(
+    'Downgrade cancel success',
+  );
 });
 
-test('a cluster is destroyed, built again, and destroyed by a script (daily.md)', story, async () => {
+test('a cluster is destroyed, built again, and destroyed by a script (daily.md)', testOptions, async () => {
   const [destroy = '', byScript = ''] = linesOf('daily.md', 'Destroy a cluster');
   const [init = '', create = '', validate = '', plan = '', ...apply] = linesOf('daily.md', 'Build another cluster');
   const instead = [{ guide: 'staging', here: 'prod' }];
@@ -400,7 +407,7 @@ test('a cluster is destroyed, built again, and destroyed by a script (daily.md)'
 
 test(
   'root creates a user with a password, and configures a proxy for Docker (getting-started.md, servers.md)',
-  story,
+  testOptions,
   async () => {
     const [user = ''] = blocksOf('getting-started.md', 'Getting started', 1);
     const [proxy = ''] = blocksOf('servers.md', 'Servers behind a proxy', 1);
@@ -413,23 +420,23 @@ test(
 );
 
 /** Tolerates exit code 3 (blocked): an operation may end while a container is still waiting. The next operation finishes the work. */
-const orAgain = (command: string) => `${command.trimEnd()} || test $? = 3`;
+const allowBlocked = (command: string) => `${command.trimEnd()} || test $? = 3`;
 
 const snapshot = { place: '' };
 
-test('etcd recovers from the remaining member (backups.md)', story, async () => {
+test('etcd recovers from the remaining member (backups.md)', testOptions, async () => {
   const [backups = ''] = blocksOf('backups.md', 'Backups', 1);
   const [recover = ''] = blocksOf('backups.md', 'Recover from the member', 1);
-  const said = await runDocumentedCommands(backups);
-  expect(said).toContain('the restore drill passed');
-  snapshot.place = /\S+:\/\S+\.db/u.exec(said)?.[0] ?? '';
+  const output = await runDocumentedCommands(backups);
+  expect(output).toContain('the restore drill passed');
+  snapshot.place = /\S+:\/\S+\.db/u.exec(output)?.[0] ?? '';
   for (const name of ['cp-3', 'cp-7']) await loseData(name);
   await untilShown('cke-client status', /EtcdUnavailable/u);
-  await runDocumentedCommands(orAgain(recover), { answers: yes });
+  await runDocumentedCommands(allowBlocked(recover), { answers: yes });
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
 
-test('the cluster continues without its lost control planes (backups.md)', story, async () => {
+test('the cluster continues without its lost control planes (backups.md)', testOptions, async () => {
   const [apply = '', recover = ''] = linesOf('backups.md', 'Go on without');
   const lost = ['cp-3', 'cp-7'];
   // Add the new machine before removing the old machines, so that it does not reuse one of their addresses.
@@ -444,20 +451,22 @@ test('the cluster continues without its lost control planes (backups.md)', story
   );
   const instead = [{ guide: 'cp-2 cp-3', here: lost.join(' ') }];
   expect(await runDocumentedCommands(apply, { instead, answers: yes, code: 3 })).toContain("etcd can't be observed");
-  expect(await runDocumentedCommands(orAgain(recover), { instead, answers: yes })).not.toContain('cke-client approve');
+  expect(await runDocumentedCommands(allowBlocked(recover), { instead, answers: yes })).not.toContain(
+    'cke-client approve',
+  );
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
 
-test('a snapshot is restored (backups.md)', story, async () => {
+test('a snapshot is restored (backups.md)', testOptions, async () => {
   const [restore = ''] = blocksOf('backups.md', 'Restore a snapshot', 1);
   await loseData('cp-1');
   await untilShown('cke-client status', /EtcdUnavailable/u);
   const instead = [{ guide: 'PLACE', here: snapshot.place }];
-  await runDocumentedCommands(orAgain(restore), { instead, answers: { "Type the cluster's name": 'demo' } });
+  await runDocumentedCommands(allowBlocked(restore), { instead, answers: { "Type the cluster's name": 'demo' } });
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
 
-test('a snapshot is restored onto a new machine (backups.md)', story, async () => {
+test('a snapshot is restored onto a new machine (backups.md)', testOptions, async () => {
   const [declare = '', restore = ''] = blocksOf('backups.md', 'Restore onto new machines', 2);
   const [prepare = '', plan = '', apply = ''] = declare.split('\n');
   const { address } = lab.node('cp-4');
@@ -469,7 +478,7 @@ test('a snapshot is restored onto a new machine (backups.md)', story, async () =
   const instead = [{ guide: 'cp-1 cp-2 cp-3', here: 'cp-1' }];
   await runDocumentedCommands(plan, { instead: [...instead, { guide: / +#.*/gu, here: ' || test $? -gt 1' }] });
   expect(await runDocumentedCommands(apply, { instead, answers: yes, code: 3 })).toContain("etcd can't be observed");
-  await runDocumentedCommands(orAgain(restore), {
+  await runDocumentedCommands(allowBlocked(restore), {
     instead: [...instead, { guide: 'PLACE', here: snapshot.place }],
     answers: { "Type the cluster's name": 'demo' },
   });

@@ -7,28 +7,28 @@ import { printMeasurement, lab, reconcile, seconds, status, until } from '../e2e
 import { underLoad } from '../e2e/under-load.ts';
 
 const victim = 'cp-3';
-const aside = '/var/lib/put-aside';
+const asideDirectory = '/var/lib/put-aside';
 
 describe('an etcd member’s data directory is emptied without CKE’s knowledge', () => {
-  const place = { directory: '' };
+  const victimData = { directory: '' };
   beforeAll(ensureCluster);
   afterAll(async () => {
-    const { code } = await lab.node(victim).attempt(['test', '-e', aside]);
-    if (code === 0) await putBack(place.directory);
+    const { code } = await lab.node(victim).tryExec(['test', '-e', asideDirectory]);
+    if (code === 0) await putBack(victimData.directory);
   });
 
   test('the member stays stopped and the status reports a blocker, while clients write', () =>
     underLoad('an emptied data directory', async (load) => {
       load.excuse(victim);
-      place.directory = await putDataAside(victim, aside);
+      victimData.directory = await putDataAside(victim, asideDirectory);
       const etcd = dockerOf(lab.node(victim)).getContainer('etcd');
       const started = Date.parse((await etcd.inspect()).State.StartedAt);
-      const killed = Date.now();
-      await until('a status that reports the empty data directory (W-05)', saysW05, {
+      const emptiedAt = Date.now();
+      await until('a status that reports the empty data directory (W-05)', reportsLostData, {
         seconds: 90,
         everyMilliseconds: 1000,
       });
-      printMeasurement('from emptying the directory until the status reports it', seconds(Date.now() - killed));
+      printMeasurement('from emptying the directory until the status reports it', seconds(Date.now() - emptiedAt));
       expect((await reconcile()).blockers.map(({ gate, node: where }) => `${gate} ${where}`)).toContain(
         `W-05 ${victim}`,
       );
@@ -41,22 +41,22 @@ describe('an etcd member’s data directory is emptied without CKE’s knowledge
   test('the member refuses to start without its data, even when it is started by hand', async () => {
     const begun = Math.floor(Date.now() / 1000);
     await dockerOf(lab.node(victim)).getContainer('etcd').start();
-    const words = () => lab.node(victim).exec(['sh', '-c', `docker logs --since ${begun} etcd 2>&1`]);
+    const etcdLogs = () => lab.node(victim).exec(['sh', '-c', `docker logs --since ${begun} etcd 2>&1`]);
     await until(
       'its refusal to start',
       async () => {
         expect(await servesClients()).toBe(false);
-        return (await words()).includes("couldn't find local name") || undefined;
+        return (await etcdLogs()).includes("couldn't find local name") || undefined;
       },
       { seconds: 30 },
     );
-    await lab.node(victim).attempt(['docker', 'kill', 'etcd']);
+    await lab.node(victim).tryExec(['docker', 'kill', 'etcd']);
   });
 
   test('the member recovers automatically once its data is put back, while clients write', () =>
     underLoad('an emptied data directory that is put back', async (load) => {
       load.excuse(victim);
-      await putBack(place.directory);
+      await putBack(victimData.directory);
       await until(
         'a converged cluster',
         async () => {
@@ -70,7 +70,7 @@ describe('an etcd member’s data directory is emptied without CKE’s knowledge
     }));
 });
 
-async function saysW05(): Promise<true | undefined> {
+async function reportsLostData(): Promise<true | undefined> {
   const { status: entity } = await status();
   return entity?.lastReport?.blockers.some(({ gate, node }) => gate === 'W-05' && node === victim) || undefined;
 }
@@ -81,5 +81,9 @@ const servesClients = (): Promise<boolean> => isPortOpen(lab.node(victim).addres
 async function putBack(directory: string): Promise<void> {
   await lab
     .node(victim)
-    .exec(['sh', '-c', `rm -rf ${directory}/member && mv ${aside}/member ${directory}/ && rmdir ${aside}`]);
+    .exec([
+      'sh',
+      '-c',
+      `rm -rf ${directory}/member && mv ${asideDirectory}/member ${directory}/ && rmdir ${asideDirectory}`,
+    ]);
 }

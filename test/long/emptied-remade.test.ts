@@ -23,18 +23,19 @@ describe('the data directory of an etcd member is emptied and never put back', (
   test('the node rejoins as a new member once an operator has approved the data loss, while clients write', () =>
     underLoad('an emptied data directory that is given up', async (load) => {
       load.excuse(victim);
-      const [members, lost] = [await memberNames(), await loseData(victim)];
-      const fingerprint = await until('a request to approve the data loss', questionOfVictim, {
+      const [members, lostDirectory] = [await memberNames(), await loseData(victim)];
+      const fingerprint = await until('a request to approve the data loss', dataLossFingerprint, {
         seconds: 120,
         everyMilliseconds: 1000,
       });
-      expect(await dataDirectory(victim), 'the data directory is kept until the approval').toBe(lost);
+      expect(await dataDirectory(victim), 'the data directory is kept until the approval').toBe(lostDirectory);
       const begun = performance.now();
       expect(await cke('approve', fingerprint, '--cluster', cluster)).toMatchObject({ code: 0 });
       await until(
         `the same members as before, with a new data directory on ${victim}`,
         async () =>
-          ((await memberNames()).join() === members.join() && (await dataDirectory(victim)) !== lost) || undefined,
+          ((await memberNames()).join() === members.join() && (await dataDirectory(victim)) !== lostDirectory) ||
+          undefined,
         { seconds: 300, everyMilliseconds: 2000 },
       );
       printMeasurement('from the approval until the node is a voter again', seconds(performance.now() - begun));
@@ -44,7 +45,7 @@ describe('the data directory of an etcd member is emptied and never put back', (
     }));
 });
 
-async function questionOfVictim(): Promise<string | undefined> {
+async function dataLossFingerprint(): Promise<string | undefined> {
   const { pending = [] } = (await status()).status?.lastReport ?? {};
   return pending.find(({ risk, target }) => risk === 'data-loss' && target === victim)?.fingerprint;
 }

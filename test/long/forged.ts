@@ -42,7 +42,7 @@ export async function issueFromUntrustedCa({
 }: Subject): Promise<ForgedPair> {
   const directory = mkdtempSync(join(tmpdir(), 'cke-forged-'));
   const openssl = (...argv: string[]) => promisify(execFile)('openssl', argv, { cwd: directory });
-  const text = (name: string) => readFileSync(join(directory, name), 'utf8');
+  const readText = (name: string) => readFileSync(join(directory, name), 'utf8');
   try {
     writeFileSync(join(directory, 'configuration'), configuration);
     writeFileSync(join(directory, 'database'), '');
@@ -65,7 +65,7 @@ export async function issueFromUntrustedCa({
     const times = ['-startdate', from, '-enddate', '20601231000000Z'];
     const signer = ['-batch', '-config', 'configuration', '-cert', 'ca.crt', '-keyfile', 'ca.key', '-notext'];
     await openssl('ca', ...signer, ...times, '-in', 'leaf.csr', '-out', 'leaf.crt');
-    return { certificate: text('leaf.crt'), key: text('leaf.key') };
+    return { certificate: readText('leaf.crt'), key: readText('leaf.key') };
   } finally {
     rmSync(directory, { recursive: true });
   }
@@ -89,7 +89,7 @@ export async function issueFromClusterCa({
 }: VaultIssueOptions): Promise<ForgedPair> {
   const names = [`common_name=${commonName}`, `ip_sans=${address}`, 'exclude_cn_from_sans=true'];
   const path = `cke/${cluster}/ca-${authority}/issue/${role}`;
-  const said = await run(
+  const output = await run(
     'vault',
     'write',
     '-format=json',
@@ -97,6 +97,6 @@ export async function issueFromClusterCa({
     ...names,
     ...(ttl === undefined ? [] : [`ttl=${ttl}`]),
   );
-  const { data } = fromJson<{ data: { certificate: string; private_key: string } }>(said);
+  const { data } = fromJson<{ data: { certificate: string; private_key: string } }>(output);
   return { certificate: data.certificate, key: data.private_key };
 }

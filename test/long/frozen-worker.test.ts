@@ -31,60 +31,63 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
   afterAll(() => lab.endWorkers('kill'));
 
   test('a worker frozen during an activity does no harm when it wakes after another worker has run a newer operation', async () => {
-    const [sleeper = 0] = await lab.startWorkers();
-    const { applied } = await applyAndFreeze(sleeper);
+    const [firstWorker = 0] = await lab.startWorkers();
+    const { applied } = await applyAndFreeze(firstWorker);
     await lab.startWorkers({ from: 2 });
     expect(await applied).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     const epoch = await lastEpoch();
     expect(await apply(withFlags(9))).toMatchObject({ outcome: 'converged', failed: [] });
     expect(await lastEpoch(), 'a newer epoch').toBeGreaterThan(epoch);
-    await expectHarmless([sleeper]);
+    await expectHarmless([firstWorker]);
   });
 
   test('a worker frozen before adding a member does no harm if it wakes in the same operation, after the member was added', async () => {
-    const { goes, stays, free } = await pickReplacementNodes();
+    const { outgoing, remaining, incoming } = await pickReplacementNodes();
     await underLoad('replacement with a worker that adds the member late', async () => {
       await withFrozenWorkers(['addLearner'], async (frozen) => {
-        const replacing = replaceDespiteDeaths(goes, free);
-        await until('a member added by another worker', () => isMember(free), { seconds: 400, everyMilliseconds: 500 });
+        const replacing = replaceDespiteDeaths(outgoing, incoming);
+        await until('a member added by another worker', () => isMember(incoming), {
+          seconds: 400,
+          everyMilliseconds: 500,
+        });
         wake(frozen);
         await replacing;
-        await untilClean(goes);
+        await untilClean(outgoing);
         await untilConverged(400);
       });
     });
-    expect(await memberNames()).toEqual([...stays, free].sort());
+    expect(await memberNames()).toEqual([...remaining, incoming].sort());
     await expectLabAsDeclared();
   });
 
   test('workers frozen before changes to etcd’s members and data do no harm when they wake after the replacement is done', async () => {
-    const { goes, stays, free } = await pickReplacementNodes();
+    const { outgoing, remaining, incoming } = await pickReplacementNodes();
     await underLoad('replacement with four frozen workers', async () => {
       const begun = performance.now();
-      const frozen = await withFrozenWorkers(changes, async () => {
-        await replaceDespiteDeaths(goes, free);
-        await untilClean(goes);
+      const frozen = await withFrozenWorkers(etcdChangeActivities, async () => {
+        await replaceDespiteDeaths(outgoing, incoming);
+        await untilClean(outgoing);
         await untilConverged(400);
       });
       printMeasurement('replacement with four frozen workers', seconds(performance.now() - begun));
       expect(await reconcile(), 'a newer operation').toMatchObject({ outcome: 'converged', done: [] });
       await expectHarmless(frozen);
     });
-    expect(await memberNames()).toEqual([...stays, free].sort());
+    expect(await memberNames()).toEqual([...remaining, incoming].sort());
     await expectLabAsDeclared();
   });
 });
 
 /** The activities that change etcd, in the order in which a node replacement runs them. */
-const changes = ['startLearner', 'promoteLearner', 'removeMember', 'trashDirectory'];
+const etcdChangeActivities = ['startLearner', 'promoteLearner', 'removeMember', 'trashDirectory'];
 
 /** Applies new flags repeatedly, until the only worker has been frozen in the middle of an activity that changes a node. */
 async function applyAndFreeze(worker: number): Promise<{ applied: Promise<OperationReport> }> {
   for (let verbosity = 3; verbosity < 9; verbosity += 1) {
-    let over = false;
-    const applied = apply(withFlags(verbosity)).finally(() => (over = true));
+    let isApplyDone = false;
+    const applied = apply(withFlags(verbosity)).finally(() => (isApplyDone = true));
     applied.catch(() => undefined);
-    if (await freezeDuringActivity(['installFiles', 'replaceContainer'], worker, () => over)) return { applied };
+    if (await freezeDuringActivity(['installFiles', 'replaceContainer'], worker, () => isApplyDone)) return { applied };
     await applied;
   }
   throw new Error('the worker was never caught in the middle of a change');

@@ -18,16 +18,20 @@ const asInstalled = { system: 'trixie', setup: 'as-installed' } as const;
 let stopDns: (() => Promise<void>) | undefined;
 
 /** Runs the commands of a chapter, starting in the directory in which the previous chapter ended. */
-function follow(chapter: string, directory: string, deviations: readonly GuideSubstitution[] = []): Promise<string> {
-  const commands = applySubstitutions(blocksOf(page, chapter).join(''), deviations);
+function runChapter(
+  chapter: string,
+  directory: string,
+  substitutions: readonly GuideSubstitution[] = [],
+): Promise<string> {
+  const commands = applySubstitutions(blocksOf(page, chapter).join(''), substitutions);
   // Each chapter runs in a new shell here, so define the guide's alias again.
   const alias = 'alias cke-client="docker compose --file ~/cke/docker-compose.yml run --rm client"';
-  return typed(`${alias}\ncd ${directory}\n${commands}`);
+  return runOnManager(`${alias}\ncd ${directory}\n${commands}`);
 }
 
-const typed = (commands: string): Promise<string> => runAsCkeUser(lab.node('manager'), commands);
+const runOnManager = (commands: string): Promise<string> => runAsCkeUser(lab.node('manager'), commands);
 
-const itsAddresses = (): GuideSubstitution[] =>
+const addressSubstitutions = (): GuideSubstitution[] =>
   servers.map((name, index) => ({ guide: `10.0.0.1${index + 1}`, here: lab.node(name).address }));
 
 /** A shell expression that reads one field from the saved output of `vault operator init`. */
@@ -35,7 +39,7 @@ const fromVault = (field: string): string =>
   `$(tr -d ' \\n' <~/vault.json | sed 's/.*"${field}":\\[*"\\([^"]*\\)".*/\\1/')`;
 
 /** Replaces flannel, whose image is not available in the lab, with the ptp plugin. Also adds the settings that the lab's kernel needs. */
-const network = `cat >>cluster.yaml <<'END'
+const networkSetupScript = `cat >>cluster.yaml <<'END'
 options:
   kubelet:
     config: {apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, failCgroupV1: false}
@@ -62,7 +66,7 @@ beforeAll(async () => {
   for (const file of files.trim().split('\n')) cpSync(join(repository, file), join(checkout, file));
   cpSync(lab.paths.sshKey, join(checkout, 'id_ed25519'));
   cpSync(realpathSync(join(lab.paths.bin, 'kubectl')), join(checkout, 'kubectl'));
-  await manager.exec(['sh', '-ec', settle]);
+  await manager.exec(['sh', '-ec', installCheckoutScript]);
 });
 
 afterAll(async () => {
@@ -74,7 +78,7 @@ afterAll(async () => {
  * Moves the checkout into the user's home and installs an SSH key that can log in to the servers.
  * Also makes the Dockerfile take its packages from an image instead of the Internet.
  */
-const settle = `
+const installCheckoutScript = `
 cd /home/cke
 mv /var/lib/checkout cke
 mv cke/id_ed25519 .ssh/
@@ -89,27 +93,30 @@ test(
   { retry: 0 },
   async () => {
     const [onDebian = '', , groups = ''] = blocksOf(page, '1.');
-    await typed(onDebian + groups);
-    const doctor = await follow('2.', '~/cke', [
+    await runOnManager(onDebian + groups);
+    const doctor = await runChapter('2.', '~/cke', [
       { guide: 'compose exec', here: 'compose exec -T' },
       { guide: '-key-threshold=1', here: '-key-threshold=1 -format=json >~/vault.json' },
       { guide: 'operator unseal', here: `operator unseal "${fromVault('unseal_keys_b64')}"` },
     ]);
     expect(doctor).toContain('All is well.');
     const token = { guide: 'cke-client init', here: `VAULT_TOKEN="${fromVault('root_token')}" cke-client init` };
-    const shown = { guide: /init first$/gm, here: 'init first >~/init' };
-    const pasted = { guide: /^read .*$/gm, here: "key=$(grep '^ssh-ed25519 ' ~/init)" };
-    await follow('3.', '~', [token, shown, pasted, ...itsAddresses()]);
-    await follow('4.', '~/cluster', [...itsAddresses(), { guide: /^curl .*?^END\n/gms, here: network }]);
-    await follow('5.', '~/cluster', [{ guide: 'prepare cluster.yaml', here: 'prepare cluster.yaml --yes' }]);
-    expect(await follow('6.', '~/cluster')).toContain('converged');
+    const saveInitOutput = { guide: /init first$/gm, here: 'init first >~/init' };
+    const pasteSshKey = { guide: /^read .*$/gm, here: "key=$(grep '^ssh-ed25519 ' ~/init)" };
+    await runChapter('3.', '~', [token, saveInitOutput, pasteSshKey, ...addressSubstitutions()]);
+    await runChapter('4.', '~/cluster', [
+      ...addressSubstitutions(),
+      { guide: /^curl .*?^END\n/gms, here: networkSetupScript },
+    ]);
+    await runChapter('5.', '~/cluster', [{ guide: 'prepare cluster.yaml', here: 'prepare cluster.yaml --yes' }]);
+    expect(await runChapter('6.', '~/cluster')).toContain('converged');
     const cidrs = '{range .items[*]}{.metadata.name}={.spec.podCIDR} {end}';
-    const pods = await typed(
+    const podCidrs = await runOnManager(
       `cd ~/cluster; docker compose --file ~/cke/docker-compose.yml run --rm client kubeconfig >~/kubeconfig; ~/kubectl --kubeconfig ~/kubeconfig get nodes --output jsonpath='${cidrs}'`,
     );
-    await lab.routes(
+    await lab.setPodRoutes(
       Object.fromEntries(
-        pods
+        podCidrs
           .trim()
           .split(' ')
           .map((pair) => pair.split('=')),
@@ -118,13 +125,13 @@ test(
     // Docker drops packets that its own rules do not forward, so accept pod traffic here, as Flannel would.
     const forwarding = 'for way in -s -d; do iptables -I FORWARD $way 10.244.0.0/16 -j ACCEPT; done';
     for (const name of servers) await lab.node(name).exec(['sh', '-ec', forwarding]);
-    const answer = await follow('7.', '~/cluster', [
+    const answer = await runChapter('7.', '~/cluster', [
       { guide: /^curl --fail .*$/gm, here: 'cp ~/kubectl .' },
       { guide: 'nginx:1.29', here: 'cke.lab/echo:1' },
       { guide: '--port=80', here: '--port=80 --target-port=8080' },
-      ...itsAddresses().slice(0, 1),
+      ...addressSubstitutions().slice(0, 1),
     ]);
     expect(answer).toMatch(/page-\S+ answers GET/);
-    expect(await follow('What next', '~/cluster')).toContain('all 8 as declared');
+    expect(await runChapter('What next', '~/cluster')).toContain('all 8 as declared');
   },
 );

@@ -130,8 +130,8 @@ export function blocksOf(page: string, chapter: string, count?: number): string[
 }
 
 /** Applies the substitutions to the commands. Fails if a substitution matches nothing. */
-export function applySubstitutions(commands: string, deviations: readonly GuideSubstitution[]): string {
-  return deviations.reduce((script, { guide, here }) => {
+export function applySubstitutions(commands: string, substitutions: readonly GuideSubstitution[]): string {
+  return substitutions.reduce((script, { guide, here }) => {
     const changed = script.replaceAll(guide, () => here);
     expect(changed, `the guide says ${String(guide)}`).not.toBe(script);
     return changed;

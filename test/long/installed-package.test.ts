@@ -33,7 +33,7 @@ describe('packages installed with npm, on Node 22', { timeout: 600_000 }, () => 
     await ensureCluster();
     await lab.endWorkers();
     worker = spawn('cke-worker', {
-      env: { ...environment('git'), ...settings(), CKE_WORKFLOW_BUNDLE: undefined, VAULT_TOKEN: undefined },
+      env: { ...environment('git'), ...labEnvironment(), CKE_WORKFLOW_BUNDLE: undefined, VAULT_TOKEN: undefined },
       stdio: ['ignore', 'ignore', 'inherit'],
     });
   });
@@ -49,17 +49,17 @@ describe('packages installed with npm, on Node 22', { timeout: 600_000 }, () => 
       const file = writeDeclaration((document) =>
         document.setIn(['nodes', 3, 'labels'], document.createNode({ 'example.com/from': from })),
       );
-      const words = ['apply', file, '--yes', '--cluster', cluster, '--output', 'json'];
-      const said = await tryRun('cke-client', words, { env: { ...environment(from), ...settings() } });
-      expect(said.code, said.stderr).toBe(0);
-      const report = fromJson<OperationReport>(said.stdout);
+      const args = ['apply', file, '--yes', '--cluster', cluster, '--output', 'json'];
+      const result = await tryRun('cke-client', args, { env: { ...environment(from), ...labEnvironment() } });
+      expect(result.code, result.stderr).toBe(0);
+      const report = fromJson<OperationReport>(result.stdout);
       expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
       expect(report.done).not.toEqual([]);
     },
   );
 });
 
-const commandsOf = (folder: string) => join(directory, folder, 'node_modules', '.bin');
+const binDirectoryOf = (folder: string) => join(directory, folder, 'node_modules', '.bin');
 
 async function install(folder: string, specification: string): Promise<void> {
   mkdirSync(join(directory, folder));
@@ -68,10 +68,10 @@ async function install(folder: string, specification: string): Promise<void> {
 
 /** An environment whose PATH starts with the commands of one installation, followed by Node 22. */
 function environment(folder: string): NodeJS.ProcessEnv {
-  return { ...process.env, PATH: [commandsOf(folder), commandsOf('node'), process.env['PATH']].join(':') };
+  return { ...process.env, PATH: [binDirectoryOf(folder), binDirectoryOf('node'), process.env['PATH']].join(':') };
 }
 
-function settings(): NodeJS.ProcessEnv {
+function labEnvironment(): NodeJS.ProcessEnv {
   const { PATH: _labsOwnClient, ...others } = lab.environment();
   return others;
 }

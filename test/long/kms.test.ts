@@ -35,18 +35,18 @@ import {
 } from '../e2e/story.ts';
 import { blocksOf } from './guide.ts';
 
-const count = 500;
-const masters = ['cp-1', 'cp-2', 'cp-3'];
+const secretCount = 500;
+const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 
 /** Declares the KMS provider. Nodes reach Vault through the lab's network bridge. */
-const byVault = (document: Document): void => {
+const withVaultKms = (document: Document): void => {
   const record = lab.record();
   const ca = readFileSync(lab.paths.pki('ca.crt'), 'utf8');
   const vault = { address: `https://${record.gateway}:${record.ports.vault}`, ca };
   document.set('secrets_encryption', document.createNode({ provider: 'kms', vault }));
 };
 
-const bySecretbox = (document: Document): void =>
+const withSecretbox = (document: Document): void =>
   document.set('secrets_encryption', document.createNode({ provider: 'secretbox' }));
 
 /** Counts the stored Secrets by two transit key versions: the one named in the stored value, and the one that wrapped its data key. */
@@ -56,7 +56,7 @@ const storedVersions = (): Promise<Record<string, number>> =>
     return found === undefined ? 'none' : `v${found.named}, wrapped by v${found.wrappedBy}`;
   });
 
-async function oldestVersion(): Promise<number> {
+async function minDecryptionVersion(): Promise<number> {
   const text = await run('vault', 'read', '-format=json', `cke/${cluster}/transit/keys/secrets`);
   return fromJson<{ data: { min_decryption_version: number } }>(text).data.min_decryption_version;
 }
@@ -69,8 +69,8 @@ const runningOn = async (name: string): Promise<string[]> =>
 
 // No retries: each test continues from the state that the previous test left, so a retry would start from a different state.
 describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
-  const end = new AbortController();
-  const going: { account?: Promise<SecretTrafficLog> } = {};
+  const trafficAbort = new AbortController();
+  const traffic: { log?: Promise<SecretTrafficLog> } = {};
 
   beforeAll(async () => {
     await freshLab({ images: 'kms too' });
@@ -78,42 +78,42 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     await lab.startWorkers();
     expect(await apply(writeDeclaration())).toMatchObject({ outcome: 'converged' });
     await prepareKubectl();
-    await createSecrets(count);
+    await createSecrets(secretCount);
   });
   afterAll(async () => {
-    end.abort();
-    await going.account;
+    trafficAbort.abort();
+    await traffic.log;
     await lab.unsealVault();
   });
 
   test('once KMS is declared, the plugin runs on every control plane and Secrets are still encrypted with secretbox', async () => {
-    expect(await apply(writeDeclaration(byVault))).toMatchObject({ outcome: 'blocked' });
-    expect(await runningOn('vault-kms')).toEqual(masters);
+    expect(await apply(writeDeclaration(withVaultKms))).toMatchObject({ outcome: 'blocked' });
+    expect(await runningOn('vault-kms')).toEqual(controlPlanes);
     expect(JSON.stringify(await storedPrefixes())).toMatch(/^{"k8s:enc:secretbox:v1:key-1:":\d+}$/);
   });
 
   test('the plugin’s port is open to every host, until the commands in docs/security.md restrict it to its own node', async () => {
-    const [close = ''] = blocksOf('security.md', 'Close the port of', 1);
-    for (const name of masters) {
+    const [closePort = ''] = blocksOf('security.md', 'Close the port of', 1);
+    for (const name of controlPlanes) {
       const node = lab.node(name);
-      const ask = () => fetch(`http://${node.address}:${ports.kmsHealth}/metrics`);
-      expect((await ask()).status, name).toBe(200);
+      const fetchMetrics = () => fetch(`http://${node.address}:${ports.kmsHealth}/metrics`);
+      expect((await fetchMetrics()).status, name).toBe(200);
       // Run the commands twice, as an unsure operator would.
-      for (const _ of [1, 2]) await node.exec(['sh', '-ec', close]);
-      await expect(ask(), name).rejects.toThrow();
+      for (const _ of [1, 2]) await node.exec(['sh', '-ec', closePort]);
+      await expect(fetchMetrics(), name).rejects.toThrow();
       expect(await node.fetch(`http://127.0.0.1:${ports.kmsHealth}/metrics`), name).toContain('process_start_time');
     }
   });
 
   test('docker inspect shows no secret in the plugin’s container', async () => {
-    for (const name of masters) {
-      const seen = JSON.stringify(await dockerOf(lab.node(name)).getContainer('vault-kms').inspect());
-      expect(seen.match(/PRIVATE KEY|hvs\.|secret-id/)).toBeNull();
+    for (const name of controlPlanes) {
+      const inspection = JSON.stringify(await dockerOf(lab.node(name)).getContainer('vault-kms').inspect());
+      expect(inspection.match(/PRIVATE KEY|hvs\.|secret-id/)).toBeNull();
     }
   });
 
   test('encryption switches to KMS while Secrets are read and written', async () => {
-    going.account = readAndWrite(count, end.signal);
+    traffic.log = readAndWrite(secretCount, trafficAbort.signal);
     const begun = performance.now();
     await beginKeyChange();
     await untilKeyChanged();
@@ -132,7 +132,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     const { code, stdout } = await cke('secrets', 'status', '--cluster', cluster);
     expect([code, stdout]).toEqual([0, expect.stringMatching(/kms v1 → kms v2/)]);
     await sleep(40_000);
-    expect(await runningOn('vault-kms')).toEqual(masters);
+    expect(await runningOn('vault-kms')).toEqual(controlPlanes);
     await lab.unsealVault();
     await untilKeyChanged();
     printMeasurement(
@@ -140,24 +140,23 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
       seconds(performance.now() - begun),
     );
     expect(Object.keys(await storedVersions())).toEqual(['v2, wrapped by v2']);
-    expect(await oldestVersion()).toBe(2);
+    expect(await minDecryptionVersion()).toBe(2);
     expect(replaced(before, await containerIds())).toEqual([]);
   });
 
   test('after the plugins’ CA is rotated, each control plane logs in with a new certificate and the old ones are refused', async () => {
     const before = await captureCredentials('vault-kms');
-    for (const { what, isBelieved } of before) expect(await isBelieved(), what).toBe('yes');
+    for (const { what, check } of before) expect(await check(), what).toBe('yes');
     const ids = await containerIds();
     const begun = performance.now();
     const { from, to } = await rotate('vault-kms');
     printMeasurement('rotation of vault-kms', seconds(performance.now() - begun));
     expect(from).not.toBe(to);
     expect(await issuersOf('vault-kms')).toEqual([to]);
-    expect(replaced(ids, await containerIds())).toEqual(masters.map((name) => `${name}/vault-kms`));
-    for (const { what, isBelieved } of await captureCredentials('vault-kms'))
-      expect(await isBelieved(), `${what}, signed by the new CA`).toBe('yes');
-    for (const { what, isBelieved } of before)
-      expect(await isBelieved(), `${what}, signed by the old CA`).not.toBe('yes');
+    expect(replaced(ids, await containerIds())).toEqual(controlPlanes.map((name) => `${name}/vault-kms`));
+    for (const { what, check } of await captureCredentials('vault-kms'))
+      expect(await check(), `${what}, signed by the new CA`).toBe('yes');
+    for (const { what, check } of before) expect(await check(), `${what}, signed by the old CA`).not.toBe('yes');
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
     expect((await status()).rotations).toEqual([]);
     const { stdout } = await cke(
@@ -171,15 +170,15 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
       'json',
     );
     const { certificates } = fromJson<{ certificates: { node: string }[] }>(stdout);
-    expect(certificates.map(({ node }) => node)).toEqual(masters);
+    expect(certificates.map(({ node }) => node)).toEqual(controlPlanes);
   });
 
   test('every sampled read of a Secret succeeded on every API server, and each Secret holds its last written value', async () => {
-    end.abort();
-    const account = await going.account;
-    expect(account?.unreadable).toEqual([]);
-    for (const node of masters) expect(account?.samples[node] ?? 0, node).toBeGreaterThan(50);
-    expect(await wrongValues('cp-2', account?.written ?? new Map())).toEqual([]);
+    trafficAbort.abort();
+    const trafficLog = await traffic.log;
+    expect(trafficLog?.unreadable).toEqual([]);
+    for (const node of controlPlanes) expect(trafficLog?.samples[node] ?? 0, node).toBeGreaterThan(50);
+    expect(await wrongValues('cp-2', trafficLog?.written ?? new Map())).toEqual([]);
   });
 
   test('an API server that starts while Vault is sealed is reported as waiting, and the other API servers keep serving', async () => {
@@ -189,8 +188,8 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     await until(
       'a status that says the API server waits for its KMS plugin',
       async () => {
-        const seen = (await status()).view?.nodes.find(({ name }) => name === node.name);
-        const server = seen?.components.find(({ component }) => component === 'kube-apiserver');
+        const nodeView = (await status()).view?.nodes.find(({ name }) => name === node.name);
+        const server = nodeView?.components.find(({ component }) => component === 'kube-apiserver');
         return server?.health.includes('it waits for its KMS plugin') || undefined;
       },
       { seconds: 90, everyMilliseconds: 1000 },
@@ -204,8 +203,8 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
   });
 
   test('after a switch back to secretbox, the plugin is removed once no Secret needs it', async () => {
-    expect(await apply(writeDeclaration(bySecretbox))).toMatchObject({ outcome: 'blocked' });
-    expect(await runningOn('vault-kms')).toEqual(masters);
+    expect(await apply(writeDeclaration(withSecretbox))).toMatchObject({ outcome: 'blocked' });
+    expect(await runningOn('vault-kms')).toEqual(controlPlanes);
     await beginKeyChange();
     await untilKeyChanged();
     expect(JSON.stringify(await storedPrefixes())).toMatch(/^{"k8s:enc:secretbox:v1:key-2:":\d+}$/);

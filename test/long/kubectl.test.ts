@@ -14,19 +14,19 @@ interface Pods {
 }
 
 const workload = join(import.meta.dirname, 'kubectl-workload.yaml');
-const here = ['--namespace', 'kubectl-story'];
+const inNamespace = ['--namespace', 'kubectl-story'];
 /** A kubelet may be busy, so checks on a container that it has just started are retried for a while. */
-const patient = { seconds: 120, everyMilliseconds: 1000 };
+const waitOptions = { seconds: 120, everyMilliseconds: 1000 };
 
-let onNode: ReadonlyMap<string, string>;
-const podOn = (node: string): string => onNode.get(node) ?? `no pod on ${node}`;
+let podByNode: ReadonlyMap<string, string>;
+const podOn = (node: string): string => podByNode.get(node) ?? `no pod on ${node}`;
 
 beforeAll(async () => {
   await ensureCluster();
   await kubectl('apply', '-f', workload);
-  await kubectl(...here, 'rollout', 'status', 'daemonset/talks', '--timeout=240s');
-  const { items } = fromJson<Pods>(await kubectl(...here, 'get', 'pods', '--output', 'json'));
-  onNode = new Map(items.map(({ metadata, spec }) => [spec.nodeName, metadata.name]));
+  await kubectl(...inNamespace, 'rollout', 'status', 'daemonset/talks', '--timeout=240s');
+  const { items } = fromJson<Pods>(await kubectl(...inNamespace, 'get', 'pods', '--output', 'json'));
+  podByNode = new Map(items.map(({ metadata, spec }) => [spec.nodeName, metadata.name]));
 });
 afterAll(() => kubectl('delete', '-f', workload, '--ignore-not-found'));
 
@@ -44,17 +44,26 @@ describe('kubectl with the kubeconfig that cke-client issues', () => {
 
   test('logs and exec reach the kubelet of every node', async () => {
     for (const node of declaredNames) {
-      expect(await kubectl(...here, 'logs', podOn(node), '-c', 'main', '--tail=1')).toBe(`I am on ${node}\n`);
-      const said = await kubectl(...here, 'exec', podOn(node), '-c', 'main', '--', 'sh', '-c', 'echo $NODE');
-      expect(said.trim()).toBe(node);
+      expect(await kubectl(...inNamespace, 'logs', podOn(node), '-c', 'main', '--tail=1')).toBe(`I am on ${node}\n`);
+      const output = await kubectl(...inNamespace, 'exec', podOn(node), '-c', 'main', '--', 'sh', '-c', 'echo $NODE');
+      expect(output.trim()).toBe(node);
     }
-    const all = await kubectl(...here, 'logs', '-l', 'app=talks', '-c', 'main', '--prefix', '--max-log-requests=5');
+    const all = await kubectl(
+      ...inNamespace,
+      'logs',
+      '-l',
+      'app=talks',
+      '-c',
+      'main',
+      '--prefix',
+      '--max-log-requests=5',
+    );
     expect(all.trim().split('\n')).toHaveLength(declaredNames.length);
   });
 
   test('exec forwards standard input and returns the exit code', async () => {
     const [node = ''] = declaredNames;
-    const args = [...here, 'exec', '-i', podOn(node), '-c', 'main', '--', 'sh', '-c', 'cat; exit 9'];
+    const args = [...inNamespace, 'exec', '-i', podOn(node), '-c', 'main', '--', 'sh', '-c', 'cat; exit 9'];
     const { code, stdout } = await lab.run('kubectl', args, 'through the pipe\n');
     expect([code, stdout]).toEqual([9, 'through the pipe\n']);
   });
@@ -62,28 +71,30 @@ describe('kubectl with the kubeconfig that cke-client issues', () => {
   test('attach reaches the container’s main process', async () => {
     const [node = ''] = declaredNames;
     // kubectl exits when its input ends, so look for the received text in the container's log.
-    await lab.run('kubectl', [...here, 'attach', '-i', podOn(node), '-c', 'main'], 'attached\n');
-    const heard = async () =>
-      (await kubectl(...here, 'logs', podOn(node), '-c', 'main')).includes('heard attached') || undefined;
-    await until('the attached input in the container’s log', heard, patient);
+    await lab.run('kubectl', [...inNamespace, 'attach', '-i', podOn(node), '-c', 'main'], 'attached\n');
+    const isInputLogged = async () =>
+      (await kubectl(...inNamespace, 'logs', podOn(node), '-c', 'main')).includes('heard attached') || undefined;
+    await until('the attached input in the container’s log', isInputLogged, waitOptions);
   });
 
   test('port-forward reaches a pod on every node, and a Service', async () => {
     for (const node of declaredNames)
-      expect(await getViaPortForward(...here, `pod/${podOn(node)}`, ':8080')).toBe(`${podOn(node)} answers GET /`);
-    expect(await getViaPortForward(...here, 'service/talks', ':80')).toContain('answers GET /');
+      expect(await getViaPortForward(...inNamespace, `pod/${podOn(node)}`, ':8080')).toBe(
+        `${podOn(node)} answers GET /`,
+      );
+    expect(await getViaPortForward(...inNamespace, 'service/talks', ':80')).toContain('answers GET /');
   });
 
   test('cp copies a file into a pod and back', async () => {
     const [node = ''] = declaredNames;
     const directory = mkdtempSync(join(tmpdir(), 'kubectl-'));
     try {
-      const [there, back] = [join(directory, 'there'), join(directory, 'back')];
+      const [original, copy] = [join(directory, 'there'), join(directory, 'back')];
       const text = 'a line\n'.repeat(10_000);
-      writeFileSync(there, text);
-      await kubectl(...here, 'cp', '-c', 'main', there, `${podOn(node)}:/tmp/copied`);
-      await kubectl(...here, 'cp', '-c', 'main', `${podOn(node)}:/tmp/copied`, back);
-      expect(readFileSync(back, 'utf8')).toBe(text);
+      writeFileSync(original, text);
+      await kubectl(...inNamespace, 'cp', '-c', 'main', original, `${podOn(node)}:/tmp/copied`);
+      await kubectl(...inNamespace, 'cp', '-c', 'main', `${podOn(node)}:/tmp/copied`, copy);
+      expect(readFileSync(copy, 'utf8')).toBe(text);
     } finally {
       rmSync(directory, { recursive: true });
     }
@@ -91,9 +102,11 @@ describe('kubectl with the kubeconfig that cke-client issues', () => {
 
   test('the API server proxies requests to pods, Services and kubelets', async () => {
     const [node = ''] = declaredNames;
-    const inside = '/api/v1/namespaces/kubectl-story';
-    expect(await kubectl('get', '--raw', `${inside}/pods/${podOn(node)}:8080/proxy/`)).toContain('answers GET /');
-    expect(await kubectl('get', '--raw', `${inside}/services/talks:http/proxy/`)).toContain('answers GET /');
+    const namespacePath = '/api/v1/namespaces/kubectl-story';
+    expect(await kubectl('get', '--raw', `${namespacePath}/pods/${podOn(node)}:8080/proxy/`)).toContain(
+      'answers GET /',
+    );
+    expect(await kubectl('get', '--raw', `${namespacePath}/services/talks:http/proxy/`)).toContain('answers GET /');
     expect(await kubectl('get', '--raw', `/api/v1/nodes/${node}/proxy/healthz`)).toBe('ok');
   });
 

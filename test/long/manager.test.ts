@@ -28,8 +28,8 @@ function nextKey(): string {
 }
 
 /** Adds a prompt to the documented `read` command, and pastes the root token at that prompt. */
-const pastingToken = (...more: GuideSubstitution[]): DocumentedRunOptions => ({
-  instead: [{ guide: 'read -rs', here: 'read -rsp Paste:' }, ...more],
+const pastingToken = (...substitutions: GuideSubstitution[]): DocumentedRunOptions => ({
+  instead: [{ guide: 'read -rs', here: 'read -rsp Paste:' }, ...substitutions],
   answers: { Paste: vault.rootToken },
 });
 
@@ -38,27 +38,33 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   let manager: ManagerMachine;
 
   /** Types documented commands into an SSH session on the manager. */
-  async function typedThere(commands: string, { instead = [], ...typing }: DocumentedRunOptions = {}, from = '~/cke') {
+  async function runOnManager(
+    commands: string,
+    { instead = [], ...options }: DocumentedRunOptions = {},
+    workingDirectory = '~/cke',
+  ) {
     const { node } = manager;
     const [alias = ''] = (blocksOf('client.md', 'On the manager', 1)[0] ?? '').split('\n');
-    const script = `set -e\ncd ${from}\n${alias}\n${applySubstitutions(commands, instead)}`;
+    const script = `set -e\ncd ${workingDirectory}\n${alias}\n${applySubstitutions(commands, instead)}`;
     await node.exec(['sudo', '--user', 'cke', 'sh', '-c', 'cat >~cke/.typed'], script);
     const key = `-i ${lab.paths.sshKey} -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null`;
-    return runDocumentedCommands(`ssh -q -t ${key} cke@${node.address} bash -O expand_aliases .typed`, typing);
+    return runDocumentedCommands(`ssh -q -t ${key} cke@${node.address} bash -O expand_aliases .typed`, options);
   }
 
   /** Three people unseal Vault, each with a key of their own. */
-  async function unsealed(command: string): Promise<void> {
-    const answers = 'docker compose exec -T vault vault status >/dev/null || test $? = 2';
-    const isUp = async () => (await manager.type(answers), true as const);
+  async function unsealVault(command: string): Promise<void> {
+    const statusCommand = 'docker compose exec -T vault vault status >/dev/null || test $? = 2';
+    const isUp = async () => (await manager.run(statusCommand), true as const);
     await until('a Vault that answers', isUp, { seconds: 120, everyMilliseconds: 1000 });
-    for (const _person of [1, 2, 3]) await typedThere(command, { answers: { 'Unseal Key': nextKey } });
+    for (const _person of [1, 2, 3]) await runOnManager(command, { answers: { 'Unseal Key': nextKey } });
   }
 
-  async function untilWell(): Promise<void> {
+  async function untilDoctorPasses(): Promise<void> {
     const [doctor = ''] = blocksOf('client.md', 'On the manager', 1);
-    const look = applySubstitutions(doctor, [{ guide: 'cke-client doctor', here: 'cke-client doctor || true' }]);
-    const isWell = async () => (await typedThere(look)).includes('All is well') || undefined;
+    const doctorCommands = applySubstitutions(doctor, [
+      { guide: 'cke-client doctor', here: 'cke-client doctor || true' },
+    ]);
+    const isWell = async () => (await runOnManager(doctorCommands)).includes('All is well') || undefined;
     await until('a manager that is well', isWell, { seconds: 300, everyMilliseconds: 5_000 });
   }
 
@@ -66,7 +72,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     stopDns = await startBareControlPlanes(3);
     manager = await addManagerMachine('manager-1');
     await manager.node.exec(['apt-get', 'install', '-y', '-qq', '--no-install-recommends', 'git']);
-    await runAsCkeUser(manager.node, release);
+    await runAsCkeUser(manager.node, firstReleaseScript);
   });
   afterAll(async () => {
     await stopDns?.();
@@ -77,34 +83,34 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const [start = ''] = blocksOf('install-manager.md', 'Install the manager', 1);
     const [initialise = '', unseal = '', switchOnAudit = ''] = blocksOf('install-manager.md', 'Initialise Vault', 3);
     const [init = '', lookAtAudit = ''] = blocksOf('keys.md', 'An operator', 2);
-    const settings = filledIn({ POSTGRES_PASSWORD: 'one', CKE_UID: '$(id -u)' });
-    await typedThere(start, { instead: [{ guide: 'clone …', here: 'clone ~/released' }, settings] }, '~');
-    const said = await typedThere(initialise);
-    vault.unsealKeys = [...said.matchAll(/Unseal Key \d: (\S+)/gu)].map(([, key = '']) => key);
-    vault.rootToken = /Initial Root Token: (\S+)/u.exec(said)?.[1] ?? '';
+    const settings = fillInEnv({ POSTGRES_PASSWORD: 'one', CKE_UID: '$(id -u)' });
+    await runOnManager(start, { instead: [{ guide: 'clone …', here: 'clone ~/released' }, settings] }, '~');
+    const output = await runOnManager(initialise);
+    vault.unsealKeys = [...output.matchAll(/Unseal Key \d: (\S+)/gu)].map(([, key = '']) => key);
+    vault.rootToken = /Initial Root Token: (\S+)/u.exec(output)?.[1] ?? '';
     expect(vault.unsealKeys).toHaveLength(5);
-    await unsealed(unseal);
-    expect(await typedThere(switchOnAudit, pastingToken())).toContain('Enabled the file audit device');
-    expect(await typedThere(lookAtAudit, pastingToken())).toContain('file/');
+    await unsealVault(unseal);
+    expect(await runOnManager(switchOnAudit, pastingToken())).toContain('Enabled the file audit device');
+    expect(await runOnManager(lookAtAudit, pastingToken())).toContain('file/');
 
     await writeSshKey(manager);
     const name = { guide: 'init prod', here: `init ${cluster} --ssh-key id_ed25519` };
-    expect(await typedThere(`token=${vault.rootToken}\n${init}`, { instead: [name] })).toMatch(/^ssh-ed25519 \S+/mu);
+    expect(await runOnManager(`token=${vault.rootToken}\n${init}`, { instead: [name] })).toMatch(/^ssh-ed25519 \S+/mu);
     await declare(manager);
     const apply = 'rm id_ed25519\ncke-client apply cluster.yaml';
-    const applied = await typedThere(apply, { answers: { 'Are they right? Type yes': 'yes' } });
+    const applied = await runOnManager(apply, { answers: { 'Are they right? Type yes': 'yes' } });
     expect(applied, 'control planes get no keys until a person has confirmed their host keys').toMatch(
       /cp-1 .* SHA256:/u,
     );
     expect(applied).toContain('converged');
-    await untilWell();
+    await untilDoctorPasses();
   });
 
   test('cke-client uses the Node compile cache that is built into the image', async () => {
-    const said = await manager.type(
+    const output = await manager.run(
       'docker compose run --rm -T -e NODE_DEBUG_NATIVE=COMPILE_CACHE client history 2>&1',
     );
-    expect(said).toMatch(/commands\/history\.ts was accepted/u);
+    expect(output).toMatch(/commands\/history\.ts was accepted/u);
   });
 
   test('a user connects from another machine with a login file (README.md, client.md)', { retry: 0 }, async () => {
@@ -115,21 +121,21 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const address = manager.node.address;
 
     const laptop = await laptopWithClient(install);
-    await typedThere(onManager, pastingToken({ guide: 'alice@manager.example.com', here: `cke@${address}` }));
-    expect(await manager.type('stat --format %a login.cke')).toBe('600\n');
-    expect(await manager.type(`grep -rlF ${vault.rootToken} . || true`), 'files with the token').toBe('');
+    await runOnManager(onManager, pastingToken({ guide: 'alice@manager.example.com', here: `cke@${address}` }));
+    expect(await manager.run('stat --format %a login.cke')).toBe('600\n');
+    expect(await manager.run(`grep -rlF ${vault.rootToken} . || true`), 'files with the token').toBe('');
     const logIn = async () =>
-      laptop(`cat >login.cke <<'END'\n${await manager.type('cat login.cke')}\nEND\n${use.join('\n')}`);
+      laptop(`cat >login.cke <<'END'\n${await manager.run('cat login.cke')}\nEND\n${use.join('\n')}`);
     expect(await logIn()).toContain(cluster);
 
-    const [ofTemporal = ''] = blocksOf('manager-care.md', 'Read what Temporal stores');
+    const [temporalCommands = ''] = blocksOf('manager-care.md', 'Read what Temporal stores');
     const ports = ['7232', '9465'].map((port) => `-L ${port}:127.0.0.1:${port}`).join(' ');
     await laptop(`ssh -f -N ${ports} cke@${address} >/dev/null 2>&1`);
     const workflow = { guide: 'cluster/NAME', here: `cluster/${cluster}` };
-    expect(await laptop(applySubstitutions(ofTemporal, [workflow]))).toContain('WorkflowExecutionStarted');
+    expect(await laptop(applySubstitutions(temporalCommands, [workflow]))).toContain('WorkflowExecutionStarted');
 
-    const [ofViewer = ''] = blocksOf('client.md', 'Roles', 1);
-    await typedThere(ofViewer, pastingToken({ guide: 'bob@manager.example.com', here: `cke@${address}` }));
+    const [createViewerLogin = ''] = blocksOf('client.md', 'Roles', 1);
+    await runOnManager(createViewerLogin, pastingToken({ guide: 'bob@manager.example.com', here: `cke@${address}` }));
     expect(await logIn()).toContain(cluster);
     expect(await laptop('cke-client history')).toContain('converged');
     const refused = await laptop('cke-client pause --reason "a test" 2>&1 || true');
@@ -137,43 +143,45 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const reconciling = await laptop('cke-client reconcile 2>&1 || true');
     expect(reconciling).toContain('bob has the role viewer, which does not allow this');
 
-    const ended = await manager.type(`VAULT_TOKEN=${vault.rootToken} cke-client vault revoke-access --login bob`);
-    expect(ended).toContain('management etcd and Temporal: deleted the user bob');
+    const revokeOutput = await manager.run(`VAULT_TOKEN=${vault.rootToken} cke-client vault revoke-access --login bob`);
+    expect(revokeOutput).toContain('management etcd and Temporal: deleted the user bob');
     expect(await laptop('cke-client status 2>&1 || true')).toContain('the management etcd does not know bob');
   });
 
   test('neither Temporal nor the management etcd can be reached without a client certificate', async () => {
     const temporal = 'docker compose run --rm -T --entrypoint temporal';
     const list = 'temporal-namespace workflow list --namespace cke --command-timeout 10s';
-    expect(await manager.type(`${temporal} ${list}`)).toContain(`cluster/${cluster}`);
+    expect(await manager.run(`${temporal} ${list}`)).toContain(`cluster/${cluster}`);
     const without = '-e TEMPORAL_TLS_CLIENT_CERT_PATH= -e TEMPORAL_TLS_CLIENT_KEY_PATH=';
-    await expect(manager.type(`${temporal} ${without} ${list}`)).rejects.toThrow('failed reaching server');
+    await expect(manager.run(`${temporal} ${without} ${list}`)).rejects.toThrow('failed reaching server');
     const asServer = '-e ETCDCTL_CERT=/tls/server.crt -e ETCDCTL_KEY=/tls/server.key';
-    await expect(manager.type(`docker compose exec -T ${asServer} etcd etcdctl get --prefix cke/`)).rejects.toThrow();
+    await expect(manager.run(`docker compose exec -T ${asServer} etcd etcdctl get --prefix cke/`)).rejects.toThrow();
   });
 
   test('Temporal’s container reaches neither the management etcd nor Vault', async () => {
-    const reach = (server: string) => manager.type(`docker compose exec -T temporal nc -z ${server}`);
+    const reach = (server: string) => manager.run(`docker compose exec -T temporal nc -z ${server}`);
     await reach('postgres 5432');
     await expect(reach('etcd 2379')).rejects.toThrow();
     await expect(reach('vault 8200')).rejects.toThrow();
   });
 
   test('the Web UI is read-only, and the worker decrypts payloads only for users who have a link from cke-client', async () => {
-    const onMachine = 'docker run --rm --network host --entrypoint node cke-temporal:0.2.0 --eval';
-    const ask = (script: string) => manager.type(`${onMachine} '${script}.then(console.log)'`);
+    const nodeEval = 'docker run --rm --network host --entrypoint node cke-temporal:0.2.0 --eval';
+    const evalOnManager = (script: string) => manager.run(`${nodeEval} '${script}.then(console.log)'`);
     const settingsOfUi = 'fetch("http://127.0.0.1:8080/api/v1/settings").then((answer) => answer.text())';
-    expect(await ask(settingsOfUi)).toContain('"DisableWriteActions":true');
+    expect(await evalOnManager(settingsOfUi)).toContain('"DisableWriteActions":true');
     const workflow = `http://127.0.0.1:8080/api/v1/namespaces/cke/workflows/cluster%2F${cluster}`;
     // Send the CSRF headers that the UI's own pages send. Without them the UI refuses every such request.
     const asPage = '{method: "POST", body: "{}", headers: {cookie: "_csrf=1", "x-csrf-token": "1"}}';
-    expect(await ask(`fetch("${workflow}/terminate", ${asPage}).then((answer) => answer.status)`)).toBe('405\n');
+    expect(await evalOnManager(`fetch("${workflow}/terminate", ${asPage}).then((answer) => answer.status)`)).toBe(
+      '405\n',
+    );
     const decode = (server: string) =>
-      ask(
+      evalOnManager(
         `fetch("${server}/decode", {method: "POST", body: JSON.stringify({payloads: []})}).then((answer) => answer.text())`,
       );
     expect(await decode('http://127.0.0.1:9465')).toContain('cke-client web-ui');
-    expect(await decode((await manager.type('cke-client web-ui')).trim())).toContain('{"payloads":[]}');
+    expect(await decode((await manager.run('cke-client web-ui')).trim())).toContain('{"payloads":[]}');
   });
 
   test(
@@ -182,9 +190,9 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     async () => {
       const [whoUsedKeys = ''] = blocksOf('manager-care.md', 'Who used which key', 1);
       const [, rotate = ''] = blocksOf('manager-care.md', 'Read what Temporal stores', 2);
-      expect(await typedThere(whoUsedKeys)).toMatch(/ca-kubernetes\/issue\//u);
+      expect(await runOnManager(whoUsedKeys)).toMatch(/ca-kubernetes\/issue\//u);
       const answers = { "Operator's token": vault.rootToken };
-      expect(await typedThere(rotate, { answers })).toContain('encrypts from now on, 2 keys decrypt');
+      expect(await runOnManager(rotate, { answers })).toContain('encrypts from now on, 2 keys decrypt');
     },
   );
 
@@ -197,15 +205,15 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
       const [upgrade = ''] = blocksOf('manager-care.md', 'Upgrade the manager', 1);
       const [pull = '', unsealAgain = ''] = upgrade.split('\n');
       const before = await containerIds();
-      await typedThere(renew);
-      await unsealed(unseal);
-      await untilWell();
+      await runOnManager(renew);
+      await unsealVault(unseal);
+      await untilDoctorPasses();
 
-      await manager.type(`cd ~/released\n${nextRelease}`);
-      await typedThere(pull);
-      expect(await manager.type('docker compose exec -T vault vault status || true')).toMatch(/Sealed +true/u);
-      await unsealed(unsealAgain);
-      await untilWell();
+      await manager.run(`cd ~/released\n${nextReleaseScript}`);
+      await runOnManager(pull);
+      expect(await manager.run('docker compose exec -T vault vault status || true')).toMatch(/Sealed +true/u);
+      await unsealVault(unsealAgain);
+      await untilDoctorPasses();
       expect(replaced(before, await containerIds())).toEqual([]);
     },
   );
@@ -213,31 +221,31 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   test('a backup is created, and verified alongside the running manager (manager-care.md)', { retry: 0 }, async () => {
     const [make = '', check = ''] = blocksOf('manager-care.md', 'Backups', 2);
     const begun = performance.now();
-    await typedThere(make, { answers: { 'Operator token': vault.rootToken } });
+    await runOnManager(make, { answers: { 'Operator token': vault.rootToken } });
     printMeasurement('a backup', seconds(performance.now() - begun));
     const controlC = '\u0003';
-    await typedThere(check, { answers: { 'Unseal Key': controlC }, code: 1 });
-    expect(await manager.type('docker volume ls --quiet')).not.toContain('cke-check');
-    const checked = await typedThere(check, { answers: { 'Unseal Key': nextKey } });
+    await runOnManager(check, { answers: { 'Unseal Key': controlC }, code: 1 });
+    expect(await manager.run('docker volume ls --quiet')).not.toContain('cke-check');
+    const checked = await runOnManager(check, { answers: { 'Unseal Key': nextKey } });
     expect(checked).toContain(`clusters: ${cluster}`);
     expect(checked).toContain('The unseal keys are right');
-    expect(await manager.type('docker volume ls --quiet')).not.toContain('cke-check');
-    await expect(manager.type('deploy/restore.sh manager.backup')).rejects.toThrow('has a manager already');
+    expect(await manager.run('docker volume ls --quiet')).not.toContain('cke-check');
+    await expect(manager.run('deploy/restore.sh manager.backup')).rejects.toThrow('has a manager already');
   });
 
   test('cron backs up the manager every night, and keeps the last good backup (manager-care.md)', async () => {
     const line = blocksIn('manager-care.md').find(({ language }) => language === 'crontab')?.text ?? '';
-    const night = applySubstitutions(line, [
+    const nightlyBackup = applySubstitutions(line, [
       { guide: /^(\S+ ){5}/gu, here: '' },
       { guide: '/mnt/backups', here: '~/backups' },
       { guide: String.raw`\%`, here: '%' },
     ]);
-    const good = 'find ~/backups -name "manager-*.backup" -size +0';
-    expect(await manager.type(`mkdir -p ~/backups\n${night}${good}`)).toMatch(/manager-\d\.backup/u);
-    await manager.type("sed -i 's/^BACKUP_PASSWORD=/#&/' .env");
-    await expect(manager.type(night)).rejects.toThrow('set BACKUP_PASSWORD in .env');
-    await manager.type("sed -i 's/^#BACKUP_PASSWORD=/BACKUP_PASSWORD=/' .env");
-    expect(await manager.type(good)).toMatch(/manager-\d\.backup/u);
+    const findBackups = 'find ~/backups -name "manager-*.backup" -size +0';
+    expect(await manager.run(`mkdir -p ~/backups\n${nightlyBackup}${findBackups}`)).toMatch(/manager-\d\.backup/u);
+    await manager.run("sed -i 's/^BACKUP_PASSWORD=/#&/' .env");
+    await expect(manager.run(nightlyBackup)).rejects.toThrow('set BACKUP_PASSWORD in .env');
+    await manager.run("sed -i 's/^#BACKUP_PASSWORD=/BACKUP_PASSWORD=/' .env");
+    expect(await manager.run(findBackups)).toMatch(/manager-\d\.backup/u);
   });
 
   test(
@@ -245,42 +253,44 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     { retry: 0 },
     async () => {
       const [restore = ''] = blocksOf('manager-care.md', 'Restore the manager', 1);
-      const [configure = '', build = '', bringBack = '', , unseal = '', , plan = '', apply = ''] = restore.split('\n');
+      const [configure = '', build = '', runRestore = '', , unseal = '', , plan = '', apply = ''] = restore.split('\n');
       const before = await containerIds();
       // The script reuses the token from the previous backup, so it does not prompt.
-      const backup = await manager.type('deploy/backup.sh | base64');
-      const password = /^BACKUP_PASSWORD=(.*)$/mu.exec(await manager.type('cat .env'))?.[1] ?? '';
+      const backup = await manager.run('deploy/backup.sh | base64');
+      const password = /^BACKUP_PASSWORD=(.*)$/mu.exec(await manager.run('cat .env'))?.[1] ?? '';
       await lab.removeNode('manager-1');
       manager = await addManagerMachine('manager-2');
-      await manager.type(`base64 --decode >manager.backup <<'END'\n${backup}END`);
-      const values = filledIn({ POSTGRES_PASSWORD: 'two', BACKUP_PASSWORD: password, CKE_UID: '$(id -u)' });
-      await typedThere(`${configure}\n${build}`, { instead: [values] });
+      await manager.run(`base64 --decode >manager.backup <<'END'\n${backup}END`);
+      const values = fillInEnv({ POSTGRES_PASSWORD: 'two', BACKUP_PASSWORD: password, CKE_UID: '$(id -u)' });
+      await runOnManager(`${configure}\n${build}`, { instead: [values] });
       const begun = performance.now();
-      expect(await typedThere(bringBack)).toContain(`clusters: ${cluster}`);
+      expect(await runOnManager(runRestore)).toContain(`clusters: ${cluster}`);
       printMeasurement('restore', seconds(performance.now() - begun));
-      await unsealed(unseal);
-      await untilWell();
+      await unsealVault(unseal);
+      await untilDoctorPasses();
       await declare(manager);
-      expect(await typedThere(plan)).toContain('Nothing to do');
-      expect(await typedThere(apply)).toContain('converged');
-      await manager.type('cke-client status');
+      expect(await runOnManager(plan)).toContain('Nothing to do');
+      expect(await runOnManager(apply)).toContain('converged');
+      await manager.run('cke-client status');
       expect(replaced(before, await containerIds())).toEqual([]);
     },
   );
 
   test('the manager is rolled back to the release before the upgrade (manager-care.md)', { retry: 0 }, async () => {
     const [goBack = ''] = blocksOf('manager-care.md', 'Go back to', 1);
-    const [check = '', ...others] = goBack.trim().split('\n');
+    const [check = '', ...rollbackCommands] = goBack.trim().split('\n');
     const before = await containerIds();
-    const made = () => manager.type("docker volume inspect --format '{{.CreatedAt}}' cke_snapshots");
-    const begun = await made();
+    const volumeCreatedAt = () => manager.run("docker volume inspect --format '{{.CreatedAt}}' cke_snapshots");
+    const createdAtBefore = await volumeCreatedAt();
     await manager.node.exec(['apt-get', 'install', '-y', '-qq', '--no-install-recommends', 'git']);
-    await manager.type(`deploy/backup.sh >manager.backup\n${commit}\n${nextRelease}\ndocker compose up --detach`);
-    await unsealed('docker compose exec vault vault operator unseal');
-    await untilWell();
+    await manager.run(
+      `deploy/backup.sh >manager.backup\n${initRepositoryScript}\n${nextReleaseScript}\ndocker compose up --detach`,
+    );
+    await unsealVault('docker compose exec vault vault operator unseal');
+    await untilDoctorPasses();
 
-    await typedThere(check, { answers: { 'Unseal Key': nextKey } });
-    const unseal = others.pop() ?? '';
+    await runOnManager(check, { answers: { 'Unseal Key': nextKey } });
+    const unseal = rollbackCommands.pop() ?? '';
     const restore = 'deploy/restore.sh manager.backup';
     // Simulate Ctrl-C as soon as etcd is restored: `timeout` forwards the signal to all processes of the script.
     const interrupted = {
@@ -291,33 +301,33 @@ kill -INT $!
 if wait $!; then exit 1; fi
 ${restore}`,
     };
-    await typedThere(others.join('\n'), { instead: [{ guide: 'RELEASE', here: 'HEAD~1' }, interrupted] });
-    expect(await manager.type('git status --porcelain --untracked-files=no docker-compose.yml')).toBe('');
-    await unsealed(unseal);
-    await untilWell();
-    expect(await typedThere('cke-client plan cluster.yaml')).toContain('Nothing to do');
-    expect(await made(), 'the snapshots of clusters stay').toBe(begun);
+    await runOnManager(rollbackCommands.join('\n'), { instead: [{ guide: 'RELEASE', here: 'HEAD~1' }, interrupted] });
+    expect(await manager.run('git status --porcelain --untracked-files=no docker-compose.yml')).toBe('');
+    await unsealVault(unseal);
+    await untilDoctorPasses();
+    expect(await runOnManager('cke-client plan cluster.yaml')).toContain('Nothing to do');
+    expect(await volumeCreatedAt(), 'the snapshots of clusters stay').toBe(createdAtBefore);
     expect(replaced(before, await containerIds())).toEqual([]);
-    expect(await manager.type('git switch - 2>&1')).toContain('Switched to branch');
+    expect(await manager.run('git switch - 2>&1')).toContain('Switched to branch');
   });
 });
 
 /** Turns the checkout into a git repository that can be cloned. */
-const commit = `git config --global user.name cke
+const initRepositoryScript = `git config --global user.name cke
 git config --global user.email cke@example.com
 git init --quiet
 git add --all
 git commit --quiet --allow-empty --message released`;
-const release = `mv cke released
+const firstReleaseScript = `mv cke released
 cd released
-${commit}`;
+${initRepositoryScript}`;
 
 /** Commits a release that changes a setting of Vault's container, so that the upgrade recreates the container. */
-const nextRelease = `sed -i "s/max-file: '10'/max-file: '11'/" docker-compose.yml
+const nextReleaseScript = `sed -i "s/max-file: '10'/max-file: '11'/" docker-compose.yml
 git commit --quiet --all --message 'next release'`;
 
 /** Sets the .env values that a `# fill in` comment on the page asks the reader to set. */
-const filledIn = (values: Readonly<Record<string, string>>): GuideSubstitution => ({
+const fillInEnv = (values: Readonly<Record<string, string>>): GuideSubstitution => ({
   guide: /# fill in .*/gu,
   here: Object.entries(values)
     .map(([name, value]) => `; sed -i "s/^${name}=.*/${name}=${value}/" .env`)

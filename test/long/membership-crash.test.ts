@@ -25,12 +25,12 @@ describe('the Temporal worker is killed right after it has made a change, before
   beforeAll(ensureCluster);
 
   test('new workers detect the changes already made, and finish replacing a control plane', async () => {
-    const { goes, stays, free } = await pickReplacementNodes();
+    const { outgoing, remaining, incoming } = await pickReplacementNodes();
     await underLoad('replacement with the worker killed after each change', async () => {
       const begun = performance.now();
       await withDeaths(boundaries, async () => {
-        await replaceDespiteDeaths(goes, free);
-        await untilClean(goes);
+        await replaceDespiteDeaths(outgoing, incoming);
+        await untilClean(outgoing);
         await untilConverged(400);
       });
       printMeasurement(
@@ -38,7 +38,7 @@ describe('the Temporal worker is killed right after it has made a change, before
         seconds(performance.now() - begun),
       );
       expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [] });
-      expect(await memberNames()).toEqual([...stays, free].sort());
+      expect(await memberNames()).toEqual([...remaining, incoming].sort());
       await expectLabAsDeclared();
     });
   });

@@ -10,31 +10,31 @@ describe('a control plane is replaced, while clients write', () => {
   beforeAll(ensureCluster);
 
   test('when another control plane loses power, the replacement pauses, names that node, and resumes once it is back', async () => {
-    const { goes, stays, free } = await pickReplacementNodes();
-    const [off = ''] = stays;
+    const { outgoing, remaining, incoming } = await pickReplacementNodes();
+    const [victim = ''] = remaining;
     await underLoad('power lost in the middle of a replacement', async (load) => {
-      const replacing = replaceNode(goes, free);
+      const replacing = replaceNode(outgoing, incoming);
       replacing.catch(() => undefined);
-      await until('the new member', async () => (await memberNames()).find((name) => name.startsWith(free)), {
+      await until('the new member', async () => (await memberNames()).find((name) => name.startsWith(incoming)), {
         seconds: 300,
         everyMilliseconds: 500,
       });
-      load.excuse(off);
-      await lab.node(off).powerOff();
-      await until('a blocker for the dead node', () => reportsNodeBlocker(off), {
+      load.excuse(victim);
+      await lab.node(victim).powerOff();
+      await until('a blocker for the dead node', () => reportsNodeBlocker(victim), {
         seconds: 300,
         everyMilliseconds: 1000,
       });
       await replacing;
       const nodes = (await memberNames()).map((name) => name.split(' ')[0]);
-      expect(nodes, 'no member is removed while the node is off').toEqual([goes, ...stays, free].sort());
-      await lab.node(off).powerOn();
-      const wanted = [...stays, free].sort().join();
+      expect(nodes, 'no member is removed while the node is off').toEqual([outgoing, ...remaining, incoming].sort());
+      await lab.node(victim).powerOn();
+      const wanted = [...remaining, incoming].sort().join();
       await until('three members', async () => (await memberNames()).join() === wanted || undefined, {
         seconds: 300,
         everyMilliseconds: 2000,
       });
-      load.readmit(off);
+      load.readmit(victim);
       await untilConverged(300);
       expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [] });
       await expectLabAsDeclared();

@@ -14,7 +14,7 @@ import { apply, cke, cluster, kubectl, lab, planOf, reconcile, until } from '../
 
 const source = join(import.meta.dirname, 'metrics-server.yaml');
 const image = 'registry.k8s.io/metrics-server/metrics-server:v0.8.0';
-const patient = { seconds: 180, everyMilliseconds: 2000 };
+const waitOptions = { seconds: 180, everyMilliseconds: 2000 };
 
 /** Writes the shared test cluster's declaration plus the add-on, overriding the image that the add-on's manifests name. */
 const withAddon = (): string =>
@@ -33,18 +33,20 @@ const withAddon = (): string =>
   );
 
 /** Waits until `kubectl top` reports metrics for every node. */
-async function tellsOfEveryNode(): Promise<void> {
+async function untilAllNodesHaveMetrics(): Promise<void> {
   const everyNode = async () => {
     const lines = (await kubectl('top', 'nodes', '--no-headers')).trim().split('\n');
-    const told = lines.filter((line) => /^\S+\s+\d+m\s+\d+%\s+\d+Mi/.test(line)).map((line) => line.split(/\s+/)[0]);
-    return declaredNames.every((name) => told.includes(name)) || undefined;
+    const nodesWithMetrics = lines
+      .filter((line) => /^\S+\s+\d+m\s+\d+%\s+\d+Mi/.test(line))
+      .map((line) => line.split(/\s+/)[0]);
+    return declaredNames.every((name) => nodesWithMetrics.includes(name)) || undefined;
   };
-  await until('kubectl top nodes', everyNode, patient);
+  await until('kubectl top nodes', everyNode, waitOptions);
 }
 
 async function untilGone(): Promise<void> {
-  const left = () => kubectl('get', 'deployment', 'metrics-server', '-n', 'kube-system', '--ignore-not-found');
-  await until('no metrics-server', async () => (await left()) === '' || undefined, patient);
+  const getDeployment = () => kubectl('get', 'deployment', 'metrics-server', '-n', 'kube-system', '--ignore-not-found');
+  await until('no metrics-server', async () => (await getDeployment()) === '' || undefined, waitOptions);
 }
 
 beforeAll(async () => {
@@ -63,10 +65,10 @@ describe('metrics-server is an add-on', () => {
   });
 
   test('kubectl top reports metrics for every node, and for pods', async () => {
-    await tellsOfEveryNode();
-    const pods = async () =>
+    await untilAllNodesHaveMetrics();
+    const hasPodMetrics = async () =>
       /cluster-dns-\S+\s+\d+m\s+\d+Mi/.test(await kubectl('top', 'pods', '-n', 'kube-system')) || undefined;
-    await until('kubectl top pods', pods, patient);
+    await until('kubectl top pods', hasPodMetrics, waitOptions);
   });
 
   test('a further reconcile has nothing to do, and the plan is empty', async () => {
@@ -100,7 +102,7 @@ describe('the Helm chart of metrics-server is applied as a set of resources', ()
     expect(code, stderr).toBe(0);
     expect(fromJson(stdout)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     await kubectl('rollout', 'status', '-n', 'kube-system', 'deployment/metrics-server', '--timeout=180s');
-    await tellsOfEveryNode();
+    await untilAllNodesHaveMetrics();
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 

@@ -33,9 +33,9 @@ describe(
     timeout: 1_200_000,
   },
   () => {
-    let place = '';
+    let snapshotUrl = '';
     let bucket: Awaited<ReturnType<typeof startBucket>> | undefined;
-    let successors = '';
+    let newDeclaration = '';
 
     beforeAll(async () => {
       await ensureCluster();
@@ -50,10 +50,10 @@ describe(
       const json = await run('cke-client', 'etcd', 'backup', '--cluster', cluster, '--output', 'json');
       const outcome = fromJson<BackupOutcome>(json);
       if (outcome.outcome !== 'kept') throw new Error(outcome.outcome);
-      place = outcome.backup.place;
-      expect(place).toMatch(/^s3:/u);
-      successors = withControlPlanes(after);
-      appendFileSync(successors, stringify({ etcd_backup }));
+      snapshotUrl = outcome.backup.place;
+      expect(snapshotUrl).toMatch(/^s3:/u);
+      newDeclaration = withControlPlanes(after);
+      appendFileSync(newDeclaration, stringify({ etcd_backup }));
     });
     afterAll(async () => {
       await bucket?.stop();
@@ -61,23 +61,23 @@ describe(
       await freshLab();
     });
 
-    const applySuccessors = (...options: string[]) => cke('apply', successors, '--yes', ...options);
+    const applyNewDeclaration = (...options: string[]) => cke('apply', newDeclaration, '--yes', ...options);
     const restore = (...options: string[]) =>
-      cke('etcd', 'restore', place, '--accept-loss', '--confirm', cluster, '--cluster', cluster, ...options);
+      cke('etcd', 'restore', snapshotUrl, '--accept-loss', '--confirm', cluster, '--cluster', cluster, ...options);
 
     test('the old control planes can’t be declared lost while etcd has its quorum', async () => {
-      const { code, stderr } = await applySuccessors('--lost', ...before);
+      const { code, stderr } = await applyNewDeclaration('--lost', ...before);
       expect(code, stderr).toBe(1);
       expect(stderr).toContain('etcd has its quorum');
     });
 
     test('once the old control planes are gone, a declaration with new machines is accepted, but only with --lost', async () => {
       for (const name of before) await lab.removeNode(name);
-      const refused = await applySuccessors();
+      const refused = await applyNewDeclaration();
       expect(refused.code, refused.stderr).toBe(1);
-      const planned = await cke('plan', successors, '--lost', ...before);
+      const planned = await cke('plan', newDeclaration, '--lost', ...before);
       expect([2, 3], planned.stderr).toContain(planned.code);
-      const { code, stderr } = await applySuccessors('--lost', ...before);
+      const { code, stderr } = await applyNewDeclaration('--lost', ...before);
       expect([0, 3], stderr).toContain(code);
     });
 
@@ -85,9 +85,9 @@ describe(
       const refused = await restore();
       expect(refused.code, refused.stderr).toBe(1);
       expect(refused.stderr).toContain("can't be queried");
-      const shown = await restore('--lost', ...before, '--dry-run');
-      expect(shown.code, shown.stderr).toBe(0);
-      expect(shown.stdout).toContain(`etcd starts again on ${after.join(', ')}, with the snapshot ${place}`);
+      const dryRun = await restore('--lost', ...before, '--dry-run');
+      expect(dryRun.code, dryRun.stderr).toBe(0);
+      expect(dryRun.stdout).toContain(`etcd starts again on ${after.join(', ')}, with the snapshot ${snapshotUrl}`);
       const begun = performance.now();
       const { code, stderr } = await restore('--lost', ...before);
       expect([0, 3], stderr).toContain(code);

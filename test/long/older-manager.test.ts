@@ -20,13 +20,13 @@ import {
 import { cluster, kubectl, lab, until } from '../e2e/story.ts';
 
 /** Every later release must be able to take over a manager that was installed from this commit or a newer one. */
-const first = 'd74172c';
+const oldestSupportedCommit = 'd74172c';
 
 /** The containers that the newer manager recreates. See docs/manager-care.md, "From release 0.1.0". */
-const mended = ['etcd-rivers', 'kube-proxy', 'rivers'];
+const expectedRecreated = ['etcd-rivers', 'kube-proxy', 'rivers'];
 
 /** Adapts the older checkout to the lab: its docker-compose.yml gets the current server images, and its build needs no Internet. */
-const settle = `
+const adaptOlderCheckoutScript = `
 cd /home/cke
 mv /var/lib/older .
 sed -i -E -e 's,^( +image: temporalio/(server|admin-tools)):.*,\\1:1.32.2,' -e 's,temporalio/ui:.*,temporalio/ui:2.58.1,' \\
@@ -48,7 +48,7 @@ const declareOlder = (manager: ManagerMachine) =>
   });
 
 /** The commands whose JSON output an operator's scripts may read. */
-const answers = [
+const jsonCommands = [
   'certificates list',
   'doctor',
   'etcd backups',
@@ -60,25 +60,25 @@ const answers = [
   'why cp-1',
 ];
 
-async function fieldsOfAnswers(manager: ManagerMachine): Promise<string[]> {
+async function jsonOutputFields(manager: ManagerMachine): Promise<string[]> {
   const fields: string[] = [];
-  for (const command of answers)
-    fields.push(...fieldsOf(JSON.parse(await manager.type(`cke-client ${command} --output json`)), command));
+  for (const command of jsonCommands)
+    fields.push(...fieldsOf(JSON.parse(await manager.run(`cke-client ${command} --output json`)), command));
   return [...new Set(fields)];
 }
 
 /** Lists the paths of all leaf fields in a value. All entries of an array share one path, which is marked with `[]`. */
-function fieldsOf(value: unknown, way: string): string[] {
-  if (Array.isArray(value)) return value.flatMap((entry) => fieldsOf(entry, `${way}[]`));
-  if (typeof value !== 'object' || value === null) return [way];
-  return Object.entries(value).flatMap(([name, inner]) => fieldsOf(inner, `${way}.${name}`));
+function fieldsOf(value: unknown, path: string): string[] {
+  if (Array.isArray(value)) return value.flatMap((entry) => fieldsOf(entry, `${path}[]`));
+  if (typeof value !== 'object' || value === null) return [path];
+  return Object.entries(value).flatMap(([name, inner]) => fieldsOf(inner, `${path}.${name}`));
 }
 
 describe('a manager that was installed from an older docker-compose.yml', { timeout: 1_800_000, retry: 0 }, () => {
   let stopDns: (() => Promise<void>) | undefined;
   let manager: ManagerMachine;
   let keys: VaultKeys;
-  let fields: string[];
+  let olderFields: string[];
 
   beforeAll(async () => {
     stopDns = await startBareControlPlanes(1, 'first release too');
@@ -86,55 +86,55 @@ describe('a manager that was installed from an older docker-compose.yml', { time
     await lab.node('cp-1').exec(['chown', 'cke', authorizedKeys]);
     const { node } = await addManagerMachine('manager');
     const sources = mkdtempSync(join(tmpdir(), 'cke-older-'));
-    await run('sh', ['-c', `git archive ${first} | tar -x -C "$0"`, sources], { cwd: repository });
-    const packages = ['ci', '--omit=dev', '--ignore-scripts', '--no-audit', '--no-fund'];
-    await run('npm', packages, { cwd: sources, env: process.env });
+    await run('sh', ['-c', `git archive ${oldestSupportedCommit} | tar -x -C "$0"`, sources], { cwd: repository });
+    const npmArgs = ['ci', '--omit=dev', '--ignore-scripts', '--no-audit', '--no-fund'];
+    await run('npm', npmArgs, { cwd: sources, env: process.env });
     cpSync(sources, join(node.disk, 'older'), { recursive: true, verbatimSymlinks: true });
     rmSync(sources, { recursive: true });
-    await node.exec(['sh', '-ec', settle]);
+    await node.exec(['sh', '-ec', adaptOlderCheckoutScript]);
     const older = managerMachine('manager', 'older');
     keys = await installManager(older);
     await writeSshKey(older);
     await declareOlder(older);
-    await older.type(`
+    await older.run(`
 VAULT_TOKEN=${keys.rootToken} cke-client init ${cluster} --ssh-key id_ed25519
 cke-client apply cluster.yaml --yes
 cke-client etcd backup
 cke-client kubeconfig >admin.kubeconfig`);
-    fields = await fieldsOfAnswers(older);
+    olderFields = await jsonOutputFields(older);
     manager = managerMachine('manager');
   });
   afterAll(async () => stopDns?.());
 
   test('keeps working after its containers are upgraded, and recreates the containers that docs/manager-care.md lists', async () => {
     const before = await containerIds();
-    await manager.type(`
+    await manager.run(`
 cp ../older/.env ../older/cluster.yaml ../older/admin.kubeconfig .
 docker compose build --quiet && docker compose up --detach`);
     await unseal(manager, keys);
     const reconciled = async () =>
-      (await manager.type('cke-client reconcile --wait || true')).includes('converged') || undefined;
+      (await manager.run('cke-client reconcile --wait || true')).includes('converged') || undefined;
     await until('a newer worker', reconciled, { seconds: 300, everyMilliseconds: 5_000 });
-    const recreated = replaced(before, await containerIds()).map((place) => place.replace(/^.*\//u, ''));
-    expect([...new Set(recreated)].sort(), 'recreated').toEqual(mended);
-    expect(await manager.type('cke-client certificates rotate')).toContain('converged');
+    const recreated = replaced(before, await containerIds()).map((container) => container.replace(/^.*\//u, ''));
+    expect([...new Set(recreated)].sort(), 'recreated').toEqual(expectedRecreated);
+    expect(await manager.run('cke-client certificates rotate')).toContain('converged');
   });
 
   test('is upgraded as docs/manager-care.md describes, and leaves the cluster unchanged', async () => {
     const before = await containerIds();
-    await manager.type(`VAULT_TOKEN=${keys.rootToken} cke-client init ${cluster}`);
-    const isWell = async () => (await manager.type('cke-client doctor || true')).includes('All is well') || undefined;
+    await manager.run(`VAULT_TOKEN=${keys.rootToken} cke-client init ${cluster}`);
+    const isWell = async () => (await manager.run('cke-client doctor || true')).includes('All is well') || undefined;
     await until('a manager that is well', isWell, { seconds: 300, everyMilliseconds: 5_000 });
-    expect(await manager.type('cke-client apply cluster.yaml --yes')).toContain('converged');
+    expect(await manager.run('cke-client apply cluster.yaml --yes')).toContain('converged');
     expect(replaced(before, await containerIds())).toEqual([]);
-    expect(await manager.type('cke-client history')).toContain('applied cluster.yaml');
-    expect(await manager.type('cke-client status')).toContain('v1.34.4');
+    expect(await manager.run('cke-client history')).toContain('applied cluster.yaml');
+    expect(await manager.run('cke-client status')).toContain('v1.34.4');
   });
 
   test('still accepts the kubeconfig and the operator commands of the older release', async () => {
-    writeAtomically(lab.paths.kubeconfig, await manager.type('cat admin.kubeconfig'), 0o600);
+    writeAtomically(lab.paths.kubeconfig, await manager.run('cat admin.kubeconfig'), 0o600);
     expect(await kubectl('get', 'nodes', '--output', 'name')).toContain('node/cp-1');
-    await manager.type(`
+    await manager.run(`
 cke-client pause --reason "a look at the machine"
 cke-client resume
 VAULT_TOKEN=${keys.rootToken} cke-client ssh rotate-key
@@ -143,12 +143,12 @@ VAULT_TOKEN=${keys.rootToken} cke-client vault rotate-payload-key
 cke-client secrets rotate-key
 cke-client certificates rotate-ca kubernetes-webhook
 cke-client etcd backup`);
-    expect(await manager.type('cke-client reconcile --wait')).toContain('converged');
+    expect(await manager.run('cke-client reconcile --wait')).toContain('converged');
   });
 
   test('still prints every JSON field that the older release printed', async () => {
-    const present = await fieldsOfAnswers(manager);
-    expect(fields.length).toBeGreaterThan(50);
-    expect(fields.filter((field) => !present.includes(field))).toEqual([]);
+    const currentFields = await jsonOutputFields(manager);
+    expect(olderFields.length).toBeGreaterThan(50);
+    expect(olderFields.filter((field) => !currentFields.includes(field))).toEqual([]);
   });
 });

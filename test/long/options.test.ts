@@ -32,8 +32,14 @@ function withEverything(document: Document): void {
     for (const [key, value] of Object.entries(params))
       document.setIn(['options', name, key], document.createNode(value));
   }
-  const more = { labels: { 'example.com/rack': 'r7' }, annotations: { 'example.com/owner': 'story' }, taints: [taint] };
-  const nodes = declaredNames.map((name) => (name === worker ? { ...nodeEntry(name), ...more } : nodeEntry(name)));
+  const nodeAttributes = {
+    labels: { 'example.com/rack': 'r7' },
+    annotations: { 'example.com/owner': 'story' },
+    taints: [taint],
+  };
+  const nodes = declaredNames.map((name) =>
+    name === worker ? { ...nodeEntry(name), ...nodeAttributes } : nodeEntry(name),
+  );
   document.set('nodes', document.createNode(nodes));
 }
 
@@ -77,7 +83,7 @@ describe('extra arguments, binds and environment variables for every component, 
     expect(spec.taints ?? []).not.toContainEqual(taint);
     expect(metadata.labels).toMatchObject({ 'example.com/theirs': 'yes' });
     await kubectl('label', 'node', worker, 'example.com/theirs-');
-    for (const { node, name } of await ourContainers()) expect(await added(node, name)).toEqual([]);
+    for (const { node, name } of await ourContainers()) expect(await extraEnvAndBinds(node, name)).toEqual([]);
     expect((await planOf()).steps).toEqual([]);
   });
 });
@@ -91,15 +97,15 @@ async function ourContainers(): Promise<Container[]> {
 async function expectAdditions({ node, name, pid, command }: Container): Promise<void> {
   const option = componentInfo[name as Component].options;
   const where = `${name} on ${node}`;
-  expect(await added(node, name), where).toEqual([`STORY=${option}`, `${source}:${destination}:ro`]);
-  const inside = `/proc/${pid}/root${destination}/marker`;
-  expect(await lab.node(node).exec(['cat', inside]), where).toBe(`of ${node}\n`);
+  expect(await extraEnvAndBinds(node, name), where).toEqual([`STORY=${option}`, `${source}:${destination}:ro`]);
+  const markerPath = `/proc/${pid}/root${destination}/marker`;
+  expect(await lab.node(node).exec(['cat', markerPath]), where).toBe(`of ${node}\n`);
   const isProxy = option === 'rivers' || option === 'etcd-rivers';
   const text = isProxy ? await lab.node(node).exec(['cat', `/etc/rivers/${option}/haproxy.cfg`]) : command.join('\n');
   expect(text, where).toContain(additions[option]?.shows);
 }
 
-async function added(node: string, name: string): Promise<string[]> {
+async function extraEnvAndBinds(node: string, name: string): Promise<string[]> {
   const { Config, HostConfig } = await dockerOf(lab.node(node)).getContainer(name).inspect();
   const variables = Config.Env.filter((one) => one.startsWith('STORY='));
   return [...variables, ...(HostConfig.Binds ?? []).filter((one) => one.startsWith(source))];

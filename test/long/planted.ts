@@ -25,25 +25,25 @@ export const canaries = {
 } as const;
 
 /** Starts a webhook receiver that fails the first request, and records the headers and body of every request. */
-export async function openReceiver(): Promise<{ told: string[]; url: string; server: Server }> {
-  const told: string[] = [];
+export async function openReceiver(): Promise<{ requests: string[]; url: string; server: Server }> {
+  const requests: string[] = [];
   const server = createServer((request, response) => {
     let body = '';
     request.on('data', (chunk: Buffer) => (body += chunk.toString()));
     request.on('end', () => {
-      response.writeHead(told.push(`${JSON.stringify(request.headers)}\n${body}`) === 1 ? 503 : 204).end();
+      response.writeHead(requests.push(`${JSON.stringify(request.headers)}\n${body}`) === 1 ? 503 : 204).end();
     });
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
-  return { told, url: `http://127.0.0.1:${port}/${canaries.webhookPath}`, server };
+  return { requests, url: `http://127.0.0.1:${port}/${canaries.webhookPath}`, server };
 }
 
-const secretNamed = (name: string, more: object) => ({
+const secretNamed = (name: string, fields: object) => ({
   apiVersion: 'v1',
   kind: 'Secret',
   metadata: { name, namespace: 'default' },
-  ...more,
+  ...fields,
 });
 
 const file = (name: string): string => join(lab.paths.directory, `canary-${name}`);
@@ -74,24 +74,32 @@ export async function collectRefusalOutput(): Promise<string> {
     'bad-name.yaml': stringify(secretNamed('canary-refused', { data: { 'a key!': value } })),
     'no-certificate.yaml': stringify(secretNamed('canary-refused', noCertificate)),
   };
-  const said: string[] = [];
-  const ask = async (...args: string[]) => {
+  const outputs: string[] = [];
+  const runExpectingRefusal = async (...args: string[]) => {
     const { code, stdout, stderr } = await cke(...args);
     if (code === 0) throw new Error(`${args.join(' ')} was not refused`);
-    said.push(stdout, stderr);
+    outputs.push(stdout, stderr);
   };
   for (const [name, text] of Object.entries(manifests))
-    await ask('resource', 'set', writeCanaryFile(name, text), '--wait', '--cluster', cluster);
-  await ask('init', cluster, '--ssh-key', writeCanaryFile('ssh-key', `-----BEGIN OPENSSH\n${canaries.sshKey}\n`));
-  const pasted = readFileSync(join(lab.paths.directory, `${cluster}.yaml`), 'utf8');
-  await ask('validate', writeCanaryFile('pasted.yaml', `${pasted}token: ${canaries.refused}\n`));
-  said.push((await cke('resource', 'list', '--cluster', cluster)).stdout);
-  said.push((await cke('history', '--steps', '--cluster', cluster)).stdout);
-  return said.join('\n');
+    await runExpectingRefusal('resource', 'set', writeCanaryFile(name, text), '--wait', '--cluster', cluster);
+  await runExpectingRefusal(
+    'init',
+    cluster,
+    '--ssh-key',
+    writeCanaryFile('ssh-key', `-----BEGIN OPENSSH\n${canaries.sshKey}\n`),
+  );
+  const declarationText = readFileSync(join(lab.paths.directory, `${cluster}.yaml`), 'utf8');
+  await runExpectingRefusal(
+    'validate',
+    writeCanaryFile('pasted.yaml', `${declarationText}token: ${canaries.refused}\n`),
+  );
+  outputs.push((await cke('resource', 'list', '--cluster', cluster)).stdout);
+  outputs.push((await cke('history', '--steps', '--cluster', cluster)).stdout);
+  return outputs.join('\n');
 }
 
 /** Returns the secrets that must not leak. Also returns, as one text, the contents of the places that legitimately hold them. */
-export async function knownSecrets(): Promise<{ secrets: Secret[]; own: string }> {
+export async function knownSecrets(): Promise<{ secrets: Secret[]; legitimateText: string }> {
   const [encryption, serviceAccount, ssh, notifications, payloads, keys] = await Promise.all([
     vaultValue<{ keys: { secret: string }[] }>('encryption'),
     vaultValue<{ private_key: string }>('service-account'),
@@ -101,13 +109,13 @@ export async function knownSecrets(): Promise<{ secrets: Secret[]; own: string }
     keysOnNodes(),
   ]);
   const secretId = readFileSync(join(lab.paths.credentials, cluster, 'secret-id'), 'utf8').trim();
-  const root = readVaultKeys(lab.paths).rootToken;
+  const rootToken = readVaultKeys(lab.paths).rootToken;
   const secrets: Secret[] = [
     { what: 'the SSH key', needles: pemSearchStrings(readFileSync(lab.paths.sshKey, 'utf8')) },
     { what: 'the service account key', needles: pemSearchStrings(serviceAccount.private_key) },
     { what: 'the encryption key', needles: encryption.keys.map(({ secret }) => secret) },
     { what: 'the key of payloads', needles: Object.values(payloads.keys) },
-    { what: 'the root token of Vault', needles: [root] },
+    { what: 'the root token of Vault', needles: [rootToken] },
     { what: 'the secret-id', needles: [secretId] },
     ...keys.map(({ what, pem }) => ({ what, needles: pemSearchStrings(pem) })),
     ...Object.entries(canaries).map(([what, text]) => ({
@@ -119,7 +127,7 @@ export async function knownSecrets(): Promise<{ secrets: Secret[]; own: string }
   const planted = [canaries.password, canaries.refused, canaries.sshKey, notifications['canary'] ?? ''];
   return {
     secrets,
-    own: [JSON.stringify(vault), root, secretId, ...keys.map(({ pem }) => pem), ...planted].join('\n'),
+    legitimateText: [JSON.stringify(vault), rootToken, secretId, ...keys.map(({ pem }) => pem), ...planted].join('\n'),
   };
 }
 
@@ -137,8 +145,8 @@ async function keysOnNodes(): Promise<{ what: string; pem: string }[]> {
     return Promise.all(
       paths.map(async (path) => {
         const text = await lab.node(name).exec(['cat', path]);
-        const inside = /client-key-data: (\S+)/.exec(text)?.[1];
-        return { what: `${path} of ${name}`, pem: inside === undefined ? text : decoded(inside) };
+        const embeddedKey = /client-key-data: (\S+)/.exec(text)?.[1];
+        return { what: `${path} of ${name}`, pem: embeddedKey === undefined ? text : decoded(embeddedKey) };
       }),
     );
   });

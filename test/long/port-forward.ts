@@ -12,15 +12,15 @@ export async function getViaPortForward(...args: string[]): Promise<string> {
   const forward = spawn('kubectl', ['port-forward', ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });
   try {
     const port = await new Promise<string>((resolve, reject) => {
-      let said = '';
-      const hear = (text: Buffer) => {
-        said += text.toString();
-        const found = /Forwarding from 127\.0\.0\.1:(\d+)/u.exec(said)?.[1];
+      let output = '';
+      const onOutput = (text: Buffer) => {
+        output += text.toString();
+        const found = /Forwarding from 127\.0\.0\.1:(\d+)/u.exec(output)?.[1];
         if (found !== undefined) resolve(found);
       };
-      forward.stdout.on('data', hear);
-      forward.stderr.on('data', hear);
-      forward.on('close', () => reject(new Error(`kubectl port-forward ended: ${said}`)));
+      forward.stdout.on('data', onOutput);
+      forward.stderr.on('data', onOutput);
+      forward.on('close', () => reject(new Error(`kubectl port-forward ended: ${output}`)));
     });
     const answer = await fetch(`http://127.0.0.1:${port}/`, { signal: AbortSignal.timeout(30_000) });
     return (await answer.text()).trim();

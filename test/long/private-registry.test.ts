@@ -10,24 +10,24 @@ import { apply, cke, cluster, kubectl, lab, run } from '../e2e/story.ts';
 
 const tagged = `kube-proxy:v${presentVersions.kubernetes}`;
 const original = `registry.k8s.io/${tagged}`;
-const entry = 'lab';
+const vaultKey = 'lab';
 const node = workerNames[0] ?? '';
 
 let registry: Registry;
-let first: string;
-let second: string;
-let echo: string;
+let firstImage: string;
+let secondImage: string;
+let echoImage: string;
 
 const withImage = (image: string) => (document: Document) => {
   document.setIn(['images', 'kube-proxy'], image);
-  document.set('private_registries', document.createNode([{ host: registry.host, credentials_secret: entry }]));
+  document.set('private_registries', document.createNode([{ host: registry.host, credentials_secret: vaultKey }]));
 };
 
 /** Stores the login in Vault as an operator would: through standard input, never as a command-line argument. */
 async function storeLogin(login: string): Promise<void> {
   const { code, stderr } = await lab.run(
     'vault',
-    ['kv', 'put', '-mount=cke/story/secrets', 'registries', `${entry}=-`],
+    ['kv', 'put', '-mount=cke/story/secrets', 'registries', `${vaultKey}=-`],
     login,
   );
   if (code !== 0) throw new Error(stderr);
@@ -37,13 +37,13 @@ describe('images come from a registry that requires a login', () => {
   beforeAll(async () => {
     await ensureCluster();
     registry = await startRegistry();
-    first = await registry.hold(original, tagged);
-    second = await registry.hold(original, `again/${tagged}`);
-    echo = await registry.hold('cke.lab/echo:1', 'echo:1');
+    firstImage = await registry.push(original, tagged);
+    secondImage = await registry.push(original, `again/${tagged}`);
+    echoImage = await registry.push('cke.lab/echo:1', 'echo:1');
   });
   afterAll(async () => {
     await kubectl('delete', 'pod', 'pulled', '--ignore-not-found', '--grace-period=0', '--force');
-    await nameOriginal();
+    await restoreOriginalTag();
     await ensureCluster();
     registry?.stop();
   });
@@ -51,14 +51,14 @@ describe('images come from a registry that requires a login', () => {
   test('with a wrong login no container is replaced, and the error says where the login is stored without revealing it', async () => {
     await storeLogin('robot:wrong-password');
     const before = await containerIds();
-    const report = await apply(writeDeclaration(withImage(first)));
+    const report = await apply(writeDeclaration(withImage(firstImage)));
     expect(report.outcome).toMatch(/^(failed|blocked)$/);
-    const said = JSON.stringify(report);
-    expect(said).toContain('RegistryRefused');
-    expect(said).toContain(registry.host);
-    expect(said).toContain(`registries ${entry}=`);
-    expect(said).not.toContain('wrong-password');
-    expect(replaced(before, await containerIds()).filter((place) => place.endsWith('/kube-proxy'))).toEqual([]);
+    const reportText = JSON.stringify(report);
+    expect(reportText).toContain('RegistryRefused');
+    expect(reportText).toContain(registry.host);
+    expect(reportText).toContain(`registries ${vaultKey}=`);
+    expect(reportText).not.toContain('wrong-password');
+    expect(replaced(before, await containerIds()).filter((container) => container.endsWith('/kube-proxy'))).toEqual([]);
   });
 
   test('with the right login every node pulls the image, and the password is in Vault but not in the management etcd', async () => {
@@ -67,7 +67,7 @@ describe('images come from a registry that requires a login', () => {
     await run('cke-client', 'certificates', 'rotate', '--kind', 'kubelet', '--cluster', cluster);
     const { stdout } = await cke('reconcile', '--wait', '--cluster', cluster, '--output', 'json');
     expect(JSON.parse(stdout)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    expect(await imagesOfProxies()).toEqual(declaredNames.map(() => first));
+    expect(await imagesOfProxies()).toEqual(declaredNames.map(() => firstImage));
     const stored = await run('etcdctl', 'get', '--prefix', 'cke/story/');
     const [, password = ''] = registry.login.split(':');
     expect(stored.includes(password), 'the password in the management etcd').toBe(false);
@@ -76,7 +76,7 @@ describe('images come from a registry that requires a login', () => {
   test('pods pull from the registry without an image pull secret', async () => {
     const overrides = { spec: { nodeName: node, terminationGracePeriodSeconds: 0 } };
     const pull = ['--image-pull-policy=Always', `--overrides=${JSON.stringify(overrides)}`];
-    await run('kubectl', 'run', 'pulled', `--image=${echo}`, ...pull);
+    await run('kubectl', 'run', 'pulled', `--image=${echoImage}`, ...pull);
     await kubectl('wait', 'pod/pulled', '--for=condition=Ready', '--timeout=60s');
     const file = '/etc/kubernetes/kubelet/registries/.docker/config.json';
     const mode = await lab.node(node).exec(['stat', '--dereference', '--format=%a %u', file]);
@@ -84,9 +84,9 @@ describe('images come from a registry that requires a login', () => {
   });
 
   test('a node keeps the current image and the previous image, and older images are removed', async () => {
-    await apply(writeDeclaration(withImage(second)));
-    expect(await imagesOfProxies()).toEqual(declaredNames.map(() => second));
-    for (const name of declaredNames) expect(await proxyImagesOn(name), name).toEqual([second, first].sort());
+    await apply(writeDeclaration(withImage(secondImage)));
+    expect(await imagesOfProxies()).toEqual(declaredNames.map(() => secondImage));
+    for (const name of declaredNames) expect(await proxyImagesOn(name), name).toEqual([secondImage, firstImage].sort());
   });
 });
 
@@ -109,7 +109,7 @@ async function proxyImagesOn(name: string): Promise<string[]> {
 }
 
 /** Restores kube-proxy's original image tag, which image cleanup removes. Other test files need it, and can't pull it in the lab. */
-async function nameOriginal(): Promise<void> {
+async function restoreOriginalTag(): Promise<void> {
   const [repo = '', tag = ''] = original.split(':');
   for (const name of declaredNames)
     for (const image of await proxyImagesOn(name)) await dockerOf(lab.node(name)).getImage(image).tag({ repo, tag });

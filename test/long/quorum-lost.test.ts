@@ -15,7 +15,7 @@ import {
 } from '../e2e/story.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
-const names = Array.from({ length: 50 }, (_, index) => `written-${index}`);
+const configMapNames = Array.from({ length: 50 }, (_, index) => `written-${index}`);
 
 describe(
   'two of three etcd members have lost their data, and the third has every write',
@@ -25,7 +25,7 @@ describe(
   () => {
     beforeAll(ensureCluster);
     afterAll(async () => {
-      await kubectl('delete', 'configmap', ...names, '--ignore-not-found');
+      await kubectl('delete', 'configmap', ...configMapNames, '--ignore-not-found');
     });
 
     const recover = (from: string, ...options: string[]) =>
@@ -38,7 +38,7 @@ describe(
     });
 
     test('recovery from a member without data is refused', async () => {
-      for (const name of names) await kubectl('create', 'configmap', name, '--from-literal=a=1');
+      for (const name of configMapNames) await kubectl('create', 'configmap', name, '--from-literal=a=1');
       for (const name of ['cp-2', 'cp-3']) await loseData(name);
       await until('a quorum that is lost', async () => (await reconcile()).outcome === 'blocked' || undefined, {
         seconds: 120,
@@ -51,9 +51,9 @@ describe(
 
     test('etcd is recovered from the third member’s data, even after that member was restarted and serves no clients', async () => {
       await lab.node('cp-1').exec(['docker', 'restart', 'etcd']);
-      const shown = await recover('cp-1', '--dry-run');
-      expect(shown.code, shown.stderr).toBe(0);
-      expect(shown.stdout).toMatch(/cp-1 +intact[^]*cp-2 +lost[^]*cp-3 +lost/u);
+      const dryRun = await recover('cp-1', '--dry-run');
+      expect(dryRun.code, dryRun.stderr).toBe(0);
+      expect(dryRun.stdout).toMatch(/cp-1 +intact[^]*cp-2 +lost[^]*cp-3 +lost/u);
       expect((await reconcile()).outcome).toBe('blocked');
       const begun = performance.now();
       const { code, stderr } = await recover('cp-1');
@@ -67,7 +67,7 @@ describe(
     test('no write is lost, and the cluster works', async () => {
       await prepareKubectl();
       const found = (await kubectl('get', 'configmap', '-o', 'name')).split('\n');
-      expect(found).toEqual(expect.arrayContaining(names.map((name) => `configmap/${name}`)));
+      expect(found).toEqual(expect.arrayContaining(configMapNames.map((name) => `configmap/${name}`)));
       await expectLabAsDeclared();
     });
   },

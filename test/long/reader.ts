@@ -27,9 +27,9 @@ export async function runDocumentedCommands(
 ): Promise<string> {
   const environment = { ...process.env, ...lab.environment(), KUBECONFIG: inReaderDirectory('admin.kubeconfig') };
   const here = applySubstitutions(commands, instead);
-  const ended = await typeAtTerminal({ directory, environment, commands: here, answers });
-  expect(ended.code, `${here}\n${ended.shown.slice(-4000)}`).toBe(code);
-  return ended.shown;
+  const result = await typeAtTerminal({ directory, environment, commands: here, answers });
+  expect(result.code, `${here}\n${result.shown.slice(-4000)}`).toBe(code);
+  return result.shown;
 }
 
 /** Returns the command lines of a chapter that has exactly one shell block. */

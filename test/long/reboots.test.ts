@@ -7,8 +7,8 @@ import { fromJson } from '../e2e/json.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
 
-const more = ['worker-3', 'worker-4', 'worker-5'];
-const names = [...declaredNames, ...more];
+const extraWorkers = ['worker-3', 'worker-4', 'worker-5'];
+const names = [...declaredNames, ...extraWorkers];
 
 const replicas = 6;
 const template = (app: string) => `
@@ -52,18 +52,18 @@ const workloads = ['deployment/web', 'pdb/web', 'statefulset/db', 'daemonset/age
 
 /** Machines that `keepPowered` leaves switched off. */
 const dead = new Set<string>();
-const firmware = new AbortController();
+const powerOnAbort = new AbortController();
 /** Machines that have been powered on again, in the order of their starts. */
 const started: string[] = [];
 /** Machines that were off at the same time as a control plane. */
-const beside = new Set<string>();
+const offWithControlPlane = new Set<string>();
 
 /** Simulates firmware: a machine that has shut down to reboot is powered on again a few seconds later. */
 async function keepPowered(): Promise<void> {
-  while (!firmware.signal.aborted) {
+  while (!powerOnAbort.signal.aborted) {
     for (const name of names.filter((one) => !dead.has(one))) {
       if ((await lab.node(name).state()) !== 'off') continue;
-      if (name.startsWith('cp-')) for (const other of await othersOff(name)) beside.add(other);
+      if (name.startsWith('cp-')) for (const other of await othersOff(name)) offWithControlPlane.add(other);
       await sleep(3_000);
       started.push(name);
       await lab.node(name).powerOn();
@@ -77,20 +77,20 @@ async function othersOff(name: string): Promise<string[]> {
   return states.flatMap(([one, state]) => (state === 'off' && one !== name ? [one] : []));
 }
 
-let powered: Promise<void>;
+let powerOnLoop: Promise<void>;
 
 beforeAll(async () => {
   await ensureCluster();
-  for (const name of more) await lab.addNode(name);
+  for (const name of extraWorkers) await lab.addNode(name);
   expect(await apply(writeDeclaration(undefined, names))).toMatchObject({ outcome: 'converged' });
-  powered = keepPowered();
+  powerOnLoop = keepPowered();
 });
 afterAll(async () => {
-  firmware.abort();
-  await powered;
+  powerOnAbort.abort();
+  await powerOnLoop;
   await kubectl('delete', ...workloads, '--ignore-not-found');
   await ensureCluster();
-  for (const name of more) await lab.removeNode(name);
+  for (const name of extraWorkers) await lab.removeNode(name);
 });
 
 const bootId = (name: string) => lab.node(name).exec(['cat', '/proc/sys/kernel/random/boot_id']);
@@ -111,7 +111,7 @@ async function availablePods(): Promise<number | undefined> {
   return undefined;
 }
 
-async function untilAllTakePods(): Promise<void> {
+async function untilAllUncordoned(): Promise<void> {
   const cordoned = async () => kubectl('get', 'nodes', '--field-selector=spec.unschedulable=true', '--output=name');
   await until('nodes that take pods', async () => (await cordoned()) === '' || undefined, { seconds: 300 });
 }
@@ -123,8 +123,8 @@ const onDelete = {
 
 test('eight nodes reboot, control planes last and one by one; no disruption budget is violated, and a Job completes', async () => {
   started.length = 0;
-  const { code, stderr: said } = await lab.run('kubectl', ['apply', '--filename=-'], workload);
-  expect(code, said).toBe(0);
+  const { code, stderr: applyErrors } = await lab.run('kubectl', ['apply', '--filename=-'], workload);
+  expect(code, applyErrors).toBe(0);
   for (const set of ['deployment/web', 'statefulset/db', 'daemonset/agent'])
     await kubectl('rollout', 'status', set, '--timeout=120s');
   await kubectl('patch', 'daemonset/agent', '--patch', JSON.stringify(onDelete));
@@ -135,16 +135,16 @@ test('eight nodes reboot, control planes last and one by one; no disruption budg
     for (; !sampling.signal.aborted; await sleep(500)) available.push(await availablePods());
   })();
   const begun = performance.now();
-  const ended = await cke('reboot', '--all', '--wait', '--cluster', cluster);
+  const result = await cke('reboot', '--all', '--wait', '--cluster', cluster);
   printMeasurement('eight nodes rebooted', seconds(performance.now() - begun));
   sampling.abort();
   await sampled;
-  expect(ended.code, ended.stderr).toBe(0);
+  expect(result.code, result.stderr).toBe(0);
   const after = await bootIds();
   expect(names.filter((name) => after[name] === before[name])).toEqual([]);
-  expect(started.slice(0, 5).toSorted(), 'started first').toEqual(['worker-1', 'worker-2', ...more]);
+  expect(started.slice(0, 5).toSorted(), 'started first').toEqual(['worker-1', 'worker-2', ...extraWorkers]);
   expect(started.slice(5).toSorted(), 'started last').toEqual(['cp-1', 'cp-2', 'cp-3']);
-  expect([...beside], 'machines that were off at the same time as a control plane').toEqual([]);
+  expect([...offWithControlPlane], 'machines that were off at the same time as a control plane').toEqual([]);
   const updated = async () => (await kubectl('get', 'pods', '-l', 'release=b', '--output=name')).trim().split('\n');
   // The node that rebooted last may still be replacing its pod.
   await until('updated pods', async () => (await updated()).length === names.length || undefined, { seconds: 120 });
@@ -153,7 +153,7 @@ test('eight nodes reboot, control planes last and one by one; no disruption budg
   expect(answers.length).toBeGreaterThan(available.length * 0.9);
   expect(Math.min(...answers)).toBeGreaterThanOrEqual(replicas - 1);
   expect(await kubectl('get', 'job/sum', '--output=jsonpath={.status.succeeded}')).toBe('1');
-  await untilAllTakePods();
+  await untilAllUncordoned();
 });
 
 test('the Temporal worker dies before and after each activity of a reboot: the machine reboots once and is uncordoned', async () => {
@@ -161,20 +161,22 @@ test('the Temporal worker dies before and after each activity of a reboot: the m
   const deaths = await withDeathAtEach(async () => {
     const { code, stderr } = await cke('reboot', 'worker-2', '--wait', '--cluster', cluster);
     expect(code, stderr).toBe(0);
-    await untilAllTakePods();
+    await untilAllUncordoned();
   });
   printMeasurement('deaths of the worker during a reboot', deaths.length);
-  const own = ['askForReboot', 'evictPods', 'rebootMachine', 'checkBoot', 'uncordonNode'];
-  expect(deaths).toEqual(expect.arrayContaining(own.flatMap((name) => [`before ${name}`, `after ${name}`])));
+  const rebootActivities = ['askForReboot', 'evictPods', 'rebootMachine', 'checkBoot', 'uncordonNode'];
+  expect(deaths).toEqual(
+    expect.arrayContaining(rebootActivities.flatMap((name) => [`before ${name}`, `after ${name}`])),
+  );
   expect(started).toEqual(['worker-2']);
 }, 1_800_000);
 
 test('a machine that does not come back delays other reboots only until its timeout, and status reports it as absent', async () => {
-  const limit = writeDeclaration(
+  const file = writeDeclaration(
     (document) => document.setIn(['constraints'], { wait_seconds_to_repair_rebooting: 30 }),
     names,
   );
-  expect(await apply(limit)).toMatchObject({ outcome: 'converged' });
+  expect(await apply(file)).toMatchObject({ outcome: 'converged' });
   dead.add('worker-1');
   await cke('reboot', 'worker-1', 'worker-2', '--cluster', cluster);
   await until(
@@ -202,20 +204,22 @@ test('after a power loss, boot taints are on the node before its kubelet is Read
   const file = writeDeclaration((document) => document.setIn(['options', 'kubelet', 'boot_taints'], [taint]), names);
   expect(await apply(file)).toMatchObject({ outcome: 'converged' });
   const path = '--output=jsonpath={.status.conditions[?(@.type=="Ready")].status} {.spec.taints[*].key}';
-  const seen = async () => (await kubectl('get', 'node', 'worker-2', path)).split(' ');
-  expect(await seen(), 'replacing the kubelet without a reboot adds no boot taint').not.toContain(taint.key);
+  const readyAndTaints = async () => (await kubectl('get', 'node', 'worker-2', path)).split(' ');
+  expect(await readyAndTaints(), 'replacing the kubelet without a reboot adds no boot taint').not.toContain(taint.key);
   dead.add('worker-2');
   await lab.node('worker-2').powerOff();
-  await until('a worker-2 that is not Ready', async () => (await seen())[0] !== 'True' || undefined, { seconds: 120 });
+  await until('a worker-2 that is not Ready', async () => (await readyAndTaints())[0] !== 'True' || undefined, {
+    seconds: 120,
+  });
   dead.delete('worker-2');
-  const atFirst = await until(
+  const whenFirstReady = await until(
     'a worker-2 that is Ready',
     async () => {
-      const now = await seen();
+      const now = await readyAndTaints();
       return now[0] === 'True' ? now : undefined;
     },
     { seconds: 300, everyMilliseconds: 200 },
   );
-  expect(atFirst).toContain(taint.key);
+  expect(whenFirstReady).toContain(taint.key);
   await kubectl('taint', 'node', 'worker-2', `${taint.key}-`);
 });

@@ -19,7 +19,7 @@ export interface Registry {
   /** `USERNAME:PASSWORD`. */
   readonly login: string;
   /** Pushes an image from a node to the registry, and returns its new name. The node does not keep the new tag. */
-  hold(image: string, name: string): Promise<string>;
+  push(image: string, name: string): Promise<string>;
   stop(): void;
 }
 
@@ -29,23 +29,23 @@ export async function startRegistry(): Promise<Registry> {
   const host = `${gateway}:${port}`;
   const directory = join(lab.paths.directory, 'registry');
   mkdirSync(join(directory, 'data'), { recursive: true });
-  const at = (name: string) => join(directory, name);
-  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', at('key.pem')];
+  const pathOf = (name: string) => join(directory, name);
+  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', pathOf('key.pem')];
   const names = ['-subj', '/CN=registry', '-addext', `subjectAltName=IP:${gateway}`];
   // Keep one certificate for the lifetime of the lab, because containerd reads the system's root CAs only once.
-  if (!existsSync(at('ca.crt')))
-    await runProgram('openssl', ['req', '-x509', ...key, '-days', '2', ...names, '-out', at('ca.crt')]);
-  writeFileSync(at('htpasswd'), `${login.username}:${await bcrypt(login.password)}\n`, { mode: 0o600 });
-  writeFileSync(at('config.yml'), configuration(host, at));
-  const child = spawn(await registryProgram(), ['serve', at('config.yml')], { stdio: 'ignore', env: { ...env } });
+  if (!existsSync(pathOf('ca.crt')))
+    await runProgram('openssl', ['req', '-x509', ...key, '-days', '2', ...names, '-out', pathOf('ca.crt')]);
+  writeFileSync(pathOf('htpasswd'), `${login.username}:${await bcrypt(login.password)}\n`, { mode: 0o600 });
+  writeFileSync(pathOf('config.yml'), configuration(host, pathOf));
+  const child = spawn(await registryProgram(), ['serve', pathOf('config.yml')], { stdio: 'ignore', env: { ...env } });
   const stop = () => void child.kill('SIGKILL');
   process.once('exit', stop);
-  await until('the registry', () => asksForLogin(host, at('ca.crt')), { seconds: 30 });
-  for (const name of declaredNames) await installRegistryCa(name, host, readFileSync(at('ca.crt'), 'utf8'));
+  await until('the registry', () => asksForLogin(host, pathOf('ca.crt')), { seconds: 30 });
+  for (const name of declaredNames) await installRegistryCa(name, host, readFileSync(pathOf('ca.crt'), 'utf8'));
   return {
     host,
     login: `${login.username}:${login.password}`,
-    hold: (image, name) => pushToRegistry(host, image, name),
+    push: (image, name) => pushToRegistry(host, image, name),
     stop,
   };
 }
@@ -61,38 +61,38 @@ async function registryProgram(): Promise<string> {
 const bcrypt = (password: string): Promise<string> =>
   runProgram('perl', ['-e', 'print crypt($ARGV[0], q($2y$05$abcdefghijklmnopqrstuu))', password]);
 
-function configuration(host: string, at: (name: string) => string): string {
+function configuration(host: string, pathOf: (name: string) => string): string {
   return JSON.stringify({
     version: 0.1,
-    storage: { filesystem: { rootdirectory: at('data') } },
-    http: { addr: host, tls: { certificate: at('ca.crt'), key: at('key.pem') } },
-    auth: { htpasswd: { realm: 'lab', path: at('htpasswd') } },
+    storage: { filesystem: { rootdirectory: pathOf('data') } },
+    http: { addr: host, tls: { certificate: pathOf('ca.crt'), key: pathOf('key.pem') } },
+    auth: { htpasswd: { realm: 'lab', path: pathOf('htpasswd') } },
   });
 }
 
-async function asksForLogin(host: string, authority: string): Promise<true | undefined> {
-  const argv = ['--silent', '--output', '/dev/null', '--write-out', '%{http_code}', '--cacert', authority];
+async function asksForLogin(host: string, caFile: string): Promise<true | undefined> {
+  const argv = ['--silent', '--output', '/dev/null', '--write-out', '%{http_code}', '--cacert', caFile];
   return (await runProgram('curl', [...argv, `https://${host}/v2/`])) === '401' || undefined;
 }
 
 /** Installs the CA on a node. Docker reads certs.d at each pull; containerd reads the system's root CAs only at its first pull. */
-async function installRegistryCa(name: string, host: string, authority: string): Promise<void> {
+async function installRegistryCa(name: string, host: string, caPem: string): Promise<void> {
   const [docker, system] = [`/etc/docker/certs.d/${host}`, '/etc/ssl/certs'];
   const script = `mkdir -p ${docker} ${system} && tee ${docker}/ca.crt >>${system}/ca-certificates.crt`;
-  await lab.node(name).exec(['sh', '-ec', script], authority);
+  await lab.node(name).exec(['sh', '-ec', script], caPem);
 }
 
 async function pushToRegistry(host: string, image: string, name: string): Promise<string> {
   const docker = dockerOf(lab.node('cp-1'));
   const [repository = '', tag = ''] = name.split(':');
   await docker.getImage(image).tag({ repo: `${host}/${repository}`, tag });
-  const held = docker.getImage(`${host}/${name}`);
-  const pushing = await held.push({ authconfig: { ...login, serveraddress: host } });
+  const taggedImage = docker.getImage(`${host}/${name}`);
+  const pushing = await taggedImage.push({ authconfig: { ...login, serveraddress: host } });
   const lines = await new Promise<{ error?: string }[]>((resolve, reject) => {
     docker.modem.followProgress(pushing, (error, output) => (error === null ? resolve(output) : reject(error)));
   });
   const failure = lines.find(({ error }) => error !== undefined)?.error;
   if (failure !== undefined) throw new Error(`${name} could not be pushed: ${failure}`);
-  await held.remove();
+  await taggedImage.remove();
   return `${host}/${name}`;
 }

@@ -12,9 +12,9 @@ import { apply, cke, cluster, printMeasurement, kubectl, lab, seconds, until } f
 
 /** Holds scripts and files that the Temporal worker can access, whichever user it runs as. */
 const directory = mkdtempSync(join(tmpdir(), 'cke-repairs-'));
-const orders = join(directory, 'orders');
+const powerCycleRequestsFile = join(directory, 'orders');
 /** This file exists while a machine needs a power cycle. */
-const worn = join(directory, 'worn');
+const needsPowerCycleFile = join(directory, 'worn');
 const program = (name: string) => join(directory, name);
 
 /**
@@ -22,7 +22,7 @@ const program = (name: string) => join(directory, name);
  * The test acts as the power distribution unit: it reads the file and power-cycles the machine.
  */
 const powerCycle = `#!/bin/sh
-echo "$1" >>${orders}
+echo "$1" >>${powerCycleRequestsFile}
 `;
 
 /** A script that prints `true` if sshd accepts a connection. */
@@ -30,7 +30,7 @@ const isHealthy = `#!/bin/bash
 timeout 2 bash -c "</dev/tcp/$1/22" 2>/dev/null && echo true
 `;
 const isFresh = `#!/bin/sh
-[ -e ${worn} ] || echo true
+[ -e ${needsPowerCycleFile} ] || echo true
 `;
 /** A script that prints `true` if the simulated power distribution unit has switched on the machine with address $1 since time $2. */
 const hasBooted = `#!/bin/sh
@@ -65,31 +65,31 @@ const repair = {
 
 const reboot = { reboot_command: [program('power-cycle')], boot_check_command: [program('has-booted')] };
 
-const ordered = () => readFileSync(orders, 'utf8').split('\n').filter(Boolean);
-const unit = new AbortController();
+const powerCycleRequests = () => readFileSync(powerCycleRequestsFile, 'utf8').split('\n').filter(Boolean);
+const powerUnitAbort = new AbortController();
 
-async function obeyOrders(): Promise<void> {
-  for (let done = 0; !unit.signal.aborted; await sleep(500)) {
-    const address = ordered()[done];
+async function runPowerUnit(): Promise<void> {
+  for (let done = 0; !powerUnitAbort.signal.aborted; await sleep(500)) {
+    const address = powerCycleRequests()[done];
     const name = declaredNames.find((one) => lab.node(one).address === address);
     if (address === undefined || name === undefined) continue;
     done += 1;
     if ((await lab.node(name).state()) !== 'off') await lab.node(name).powerOff();
     await lab.node(name).powerOn();
-    rmSync(worn, { force: true });
+    rmSync(needsPowerCycleFile, { force: true });
     writeFileSync(join(directory, `on-${address}`), String(Math.floor(Date.now() / 1000)));
   }
 }
 
-let obeying: Promise<void>;
+let powerUnitLoop: Promise<void>;
 
 beforeAll(async () => {
   for (const [name, text] of Object.entries(programs)) {
     writeFileSync(program(name), text);
     chmodSync(program(name), 0o755);
   }
-  writeFileSync(orders, '');
-  chmodSync(orders, 0o666);
+  writeFileSync(powerCycleRequestsFile, '');
+  chmodSync(powerCycleRequestsFile, 0o666);
   chmodSync(directory, 0o755);
   await ensureCluster();
   const file = writeDeclaration((document) => {
@@ -97,11 +97,11 @@ beforeAll(async () => {
     document.set('reboot', document.createNode(reboot));
   });
   expect(await apply(file)).toMatchObject({ outcome: 'converged' });
-  obeying = obeyOrders();
+  powerUnitLoop = runPowerUnit();
 });
 afterAll(async () => {
-  unit.abort();
-  await obeying;
+  powerUnitAbort.abort();
+  await powerUnitLoop;
   await cke('repair', 'delete', '--cluster', cluster);
   rmSync(directory, { recursive: true });
   await ensureCluster();
@@ -110,7 +110,7 @@ afterAll(async () => {
 const repairs = async () =>
   fromJson<RepairView[]>((await cke('repair', 'list', '--cluster', cluster, '--output', 'json')).stdout);
 const repairOf = async (machine: string) => (await repairs()).find((one) => one.machine === machine);
-const askFor = (machine: string, operation: string) =>
+const requestRepair = (machine: string, operation: string) =>
   cke('repair', 'add', machine, '--operation', operation, '--wait', '--cluster', cluster);
 
 async function untilReady(name: string): Promise<void> {
@@ -124,41 +124,43 @@ async function untilReady(name: string): Promise<void> {
 
 test('a worker node and a control plane that have lost power are power-cycled, once each', async () => {
   for (const name of ['worker-1', 'cp-2']) {
-    const before = ordered().length;
+    const before = powerCycleRequests().length;
     await lab.node(name).powerOff();
     const begun = performance.now();
-    const { code, stderr } = await askFor(name, 'unreachable');
+    const { code, stderr } = await requestRepair(name, 'unreachable');
     printMeasurement(`${name} repaired`, seconds(performance.now() - begun));
     expect(code, stderr).toBe(0);
-    expect(ordered().slice(before)).toEqual([lab.node(name).address]);
+    expect(powerCycleRequests().slice(before)).toEqual([lab.node(name).address]);
     expect(await repairOf(name)).toMatchObject({ stage: 'succeeded' });
     await untilReady(name);
   }
 });
 
 test('a healthy machine is left alone', async () => {
-  const before = ordered().length;
-  const { code, stderr } = await askFor('worker-2', 'unreachable');
+  const before = powerCycleRequests().length;
+  const { code, stderr } = await requestRepair('worker-2', 'unreachable');
   expect(code, stderr).toBe(0);
-  expect(ordered().length).toBe(before);
+  expect(powerCycleRequests().length).toBe(before);
 });
 
 test('the Temporal worker dies before and after each activity of a repair: the node is power-cycled once and uncordoned', async () => {
-  const before = ordered().length;
-  writeFileSync(worn, '');
+  const before = powerCycleRequests().length;
+  writeFileSync(needsPowerCycleFile, '');
   const deaths = await withDeathAtEach(async () => {
-    const { code, stderr } = await askFor('worker-2', 'worn');
+    const { code, stderr } = await requestRepair('worker-2', 'worn');
     expect(code, stderr).toBe(0);
     await untilReady('worker-2');
   });
   printMeasurement('deaths of the worker during a repair', deaths.length);
-  const own = ['askForRepair', 'checkRepair', 'evictPods', 'repairMachine', 'uncordonNode'];
-  expect(deaths).toEqual(expect.arrayContaining(own.flatMap((name) => [`before ${name}`, `after ${name}`])));
-  expect(ordered().slice(before)).toEqual([lab.node('worker-2').address]);
+  const repairActivities = ['askForRepair', 'checkRepair', 'evictPods', 'repairMachine', 'uncordonNode'];
+  expect(deaths).toEqual(
+    expect.arrayContaining(repairActivities.flatMap((name) => [`before ${name}`, `after ${name}`])),
+  );
+  expect(powerCycleRequests().slice(before)).toEqual([lab.node('worker-2').address]);
 }, 1_800_000);
 
 test('a repair that does not help fails, status reports the failure, and the node is uncordoned', async () => {
-  const { code, stderr } = await askFor('worker-2', 'hopeless');
+  const { code, stderr } = await requestRepair('worker-2', 'hopeless');
   expect(code).toBe(1);
   expect(stderr).toContain('the machine is not healthy after the only step of hopeless');
   const { stdout } = await cke('status', '--cluster', cluster);
@@ -167,9 +169,9 @@ test('a repair that does not help fails, status reports the failure, and the nod
 });
 
 test('the declared commands reboot a machine and detect when it is back', async () => {
-  const before = ordered().length;
+  const before = powerCycleRequests().length;
   const { code, stderr } = await cke('reboot', 'worker-1', '--wait', '--cluster', cluster);
   expect(code, stderr).toBe(0);
-  expect(ordered().slice(before)).toEqual([lab.node('worker-1').address]);
+  expect(powerCycleRequests().slice(before)).toEqual([lab.node('worker-1').address]);
   await untilReady('worker-1');
 });

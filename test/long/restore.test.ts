@@ -28,7 +28,7 @@ const deaths: Boundary[] = ['beginRestore', 'stopForRestore', 'restoreDirectory'
 );
 
 describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
-  const made = { place: '', before: '' };
+  const setup = { snapshotLocation: '', oldDataDirectory: '' };
 
   beforeAll(async () => {
     await ensureCluster();
@@ -36,9 +36,9 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
     const json = await run('cke-client', 'etcd', 'backup', '--cluster', cluster, '--output', 'json');
     const outcome = fromJson<BackupOutcome>(json);
     if (outcome.outcome !== 'kept') throw new Error(outcome.outcome);
-    made.place = outcome.backup.place;
+    setup.snapshotLocation = outcome.backup.place;
     await kubectl('create', 'configmap', 'later', '--from-literal=a=1');
-    made.before = await dataDirectory('cp-1');
+    setup.oldDataDirectory = await dataDirectory('cp-1');
   });
   afterAll(async () => {
     await kubectl('delete', 'configmap', 'kept', 'later', '--ignore-not-found');
@@ -63,7 +63,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
   test(`etcd restarts from the snapshot, although the worker is killed ${deaths.map(boundaryText).join(', ')}`, async () => {
     const begun = performance.now();
     await withDeaths(deaths, async () => {
-      await until('a restore that is on record', isOrdered, { seconds: 300, everyMilliseconds: 1000 });
+      await until('a restore that is on record', requestRestore, { seconds: 300, everyMilliseconds: 1000 });
       await until('an operation that finds nothing to do', reconcileIsNoOp, { seconds: 900, everyMilliseconds: 2000 });
     });
     printMeasurement('restore while the worker is killed repeatedly', seconds(performance.now() - begun));
@@ -80,18 +80,18 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
   });
 
   test('the old data directory is left in place (W-09), and the copies of the snapshot are removed', async () => {
-    const volume = made.before.slice(0, made.before.lastIndexOf('/'));
-    expect(await dataDirectory('cp-1')).not.toBe(made.before);
-    expect(await lab.node('cp-1').exec(['ls', `${made.before}/member`])).toContain('wal');
+    const volume = setup.oldDataDirectory.slice(0, setup.oldDataDirectory.lastIndexOf('/'));
+    expect(await dataDirectory('cp-1')).not.toBe(setup.oldDataDirectory);
+    expect(await lab.node('cp-1').exec(['ls', `${setup.oldDataDirectory}/member`])).toContain('wal');
     for (const name of controlPlanes)
       expect(await lab.node(name).exec(['ls', volume])).not.toMatch(/\.db$|unfinished/mu);
   });
 
   const restore = (...options: string[]) =>
-    cke('etcd', 'restore', made.place, '--confirm', cluster, '--cluster', cluster, ...options);
+    cke('etcd', 'restore', setup.snapshotLocation, '--confirm', cluster, '--cluster', cluster, ...options);
 
   /** Requests the restore. Called repeatedly, as an operator would while workers die: a repeated request starts no second restore. */
-  async function isOrdered(): Promise<true | undefined> {
+  async function requestRestore(): Promise<true | undefined> {
     const { stderr } = await restore('--accept-loss', '--no-wait');
     return /the restore is ordered|the cluster is healthy/u.test(stderr) || undefined;
   }

@@ -12,11 +12,11 @@ import { apply, cke, cluster, printMeasurement, reconcile, seconds, status } fro
 const rotated: readonly Rotatable[] = ['etcd-peer'];
 
 /** A timeout in milliseconds. A rotation takes a few minutes on an idle machine. */
-const longest = 1_800_000;
+const timeoutMilliseconds = 1_800_000;
 
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 
-describe('CAs are rotated while a client sends requests and retries failures', { timeout: longest }, () => {
+describe('CAs are rotated while a client sends requests and retries failures', { timeout: timeoutMilliseconds }, () => {
   beforeAll(async () => {
     await ensureCluster();
     await apply(writeDeclaration((document) => document.setIn(['ca_rotation', 'token_overlap_hours'], 0)));
@@ -25,32 +25,39 @@ describe('CAs are rotated while a client sends requests and retries failures', {
     await apply(writeDeclaration());
   });
 
-  test.each(rotated)('%s: no request is lost, and the old credentials are refused afterwards', async (of) => {
-    const before = await captureCredentials(of);
+  test.each(rotated)('%s: no request is lost, and the old credentials are refused afterwards', async (authority) => {
+    const before = await captureCredentials(authority);
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
-    const { from, to } = await rotate(of);
-    printMeasurement(`rotation of ${of}`, seconds(performance.now() - begun));
+    const { from, to } = await rotate(authority);
+    printMeasurement(`rotation of ${authority}`, seconds(performance.now() - begun));
     const answered = await client.stop();
-    printMeasurement(`requests answered during the rotation of ${of}`, answered);
+    printMeasurement(`requests answered during the rotation of ${authority}`, answered);
     expect(answered).toBeGreaterThan(0);
     expect(client.failed, 'requests that no retry saved').toEqual([]);
-    expect(await issuersOf(of)).toEqual([to]);
+    expect(await issuersOf(authority)).toEqual([to]);
     expect(from).not.toBe(to);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
     expect((await status()).rotations).toEqual([]);
-    const after = await captureCredentials(of);
-    for (const { what, isBelieved } of after) expect(await isBelieved(), `${what}, new credentials`).toBe('yes');
-    for (const { what, isBelieved } of before) expect(await isBelieved(), `${what}, old credentials`).not.toBe('yes');
+    const after = await captureCredentials(authority);
+    for (const { what, check } of after) expect(await check(), `${what}, new credentials`).toBe('yes');
+    for (const { what, check } of before) expect(await check(), `${what}, old credentials`).not.toBe('yes');
   });
 
   test('a rotation is rolled back while both the old and the new CA are trusted', async () => {
     const before = await issuersOf('kubernetes-aggregation');
-    const going = cke('certificates', 'rotate-ca', 'kubernetes-aggregation', '--cluster', cluster);
+    const rotation = cke('certificates', 'rotate-ca', 'kubernetes-aggregation', '--cluster', cluster);
     await expect.poll(async () => (await status()).rotations.length, { timeout: 60_000, interval: 500 }).toBe(1);
-    const back = await cke('certificates', 'rotate-ca', 'kubernetes-aggregation', '--rollback', '--cluster', cluster);
-    expect(back.stderr + back.stdout).toContain('rolled back to');
-    expect(await going).toMatchObject({ code: 0 });
+    const rollback = await cke(
+      'certificates',
+      'rotate-ca',
+      'kubernetes-aggregation',
+      '--rollback',
+      '--cluster',
+      cluster,
+    );
+    expect(rollback.stderr + rollback.stdout).toContain('rolled back to');
+    expect(await rotation).toMatchObject({ code: 0 });
     expect(await issuersOf('kubernetes-aggregation')).toEqual(before);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });

@@ -34,8 +34,8 @@ export async function exportedHistories(): Promise<string> {
 export async function workerLogs(): Promise<string> {
   const directory = join(lab.paths.directory, 'log');
   const logs = readdirSync(directory).filter((file) => file.startsWith('worker-'));
-  const own = logs.map((file) => readFileSync(join(directory, file), 'utf8')).filter((text) => text !== '');
-  return own.join('\n');
+  const texts = logs.map((file) => readFileSync(join(directory, file), 'utf8')).filter((text) => text !== '');
+  return texts.join('\n');
 }
 
 export async function workerMetrics(): Promise<string> {
@@ -64,8 +64,8 @@ export function nodesOwnLogs(): Promise<string> {
 export async function commandLines(): Promise<string> {
   const onAll = await onNodes('cat /proc/*/cmdline /proc/*/environ 2>/dev/null || true');
   const worker = runningProcess(lab.paths.record('worker-1'));
-  const own = ['cmdline', 'environ'].map((what) => readFileSync(`/proc/${worker?.pid}/${what}`, 'utf8'));
-  return [onAll, ...own].join('\n').replaceAll('\0', ' ');
+  const onWorker = ['cmdline', 'environ'].map((what) => readFileSync(`/proc/${worker?.pid}/${what}`, 'utf8'));
+  return [onAll, ...onWorker].join('\n').replaceAll('\0', ' ');
 }
 
 async function onNodes(script: string): Promise<string> {
@@ -77,15 +77,15 @@ export const managementEtcd = (): Promise<string> => run('etcdctl', 'get', '', '
 /** All contents of the cluster's own etcd. Secrets are stored there, and must not appear in plain text. */
 export async function clusterEtcd(): Promise<string> {
   const { etcd } = await clientCredentials();
-  const at = (name: string) => join(lab.paths.directory, `cluster-etcd-${name}.pem`);
+  const pemPath = (name: string) => join(lab.paths.directory, `cluster-etcd-${name}.pem`);
   const pem = { ca: etcd.ca, cert: etcd.certificate, key: etcd.privateKey };
-  for (const [name, text] of Object.entries(pem)) writeAtomically(at(name), text, 0o600);
-  const place = {
+  for (const [name, text] of Object.entries(pem)) writeAtomically(pemPath(name), text, 0o600);
+  const connection = {
     ENDPOINTS: `https://${lab.node('cp-1').address}:2379`,
-    CACERT: at('ca'),
-    CERT: at('cert'),
-    KEY: at('key'),
+    CACERT: pemPath('ca'),
+    CERT: pemPath('cert'),
+    KEY: pemPath('key'),
   };
-  const environment = Object.entries(place).map(([name, value]) => `ETCDCTL_${name}=${value}`);
+  const environment = Object.entries(connection).map(([name, value]) => `ETCDCTL_${name}=${value}`);
   return run('env', ...environment, 'etcdctl', 'get', '', '--prefix');
 }

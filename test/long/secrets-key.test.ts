@@ -11,27 +11,30 @@ import {
   type SecretTrafficLog,
 } from '../e2e/stored-secrets.ts';
 
-const count = 500;
+const secretCount = 500;
 
 describe('the encryption key is rotated while 500 Secrets are read and written', () => {
-  const end = new AbortController();
-  const going: { account?: Promise<SecretTrafficLog>; before: string; begun: number } = { before: '', begun: 0 };
+  const trafficAbort = new AbortController();
+  const rotation: { trafficLog?: Promise<SecretTrafficLog>; oldCipher: string; begun: number } = {
+    oldCipher: '',
+    begun: 0,
+  };
 
   beforeAll(async () => {
     await ensureCluster();
-    await createSecrets(count);
-    going.before = (await readEncryptionRecord()).settled[0] ?? '';
+    await createSecrets(secretCount);
+    rotation.oldCipher = (await readEncryptionRecord()).settled[0] ?? '';
   });
   afterAll(async () => {
-    end.abort();
-    await going.account;
+    trafficAbort.abort();
+    await rotation.trafficLog;
     await lab.unsealVault();
   });
 
   test('the rotation resumes after the worker is killed and Vault is sealed, and the old key is removed', async () => {
-    expect(Object.keys(await storedPrefixes())).toEqual([prefixOf(going.before)]);
-    going.account = readAndWrite(count, end.signal);
-    going.begun = performance.now();
+    expect(Object.keys(await storedPrefixes())).toEqual([prefixOf(rotation.oldCipher)]);
+    rotation.trafficLog = readAndWrite(secretCount, trafficAbort.signal);
+    rotation.begun = performance.now();
     await beginKeyChange();
 
     await untilKeyChangeStage('leading');
@@ -47,27 +50,27 @@ describe('the encryption key is rotated while 500 Secrets are read and written',
     await untilKeyChanged();
     printMeasurement(
       'key rotation for 500 Secrets, worker killed and Vault sealed',
-      seconds(performance.now() - going.begun),
+      seconds(performance.now() - rotation.begun),
     );
   });
 
   test('every sampled read of a Secret succeeded on every API server', async () => {
-    end.abort();
-    const account = await going.account;
-    expect(account?.unreadable).toEqual([]);
-    for (const node of ['cp-1', 'cp-2', 'cp-3']) expect(account?.samples[node] ?? 0, node).toBeGreaterThan(50);
-    printMeasurement('reads', Object.values(account?.samples ?? {}).join(', '));
-    printMeasurement('Secrets written to', account?.written.size ?? 0);
+    trafficAbort.abort();
+    const trafficLog = await rotation.trafficLog;
+    expect(trafficLog?.unreadable).toEqual([]);
+    for (const node of ['cp-1', 'cp-2', 'cp-3']) expect(trafficLog?.samples[node] ?? 0, node).toBeGreaterThan(50);
+    printMeasurement('reads', Object.values(trafficLog?.samples ?? {}).join(', '));
+    printMeasurement('Secrets written to', trafficLog?.written.size ?? 0);
   });
 
   test('every Secret holds its last written value, and is stored in etcd under the new key', async () => {
     const { settled } = await readEncryptionRecord();
     expect(settled).toHaveLength(1);
-    expect(settled[0]).not.toBe(going.before);
+    expect(settled[0]).not.toBe(rotation.oldCipher);
     const stored = await storedPrefixes();
     expect(Object.keys(stored)).toEqual([prefixOf(settled[0] ?? '')]);
-    expect(Object.values(stored)[0]).toBeGreaterThanOrEqual(count);
-    const written = (await going.account)?.written ?? new Map<number, string>();
+    expect(Object.values(stored)[0]).toBeGreaterThanOrEqual(secretCount);
+    const written = (await rotation.trafficLog)?.written ?? new Map<number, string>();
     expect(written.size).toBeGreaterThan(0);
     expect(await wrongValues('cp-2', written)).toEqual([]);
   });

@@ -9,10 +9,10 @@ import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
 
 const controlPlanes = declaredNames.filter((name) => !workerNames.includes(name));
-const [, chosen = ''] = workerNames;
-const thing = 'example.com/shelf';
+const [, acceptedNode = ''] = workerNames;
+const extendedResource = 'example.com/shelf';
 const auditLog = '/var/log/audited/audit.log';
-const patient = { seconds: 120, everyMilliseconds: 1000 };
+const waitOptions = { seconds: 120, everyMilliseconds: 1000 };
 
 const auditPolicy = `apiVersion: audit.k8s.io/v1
 kind: Policy
@@ -30,18 +30,18 @@ interface ExtenderArgs {
 }
 
 /** The pods that the scheduler sent to the extender, each with its candidate nodes. */
-const asked: { pod: string; nodes: readonly string[] }[] = [];
+const extenderCalls: { pod: string; nodes: readonly string[] }[] = [];
 
 /** The extender's filter: accepts one node, and rejects every other node with a reason. */
 function filter(body: unknown) {
   const { Pod, NodeNames = [] } = body as ExtenderArgs;
-  asked.push({ pod: Pod.metadata.name, nodes: NodeNames });
-  const others = NodeNames.filter((name) => name !== chosen);
-  const FailedNodes = Object.fromEntries(others.map((name) => [name, 'the extender says no']));
-  return { NodeNames: NodeNames.filter((name) => name === chosen), FailedNodes };
+  extenderCalls.push({ pod: Pod.metadata.name, nodes: NodeNames });
+  const rejected = NodeNames.filter((name) => name !== acceptedNode);
+  const FailedNodes = Object.fromEntries(rejected.map((name) => [name, 'the extender says no']));
+  return { NodeNames: NodeNames.filter((name) => name === acceptedNode), FailedNodes };
 }
 
-const settings = (extender: OutsideServer) => (document: Document) => {
+const withSettings = (extender: OutsideServer) => (document: Document) => {
   const scheduler = {
     apiVersion: 'kubescheduler.config.k8s.io/v1',
     kind: 'KubeSchedulerConfiguration',
@@ -54,7 +54,7 @@ const settings = (extender: OutsideServer) => (document: Document) => {
         urlPrefix: `http://${outsideAddress()}:${extender.port}`,
         filterVerb: 'filter',
         nodeCacheCapable: true,
-        managedResources: [{ name: thing, ignoredByScheduler: true }],
+        managedResources: [{ name: extendedResource, ignoredByScheduler: true }],
       },
     ],
   };
@@ -66,7 +66,7 @@ const settings = (extender: OutsideServer) => (document: Document) => {
 };
 
 /** An idle pod in the default namespace. */
-const idle = (name: string, spec: object, resources: object = {}) => ({
+const idlePod = (name: string, spec: object, resources: object = {}) => ({
   apiVersion: 'v1',
   kind: 'Pod',
   metadata: { name, labels: { story: 'settings' } },
@@ -77,20 +77,20 @@ const idle = (name: string, spec: object, resources: object = {}) => ({
   },
 });
 
-async function placed(pod: { metadata: { name: string } }): Promise<string> {
+async function schedulePod(pod: { metadata: { name: string } }): Promise<string> {
   await lab.run('kubectl', ['delete', 'pod', pod.metadata.name, '--ignore-not-found']);
-  const made = await lab.run('kubectl', ['apply', '-f', '-'], JSON.stringify(pod));
-  if (made.code !== 0) throw new Error(made.stderr);
+  const result = await lab.run('kubectl', ['apply', '-f', '-'], JSON.stringify(pod));
+  if (result.code !== 0) throw new Error(result.stderr);
   const node = async () =>
     (await kubectl('get', 'pod', pod.metadata.name, '--output', 'jsonpath={.spec.nodeName}')) || undefined;
-  return until(`a node for ${pod.metadata.name}`, node, patient);
+  return until(`a node for ${pod.metadata.name}`, node, waitOptions);
 }
 
 const modeOn = (name: string) => lab.node(name).fetch('http://127.0.0.1:10249/proxyMode');
 
 /** Waits for kube-proxy to report the mode. On a busy machine it may have only just started, or may answer slowly. */
 const untilMode = (name: string, mode: string) =>
-  until(`${mode} on ${name}`, async () => (await modeOn(name)) === mode || undefined, patient);
+  until(`${mode} on ${name}`, async () => (await modeOn(name)) === mode || undefined, waitOptions);
 
 const apiVia = (name: string) => ['--server', `https://${lab.node(name).address}:6443`];
 
@@ -100,7 +100,7 @@ describe('component settings take effect in the cluster', () => {
     await ensureCluster();
     extender = await serveOutside((_, body) => ({ status: 200, body: filter(body) }));
     const begun = performance.now();
-    const report = await apply(writeDeclaration(settings(extender)));
+    const report = await apply(writeDeclaration(withSettings(extender)));
     printMeasurement('audit log, extender and another mode of kube-proxy', seconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
   });
@@ -112,31 +112,35 @@ describe('component settings take effect in the cluster', () => {
   });
 
   test('a scheduler extender decides where a pod runs, and is called only for pods that request its resource', async () => {
-    asked.length = 0;
-    expect(await placed(idle('with-shelf', {}, { limits: { [thing]: '1' }, requests: { [thing]: '1' } }))).toBe(chosen);
-    await placed(idle('without-shelf', {}));
-    expect([...new Set(asked.map(({ pod }) => pod))]).toEqual(['with-shelf']);
-    expect(asked[0]?.nodes.length).toBeGreaterThan(1);
+    extenderCalls.length = 0;
+    expect(
+      await schedulePod(
+        idlePod('with-shelf', {}, { limits: { [extendedResource]: '1' }, requests: { [extendedResource]: '1' } }),
+      ),
+    ).toBe(acceptedNode);
+    await schedulePod(idlePod('without-shelf', {}));
+    expect([...new Set(extenderCalls.map(({ pod }) => pod))]).toEqual(['with-shelf']);
+    expect(extenderCalls[0]?.nodes.length).toBeGreaterThan(1);
   });
 
   test('a second profile schedules the pods that name it', async () => {
-    await placed(idle('of-second', { schedulerName: 'second' }));
+    await schedulePod(idlePod('of-second', { schedulerName: 'second' }));
     const events = ['get', 'events', '--field-selector', 'involvedObject.name=of-second,reason=Scheduled'];
-    const by = async () =>
+    const reportingScheduler = async () =>
       (await kubectl(...events, '--output', 'jsonpath={.items[0].reportingComponent}')) || undefined;
-    expect(await until('the event', by, patient)).toBe('second');
+    expect(await until('the event', reportingScheduler, waitOptions)).toBe('second');
   });
 
   test('the audit log of every control plane contains the events that the policy selects, and nothing else', async () => {
     for (const name of controlPlanes) {
-      const map = `audited-by-${name}`;
-      await kubectl(...apiVia(name), 'create', 'configmap', map, '--from-literal=colour=red');
-      await kubectl(...apiVia(name), 'delete', 'configmap', map);
+      const configMap = `audited-by-${name}`;
+      await kubectl(...apiVia(name), 'create', 'configmap', configMap, '--from-literal=colour=red');
+      await kubectl(...apiVia(name), 'delete', 'configmap', configMap);
       const lines = (await lab.node(name).exec(['cat', auditLog]))
         .trim()
         .split('\n')
         .map((line) => fromJson<AuditEvent>(line));
-      const ours = lines.filter(({ objectRef }) => objectRef?.name === map);
+      const ours = lines.filter(({ objectRef }) => objectRef?.name === configMap);
       expect(ours.map(({ verb }) => verb)).toEqual(['create', 'delete']);
       expect(ours[0]).toMatchObject({ level: 'RequestResponse', requestObject: { data: { colour: 'red' } } });
       expect([...new Set(lines.map(({ objectRef }) => objectRef?.resource))]).toEqual(['configmaps']);
@@ -158,11 +162,11 @@ describe('component settings take effect in the cluster', () => {
       expect(code, stderr).toBe(0);
     }
     await kubectl(...apiVia(name), 'delete', 'configmap', '-l', 'story=settings');
-    const old = async () => {
+    const hasTwoOldLogs = async () => {
       const listed = (await lab.node(name).exec(['ls', '/var/log/audited'])).trim().split('\n');
       return listed.filter((file) => file !== 'audit.log').length === 2 || undefined;
     };
-    await until('two old audit logs', old, patient);
+    await until('two old audit logs', hasTwoOldLogs, waitOptions);
   });
 
   test('kube-proxy runs in the declared mode on every node', async () => {
@@ -173,11 +177,11 @@ describe('component settings take effect in the cluster', () => {
   });
 
   test('disabling kube-proxy removes its container from every node; enabled again, it runs in the declared mode', async () => {
-    const without = writeDeclaration((document) => {
-      if (extender !== undefined) settings(extender)(document);
+    const withoutKubeProxy = writeDeclaration((document) => {
+      if (extender !== undefined) withSettings(extender)(document);
       document.setIn(['options', 'kube-proxy', 'disable'], true);
     });
-    expect(await apply(without)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
+    expect(await apply(withoutKubeProxy)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     for (const name of declaredNames) {
       expect(await containerOn(lab.node(name), 'kube-proxy')).toBeUndefined();
       expect(await modeOn(name)).toBeUndefined();

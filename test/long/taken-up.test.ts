@@ -14,16 +14,16 @@ import { cke, cluster, printMeasurement, kubectl, lab, planOf, reconcile, status
 import { expectEtcd, expectNoDrift, expectVersion, podsOf } from './upgrading.ts';
 
 /** Every later release must be able to take over a cluster built by this commit or a newer one. The versions are that commit's. */
-const first = { commit: 'd74172c', kubernetes: '1.34.4', etcd: '3.6.16' };
+const oldestSupported = { commit: 'd74172c', kubernetes: '1.34.4', etcd: '3.6.16' };
 
 /** The containers that this release recreates because the older release created them with faults. See docs/manager-care.md. */
-const mended = ['etcd-rivers', 'kube-proxy', 'rivers'];
+const expectedRecreated = ['etcd-rivers', 'kube-proxy', 'rivers'];
 
-const older = mkdtempSync(join(tmpdir(), 'cke-older-'));
+const olderCheckout = mkdtempSync(join(tmpdir(), 'cke-older-'));
 
 /** Runs `cke-client …` of the older release. If the command fails, throws with its error output. */
 async function olderClient(...args: string[]): Promise<string> {
-  const { code, stdout, stderr } = await lab.run(execPath, [join(older, 'client', 'main.ts'), ...args]);
+  const { code, stdout, stderr } = await lab.run(execPath, [join(olderCheckout, 'client', 'main.ts'), ...args]);
   expect(code, stderr).toBe(0);
   return stdout;
 }
@@ -46,20 +46,22 @@ const imagesOfKubernetes = async (): Promise<string[]> =>
 
 describe('a cluster that an older release built from a declaration without a version', () => {
   beforeAll(async () => {
-    await run('sh', ['-c', `git archive ${first.commit} | tar -x -C "$0"`, older], { cwd: repository });
-    await run('npm', ['ci', '--no-audit', '--no-fund', '--ignore-scripts'], { cwd: older, env: process.env });
+    await run('sh', ['-c', `git archive ${oldestSupported.commit} | tar -x -C "$0"`, olderCheckout], {
+      cwd: repository,
+    });
+    await run('npm', ['ci', '--no-audit', '--no-fund', '--ignore-scripts'], { cwd: olderCheckout, env: process.env });
     await lab.down();
     await lab.up({ controlPlanes: 3, workers: 2, images: 'all older too' });
     // The older release defaults to haproxy:3.0.10, and the lab has no such image.
     for (const name of declaredNames) await lab.node(name).exec(['docker', 'tag', 'haproxy:3.0.25', 'haproxy:3.0.10']);
     await olderClient('init', cluster, '--ssh-key', lab.paths.sshKey);
-    await lab.startWorkers({ checkout: older, environment: { CKE_WORKFLOW_BUNDLE: undefined } });
+    await lab.startWorkers({ checkout: olderCheckout, environment: { CKE_WORKFLOW_BUNDLE: undefined } });
     const report = await olderClient('apply', declaration(), '--yes', '--cluster', cluster, '--output', 'json');
     expect(fromJson<OperationReport>(report)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
   });
   afterAll(async () => {
     await lab.down();
-    rmSync(older, { recursive: true });
+    rmSync(olderCheckout, { recursive: true });
   });
 
   test('keeps its versions and its pods when this release’s worker takes over', { retry: 0 }, async () => {
@@ -73,19 +75,19 @@ describe('a cluster that an older release built from a declaration without a ver
     const report = await reconcile();
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     for (const step of report.done) printMeasurement('done by the new worker', step);
-    const recreated = replaced(containers, await containerIds()).map((place) => place.replace(/^.*\//u, ''));
-    expect([...new Set(recreated)].sort(), 'recreated').toEqual(mended);
+    const recreated = replaced(containers, await containerIds()).map((container) => container.replace(/^.*\//u, ''));
+    expect([...new Set(recreated)].sort(), 'recreated').toEqual(expectedRecreated);
     expect(await imagesOfKubernetes()).toEqual(images);
-    await expectVersion(first.kubernetes);
-    await expectEtcd(first.etcd);
+    await expectVersion(oldestSupported.kubernetes);
+    await expectEtcd(oldestSupported.etcd);
     expect(await podsOf('app=echo')).toEqual(pods);
     await expectNoDrift();
   });
 
   test('plan lists the newer versions but upgrades to none of them', async () => {
     expect((await planOf(declaration())).steps).toEqual([]);
-    const said = await cke('plan', declaration(), '--cluster', cluster);
-    expect(said.stdout + said.stderr).toMatch(/^Newer versions: 1\.35\.\d+, /mu);
+    const result = await cke('plan', declaration(), '--cluster', cluster);
+    expect(result.stdout + result.stderr).toMatch(/^Newer versions: 1\.35\.\d+, /mu);
     expect((await status()).status?.lastReport?.outcome).toBe('converged');
   });
 });

@@ -20,13 +20,13 @@ export async function typeAtTerminal({ directory, environment, commands, answers
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   let shown = '';
-  let answered = 0;
+  let answeredUpTo = 0;
   shell.stdout.setEncoding('utf8').on('data', (text: string) => {
     shown += text;
-    const unanswered = shown.slice(answered);
+    const unanswered = shown.slice(answeredUpTo);
     const answer = Object.entries(answers).find(([question]) => unanswered.includes(question))?.[1];
     if (answer === undefined) return;
-    answered = shown.length;
+    answeredUpTo = shown.length;
     shell.stdin.write(`${typeof answer === 'string' ? answer : answer()}\n`);
   });
   const [code] = (await once(shell, 'close')) as [number | null];

@@ -32,9 +32,9 @@ export function managers(): [LabNode, LabNode, LabNode] {
  * Returns a function that stops the lab's DNS server.
  */
 export async function startMachines(images?: ImageChoice): Promise<() => Promise<void>> {
-  const isKept = existsSync(lab.paths.directory);
+  const labExists = existsSync(lab.paths.directory);
   const stopDns = await startBareControlPlanes(1, images);
-  if (isKept) return stopDns;
+  if (labExists) return stopDns;
   for (const name of ['worker-1', 'worker-2']) await lab.addNode(name);
   const first = await lab.addNode('manager-1', asInstalled);
   await makeManagerImages(first, new Progress(), [composeFile, 'deploy/three/postgres/Dockerfile', 'Dockerfile']);
@@ -46,10 +46,10 @@ export async function startMachines(images?: ImageChoice): Promise<() => Promise
 /** Adds a machine and installs the checkout on it. Copies from `other` the published images that are mentioned in `files`. */
 export async function addMachine(name: string, other: LabNode, files = [composeFile]): Promise<LabNode> {
   const machine = await lab.addNode(name, asInstalled);
-  const naming = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
-  const images = Object.keys(managerImages).filter((image) => naming.includes(image));
-  const [command = '', ...saving] = nsenterCommand(other.pid() ?? 0, ['docker', 'save', ...images]);
-  await runInside(machine.pid() ?? 0, ['docker', 'load', '--quiet'], spawnOutputStream(command, saving));
+  const fileContents = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
+  const images = Object.keys(managerImages).filter((image) => fileContents.includes(image));
+  const [command = '', ...saveArgs] = nsenterCommand(other.pid() ?? 0, ['docker', 'save', ...images]);
+  await runInside(machine.pid() ?? 0, ['docker', 'load', '--quiet'], spawnOutputStream(command, saveArgs));
   await installCheckout(machine);
   return machine;
 }
@@ -85,9 +85,9 @@ export const runInDeployDirectory = (machine: LabNode, commands: string): Promis
   runAsCkeUser(machine, `cd ~/cke/deploy/three\n${commands}`);
 
 /** Types `cke-client …` on a machine, in the directory of cluster.yaml. */
-export function cke(machine: LabNode, words: string): Promise<string> {
+export function cke(machine: LabNode, commands: string): Promise<string> {
   const [alias = ''] = blocksOf(page, '4.').join('').split('\n');
-  return runAsCkeUser(machine, `${alias}\ncd ~/cke\n${words}`);
+  return runAsCkeUser(machine, `${alias}\ncd ~/cke\n${commands}`);
 }
 
 /** Runs chapter 1 of getting-started.md, except for the clone: the checkout already exists. */
@@ -119,10 +119,10 @@ export async function startManager(): Promise<void> {
 
 /** Reads the output of `vault operator init`, which is saved on the first machine. */
 export async function vaultKeys(): Promise<{ unsealKey: string; rootToken: string }> {
-  const said = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(
+  const initOutput = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(
     await runAsCkeUser(managers()[0], 'cat vault.json'),
   );
-  return { unsealKey: said.unseal_keys_b64[0] ?? '', rootToken: said.root_token };
+  return { unsealKey: initOutput.unseal_keys_b64[0] ?? '', rootToken: initOutput.root_token };
 }
 
 export const vaultStatus = (machine: LabNode): Promise<string> =>
@@ -189,14 +189,17 @@ export async function workerAndSpare(): Promise<[worker: string, spare: string]>
  * Returns the output of `replace`.
  */
 export async function replaceWorkerDuring(other: LabNode, event: () => Promise<void>): Promise<string> {
-  const [goes, comes] = await workerAndSpare();
+  const [oldWorker, newWorker] = await workerAndSpare();
   const begun = performance.now();
-  const replacing = cke(other, `cke-client replace ${goes} --with ${lab.node(comes).address} --hostname ${comes}`);
+  const replacing = cke(
+    other,
+    `cke-client replace ${oldWorker} --with ${lab.node(newWorker).address} --hostname ${newWorker}`,
+  );
   replacing.catch(() => undefined);
-  const patience = { seconds: 180, everyMilliseconds: 100 };
-  await until(`a container on ${comes}`, async () => (await hasContainers(comes)) || undefined, patience);
+  const waitOptions = { seconds: 180, everyMilliseconds: 100 };
+  await until(`a container on ${newWorker}`, async () => (await hasContainers(newWorker)) || undefined, waitOptions);
   await event();
-  const said = await replacing;
-  printMeasurement(`${goes} → ${comes}`, seconds(performance.now() - begun));
-  return said;
+  const output = await replacing;
+  printMeasurement(`${oldWorker} → ${newWorker}`, seconds(performance.now() - begun));
+  return output;
 }

@@ -23,7 +23,7 @@ import {
 } from './three-machines.ts';
 
 const page = 'three-managers.md';
-const long = { retry: 0, timeout: 1_800_000 };
+const testOptions = { retry: 0, timeout: 1_800_000 };
 const password = 'one$two#three';
 let stopDns: (() => Promise<void>) | undefined;
 let database: LabNode;
@@ -61,16 +61,16 @@ beforeAll(async () => {
 });
 afterAll(async () => stopDns?.());
 
-test('a manager whose Temporal uses an external PostgreSQL builds a cluster', long, async () => {
+test('a manager whose Temporal uses an external PostgreSQL builds a cluster', testOptions, async () => {
   await database.exec(['sh', '-ec', startPostgresql]);
   const ca = await database.exec(['cat', '/etc/postgresql/17/main/ca.crt']);
-  const own = applySubstitutions(blocksOf(page, 'Your own PostgreSQL').join(''), [
+  const envFile = applySubstitutions(blocksOf(page, 'Your own PostgreSQL').join(''), [
     { guide: /-----BEGIN.*END CERTIFICATE-----/gs, here: ca.trim() },
     { guide: '…', here: password },
     { guide: '5432', here: '6432' },
   ]);
   const [first] = managers();
-  await runAsCkeUser(first, `cat >~/cke/deploy/three/.env <<'END'\n${own}END`);
+  await runAsCkeUser(first, `cat >~/cke/deploy/three/.env <<'END'\n${envFile}END`);
   await startManager();
   expect(await containerOn(first, 'cke-three-postgres-1')).toBeUndefined();
   expect(await buildCluster()).toContain('converged');
@@ -78,23 +78,23 @@ test('a manager whose Temporal uses an external PostgreSQL builds a cluster', lo
 
 test(
   'set-up.sh makes Vault reachable from nodes during a node replacement, and the replacement converges',
-  long,
+  testOptions,
   async () => {
     const [, second] = managers();
-    const [open = ''] = blocksOf(page, 'Keys that never leave Vault');
-    const said = await replaceWorkerDuring(second, () =>
-      setUpAndUnseal(applySubstitutions(open, addressSubstitutions())),
+    const [exposeVault = ''] = blocksOf(page, 'Keys that never leave Vault');
+    const output = await replaceWorkerDuring(second, () =>
+      setUpAndUnseal(applySubstitutions(exposeVault, addressSubstitutions())),
     );
-    expect(said).toContain('converged');
+    expect(output).toContain('converged');
     for (const machine of managers()) await untilDoctorPasses(machine);
   },
 );
 
-test('Vault encrypts Secrets for a control plane', long, async () => {
+test('Vault encrypts Secrets for a control plane', testOptions, async () => {
   const [first, second] = managers();
   const ca = await runInDeployDirectory(first, 'docker compose exec -T vault cat /tls/ca.crt');
   const [worker] = await workerAndSpare();
-  const byVault = writeDeclaration(
+  const kmsDeclaration = writeDeclaration(
     (document) => {
       const vault = { address: `https://${second.address}:8210`, ca };
       document.set('secrets_encryption', document.createNode({ provider: 'kms', vault }));
@@ -105,7 +105,7 @@ test('Vault encrypts Secrets for a control plane', long, async () => {
     },
     ['cp-1', worker],
   );
-  await sendDeclaration(first, byVault);
+  await sendDeclaration(first, kmsDeclaration);
   const { rootToken } = await vaultKeys();
   await cke(first, `VAULT_TOKEN='${rootToken}' cke-client init ${cluster} --kms-from ${lab.node('cp-1').address}/32`);
   // The apply exits with code 3, because the key rotation is left to the operator.

@@ -28,7 +28,7 @@ import {
 } from './three-machines.ts';
 
 const page = 'three-managers.md';
-const long = { retry: 0, timeout: 1_800_000 };
+const testOptions = { retry: 0, timeout: 1_800_000 };
 let stopDns: (() => Promise<void>) | undefined;
 
 beforeAll(async () => {
@@ -36,45 +36,49 @@ beforeAll(async () => {
 });
 afterAll(async () => stopDns?.());
 
-test('following docs/three-managers.md word for word sets up a manager on three machines', long, startManager);
+test('following docs/three-managers.md word for word sets up a manager on three machines', testOptions, startManager);
 
-test('the manager builds a cluster', long, async () => {
+test('the manager builds a cluster', testOptions, async () => {
   expect(await buildCluster()).toContain('converged');
 });
 
-test('each server accepts the client certificates of the programs that need it, and no others', long, async () => {
-  const [first, second] = managers();
-  const isServed = async (owner: string, port: number) => {
-    const own = `/var/lib/docker/volumes/cke-three_${owner}-tls/_data/tls`;
-    const connect = `openssl s_client -connect ${second.address}:${port} -cert ${own}.crt -cert_chain ${own}.crt -key ${own}.key 2>&1`;
-    // A server sends its TLS alert only after it has read the client certificate, hence the sleep.
-    return !(await first.exec(['sh', '-c', `sleep 1 | ${connect} || true`])).includes('alert');
-  };
-  const servedAt = async (port: number) => {
-    const owners = ['etcd', 'vault', 'postgres', 'temporal', 'manager'];
-    const served = await Promise.all(owners.map((owner) => isServed(owner, port)));
-    return owners.filter((_, index) => served[index]);
-  };
-  expect(await servedAt(2379), 'the management etcd').toEqual(['etcd', 'postgres', 'manager']);
-  expect(await servedAt(7233), 'Temporal').toEqual(['temporal', 'manager']);
-  expect(await servedAt(8008), 'Patroni').toEqual(['postgres', 'manager']);
-});
+test(
+  'each server accepts the client certificates of the programs that need it, and no others',
+  testOptions,
+  async () => {
+    const [first, second] = managers();
+    const isAccepted = async (owner: string, port: number) => {
+      const certificatePath = `/var/lib/docker/volumes/cke-three_${owner}-tls/_data/tls`;
+      const connect = `openssl s_client -connect ${second.address}:${port} -cert ${certificatePath}.crt -cert_chain ${certificatePath}.crt -key ${certificatePath}.key 2>&1`;
+      // A server sends its TLS alert only after it has read the client certificate, hence the sleep.
+      return !(await first.exec(['sh', '-c', `sleep 1 | ${connect} || true`])).includes('alert');
+    };
+    const acceptedOn = async (port: number) => {
+      const owners = ['etcd', 'vault', 'postgres', 'temporal', 'manager'];
+      const accepted = await Promise.all(owners.map((owner) => isAccepted(owner, port)));
+      return owners.filter((_, index) => accepted[index]);
+    };
+    expect(await acceptedOn(2379), 'the management etcd').toEqual(['etcd', 'postgres', 'manager']);
+    expect(await acceptedOn(7233), 'Temporal').toEqual(['temporal', 'manager']);
+    expect(await acceptedOn(8008), 'Patroni').toEqual(['postgres', 'manager']);
+  },
+);
 
 test(
   'users connect from another machine and are limited to their roles, until their logins are revoked',
-  long,
+  testOptions,
   async () => {
     const [first] = managers();
     const [command = ''] = blocksOf(page, 'People');
     const { rootToken } = await vaultKeys();
-    const makeLogin = (...named: GuideSubstitution[]) => {
+    const makeLogin = (...substitutions: GuideSubstitution[]) => {
       const token = { guide: 'read -rs token', here: `token='${rootToken}'` };
-      const making = applySubstitutions(command, [
-        ...named,
+      const commands = applySubstitutions(command, [
+        ...substitutions,
         token,
         { guide: 'alice@10.0.0.21', here: `cke@${first.address}` },
       ]);
-      return runAsCkeUser(first, `${making}cat login.cke`);
+      return runAsCkeUser(first, `${commands}cat login.cke`);
     };
     const laptop = await addLaptop();
     await laptop('cat >login.cke && cke-client login login.cke', await makeLogin());
@@ -82,8 +86,8 @@ test(
     await laptop('cke-client pause --reason "a test" && cke-client resume');
     expect(await laptop('cke-client reconcile --wait')).toContain('converged');
 
-    const ended = await cke(first, `VAULT_TOKEN='${rootToken}' cke-client vault revoke-access --login alice`);
-    expect(ended).toContain('management etcd and Temporal: deleted the user alice');
+    const revokeOutput = await cke(first, `VAULT_TOKEN='${rootToken}' cke-client vault revoke-access --login alice`);
+    expect(revokeOutput).toContain('management etcd and Temporal: deleted the user alice');
     expect(await laptop('cke-client status 2>&1 || true')).toContain('does not know alice');
 
     const vera = await makeLogin(
@@ -97,18 +101,18 @@ test(
   },
 );
 
-test('renewed certificates take effect without a restart of etcd, Vault or PostgreSQL', long, async () => {
+test('renewed certificates take effect without a restart of etcd, Vault or PostgreSQL', testOptions, async () => {
   const [first, second] = managers();
-  const show = `openssl s_client -connect ${second.address}:2379 </dev/null 2>/dev/null | openssl x509 -noout -serial`;
-  const starts = () =>
+  const printSerial = `openssl s_client -connect ${second.address}:2379 </dev/null 2>/dev/null | openssl x509 -noout -serial`;
+  const startTimes = () =>
     Promise.all(['etcd', 'vault', 'postgres'].map((name) => containerOn(second, `cke-three-${name}-1`))).then((found) =>
       found.map((one) => one?.startedAt),
     );
-  const [serial, begun] = [await runAsCkeUser(first, show), await starts()];
+  const [serial, startTimesBefore] = [await runAsCkeUser(first, printSerial), await startTimes()];
   const renew = applySubstitutions(blocksOf(page, 'Certificates').join(''), addressSubstitutions());
   await runAsCkeUser(first, renew);
-  expect(await runAsCkeUser(first, show)).not.toBe(serial);
-  expect(await starts()).toEqual(begun);
+  expect(await runAsCkeUser(first, printSerial)).not.toBe(serial);
+  expect(await startTimes()).toEqual(startTimesBefore);
   const [command, ...addresses] = renew.trim().split(' ');
   const otherOrder = [command, ...addresses.toReversed()].join(' ');
   await expect(runAsCkeUser(first, otherOrder)).rejects.toThrow(
@@ -117,7 +121,7 @@ test('renewed certificates take effect without a restart of etcd, Vault or Postg
   for (const machine of managers()) await untilDoctorPasses(machine);
 });
 
-interface Death {
+interface FailoverPair {
   /** The machine that leads etcd, Vault and PostgreSQL. */
   readonly victim: LabNode;
   /** Another manager machine, on which the user runs cke-client. */
@@ -125,7 +129,7 @@ interface Death {
 }
 
 /** Moves the etcd and PostgreSQL leaders to the machine of the active Vault, because Vault's active node can't be chosen. */
-async function withAllRoles(): Promise<Death> {
+async function moveLeadersToOneMachine(): Promise<FailoverPair> {
   const [first, second] = managers();
   // A Vault that was just unsealed does not know the active node yet.
   const active = async () =>
@@ -148,13 +152,13 @@ test.each(['etcd', 'vault', 'postgres', 'proxy', 'temporal', 'worker'])(
   '%s dies in the middle of a node replacement, and the replacement still converges',
   { retry: 0 },
   async (service) => {
-    const { victim, other } = await withAllRoles();
+    const { victim, other } = await moveLeadersToOneMachine();
     const name = `cke-three-${service}-1`;
     const before = await containerOn(victim, name);
-    const said = await replaceWorkerDuring(other, async () => {
+    const output = await replaceWorkerDuring(other, async () => {
       await victim.exec(['kill', '-KILL', String(before?.pid)]);
     });
-    expect(said).toContain('converged');
+    expect(output).toContain('converged');
     expect(await containerOn(victim, name)).toMatchObject({ id: before?.id, running: true });
     expect((await containerOn(victim, name))?.startedAt).not.toBe(before?.startedAt);
     if (service === 'vault') await unseal(victim);
@@ -165,7 +169,7 @@ test(
   'the machine that leads etcd, Vault and PostgreSQL loses power during a node replacement, which still converges',
   { retry: 0 },
   async () => {
-    const { victim, other } = await withAllRoles();
+    const { victim, other } = await moveLeadersToOneMachine();
     expect(await replaceWorkerDuring(other, () => victim.powerOff())).toContain('converged');
     await victim.powerOn();
     await unseal(victim);
@@ -175,39 +179,39 @@ test(
 
 test(
   'a lost machine is replaced exactly as documented, and Vault stays unsealed on the other machines',
-  long,
+  testOptions,
   async () => {
     const [first, second, lost] = managers();
     const startOfVault = async () => (await containerOn(first, 'cke-three-vault-1'))?.startedAt;
-    const begun = await startOfVault();
+    const startBefore = await startOfVault();
     // Add the new machine first. Otherwise it would reuse the lost machine's address, for which ssh knows a different host key.
-    const comes = await addMachine('manager-4', first);
+    const replacement = await addMachine('manager-4', first);
     await lab.removeNode(lost.name);
-    await installDocker(comes);
+    await installDocker(replacement);
     const commands = applySubstitutions(blocksOf(page, 'Replace a machine').join(''), [
       noTerminal,
       { guide: '10.0.0.21', here: first.address },
       { guide: '10.0.0.22', here: second.address },
-      { guide: '10.0.0.24', here: comes.address },
+      { guide: '10.0.0.24', here: replacement.address },
     ]);
     await runAsCkeUser(first, `export VAULT_TOKEN='${(await vaultKeys()).rootToken}'\n${commands}`);
-    await unseal(comes);
+    await unseal(replacement);
     for (const machine of managers()) await untilDoctorPasses(machine);
-    const [states = ''] = blocksOf(page, 'When something dies');
+    const [statusCommands = ''] = blocksOf(page, 'When something dies');
     const areComplete = async () => {
-      const said = await runInDeployDirectory(comes, applySubstitutions(states, [noTerminal]));
+      const output = await runInDeployDirectory(replacement, applySubstitutions(statusCommands, [noTerminal]));
       return (
-        (said.match(/ started /g)?.length === 3 && said.match(/ (running|streaming) /g)?.length === 3) || undefined
+        (output.match(/ started /g)?.length === 3 && output.match(/ (running|streaming) /g)?.length === 3) || undefined
       );
     };
     await until('three members of etcd and of PostgreSQL', areComplete, { seconds: 180, everyMilliseconds: 3000 });
-    expect(await startOfVault()).toBe(begun);
+    expect(await startOfVault()).toBe(startBefore);
   },
 );
 
 test(
   'the manager is upgraded machine by machine during a node replacement, and no control plane container is replaced',
-  long,
+  testOptions,
   async () => {
     const [first, second, last] = managers();
     const next = '99.0.0';
@@ -223,26 +227,26 @@ test(
     );
     upgrading.catch(() => undefined);
     const hasImage = async () =>
-      (await last.attempt(['docker', 'image', 'inspect', `cke-temporal:${next}`])).code === 0 || undefined;
-    const patience = { seconds: 900, everyMilliseconds: 1000 };
-    await Promise.race([upgrading, until('the images of the next release', hasImage, patience)]);
+      (await last.tryExec(['docker', 'image', 'inspect', `cke-temporal:${next}`])).code === 0 || undefined;
+    const waitOptions = { seconds: 900, everyMilliseconds: 1000 };
+    await Promise.race([upgrading, until('the images of the next release', hasImage, waitOptions)]);
     // As the page warns, cke-client may stop following the operation during the upgrade.
-    const said = await replaceWorkerDuring(second, () => upgrading).catch((error: unknown) => {
+    const output = await replaceWorkerDuring(second, () => upgrading).catch((error: unknown) => {
       expect(String(error)).toContain('ended with 4');
       return cke(second, 'cke-client reconcile --wait');
     });
-    expect(said).toContain('converged');
+    expect(output).toContain('converged');
     for (const machine of managers()) {
       expect(await runInDeployDirectory(machine, 'docker compose ps worker')).toContain(`cke-temporal:${next}`);
       await untilDoctorPasses(machine);
     }
-    expect(replaced(before, await containerIds()).filter((place) => place.startsWith('cp-'))).toEqual([]);
+    expect(replaced(before, await containerIds()).filter((container) => container.startsWith('cp-'))).toEqual([]);
   },
 );
 
 test(
   'a backup of three managers is verified and restored as a single manager, which changes nothing on the cluster',
-  long,
+  testOptions,
   async () => {
     const [first] = managers();
     const before = await containerIds();
@@ -264,17 +268,17 @@ test(
     await installDocker(lab.node(name));
     await makeManagerImages(lab.node(name), new Progress());
     const manager = managerMachine(name);
-    await manager.type(
+    await manager.run(
       `${writeEnvFileCommand}; docker compose build --quiet; base64 --decode >manager.backup <<'END'\n${backup}END`,
     );
-    const restored = await manager.type('deploy/restore.sh manager.backup');
+    const restored = await manager.run('deploy/restore.sh manager.backup');
     expect(restored).toContain(`clusters: ${cluster}`);
     expect(restored).toContain(`cke-client init ${cluster}`);
-    await manager.type(`docker compose exec -T vault vault operator unseal '${unsealKey}'
+    await manager.run(`docker compose exec -T vault vault operator unseal '${unsealKey}'
 VAULT_TOKEN='${rootToken}' cke-client init ${cluster}`);
-    const isWell = async () => (await manager.type('cke-client doctor || true')).includes('All is well') || undefined;
+    const isWell = async () => (await manager.run('cke-client doctor || true')).includes('All is well') || undefined;
     await until('a manager that is well', isWell, { seconds: 300, everyMilliseconds: 5_000 });
-    expect(await manager.type('cke-client reconcile --wait')).toContain('converged');
+    expect(await manager.run('cke-client reconcile --wait')).toContain('converged');
     expect(replaced(before, await containerIds())).toEqual([]);
   },
 );

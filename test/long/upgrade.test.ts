@@ -19,50 +19,59 @@ import {
 } from './upgrading.ts';
 
 /** Writes the declaration of the shared test cluster with these versions. */
-function versions({ kubernetes, etcd }: { kubernetes: string; etcd: string }): string {
+function declarationWith({ kubernetes, etcd }: { kubernetes: string; etcd: string }): string {
   return writeDeclaration((document) => {
     document.set('kubernetes_version', kubernetes);
     document.set('images', document.createNode({ etcd: `quay.io/coreos/etcd:v${etcd}` }));
   });
 }
 
-async function dataOf36(): Promise<true | undefined> {
+async function hasDataVersion36(): Promise<true | undefined> {
   const etcd = (await status()).view?.etcd;
   return (etcd?.state === 'observed' && etcd.members.every((one) => one.dataVersion === '3.6.0')) || undefined;
 }
 
 describe('a cluster is upgraded while clients use it', () => {
-  beforeAll(() => buildClusterWithWorkload(() => versions(previousVersions), 'older too'));
+  beforeAll(() => buildClusterWithWorkload(() => declarationWith(previousVersions), 'older too'));
   // No other test file uses these versions, and a downgrade is impossible, so the lab is torn down.
   afterAll(() => lab.down());
 
   test.each([
     ['a Kubernetes downgrade', { ...previousVersions, kubernetes: '1.36.1' }, /downgrade refused, 1\.36\.8 → 1\.36\.1/],
     ['an etcd downgrade', { ...previousVersions, etcd: '3.6.14' }, /downgrade refused, v3\.6\.16 → v3\.6\.14/],
-  ])('%s is refused with an error that names both versions, and nothing changes', async (_what, wish, says) => {
-    const said = await cke('apply', versions(wish), '--yes');
-    expect(said.code).toBe(1);
-    expect(said.stderr).toMatch(says);
-    expect((await planOf()).steps).toEqual([]);
-  });
+  ])(
+    '%s is refused with an error that names both versions, and nothing changes',
+    async (_what, requested, expectedError) => {
+      const result = await cke('apply', declarationWith(requested), '--yes');
+      expect(result.code).toBe(1);
+      expect(result.stderr).toMatch(expectedError);
+      expect((await planOf()).steps).toEqual([]);
+    },
+  );
 
   test('images can be pulled to the nodes in advance', async () => {
-    const file = versions({ ...previousVersions, kubernetes: presentVersions.kubernetes });
-    const said = await cke('images', 'pull', file, '--output', 'json');
-    expect(said.code, said.stderr).toBe(0);
-    expect(fromJson<ImagesProgress>(said.stdout)).toMatchObject({ of: 5, done: 5, failed: [] });
-    const wanting = await cke('images', 'pull', versions({ ...previousVersions, etcd: '3.6.99' }), '--output', 'json');
-    expect(wanting.code).toBe(1);
+    const file = declarationWith({ ...previousVersions, kubernetes: presentVersions.kubernetes });
+    const result = await cke('images', 'pull', file, '--output', 'json');
+    expect(result.code, result.stderr).toBe(0);
+    expect(fromJson<ImagesProgress>(result.stdout)).toMatchObject({ of: 5, done: 5, failed: [] });
+    const missingImagePull = await cke(
+      'images',
+      'pull',
+      declarationWith({ ...previousVersions, etcd: '3.6.99' }),
+      '--output',
+      'json',
+    );
+    expect(missingImagePull.code).toBe(1);
     expect(
-      fromJson<ImagesProgress>(wanting.stdout)
+      fromJson<ImagesProgress>(missingImagePull.stdout)
         .failed.map(({ node }) => node)
         .sort(),
     ).toEqual(controlPlanes);
-    expect(wanting.stdout).toContain('quay.io/coreos/etcd:v3.6.99');
+    expect(missingImagePull.stdout).toContain('quay.io/coreos/etcd:v3.6.99');
   });
 
   test('plan shows the rounds of the upgrade and the disruption that each step causes', async () => {
-    const plan = await planOf(versions({ ...previousVersions, kubernetes: presentVersions.kubernetes }));
+    const plan = await planOf(declarationWith({ ...previousVersions, kubernetes: presentVersions.kubernetes }));
     const { forecast } = plan as PlanPreview;
     const steps = forecast.rounds.flatMap((round) => round.steps);
     for (const name of controlPlanes)
@@ -76,7 +85,7 @@ describe('a cluster is upgraded while clients use it', () => {
 
   test('a minor Kubernetes upgrade replaces the API servers one by one, then the other components, and no request fails', async () => {
     const pods = await podsOf('app=echo');
-    const file = versions({ ...previousVersions, kubernetes: presentVersions.kubernetes });
+    const file = declarationWith({ ...previousVersions, kubernetes: presentVersions.kubernetes });
     await withClients('upgrade of Kubernetes', () => upgradeTo(presentVersions.kubernetes, file));
     await expectOrder();
     await expectVersion(presentVersions.kubernetes);
@@ -86,7 +95,7 @@ describe('a cluster is upgraded while clients use it', () => {
 
   test('a minor etcd upgrade restarts one member at a time, and no request fails', async () => {
     const report = await withClients('upgrade of etcd', () =>
-      upgradeTo(`etcd ${presentVersions.etcd}`, versions(presentVersions)),
+      upgradeTo(`etcd ${presentVersions.etcd}`, declarationWith(presentVersions)),
     );
     const restarts = report.done.filter((step) => step.startsWith('restart the etcd member'));
     expect(restarts.map((step) => /cp-\d/.exec(step)?.[0] ?? step).sort()).toEqual(controlPlanes);
@@ -95,11 +104,11 @@ describe('a cluster is upgraded while clients use it', () => {
   });
 
   test('a minor etcd downgrade is accepted only after etcdctl downgrade enable, and no request fails', async () => {
-    const file = versions({ ...presentVersions, etcd: previousVersions.etcd });
+    const file = declarationWith({ ...presentVersions, etcd: previousVersions.etcd });
     const refused = await cke('apply', file, '--yes');
     expect(refused.stderr).toContain('etcdctl downgrade enable 3.6');
     await etcdctl('downgrade', 'enable', '3.6');
-    await until('data that etcd 3.6 reads', dataOf36, { seconds: 60 });
+    await until('data that etcd 3.6 reads', hasDataVersion36, { seconds: 60 });
     await withClients('minor downgrade of etcd', () => upgradeTo(`etcd ${previousVersions.etcd}`, file));
     await expectEtcd(previousVersions.etcd);
     await expectNoDrift();

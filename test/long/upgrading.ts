@@ -26,17 +26,17 @@ export async function withClients<T>(what: string, change: () => Promise<T>): Pr
     const clients = startRiversClients(nodes, kubernetes);
     const samplers = ['kube-apiserver', 'etcd'].map((component) => sampleRunning(component, controlPlanes));
     const result = await change();
-    const several = (await Promise.all(samplers.map((one) => one.stop()))).flat();
-    const asked = clients.stop();
-    const failed = asked.filter(({ outcome }) => outcome === 'failed');
-    const again = asked.filter(({ failures }) => failures.length > 0);
+    const downTogether = (await Promise.all(samplers.map((one) => one.stop()))).flat();
+    const requests = clients.stop();
+    const failed = requests.filter(({ outcome }) => outcome === 'failed');
+    const retried = requests.filter(({ failures }) => failures.length > 0);
     printMeasurement(
       `${what}: requests through rivers`,
-      `${asked.length}, ${again.length} tried again, ${failed.length} failed`,
+      `${requests.length}, ${retried.length} tried again, ${failed.length} failed`,
     );
-    expect(asked.length).toBeGreaterThan(100);
+    expect(requests.length).toBeGreaterThan(100);
     expect(failed, 'requests that failed').toEqual([]);
-    expect(several, 'nodes on which the same component was down at the same time').toEqual([]);
+    expect(downTogether, 'nodes on which the same component was down at the same time').toEqual([]);
     return result;
   });
 }
@@ -66,10 +66,11 @@ export async function buildClusterWithWorkload(declaration: () => string, images
 
 /** Checks rule S-03 from container start times: the components that depend on the API servers started after the last API server. */
 export async function expectOrder(): Promise<void> {
-  const made = await allContainers();
-  const started = (name: string) => made.filter((one) => one.name === name).map((one) => Date.parse(one.startedAt));
-  const servers = started('kube-apiserver').toSorted((a, b) => a - b);
-  const last = Math.max(...servers);
+  const containers = await allContainers();
+  const started = (name: string) =>
+    containers.filter((one) => one.name === name).map((one) => Date.parse(one.startedAt));
+  const apiServerStarts = started('kube-apiserver').toSorted((a, b) => a - b);
+  const last = Math.max(...apiServerStarts);
   for (const follower of ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'])
     expect(Math.min(...started(follower)), follower).toBeGreaterThan(last);
 }
@@ -83,11 +84,11 @@ interface NodeList {
 
 export async function expectVersion(kubernetes: string): Promise<void> {
   const { items } = fromJson<NodeList>(await kubectl('get', 'nodes', '--output', 'json'));
-  const told = items.map(({ metadata, status: { nodeInfo, conditions } }) => {
+  const nodeSummaries = items.map(({ metadata, status: { nodeInfo, conditions } }) => {
     const ready = conditions.find(({ type }) => type === 'Ready')?.status;
     return `${metadata.name} ${nodeInfo.kubeletVersion} Ready ${ready}`;
   });
-  expect(told.sort()).toEqual(declaredNames.map((name) => `${name} v${kubernetes} Ready True`));
+  expect(nodeSummaries.sort()).toEqual(declaredNames.map((name) => `${name} v${kubernetes} Ready True`));
 }
 
 /**
@@ -108,8 +109,8 @@ export async function etcdctl(...args: string[]): Promise<void> {
 }
 
 export async function expectEtcd(version: string): Promise<void> {
-  const made = (await allContainers()).filter(({ name }) => name === 'etcd');
-  const images = made.map(({ node, labels }) => `${node} ${/etcd:v[\d.]+/u.exec(labels['cke.spec'] ?? '')?.[0]}`);
+  const containers = (await allContainers()).filter(({ name }) => name === 'etcd');
+  const images = containers.map(({ node, labels }) => `${node} ${/etcd:v[\d.]+/u.exec(labels['cke.spec'] ?? '')?.[0]}`);
   expect(images.sort()).toEqual(controlPlanes.map((name) => `${name} etcd:v${version}`));
 }
 

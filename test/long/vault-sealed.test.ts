@@ -24,12 +24,13 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     const before = new Set((await allPairs()).map(({ serial }) => serial));
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
-    const going = cke('certificates', 'rotate', '--cluster', cluster);
+    const rotating = cke('certificates', 'rotate', '--cluster', cluster);
     await untilActivityRuns('installFiles');
     await whileSealed(sealedSeconds, async () => {
-      for (const pair of await allPairs()) expect(pair, `${pair.path} on ${pair.node}`).toMatchObject({ fits: true });
+      for (const pair of await allPairs())
+        expect(pair, `${pair.path} on ${pair.node}`).toMatchObject({ keyMatches: true });
     });
-    const { code, stderr } = await going;
+    const { code, stderr } = await rotating;
     expect(code, stderr).toBe(0);
     printMeasurement(
       'rotation of all leaf certificates, Vault sealed in the middle',
@@ -39,18 +40,18 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     expect(client.failed, 'requests that no retry saved').toEqual([]);
     const after = await allPairs();
     expect(after.filter(({ serial }) => before.has(serial))).toEqual([]);
-    expect(after.filter(({ fits }) => !fits)).toEqual([]);
+    expect(after.filter(({ keyMatches }) => !keyMatches)).toEqual([]);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
   test('CA rotation: it waits at its current stage while Vault is sealed, and resumes from that stage', async () => {
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
-    const going = rotate('server');
+    const rotating = rotate('server');
     await expect.poll(stageNow, { timeout: 120_000, interval: 200 }).toBe('reissue');
     await untilActivityRuns('installFiles');
     await whileSealed(sealedSeconds, async () => expect(await stageNow()).toBe('reissue'));
-    const { from, to } = await going;
+    const { from, to } = await rotating;
     printMeasurement('rotation of the server CA, Vault sealed in the middle', seconds(performance.now() - begun));
     await client.stop();
     expect(client.failed, 'requests that no retry saved').toEqual([]);

@@ -17,16 +17,16 @@ const [oldest, next] = olderKubernetes;
 const upgrades = [...olderKubernetes.slice(1), presentVersions.kubernetes];
 
 /** Sets only kubernetes_version, as a user would. All images, including etcd's, follow from that version. */
-const at = (version: string) => writeDeclaration((document) => document.set('kubernetes_version', version));
+const declarationAt = (version: string) => writeDeclaration((document) => document.set('kubernetes_version', version));
 
 describe('a cluster is upgraded from the oldest minor version to the newest while clients use it', () => {
-  beforeAll(() => buildClusterWithWorkload(() => at(oldest), 'all older too'));
+  beforeAll(() => buildClusterWithWorkload(() => declarationAt(oldest), 'all older too'));
   afterAll(() => lab.down());
 
   test('skipping a minor version is refused, and nothing changes', async () => {
-    const said = await cke('apply', at(olderKubernetes[2]), '--yes');
-    expect(said.code).toBe(1);
-    expect(said.stderr).toContain(`a version of ${next.replace(/\.\d+$/u, '')} first`);
+    const result = await cke('apply', declarationAt(olderKubernetes[2]), '--yes');
+    expect(result.code).toBe(1);
+    expect(result.stderr).toContain(`a version of ${next.replace(/\.\d+$/u, '')} first`);
     expect((await planOf()).steps).toEqual([]);
   });
 
@@ -36,7 +36,7 @@ describe('a cluster is upgraded from the oldest minor version to the newest whil
     await expectEtcd(previousVersions.etcd);
     await withClients(`${oldest} → ${presentVersions.kubernetes}`, async () => {
       for (const version of upgrades) {
-        await upgradeTo(version, at(version));
+        await upgradeTo(version, declarationAt(version));
         await expectOrder();
         await expectVersion(version);
         await expectNoDrift();

@@ -52,14 +52,14 @@ export function countTestResults({ suite, ending, json }: CountInput): Outcome {
     ...files.filter(isBrokenFile).map(({ name, message }) => `${name}: ${firstLine(message)}`),
   ];
   const passed = withStatus('passed').length;
-  const complaint = whyRunnerFailed({ ending, json, tests: tests.length, failures: failures.length });
+  const runnerFailure = whyRunnerFailed({ ending, json, tests: tests.length, failures: failures.length });
   return {
     suite,
     passed,
-    failed: failures.length + (complaint === undefined ? 0 : 1),
+    failed: failures.length + (runnerFailure === undefined ? 0 : 1),
     skipped: tests.length - passed - withStatus('failed').length,
     milliseconds: ending.milliseconds,
-    failures: complaint === undefined ? failures : [...failures, complaint],
+    failures: runnerFailure === undefined ? failures : [...failures, runnerFailure],
   };
 }
 

@@ -24,18 +24,18 @@ export function execute({ title, argv, env, limitMilliseconds, signal }: Executi
   return new Promise((resolve) => {
     let kind: Ending['kind'] = 'exited';
     const child = spawn(command, args, { env, detached: true, stdio: ['ignore', 'inherit', 'inherit'] });
-    const end = (why: Ending['kind']) => {
+    const terminate = (why: Ending['kind']) => {
       kind = why;
       signalGroup(child.pid, 'SIGTERM');
       setTimeout(() => signalGroup(child.pid, 'SIGKILL'), graceMilliseconds).unref();
     };
-    const onAbort = () => end('cancelled');
-    const limit = setTimeout(() => end('out of time'), limitMilliseconds);
+    const onAbort = () => terminate('cancelled');
+    const limit = setTimeout(() => terminate('out of time'), limitMilliseconds);
     const ticker = setInterval(
       () => stdout.write(`    ${title}: ${minutesAndSeconds(elapsed())} …\n`),
       tickMilliseconds,
     );
-    const finished = (code: number) => {
+    const finish = (code: number) => {
       clearTimeout(limit);
       clearInterval(ticker);
       signal.removeEventListener('abort', onAbort);
@@ -44,8 +44,8 @@ export function execute({ title, argv, env, limitMilliseconds, signal }: Executi
     };
     if (signal.aborted) onAbort();
     else signal.addEventListener('abort', onAbort, { once: true });
-    child.on('error', () => finished(127));
-    child.on('exit', (code) => finished(code ?? 128));
+    child.on('error', () => finish(127));
+    child.on('exit', (code) => finish(code ?? 128));
   });
 }
 

@@ -14,21 +14,23 @@ const commands: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Runs the linter, the format check and the type check. Together they count as one test. */
-export async function lint({ place, signal }: RunContext): Promise<Outcome> {
+export async function lint({ runDirectory, signal }: RunContext): Promise<Outcome> {
   const endings: [name: string, ending: Ending][] = [];
   for (const [name, [program = '', ...args]] of Object.entries(commands)) {
     stdout.write(`\n=== lint: ${name}\n`);
     const argv = [join(repository, 'node_modules', '.bin', program), ...args];
     const title = `lint: ${name}`;
-    endings.push([name, await execute({ title, argv, env: place.environment, limitMilliseconds, signal })]);
+    endings.push([name, await execute({ title, argv, env: runDirectory.environment, limitMilliseconds, signal })]);
   }
-  const bad = endings.filter(([, { kind, code }]) => kind !== 'exited' || code !== 0);
+  const failedChecks = endings.filter(([, { kind, code }]) => kind !== 'exited' || code !== 0);
   return {
     suite: 'lint',
-    passed: bad.length === 0 ? 1 : 0,
-    failed: bad.length === 0 ? 0 : 1,
+    passed: failedChecks.length === 0 ? 1 : 0,
+    failed: failedChecks.length === 0 ? 0 : 1,
     skipped: 0,
     milliseconds: endings.reduce((sum, [, { milliseconds }]) => sum + milliseconds, 0),
-    failures: bad.map(([name, { kind, code }]) => `${name}: ${kind === 'exited' ? `exit code ${code}` : kind}`),
+    failures: failedChecks.map(
+      ([name, { kind, code }]) => `${name}: ${kind === 'exited' ? `exit code ${code}` : kind}`,
+    ),
   };
 }

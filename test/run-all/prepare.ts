@@ -10,10 +10,10 @@ import { failedSuiteOutcome } from './verdict.ts';
 const limitMilliseconds = 40 * 60_000;
 
 /** Installs and builds everything needed by the tests that use servers. Appears in the results only if it fails. */
-export async function prepare({ place, signal }: RunContext): Promise<Outcome[]> {
+export async function prepare({ runDirectory, signal }: RunContext): Promise<Outcome[]> {
   stdout.write('\n=== building servers, node root file systems and images, unless they are cached\n');
   const argv = [execPath, join(repository, 'test', 'run-all', 'build.ts')];
-  const ending = await execute({ title: 'building', argv, env: place.environment, limitMilliseconds, signal });
+  const ending = await execute({ title: 'building', argv, env: runDirectory.environment, limitMilliseconds, signal });
   const { kind, code, milliseconds } = ending;
   if (kind === 'exited' && code === 0) return [];
   const why = kind === 'exited' ? 'the build failed; see its output above' : kind;

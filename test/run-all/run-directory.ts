@@ -30,10 +30,10 @@ export interface TestRunDirectory {
 
 /** The context passed to each part of a run. */
 export interface RunContext {
-  readonly place: TestRunDirectory;
+  readonly runDirectory: TestRunDirectory;
   readonly signal: AbortSignal;
   /** The deadline of the whole run, in milliseconds since 1970. */
-  readonly end: number;
+  readonly deadline: number;
 }
 
 const prefix = 'test-run-';
@@ -69,8 +69,9 @@ export async function createTestRunDirectory(): Promise<TestRunDirectory> {
 }
 
 function withoutClusterVariables(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  const foreign = /^(CKE_(?!LAB_CACHE$|LAB_DEBIAN_MIRROR$)|VAULT_|ETCDCTL_|TEMPORAL_|KUBECONFIG$|NODE_OPTIONS$|VITEST)/;
-  return Object.fromEntries(Object.entries(variables).filter(([name]) => !foreign.test(name)));
+  const excluded =
+    /^(CKE_(?!LAB_CACHE$|LAB_DEBIAN_MIRROR$)|VAULT_|ETCDCTL_|TEMPORAL_|KUBECONFIG$|NODE_OPTIONS$|VITEST)/;
+  return Object.fromEntries(Object.entries(variables).filter(([name]) => !excluded.test(name)));
 }
 
 function isAlive(name: string): boolean {
@@ -80,18 +81,18 @@ function isAlive(name: string): boolean {
 
 /** Stops each lab with its `down` command, then kills any remaining process that has the run's mark in its environment. */
 async function cleanUpTestRun(directory: string): Promise<string[]> {
-  const left: string[] = [];
+  const leftoverLabs: string[] = [];
   for (const lab of readdirSync(directory, { withFileTypes: true })) {
     if (!lab.isDirectory() || lab.name.startsWith('.')) continue;
     const argv = [join(repository, 'lab', 'main.ts'), 'down', '--name', lab.name];
     const { code, stderr } = await tryRun(process.execPath, argv, { env: { ...env, CKE_LAB_STATE: directory } });
-    if (code !== 0) left.push(`lab ${lab.name} in ${directory}: ${stderr.trim()}`);
+    if (code !== 0) leftoverLabs.push(`lab ${lab.name} in ${directory}: ${stderr.trim()}`);
   }
   for (const pid of processesMarked(basename(directory))) signalIfRunning(pid, 'SIGKILL');
   const temporary = join(directory, temporaryLink);
   if (existsSync(temporary)) await remove(realpathSync(temporary));
-  if (left.length === 0) await remove(directory);
-  return left;
+  if (leftoverLabs.length === 0) await remove(directory);
+  return leftoverLabs;
 }
 
 async function remove(directory: string): Promise<void> {

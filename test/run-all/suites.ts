@@ -28,15 +28,18 @@ export const waitingSuite: Suite = { name: 'integration', limitMinutes: 35 };
 export const e2eSuite: Suite = { name: 'e2e', limitMinutes: 75 };
 
 /** Runs a suite and counts its tests. Stops the suite at its own time limit, or at the deadline of the whole run. */
-export async function runSuite({ name, limitMinutes }: Suite, { place, signal, end }: RunContext): Promise<Outcome> {
-  const json = join(place.directory, `${name}.json`);
+export async function runSuite(
+  { name, limitMinutes }: Suite,
+  { runDirectory, signal, deadline }: RunContext,
+): Promise<Outcome> {
+  const json = join(runDirectory.directory, `${name}.json`);
   const vitest = join(repository, 'node_modules', 'vitest', 'vitest.mjs');
   stdout.write(`\n=== ${name}\n`);
   const ending = await execute({
     title: name,
     argv: [execPath, vitest, 'run', '--project', name, '--root', repository],
-    env: { ...place.environment, CKE_TEST_REPORT: json },
-    limitMilliseconds: Math.max(1000, Math.min(limitMinutes * 60_000, end - Date.now())),
+    env: { ...runDirectory.environment, CKE_TEST_REPORT: json },
+    limitMilliseconds: Math.max(1000, Math.min(limitMinutes * 60_000, deadline - Date.now())),
     signal,
   });
   return countTestResults({ suite: name, ending, json: existsSync(json) ? readFileSync(json, 'utf8') : undefined });

@@ -22,7 +22,9 @@ export function verdictText(outcomes: readonly Outcome[]): string {
   });
   for (const { suite, passed, failed, skipped, milliseconds } of outcomes)
     table.push([suite, passed, failed, skipped, minutesAndSeconds(milliseconds)]);
-  const named = outcomes.flatMap(({ suite, failures }) => failures.map((failure) => `failed  ${suite}: ${failure}`));
+  const failureLines = outcomes.flatMap(({ suite, failures }) =>
+    failures.map((failure) => `failed  ${suite}: ${failure}`),
+  );
   const { passed, failed } = totalsOf(outcomes);
-  return `\n${[table.toString(), ...named, `${passed} passed, ${failed} failed`].join('\n')}\n`;
+  return `\n${[table.toString(), ...failureLines, `${passed} passed, ${failed} failed`].join('\n')}\n`;
 }

@@ -17,11 +17,11 @@ export type Acceptance = (world: World, after: Declaration) => boolean;
  * This is stricter than `apply` while members are being replaced.
  */
 export const keepsVoterQuorum: Acceptance = (world, after) => {
-  const masters = controlPlaneNames(after);
-  const votes = voters(world).map(({ node }) => node);
+  const newControlPlanes = controlPlaneNames(after);
+  const voterNodes = voters(world).map(({ node }) => node);
   if (world.records.etcd.state !== 'done') return keepsFirstMembers(world, after);
-  const staying = votes.filter((name) => masters.includes(name)).length;
-  return masters.length % 2 === 1 && staying >= quorum(votes.length);
+  const staying = voterNodes.filter((name) => newControlPlanes.includes(name)).length;
+  return newControlPlanes.length % 2 === 1 && staying >= quorum(voterNodes.length);
 };
 
 /** The checks of client/change-rules.ts: compares the two declarations and, if the change requires it, also checks a fresh observation. */
@@ -29,9 +29,9 @@ export const passesApplyChecks: Acceptance = (world, wished) => {
   const accepted = latest(world);
   if (controlPlanes(wished).length % 2 === 0 || !keepsFirstMembers(world, wished)) return false;
   if (validateChange(accepted, wished).length > 0) return false;
-  const stay = controlPlaneNames(wished);
-  const takesAway = controlPlaneNames(accepted).some((name) => !stay.includes(name));
-  if (!takesAway && !isMinorUpgrade(accepted, wished)) return true;
+  const newControlPlanes = controlPlaneNames(wished);
+  const removesControlPlane = controlPlaneNames(accepted).some((name) => !newControlPlanes.includes(name));
+  if (!removesControlPlane && !isMinorUpgrade(accepted, wished)) return true;
   const view = viewCluster({ declaration: accepted, revision: world.declarations.length, observation: observe(world) });
   const problems = [
     ...judgeObservedChange({ accepted, wished, etcd: view.etcd }),

@@ -24,13 +24,13 @@ export function modelActivities(simulation: Simulation, run: Run): StepActivitie
   const pause = (seconds: number) => calls.sleep(seconds);
   const ports = { ...modelEtcdPorts(simulation, run), places, fence, pause };
   const kubernetes = modelKubernetes(simulation, run);
-  const look = ({ node }: { node: string }) => calls.read(hostOf(world, node), () => undefined);
+  const reachNode = ({ node }: { node: string }) => calls.read(hostOf(world, node), () => undefined);
   const activities: Partial<StepActivities> = {
-    checkNode: look,
-    pullImages: look,
+    checkNode: reachNode,
+    pullImages: reachNode,
     installFiles: async (mandate) => {
       await fence.mayAct(mandate);
-      await look(mandate);
+      await reachNode(mandate);
     },
     createFileContainer: async (mandate) => {
       const host = hostOf(world, mandate.node);
@@ -47,11 +47,11 @@ export function modelActivities(simulation: Simulation, run: Run): StepActivitie
     ...containerActivities({ places, fence }),
     ...etcdActivities({ ...ports, recordEncryption: () => Promise.resolve() }),
     ...membershipActivities({ ...ports, snapshotBeforeChange: () => takeModelSnapshot(simulation) }),
-    // Only the activities in `simulation.more` drain nodes for reboots, so the reboot store can be empty here.
+    // Only the activities in `simulation.hooks` drain nodes for reboots, so the reboot store can be empty here.
     ...departureActivities({ ...ports, kubernetes, store: { ...ports.store, reboots: {} as Store['reboots'] } }),
     ...waitingActivities(simulation, { fence, places }),
     ...kubernetesActivities(simulation, { fence, run }),
-    ...simulation.more.activities?.(run),
+    ...simulation.hooks.activities?.(run),
   };
   return activities as StepActivities;
 }

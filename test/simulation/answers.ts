@@ -9,15 +9,15 @@ const person = 'somebody';
 export function playApprovalEvent(world: World, choice: number): void {
   const open = world.approvals.filter((record) => isApprovalLive(world, record));
   const waiting = open.filter((record) => record.answer === undefined);
-  const what = pick(
+  const event = pick(
     ['approved', 'approved', 'approved', 'approved', 'rejected', 'expired', 'replayed'] as const,
     choice,
   );
-  const pool = what === 'expired' ? open : what === 'replayed' ? world.approvals : waiting;
+  const pool = event === 'expired' ? open : event === 'replayed' ? world.approvals : waiting;
   if (pool.length === 0) return;
   const record = pick(pool, choice >> 3);
-  if (what === 'expired') expire(world, record);
-  else answer(world, record, { answer: what === 'rejected' ? 'rejected' : 'approved', by: person });
+  if (event === 'expired') expire(world, record);
+  else answer(world, record, { answer: event === 'rejected' ? 'rejected' : 'approved', by: person });
 }
 
 /** Approves every pending request. */

@@ -36,34 +36,34 @@ function checkApproved({ world, decision }: ActionContext, { risk, subject, what
 
 /** D-05: shrinking to one control plane always needs approval, whatever the policy says. */
 function policyRequiresApproval({ declaration }: Decision, risk: ApprovalReason): boolean {
-  const last = risk === 'control-plane-removal' && controlPlanes(declaration).length === 1;
-  return last || declaration.approvals.required_for.includes(risk);
+  const leavesOneControlPlane = risk === 'control-plane-removal' && controlPlanes(declaration).length === 1;
+  return leavesOneControlPlane || declaration.approvals.required_for.includes(risk);
 }
 
 /** Called right before a member is removed from etcd. Removing a learner puts no data at risk, so it needs no approval. */
-export function checkMemberRemovalApproved(doing: ActionContext, memberId: string): void {
-  const { world, decision } = doing;
+export function checkMemberRemovalApproved(context: ActionContext, memberId: string): void {
+  const { world, decision } = context;
   const member = world.etcd.members.find((one) => one.memberId === memberId);
   if (member?.role !== 'voter' || decision === undefined) return;
   const { node } = member;
   const what = `the voter on ${node} was removed`;
-  const stays = nodeNamed(decision.declaration, node);
-  const isLost = stays?.control_plane === true && directoryState(world, hostOf(world, node)) !== 'intact';
+  const declaredNode = nodeNamed(decision.declaration, node);
+  const isLost = declaredNode?.control_plane === true && directoryState(world, hostOf(world, node)) !== 'intact';
   if (isLost) {
     const subject = { kind: 'make-member-anew', target: node, from: `member ${memberId}` };
-    return checkApproved(doing, { risk: 'data-loss', subject, what });
+    return checkApproved(context, { risk: 'data-loss', subject, what });
   }
-  const to = stays === undefined ? 'gone' : stays.control_plane ? 'a new member' : 'worker';
-  checkApproved(doing, { risk: 'control-plane-removal', subject: { kind: 'remove-node', target: node, to }, what });
+  const to = declaredNode === undefined ? 'gone' : declaredNode.control_plane ? 'a new member' : 'worker';
+  checkApproved(context, { risk: 'control-plane-removal', subject: { kind: 'remove-node', target: node, to }, what });
 }
 
 /** Called right before anything is removed from a node that is no longer declared. */
-export function checkTeardownApproved(doing: ActionContext, node: string, what: string): void {
-  const { decision, world } = doing;
+export function checkTeardownApproved(context: ActionContext, node: string, what: string): void {
+  const { decision, world } = context;
   if (decision === undefined || nodeNamed(decision.declaration, node) !== undefined) return;
-  const votes = memberOn(world, node)?.role === 'voter';
-  const risk = votes || world.records.nodes?.[node]?.control_plane ? 'control-plane-removal' : 'worker-removal';
-  checkApproved(doing, {
+  const isVoter = memberOn(world, node)?.role === 'voter';
+  const risk = isVoter || world.records.nodes?.[node]?.control_plane ? 'control-plane-removal' : 'worker-removal';
+  checkApproved(context, {
     risk,
     subject: { kind: 'remove-node', target: node, to: 'gone' },
     what: `${what} on ${node}`,
@@ -75,18 +75,18 @@ interface StopContext extends ActionContext {
   container: ModelContainer;
 }
 
-/** Called right before we stop a container. `wanted` is the text of the replacement's spec, or undefined if there is no replacement. */
-export function checkStopApproved(stopping: StopContext, wanted: string | undefined): void {
-  const { host, container, world } = stopping;
+/** Called right before we stop a container. `newSpec` is the text of the replacement's spec, or undefined if there is no replacement. */
+export function checkStopApproved(context: StopContext, newSpec: string | undefined): void {
+  const { host, container, world } = context;
   const { component } = container;
   // The removal of an etcd member is checked separately, and stopping a member during bootstrap disrupts nothing.
-  if (component === 'etcd' && (wanted === undefined || world.records.etcd.state !== 'done')) return;
-  if (wanted === undefined) return checkTeardownApproved(stopping, host.name, `${component} was stopped`);
-  checkUpgradeApproved(stopping, wanted);
-  if (isOutage(stopping)) {
+  if (component === 'etcd' && (newSpec === undefined || world.records.etcd.state !== 'done')) return;
+  if (newSpec === undefined) return checkTeardownApproved(context, host.name, `${component} was stopped`);
+  checkUpgradeApproved(context, newSpec);
+  if (isOutage(context)) {
     const kind = component === 'etcd' ? 'restart-etcd-member' : 'run-component';
     const subject = { kind, target: host.name, from: container.id.slice(0, 12) };
-    checkApproved(stopping, {
+    checkApproved(context, {
       risk: 'outage',
       subject,
       what: `${component} on ${host.name} was stopped and nothing else serves`,
@@ -94,12 +94,12 @@ export function checkStopApproved(stopping: StopContext, wanted: string | undefi
   }
 }
 
-function checkUpgradeApproved(stopping: StopContext, wanted: string): void {
-  const { host, container, world } = stopping;
-  const [from, to] = [container.spec, wanted].map((spec) => parseImageReference(imageOf(world, spec))?.tag);
+function checkUpgradeApproved(context: StopContext, newSpec: string): void {
+  const { host, container, world } = context;
+  const [from, to] = [container.spec, newSpec].map((spec) => parseImageReference(imageOf(world, spec))?.tag);
   if (from === undefined || to === undefined || from === to) return;
   const subject = { kind: 'upgrade', target: productOf(container.component), from, to };
-  checkApproved(stopping, {
+  checkApproved(context, {
     risk: 'version-upgrade',
     subject,
     what: `${container.component} on ${host.name} got ${to}`,

@@ -3,5 +3,5 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 /** A change that a person makes to the declaration. */
 export interface DeclarationEdit {
   name: string;
-  make: (before: Declaration) => Declaration;
+  apply: (before: Declaration) => Declaration;
 }

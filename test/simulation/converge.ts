@@ -17,17 +17,17 @@ const convergesWithin = 600;
  * Ends the faults and checks that the cluster converges. If a person rejected an approval request, all unrelated work must finish first.
  * A new revision then requests the approval again.
  */
-export async function converge(simulation: Simulation, people: OperatorBehaviour): Promise<void> {
+export async function converge(simulation: Simulation, operatorBehaviour: OperatorBehaviour): Promise<void> {
   const { world } = simulation;
   endFaults(simulation);
-  await runUntilAtRest(simulation, people);
+  await runUntilAtRest(simulation, operatorBehaviour);
   if (world.violations.length > 0) return;
   if (lacksLeavingVoter(world) && simulation.lastReport?.outcome === 'blocked') return;
-  if (applyUpgradeAdvice(simulation)) await runUntilAtRest(simulation, people);
+  if (applyUpgradeAdvice(simulation)) await runUntilAtRest(simulation, operatorBehaviour);
   if (rejections(world).length > 0) {
     checkRejectionHandled(simulation);
     addIdenticalRevision(world);
-    await runUntilAtRest(simulation, people);
+    await runUntilAtRest(simulation, operatorBehaviour);
   }
   if (world.violations.length === 0) checkEnd(simulation);
 }
@@ -46,13 +46,13 @@ function applyUpgradeAdvice({ world, lastReport }: Simulation): boolean {
   return true;
 }
 
-async function runUntilAtRest(simulation: Simulation, people: OperatorBehaviour): Promise<void> {
+async function runUntilAtRest(simulation: Simulation, operatorBehaviour: OperatorBehaviour): Promise<void> {
   const { world } = simulation;
   const deadline = world.now + convergesWithin;
   // An operation that started during the faults may still report them, so only operations that started afterwards count.
-  for (let fresh = simulation.run === undefined; ; fresh = true) {
+  for (let startsAfterFaults = simulation.run === undefined; ; startsAfterFaults = true) {
     // Give an etcd election in progress time to finish.
-    if (fresh) tick(simulation, 5);
+    if (startsAfterFaults) tick(simulation, 5);
     const finished = await runOperationToEnd(simulation, deadline);
     if (world.violations.length > 0) return;
     if (!finished)
@@ -61,19 +61,19 @@ async function runUntilAtRest(simulation: Simulation, people: OperatorBehaviour)
         'P13',
         `not converged ${convergesWithin} s after the last fault: ${convergenceDiagnosis(simulation)}`,
       );
-    if (fresh && isAtRest(simulation, people)) return;
-    if (people === 'say yes in the end') approveAll(world);
+    if (startsAfterFaults && isAtRest(simulation, operatorBehaviour)) return;
+    if (operatorBehaviour === 'say yes in the end') approveAll(world);
   }
 }
 
 /** Checks that a rejection is reported, and that it blocks no unrelated work. */
 function checkRejectionHandled(simulation: Simulation): void {
-  const { world, memory, lastReport } = simulation;
-  const told = lastReport?.blockers.some(({ gate }) => gate === 'approval-rejected');
-  const lack = whyUnrelatedWorkRemains(world, memory);
-  if (lack !== undefined)
-    violate(world, 'P11', `a rejection blocks unrelated work: ${lack}; ${convergenceDiagnosis(simulation)}`);
-  if (!told && lastReport?.outcome !== 'converged')
+  const { world, specCache, lastReport } = simulation;
+  const isReported = lastReport?.blockers.some(({ gate }) => gate === 'approval-rejected');
+  const problem = whyUnrelatedWorkRemains(world, specCache);
+  if (problem !== undefined)
+    violate(world, 'P11', `a rejection blocks unrelated work: ${problem}; ${convergenceDiagnosis(simulation)}`);
+  if (!isReported && lastReport?.outcome !== 'converged')
     violate(world, 'P16', `something is rejected, and nobody is told: ${convergenceDiagnosis(simulation)}`);
 }
 
@@ -96,10 +96,10 @@ async function runOperationToEnd(simulation: Simulation, deadline: number): Prom
  * P14: the last operation did nothing, and nothing is expected to change automatically. Failed attempts to start a member that lost its
  * data are allowed.
  */
-function isAtRest(simulation: Simulation, people: OperatorBehaviour): boolean {
+function isAtRest(simulation: Simulation, operatorBehaviour: OperatorBehaviour): boolean {
   const { lastReport, world } = simulation;
   if (lastReport === undefined || lastReport.done.length > 0) return false;
-  if (people === 'say yes in the end' && lastReport.pending !== undefined) return false;
+  if (operatorBehaviour === 'say yes in the end' && lastReport.pending !== undefined) return false;
   // A member that lost its data gets 10 s to come back before it is replaced (I-09).
   const lost = lostMembers(world);
   if (lost.some((name) => mayRecreateLostMember(simulation, name))) return false;
@@ -107,18 +107,18 @@ function isAtRest(simulation: Simulation, people: OperatorBehaviour): boolean {
   return lastReport.outcome === 'converged' || lastReport.outcome === 'blocked';
 }
 
-function convergenceDiagnosis({ world, memory, lastReport }: Simulation): string {
-  const told = lastReport && [
+function convergenceDiagnosis({ world, specCache, lastReport }: Simulation): string {
+  const reportedReasons = lastReport && [
     ...lastReport.blockers.map(({ because }) => because),
     ...lastReport.waits.map(({ on, because }) => `${on}: ${because}`),
   ];
-  const truth = whyNotConverged(world, memory) ?? 'the cluster has in fact converged';
-  return `${truth}; the last operation ended ${lastReport?.outcome}: ${told?.join('; ')}`;
+  const actualState = whyNotConverged(world, specCache) ?? 'the cluster has in fact converged';
+  return `${actualState}; the last operation ended ${lastReport?.outcome}: ${reportedReasons?.join('; ')}`;
 }
 
 /** After the faults, the cluster must have converged, or be blocked only by etcd members that lost their data. */
 function checkEnd(simulation: Simulation): void {
-  const { world, lastReport, memory } = simulation;
+  const { world, lastReport, specCache } = simulation;
   const lost = lostMembers(world);
   if (lost.length === 0 && lastReport?.outcome !== 'converged')
     return violate(
@@ -127,8 +127,8 @@ function checkEnd(simulation: Simulation): void {
       `nothing is broken any more, but the operation does not converge: ${convergenceDiagnosis(simulation)}`,
     );
   if (lost.length === 0) {
-    const lack = whyNotConverged(world, memory) ?? whyNodesRemain(world);
-    if (lack !== undefined) violate(world, 'converged', `the operation reports convergence, but ${lack}`);
+    const problem = whyNotConverged(world, specCache) ?? whyNodesRemain(world);
+    if (problem !== undefined) violate(world, 'converged', `the operation reports convergence, but ${problem}`);
     return;
   }
   if (lastReport?.outcome === 'converged' && lost.some((name) => !isMemberUp(world, name)))

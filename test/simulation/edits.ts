@@ -35,13 +35,13 @@ export interface Editing {
 
 /** A person changes the declaration. */
 export function edit(editing: Editing, choice: number): void {
-  const { world, watch } = editing.simulation;
+  const { world, safety } = editing.simulation;
   const before = latest(world);
   const change = changeOf(editing, before, choice);
-  const after = change === undefined ? before : change.make(before);
+  const after = change === undefined ? before : change.apply(before);
   if (change === undefined || after === before || !editing.isAccepted(world, after)) return;
   world.declarations.push(after);
-  watch.tried.clear();
+  safety.badSpecHosts.clear();
   logTrace(world, `the declaration changes: ${change.name}, now revision ${world.declarations.length}`);
 }
 
@@ -56,15 +56,15 @@ function changeOf(
   switch (kind) {
     case 'args': {
       const argument = `--v=${(rest >> 3) % 3}`;
-      return { name: `${option} ${argument}`, make: (before) => withExtraArgs(before, option, [argument]) };
+      return { name: `${option} ${argument}`, apply: (before) => withExtraArgs(before, option, [argument]) };
     }
     case 'bad flag':
-      return { name: `${option} ${badFlag}`, make: (before) => withExtraArgs(before, option, [badFlag]) };
+      return { name: `${option} ${badFlag}`, apply: (before) => withExtraArgs(before, option, [badFlag]) };
     case 'good again':
       return removeBadFlagsEdit;
     case 'label': {
       const [name, value] = [pick(declaration.nodes, rest).name, `tier-${(rest >> 3) % 3}`];
-      return { name: `label ${value} on ${name}`, make: (before) => withLabel(before, name, value) };
+      return { name: `label ${value} on ${name}`, apply: (before) => withLabel(before, name, value) };
     }
     case 'role':
       return roleChange(declaration, rest);
@@ -77,7 +77,7 @@ function changeOf(
   }
 }
 
-export const removeBadFlagsEdit: DeclarationEdit = { name: 'no bad flags', make: withoutBadFlags };
+export const removeBadFlagsEdit: DeclarationEdit = { name: 'no bad flags', apply: withoutBadFlags };
 
 function withoutBadFlags(declaration: Declaration): Declaration {
   return editable

@@ -15,7 +15,7 @@ interface Guard {
 
 /** The records of nodes. Writes are fenced by epoch, as in the management etcd. */
 function nodeRecords(world: World) {
-  const fenced = ({ epoch }: Guard) => {
+  const checkEpoch = ({ epoch }: Guard) => {
     if (epoch !== world.epoch)
       throw new CkeError({ code: 'Fenced', message: `epoch ${epoch} is over`, remedy: 'never' });
   };
@@ -24,19 +24,19 @@ function nodeRecords(world: World) {
   };
   return {
     enrolNode: async (_cluster: string, name: string, node: EnrolledNode, guard: Guard) => {
-      fenced(guard);
+      checkEpoch(guard);
       put({ nodes: { ...world.records.nodes, [name]: node } });
     },
     putDrain: async (_cluster: string, name: string, drain: DrainRecord, guard: Guard) => {
-      fenced(guard);
+      checkEpoch(guard);
       put({ drains: { ...world.records.drains, [name]: drain } });
     },
     removeDrain: async (_cluster: string, name: string, guard: Guard) => {
-      fenced(guard);
+      checkEpoch(guard);
       put({ drains: without(world.records.drains, name) });
     },
     removeNode: async (_cluster: string, name: string, guard: Guard) => {
-      fenced(guard);
+      checkEpoch(guard);
       if (memberOn(world, name) !== undefined)
         violate(world, 'W-08', `${name} was cleaned and forgotten while its etcd member is in the list`);
       const { nodes, drains, ownedAttributes, cniConfigurations } = world.records;

@@ -100,10 +100,10 @@ const upkeepEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyCheck
 
 /** Gives several event profiles the same operator behaviour. */
 function withOperatorBehaviour(
-  same: Pick<EventProfile, 'isAccepted' | 'people'>,
-  different: Omit<EventProfile, 'isAccepted' | 'people'>[],
+  shared: Pick<EventProfile, 'isAccepted' | 'people'>,
+  profiles: Omit<EventProfile, 'isAccepted' | 'people'>[],
 ): EventProfile[] {
-  return different.map((one) => ({ ...one, ...same }));
+  return profiles.map((one) => ({ ...one, ...shared }));
 }
 
 /** Lists each kind of event as many times as its share. The shares must add up to 24, because a schedule entry picks one of 24 slots. */

@@ -12,15 +12,15 @@ import type { EventProfile } from './event-profiles.ts';
 export interface Scene {
   simulation: Simulation;
   shape: FleetShape;
-  weather: EventProfile;
+  profile: EventProfile;
 }
 
 /**
  * Plays one entry of a schedule. An entry is a small number that is interpreted against the current state, so any subsequence of a
  * schedule is a valid schedule too.
  */
-export async function playEvent({ simulation, shape, weather }: Scene, entry: number): Promise<void> {
-  const kind = pick(weather.kinds, entry);
+export async function playEvent({ simulation, shape, profile }: Scene, entry: number): Promise<void> {
+  const kind = pick(profile.kinds, entry);
   const choice = Math.floor(entry / 24);
   switch (kind) {
     case 'go on':
@@ -34,7 +34,7 @@ export async function playEvent({ simulation, shape, weather }: Scene, entry: nu
     case 'answer':
       return playApprovalEvent(simulation.world, choice);
     case 'edit':
-      return edit({ simulation, shape, ...weather }, choice);
+      return edit({ simulation, shape, ...profile }, choice);
     case 'blur':
       return addBlindSpot(simulation, choice);
     case 'heal':
@@ -45,12 +45,12 @@ export async function playEvent({ simulation, shape, weather }: Scene, entry: nu
 }
 
 /** Whether the manager has nothing to do, so that only time, a fault or a person can change anything. */
-function isIdle({ run, lastReport, blurs, world }: Simulation): boolean {
-  if (run !== undefined || lastReport === undefined || blurs.length > 0) return false;
+function isIdle({ run, lastReport, blindSpots, world }: Simulation): boolean {
+  if (run !== undefined || lastReport === undefined || blindSpots.length > 0) return false;
   const { outcome, done, waits, at } = lastReport;
   const waitsForPeople = outcome === 'waiting' && waits.every(({ until }) => until === 'approval');
-  const rests = outcome === 'converged' || outcome === 'blocked' || waitsForPeople;
-  return rests && done.length === 0 && world.now - 5 < at;
+  const isAtRest = outcome === 'converged' || outcome === 'blocked' || waitsForPeople;
+  return isAtRest && done.length === 0 && world.now - 5 < at;
 }
 
 /** Completes the next few pending calls, or advances the clock if no call is pending. */
@@ -58,9 +58,9 @@ async function completePendingCalls(simulation: Simulation, choice: number): Pro
   const { world, calls } = simulation;
   if (simulation.run === undefined) startOperation(simulation);
   for (let left = 1 + ((choice >> 6) % 4); left > 0; left -= 1) {
-    const late = calls.pending.filter(({ run }) => run.state === 'dead');
-    const own = calls.pending.filter(({ run }) => run.state === 'alive');
-    const pool = own.length === 0 || choice % 16 === 15 ? [...late, ...own] : own;
+    const ofDeadRuns = calls.pending.filter(({ run }) => run.state === 'dead');
+    const ofLiveRun = calls.pending.filter(({ run }) => run.state === 'alive');
+    const pool = ofLiveRun.length === 0 || choice % 16 === 15 ? [...ofDeadRuns, ...ofLiveRun] : ofLiveRun;
     const call = pool[choice % Math.max(1, pool.length)];
     if (call) finish(world, call, 'done');
     else return tick(simulation);
@@ -84,7 +84,7 @@ function addBlindSpot(simulation: Simulation, choice: number): void {
     { kind: 'member', node },
     { kind: 'kubernetes' },
   ] as const;
-  simulation.blurs.push(pick([...kinds], choice % 8));
+  simulation.blindSpots.push(pick([...kinds], choice % 8));
 }
 
 /** Ends the faults: repairs everything that a person could repair without the manager. Emptied etcd directories stay empty. */
@@ -94,11 +94,11 @@ export function endFaults(simulation: Simulation): void {
     powerOn(world, host);
     host.link = 'up';
   }
-  simulation.blurs = [];
+  simulation.blindSpots = [];
   world.faults = 'off';
   const before = latest(world);
-  const after = removeBadFlagsEdit.make(before);
+  const after = removeBadFlagsEdit.apply(before);
   if (after !== before) world.declarations.push(after);
-  simulation.watch.tried.clear();
+  simulation.safety.badSpecHosts.clear();
   logTrace(world, 'the faults are over');
 }

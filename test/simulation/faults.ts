@@ -47,11 +47,11 @@ export function injectFault(world: World, choice: number): void {
 function wipe(world: World, host: Host): void {
   const disk = diskOf(world, host);
   if (disk === undefined || disk.content === 'empty' || world.records.etcd.state !== 'done') return;
-  const others = [...world.hosts.values()].filter(
+  const alreadyLost = [...world.hosts.values()].filter(
     (other) => other !== host && directoryState(world, other) !== 'intact' && diskOf(world, other),
   );
-  const spare = Math.floor((voters(world).length - 1) / 2);
-  if (others.length >= spare) return;
+  const tolerableLosses = Math.floor((voters(world).length - 1) / 2);
+  if (alreadyLost.length >= tolerableLosses) return;
   logTrace(world, `the etcd directory of ${host.name} is emptied`);
   disk.emptied = 'while running';
   const container = host.containers.get('etcd');

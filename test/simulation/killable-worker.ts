@@ -8,27 +8,27 @@ export interface KillableWorker {
   /** The names of the calls that have completed. */
   calls: string[];
   /** Wraps a port so that the worker can be killed after any of its calls. The call takes effect, but never returns. */
-  mortal<T extends object>(port: T): T;
+  killable<T extends object>(port: T): T;
   /** Wraps activities so that the next worker reruns an activity from the start if its worker is killed. */
-  repeated<T extends object>(activities: T): T;
+  withRetry<T extends object>(activities: T): T;
 }
 
-/** The worker is killed after call number `fatal`, counted from 1 across all ports. */
-export function createKillableWorker(fatal: number, sleep: (seconds: number) => Promise<void>): KillableWorker {
+/** The worker is killed after call number `killAfterCall`, counted from 1 across all ports. */
+export function createKillableWorker(killAfterCall: number, sleep: (seconds: number) => Promise<void>): KillableWorker {
   const calls: string[] = [];
   const death = Promise.withResolvers<'killed'>();
   return {
     calls,
-    mortal: (port) =>
+    killable: (port) =>
       wrapMethods(port, (name, call) => async (...input) => {
         const answer = await call(...input);
-        if (calls.push(name) !== fatal) return answer;
+        if (calls.push(name) !== killAfterCall) return answer;
         death.resolve('killed');
         return new Promise(() => undefined);
       }),
-    repeated: (activities) =>
+    withRetry: (activities) =>
       wrapMethods(activities, (_name, activity) => async (...input) => {
-        if (calls.length >= fatal) return activity(...input);
+        if (calls.length >= killAfterCall) return activity(...input);
         if ((await Promise.race([activity(...input), death.promise])) !== 'killed') return undefined;
         await sleep(noticedAfterSeconds);
         return activity(...input);

@@ -90,13 +90,13 @@ type KubernetesOfDepartures = Parameters<typeof departureActivities>[0]['kuberne
 /** The Kubernetes calls needed to remove a node. The model has no pods, so a cordoned node counts as drained. */
 export function modelKubernetes(simulation: Simulation, run: Run): KubernetesOfDepartures {
   const { nodes } = simulation.world.kubernetes;
-  const doing = () => ({ world: simulation.world, decision: run.decision });
+  const actionContext = () => ({ world: simulation.world, decision: run.decision });
   const write = writer(simulation, run);
   return {
     schedulability: async ({ node }) => (nodes.get(node)?.schedulable === 'no' ? 'cordoned' : 'schedulable'),
     evictPods: async ({ node }) => {
       await write(`cordon ${node}`, () => {
-        checkTeardownApproved(doing(), node, 'pods were evicted');
+        checkTeardownApproved(actionContext(), node, 'pods were evicted');
         const live = nodes.get(node);
         if (live) live.schedulable = 'no';
       });
@@ -104,7 +104,7 @@ export function modelKubernetes(simulation: Simulation, run: Run): KubernetesOfD
     },
     deleteNode: ({ node }) =>
       write(`delete the Node object of ${node}`, () => {
-        checkTeardownApproved(doing(), node, 'the Node object was deleted');
+        checkTeardownApproved(actionContext(), node, 'the Node object was deleted');
         nodes.delete(node);
       }),
   };

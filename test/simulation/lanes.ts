@@ -4,8 +4,8 @@ import type { Finding, Seeds } from './play-seeds.ts';
 export type FromLane = { kind: 'played'; seconds: number } | { kind: 'finding'; finding: Finding } | { kind: 'done' };
 
 interface Listeners {
-  played(seconds: number): void;
-  found(finding: Finding): void;
+  onPlayed(seconds: number): void;
+  onFinding(finding: Finding): void;
 }
 
 /** Schedules create many short-lived objects. With a larger young generation, the garbage collector runs less often. */
@@ -16,8 +16,8 @@ const seedsPerBatch = 1_000;
 
 /** Runs seeds on several threads in parallel, until all seeds are done or the signal aborts. */
 export async function playOnLanes(seeds: Seeds, lanes: number, listeners: Listeners & { signal: AbortSignal }) {
-  const pieces = splitIntoBatches(seeds);
-  await Promise.all(Array.from({ length: lanes }, () => playOnLane(pieces, listeners)));
+  const batches = splitIntoBatches(seeds);
+  await Promise.all(Array.from({ length: lanes }, () => playOnLane(batches, listeners)));
 }
 
 function* splitIntoBatches({ from, count, ...rest }: Seeds): Generator<Seeds> {
@@ -25,20 +25,20 @@ function* splitIntoBatches({ from, count, ...rest }: Seeds): Generator<Seeds> {
     yield { from: from + at, count: Math.min(seedsPerBatch, count - at), ...rest };
 }
 
-function playOnLane(pieces: Generator<Seeds>, listeners: Listeners & { signal: AbortSignal }) {
+function playOnLane(batches: Generator<Seeds>, listeners: Listeners & { signal: AbortSignal }) {
   return new Promise<void>((resolve, reject) => {
     const worker = new Worker(new URL('./lane.ts', import.meta.url), {
       resourceLimits: { maxYoungGenerationSizeMb: youngGenerationMegabytes },
     });
     const end = () => void worker.terminate().then(() => resolve(), reject);
     const next = () => {
-      const { value } = pieces.next();
+      const { value } = batches.next();
       if (value === undefined) end();
       else worker.postMessage(value);
     };
     worker.on('message', (message: FromLane) => {
-      if (message.kind === 'played') listeners.played(message.seconds);
-      else if (message.kind === 'finding') listeners.found(message.finding);
+      if (message.kind === 'played') listeners.onPlayed(message.seconds);
+      else if (message.kind === 'finding') listeners.onFinding(message.finding);
       else next();
     });
     worker.on('error', reject);

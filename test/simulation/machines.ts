@@ -19,33 +19,33 @@ const downSeconds = 45;
 /** Simulated machines that reboot on command. */
 export interface Machines {
   /** The names of the machines that received a reboot command, with one entry per command. */
-  told: string[];
-  tell(name: string): void;
+  rebootRequests: string[];
+  requestReboot(name: string): void;
   bootId(name: string): Promise<string>;
   /** Powers off the machines that are due to go down now, and powers on the machines that are due to come back. */
-  goOn(): void;
+  advance(): void;
 }
 
 /** `goesDownAfter` is the number of seconds from the reboot command until the machine goes down. */
 export function createMachines(world: World, { goesDownAfter }: { goesDownAfter: number }): Machines {
-  const told: string[] = [];
+  const rebootRequests: string[] = [];
   const boots = new Map<string, number>();
-  const orders: { name: string; at: number }[] = [];
+  const timedRequests: { name: string; at: number }[] = [];
   return {
-    told,
-    tell: (name) => {
+    rebootRequests,
+    requestReboot: (name) => {
       logTrace(world, `${name} is told to reboot`);
       if (world.kubernetes.nodes.get(name)?.schedulable !== 'no')
         violate(world, 'drained', `${name} was told to reboot while it was not cordoned`);
-      told.push(name);
-      orders.push({ name, at: world.now });
+      rebootRequests.push(name);
+      timedRequests.push({ name, at: world.now });
     },
     bootId: async (name) => {
       if (!isReachable(hostOf(world, name))) throw new Error(`${name} is down`);
       return `boot ${boots.get(name) ?? 0}`;
     },
-    goOn: () => {
-      for (const { name, at } of orders) {
+    advance: () => {
+      for (const { name, at } of timedRequests) {
         const host = hostOf(world, name);
         if (world.now === at + goesDownAfter) powerOff(world, host);
         if (world.now !== at + goesDownAfter + downSeconds || host.power === 'on') continue;
@@ -59,17 +59,17 @@ export function createMachines(world: World, { goesDownAfter }: { goesDownAfter:
 interface Scene {
   simulation: Simulation;
   run: Run;
-  life: KillableWorker;
+  worker: KillableWorker;
   machines: Machines;
 }
 
 /** The real drain, reboot and repair activities, running against the model's records, API servers and machines. */
-export function machineActivities({ simulation, run, life, machines }: Scene): Partial<StepActivities> {
+export function machineActivities({ simulation, run, worker, machines }: Scene): Partial<StepActivities> {
   const { world, calls } = simulation;
   const { store, declarations, credentials } = modelEtcdPorts(simulation, run);
   const places = modelPlaces(simulation, run);
   const machineOf = (name: string) =>
-    life.mortal({ bootId: () => machines.bootId(name), reboot: async () => machines.tell(name) });
+    worker.killable({ bootId: () => machines.bootId(name), reboot: async () => machines.requestReboot(name) });
   const uncordon = ({ node }: { node: string }) =>
     calls.effect({
       what: `uncordon ${node}`,
@@ -79,7 +79,7 @@ export function machineActivities({ simulation, run, life, machines }: Scene): P
   const ports = {
     declarations,
     credentials,
-    fence: life.mortal(modelFence(simulation)),
+    fence: worker.killable(modelFence(simulation)),
     places: {
       ...places,
       at: async (mandate: Parameters<typeof places.at>[0]) => ({
@@ -87,15 +87,15 @@ export function machineActivities({ simulation, run, life, machines }: Scene): P
         machine: machineOf(mandate.node),
       }),
     },
-    kubernetes: life.mortal({
+    kubernetes: worker.killable({
       ...modelKubernetes(simulation, run),
       uncordon,
       deleteOnDeletePods: async () => undefined,
     }),
     store: {
-      records: life.mortal(store.records),
-      reboots: life.mortal(rebootsOf(world)),
-      repairs: life.mortal(repairsOf(world)),
+      records: worker.killable(store.records),
+      reboots: worker.killable(rebootsOf(world)),
+      repairs: worker.killable(repairsOf(world)),
     },
     pause: (seconds: number) => calls.sleep(seconds),
   } as never;
@@ -104,7 +104,7 @@ export function machineActivities({ simulation, run, life, machines }: Scene): P
     evictPods: (mandate) => departures.evictPods(mandate),
     uncordonNode: (mandate) => kubernetes.uncordonNode(mandate),
   };
-  return life.repeated({ ...drains, ...rebootActivities(ports), ...repairActivities(ports) });
+  return worker.withRetry({ ...drains, ...rebootActivities(ports), ...repairActivities(ports) });
 }
 
 function put(world: World, change: Partial<ClusterRecords>): void {
@@ -119,7 +119,7 @@ function rebootsOf(world: World) {
       return 'written';
     },
     conclude: async (_cluster: string, node: string) => {
-      const { [node]: _over, ...others } = world.records.reboots ?? {};
+      const { [node]: _concluded, ...others } = world.records.reboots ?? {};
       put(world, { reboots: others });
     },
   };
@@ -128,9 +128,9 @@ function rebootsOf(world: World) {
 function repairsOf(world: World) {
   return {
     get: async (_cluster: string, address: string) => world.records.repairs?.[address],
-    change: async (_cluster: string, address: string, next: (standing: RepairRecord) => RepairRecord | undefined) => {
-      const standing = world.records.repairs?.[address];
-      const written = standing === undefined || standing.over ? undefined : next(standing);
+    change: async (_cluster: string, address: string, next: (current: RepairRecord) => RepairRecord | undefined) => {
+      const current = world.records.repairs?.[address];
+      const written = current === undefined || current.over ? undefined : next(current);
       if (written) put(world, { repairs: { ...world.records.repairs, [address]: written } });
       return written;
     },

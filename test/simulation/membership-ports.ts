@@ -11,25 +11,25 @@ import type { Simulation } from './simulation.ts';
 
 /** The real code that changes etcd's membership, including its safety rules, with fake gateways that edit the model's member list. */
 export function modelMemberships(simulation: Simulation, run: Run): MembershipClient {
-  const { world, calls, watch } = simulation;
+  const { world, calls, safety } = simulation;
   /** The change takes effect immediately, so nothing can happen between the check of the rules and the call. */
   const change = <T>(what: string, act: () => T) => {
     if (!hasQuorum(world)) violate(world, 'I-01', `"${what}" was requested while etcd had no quorum`);
     return calls.effect({ what, run, act, delay: 'none' });
   };
-  const safely = <T>(what: string, act: () => T) => {
-    if (watch.snapshot === 'none') violate(world, 'snapshot', `"${what}" was requested without a prior snapshot`);
-    watch.snapshot = 'none';
+  const changeAfterSnapshot = <T>(what: string, act: () => T) => {
+    if (safety.snapshot === 'none') violate(world, 'snapshot', `"${what}" was requested without a prior snapshot`);
+    safety.snapshot = 'none';
     return change(what, act);
   };
   const gateway = {
     addLearner: (url: string) => {
       const host = [...world.hosts.values()].find(({ address }) => url === `https://${address}:2380`);
-      return safely(`add an etcd learner on ${host?.name}`, () => addLearner(world, host?.name ?? ''));
+      return changeAfterSnapshot(`add an etcd learner on ${host?.name}`, () => addLearner(world, host?.name ?? ''));
     },
     promote: (id: string) => change(`promote etcd member ${id}`, () => promote(world, id)),
     remove: (id: string) =>
-      safely(`remove etcd member ${id}`, () => {
+      changeAfterSnapshot(`remove etcd member ${id}`, () => {
         checkMemberRemovalApproved({ world, decision: run.decision }, id);
         remove(world, id);
       }),
@@ -44,14 +44,14 @@ export function modelMemberships(simulation: Simulation, run: Run): MembershipCl
 }
 
 /** Simulates the snapshot that is taken before a membership change. */
-export async function takeModelSnapshot({ world, watch }: Simulation): Promise<void> {
+export async function takeModelSnapshot({ world, safety }: Simulation): Promise<void> {
   if (!hasQuorum(world)) throw unavailable('no member is in sync');
-  watch.snapshot = 'taken';
+  safety.snapshot = 'taken';
 }
 
 /** Observes etcd and adds how long each member has been in its current state. Those durations reset when the manager dies. */
-export function lookAtEtcd({ world, steadiness }: Simulation): EtcdObservation {
-  return steadiness.note('model', observeEtcd(world));
+export function lookAtEtcd({ world, syncTracker }: Simulation): EtcdObservation {
+  return syncTracker.note('model', observeEtcd(world));
 }
 
 function factsOf(etcd: EtcdObservation) {

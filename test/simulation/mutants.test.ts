@@ -15,9 +15,10 @@ test.each(mutants.map(({ rule, removes, edits }) => [rule, removes, edits] as co
   },
 );
 
-test.each(mutants.flatMap(({ hunt }) => (hunt.in === 'a test' ? [[hunt.test.name, hunt.test.file] as const] : [])))(
-  'the test "%s", which a mutant names, exists in %s',
-  (name, file) => expect(readFileSync(new URL(file, root), 'utf8')).toContain(name),
+test.each(
+  mutants.flatMap(({ search }) => (search.in === 'a test' ? [[search.test.name, search.test.file] as const] : [])),
+)('the test "%s", which a mutant names, exists in %s', (name, file) =>
+  expect(readFileSync(new URL(file, root), 'utf8')).toContain(name),
 );
 
 const numbered = (letter: string, count: number) =>
@@ -39,7 +40,7 @@ const limitMilliseconds = 50_000;
 test('the simulation catches every mutant in a random sample', async () => {
   const seed = Number(process.env['SIMULATION_SEED'] ?? Math.floor(Math.random() * 1e6));
   const random = seeded(seed);
-  const quick = mutants.filter(({ hunt, rule }) => hunt.in === 'small states' && rule.startsWith('I-'));
+  const quick = mutants.filter(({ search, rule }) => search.in === 'small states' && rule.startsWith('I-'));
   const shuffled = quick.map((mutant) => ({ mutant, at: random() })).toSorted((a, b) => a.at - b.at);
   const signal = AbortSignal.timeout(limitMilliseconds);
   for (const { mutant } of shuffled) {

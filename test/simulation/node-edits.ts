@@ -15,18 +15,18 @@ interface NodesChange {
 /** An edit that adds free machines to the declaration, removes declared nodes, or does both. */
 export function nodesChange({ kind, shape, declaration, rest }: NodesChange): DeclarationEdit | undefined {
   const masters = controlPlanes(declaration);
-  const below = workers(declaration);
+  const workerNodes = workers(declaration);
   const free = freeMachines(shape, declaration);
   const freeMasters = free.filter(({ control_plane }) => control_plane);
   const freeWorkers = free.filter(({ control_plane }) => !control_plane);
-  const leaver = pick(masters, rest);
+  const departing = pick(masters, rest);
   switch (kind) {
     case 'another worker':
       return replaceNodesEdit([], freeWorkers.slice(0, 1));
     case 'no worker':
-      return replaceNodesEdit(below.slice(-1), []);
+      return replaceNodesEdit(workerNodes.slice(-1), []);
     case 'swap':
-      return freeMasters.length === 0 ? undefined : replaceNodesEdit([leaver], freeMasters.slice(0, 1));
+      return freeMasters.length === 0 ? undefined : replaceNodesEdit([departing], freeMasters.slice(0, 1));
     case 'swap all':
       return freeMasters.length < masters.length
         ? undefined
@@ -34,7 +34,7 @@ export function nodesChange({ kind, shape, declaration, rest }: NodesChange): De
     case 'grow':
       return freeMasters.length < 2 ? undefined : replaceNodesEdit([], freeMasters.slice(0, 2));
     case 'shrink':
-      return masters.length < 5 ? undefined : replaceNodesEdit([leaver, pick(masters, rest + 1)], []);
+      return masters.length < 5 ? undefined : replaceNodesEdit([departing, pick(masters, rest + 1)], []);
   }
 }
 
@@ -49,43 +49,43 @@ function freeMachines(shape: FleetShape, declaration: Declaration): NodeDeclarat
 }
 
 /** The nodes that the fleet's first declaration had. */
-function initialNodes(shape: FleetShape, like: Declaration): NodeDeclaration[] {
+function initialNodes(shape: FleetShape, declaration: Declaration): NodeDeclaration[] {
   return [
     ...Array.from({ length: shape.controlPlanes }, (_, index) =>
-      spareControlPlane(like, { ...shape, controlPlanes: 0 }, index),
+      spareControlPlane(declaration, { ...shape, controlPlanes: 0 }, index),
     ),
-    ...Array.from({ length: shape.workers }, (_, index) => spareWorker(like, { ...shape, workers: 0 }, index)),
+    ...Array.from({ length: shape.workers }, (_, index) => spareWorker(declaration, { ...shape, workers: 0 }, index)),
   ];
 }
 
-function replaceNodesEdit(leave: NodeDeclaration[], come: NodeDeclaration[]): DeclarationEdit | undefined {
-  if (leave.length + come.length === 0) return undefined;
+function replaceNodesEdit(removed: NodeDeclaration[], added: NodeDeclaration[]): DeclarationEdit | undefined {
+  if (removed.length + added.length === 0) return undefined;
   const names = (nodes: NodeDeclaration[]) => nodes.map(({ name }) => name).join(', ');
-  const stays = ({ name }: NodeDeclaration) => !leave.some((one) => one.name === name);
+  const stays = ({ name }: NodeDeclaration) => !removed.some((one) => one.name === name);
   return {
     name: [
-      ...(leave.length > 0 ? [`without ${names(leave)}`] : []),
-      ...(come.length > 0 ? [`with ${names(come)}`] : []),
+      ...(removed.length > 0 ? [`without ${names(removed)}`] : []),
+      ...(added.length > 0 ? [`with ${names(added)}`] : []),
     ].join(', '),
-    make: (before) => ({ ...before, nodes: [...before.nodes.filter(stays), ...come] }),
+    apply: (before) => ({ ...before, nodes: [...before.nodes.filter(stays), ...added] }),
   };
 }
 
 /** An edit that changes roles: a worker and a control plane swap roles, or two nodes with the same role both take the other role. */
-export function roleChange(declaration: Declaration, rest: number): DeclarationEdit | undefined {
-  const [masters, below] = [controlPlanes(declaration), workers(declaration)];
-  const [master, worker] = [masters[rest % masters.length], below[rest % Math.max(1, below.length)]];
-  const pairs = [master && worker ? [master, worker] : [], below.slice(0, 2), masters.slice(-2)];
-  const turned = pick(pairs, rest >> 4);
-  return turned.length < 2 || turned.length === masters.length ? undefined : flipRolesEdit(turned);
+export function roleChange(declaration: Declaration, choice: number): DeclarationEdit | undefined {
+  const [masters, workerNodes] = [controlPlanes(declaration), workers(declaration)];
+  const [master, worker] = [masters[choice % masters.length], workerNodes[choice % Math.max(1, workerNodes.length)]];
+  const pairs = [master && worker ? [master, worker] : [], workerNodes.slice(0, 2), masters.slice(-2)];
+  const flipped = pick(pairs, choice >> 4);
+  return flipped.length < 2 || flipped.length === masters.length ? undefined : flipRolesEdit(flipped);
 }
 
-function flipRolesEdit(turned: NodeDeclaration[]): DeclarationEdit {
-  const names = turned.map(({ name }) => name);
-  const turnedOver = (node: NodeDeclaration) =>
+function flipRolesEdit(flipped: NodeDeclaration[]): DeclarationEdit {
+  const names = flipped.map(({ name }) => name);
+  const flipRole = (node: NodeDeclaration) =>
     names.includes(node.name) ? { ...node, control_plane: !node.control_plane } : node;
   return {
     name: `another role for ${names.join(' and ')}`,
-    make: (before) => ({ ...before, nodes: before.nodes.map(turnedOver) }),
+    apply: (before) => ({ ...before, nodes: before.nodes.map(flipRole) }),
   };
 }

@@ -96,7 +96,7 @@ function retried(simulation: Simulation, run: Run, activities: StepActivities): 
   const wrapped = entries.map(([name, activity]) => [
     name,
     (input: unknown) => {
-      simulation.more.asked?.(input);
+      simulation.hooks.onActivity?.(input);
       return attempt(simulation, run, () => activity(input));
     },
   ]);

@@ -14,13 +14,13 @@ import { hostOf, isReachable, latest, violate, type ModelContainer, type World }
 
 interface PlanCheckInput {
   world: World;
-  memory: SpecCache;
+  specCache: SpecCache;
   plan: Plan;
   observation: Observation;
 }
 
 /** Checks the properties that every plan must have, whether or not it is carried out. */
-export function checkPlan({ world, memory, plan, observation }: PlanCheckInput): void {
+export function checkPlan({ world, specCache, plan, observation }: PlanCheckInput): void {
   for (const step of plan.steps) {
     const unseen = nodesOf(step).filter(
       (name) => (observation.nodes[name] ?? observation.departing?.[name]?.seen)?.state !== 'observed',
@@ -29,12 +29,13 @@ export function checkPlan({ world, memory, plan, observation }: PlanCheckInput):
       violate(world, 'P10', `${step.kind} is planned on ${unseen.join(', ')}, which could not be observed`);
     if (step.disruption === 'restart') checkRestartsOnlyHealthy(world, step, observation);
   }
-  const takers = plan.steps.filter(stopsEtcdOrApiServer);
-  if (takers.length > 1)
-    violate(world, 'E-06', `${takers.map(({ kind }) => kind).join(' and ')} are planned for the same round`);
+  const disruptiveSteps = plan.steps.filter(stopsEtcdOrApiServer);
+  if (disruptiveSteps.length > 1)
+    violate(world, 'E-06', `${disruptiveSteps.map(({ kind }) => kind).join(' and ')} are planned for the same round`);
   const isDone = plan.steps.length + plan.blockers.length + plan.waits.length + (plan.pending ?? []).length === 0;
-  const lack = isDone ? whyNotConverged(world, memory) : undefined;
-  if (lack !== undefined) violate(world, 'converged', `the plan says that nothing is to be done, but ${lack}`);
+  const difference = isDone ? whyNotConverged(world, specCache) : undefined;
+  if (difference !== undefined)
+    violate(world, 'converged', `the plan says that nothing is to be done, but ${difference}`);
 }
 
 /** These steps act through Kubernetes, etcd or commands on the Temporal worker's machine, so the node need not be observable. */
@@ -62,28 +63,28 @@ function checkRestartsOnlyHealthy(world: World, step: Step, observation: Observa
     const seen = observation.nodes[name];
     return seen?.state === 'observed' && seen.containers[step.component]?.health.state === 'healthy';
   };
-  const unknown = nodesOf(step).filter((name) => !healthy(name));
-  if (unknown.length > 0)
+  const notHealthy = nodesOf(step).filter((name) => !healthy(name));
+  if (notHealthy.length > 0)
     violate(
       world,
       'P10',
-      `${step.component} on ${unknown.join(', ')} is planned for a restart, but was not observed healthy`,
+      `${step.component} on ${notHealthy.join(', ')} is planned for a restart, but was not observed healthy`,
     );
   if (step.component !== 'kube-apiserver') return;
   const peers = latest(world).nodes.filter(
     ({ control_plane, name }) => control_plane && !nodesOf(step).includes(name) && !world.leftOut.has(name),
   );
-  const sick = peers.filter(({ name }) => !healthy(name));
-  if (sick.length > 0)
+  const unhealthy = peers.filter(({ name }) => !healthy(name));
+  if (unhealthy.length > 0)
     violate(
       world,
       'A-01',
-      `an API server is to be replaced while the one on ${sick.map(({ name }) => name).join(', ')} was not seen serving`,
+      `an API server is to be replaced while the one on ${unhealthy.map(({ name }) => name).join(', ')} was not seen serving`,
     );
 }
 
 /** Describes how the true state still differs from the declaration. Returns undefined if there is no difference. */
-export function whyNotConverged(world: World, memory: SpecCache): string | undefined {
+export function whyNotConverged(world: World, specCache: SpecCache): string | undefined {
   const declaration = latest(world);
   for (const node of declaration.nodes) {
     const host = hostOf(world, node.name);
@@ -91,7 +92,7 @@ export function whyNotConverged(world: World, memory: SpecCache): string | undef
     for (const component of componentsOf(declaration, node)) {
       const wanted = wantedSpec({ declaration, observation: world, node }, component);
       if (wanted === undefined) return `${component} on ${node.name} has no membership`;
-      if (host.containers.get(component)?.spec !== memory.textOf(wanted))
+      if (host.containers.get(component)?.spec !== specCache.textOf(wanted))
         return `${component} on ${node.name} does not have the wanted spec`;
       if (!serves(world, host, component)) return `${component} on ${node.name} does not serve`;
     }
@@ -117,18 +118,18 @@ export function whyNotConverged(world: World, memory: SpecCache): string | undef
  * Like `whyNotConverged`, but ignores versions and etcd membership. Checks only rivers, labels, and that existing containers are
  * healthy.
  */
-export function whyUnrelatedWorkRemains(world: World, memory: SpecCache): string | undefined {
+export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): string | undefined {
   const declaration = latest(world);
   for (const node of declaration.nodes) {
     const host = hostOf(world, node.name);
-    if (host.containers.get('rivers')?.spec !== memory.textOf({ declaration, node, component: 'rivers' }))
+    if (host.containers.get('rivers')?.spec !== specCache.textOf({ declaration, node, component: 'rivers' }))
       return `rivers on ${node.name} does not have the wanted spec`;
     const lost = lostMembers(world).includes(node.name);
-    const sick = [...host.containers].find(
+    const unhealthy = [...host.containers].find(
       ([component, container]) =>
         !(lost && component === 'etcd') && !serves(world, host, component) && !isRefusingFlag(world, container),
     )?.[0];
-    if (sick !== undefined) return `${sick} on ${node.name} does not serve`;
+    if (unhealthy !== undefined) return `${unhealthy} on ${node.name} does not serve`;
     const labels = world.kubernetes.nodes.get(node.name)?.labels;
     if (labels && Object.entries(node.labels).some(([key, value]) => labels[key] !== value))
       return `${node.name} lacks a label`;
@@ -147,17 +148,19 @@ const addressOf = (world: World, node: string): string => hostOf(world, node).ad
 
 function whyMembersDiffer(world: World): string | undefined {
   const wanted = controlPlaneNames(latest(world));
-  const votes = voters(world).map(({ node }) => node);
-  if (votes.length !== world.etcd.members.length) return 'there is a learner still';
-  if (wanted.toSorted().join() === votes.toSorted().join()) return undefined;
-  return `the voters are ${votes.join(', ')}, but the declared control planes are ${wanted.join(', ')}`;
+  const voterNodes = voters(world).map(({ node }) => node);
+  if (voterNodes.length !== world.etcd.members.length) return 'there is a learner still';
+  if (wanted.toSorted().join() === voterNodes.toSorted().join()) return undefined;
+  return `the voters are ${voterNodes.join(', ')}, but the declared control planes are ${wanted.join(', ')}`;
 }
 
 /** Describes a reachable node that still has our containers after leaving the cluster. Returns undefined if there is none. */
 export function whyNodesRemain(world: World): string | undefined {
   const declared = latest(world).nodes.map(({ name }) => name);
-  const left = [...world.hosts.values()].find(
+  const departed = [...world.hosts.values()].find(
     (host) => !declared.includes(host.name) && isReachable(host) && host.containers.size > 0,
   );
-  return left && `${left.name} has left, but still has containers: ${[...left.containers.keys()].join(', ')}`;
+  return (
+    departed && `${departed.name} has left, but still has containers: ${[...departed.containers.keys()].join(', ')}`
+  );
 }

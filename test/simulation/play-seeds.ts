@@ -27,11 +27,11 @@ export interface PlayedSeed {
 
 /** Plays the schedules one after the other. */
 export async function* playSeeds({ from, count, length, about }: Seeds): AsyncGenerator<PlayedSeed> {
-  const memory = createSpecCache();
+  const specCache = createSpecCache();
   const { scheduleOf, run } = subjects[about];
   for (let seed = from; seed < from + count; seed += 1) {
     const schedule = scheduleOf(seed, length);
-    const { seconds, violations } = await run({ schedule, memory });
+    const { seconds, violations } = await run({ schedule, specCache });
     const [violation] = violations;
     if (violation === undefined) yield { seconds };
     else
@@ -40,22 +40,22 @@ export async function* playSeeds({ from, count, length, about }: Seeds): AsyncGe
         finding: {
           seed,
           ...violation,
-          replay: await shortest({ memory, schedule, property: violation.property, about }),
+          replay: await shortest({ specCache, schedule, property: violation.property, about }),
         },
       };
   }
 }
 
 interface Failing {
-  memory: SpecCache;
+  specCache: SpecCache;
   schedule: number[];
   property: string;
   about: Subject;
 }
 
-async function shortest({ memory, schedule, property, about }: Failing): Promise<string> {
+async function shortest({ specCache, schedule, property, about }: Failing): Promise<string> {
   const shorter = await shrink(schedule, async (part) => {
-    const { violations } = await subjects[about].run({ schedule: part, memory });
+    const { violations } = await subjects[about].run({ schedule: part, specCache });
     return violations[0]?.property === property;
   });
   return replayCommand(shorter, about);

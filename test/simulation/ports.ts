@@ -25,10 +25,14 @@ import { checkVersionSkew } from './version-properties.ts';
 
 /** Lets the real activities act on the model's hosts, through the same interfaces as on real hosts. */
 export function modelPlaces(simulation: Simulation, run: Run): Places {
-  const { world, memory } = simulation;
-  const bare = (declaration: Declaration, node: NodeDeclaration, text: (component: Component) => string): BarePlace => {
+  const { world, specCache } = simulation;
+  const barePlace = (
+    declaration: Declaration,
+    node: NodeDeclaration,
+    specTextOf: (component: Component) => string,
+  ): BarePlace => {
     const host = hostOf(world, node.name);
-    const docker = modelDocker({ simulation, run, host, text }) as NodeDocker;
+    const docker = modelDocker({ simulation, run, host, specTextOf }) as NodeDocker;
     return { declaration, node, docker, files: modelFiles(simulation, run, host) as unknown as BarePlace['files'] };
   };
   const declarationOf = ({ revision }: NodeMandate) => {
@@ -42,24 +46,24 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
     if (known === undefined) throw stale(`${mandate.node} is not on record`);
     if (nodeNamed(declaration, mandate.node))
       throw stale(`${mandate.node} is still declared, so it must not be cleaned up`);
-    return bare(declaration, departedNode(mandate.node, known), throwNoSpecWanted);
+    return barePlace(declaration, departedNode(mandate.node, known), throwNoSpecWanted);
   };
-  const whole = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
+  const nodePlace = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
     const wanted = (component: Component) => {
-      const made = wantedSpec({ declaration, observation: world, node }, component);
-      if (made === undefined) throw stale(`${node.name} has no membership`);
-      return made;
+      const specInput = wantedSpec({ declaration, observation: world, node }, component);
+      if (specInput === undefined) throw stale(`${node.name} has no membership`);
+      return specInput;
     };
     return {
-      ...bare(declaration, node, (component) =>
-        shouldRunComponent(declaration, node, component) ? memory.textOf(wanted(component)) : throwNoSpecWanted(),
+      ...barePlace(declaration, node, (component) =>
+        shouldRunComponent(declaration, node, component) ? specCache.textOf(wanted(component)) : throwNoSpecWanted(),
       ),
       pull: async () => undefined,
       openLocalPort: async () => 'nobody listens',
       // A stub, because no random schedule requests a reboot.
       machine: { bootId: async () => 'b-1', reboot: async () => undefined },
       preflight: async () => [],
-      wanted: async (component) => memory.specOf(wanted(component)),
+      wanted: async (component) => specCache.specOf(wanted(component)),
     };
   };
   return {
@@ -67,17 +71,17 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
     anywhere: async (mandate) => {
       const declaration = declarationOf(mandate);
       const node = nodeNamed(declaration, mandate.node);
-      return node === undefined ? departed(mandate) : bare(declaration, node, throwNoSpecWanted);
+      return node === undefined ? departed(mandate) : barePlace(declaration, node, throwNoSpecWanted);
     },
     ofMember: async (mandate) => {
       const declaration = declarationOf(mandate);
-      return whole(declaration, nodeNamed(declaration, mandate.node) ?? (await departed(mandate)).node);
+      return nodePlace(declaration, nodeNamed(declaration, mandate.node) ?? (await departed(mandate)).node);
     },
     at: async (mandate) => {
       const declaration = declarationOf(mandate);
       const node = nodeNamed(declaration, mandate.node);
       if (node === undefined) throw stale(`${mandate.node} is not in revision ${mandate.revision}`);
-      return whole(declaration, node);
+      return nodePlace(declaration, node);
     },
   };
 }
@@ -94,12 +98,12 @@ interface DockerInput {
   simulation: Simulation;
   run: Run;
   host: Host;
-  text: (component: Component) => string;
+  specTextOf: (component: Component) => string;
 }
 
 /** Docker on one host. Reads return immediately; each call that changes something waits for its turn in the schedule. */
-function modelDocker({ simulation, run, host, text }: DockerInput): Partial<NodeDocker> {
-  const { world, watch, calls } = simulation;
+function modelDocker({ simulation, run, host, specTextOf }: DockerInput): Partial<NodeDocker> {
+  const { world, safety, calls } = simulation;
   const find = (id: string) => findContainer(host, id);
   const effect = <T>(what: string, act: () => T) =>
     calls.effect({
@@ -123,7 +127,7 @@ function modelDocker({ simulation, run, host, text }: DockerInput): Partial<Node
         const component = name as Component;
         const created = create(world, host, { name: component, labels, spec: labels['cke.spec'] ?? '' });
         const container = find(created.id);
-        if (created.outcome === 'created' && container) afterCreate({ world, watch, host, container });
+        if (created.outcome === 'created' && container) afterCreate({ world, safety, host, container });
         return created;
       }),
     start: (id) =>
@@ -131,7 +135,7 @@ function modelDocker({ simulation, run, host, text }: DockerInput): Partial<Node
         const container = find(id);
         if (container === undefined) return 'gone';
         if (container.state === 'running' || container.state === 'restarting') return 'already-running';
-        beforeStart({ world, watch, host, container });
+        beforeStart({ world, safety, host, container });
         checkVersionSkew({ world, host, container, decision: run.decision });
         container.restarts = 0;
         const answer = start(world, host, container);
@@ -143,8 +147,8 @@ function modelDocker({ simulation, run, host, text }: DockerInput): Partial<Node
       effect(`stop ${find(id)?.component ?? id}`, () => {
         const container = find(id);
         if (container === undefined) return 'gone';
-        const wanted = wantedText(text, container);
-        beforeStop({ world, watch, host, container, run }, wanted);
+        const wanted = wantedText(specTextOf, container);
+        beforeStop({ world, safety, host, container, run }, wanted);
         checkStopApproved({ world, host, container, decision: run.decision }, wanted);
         if (container.state === 'exited' || container.state === 'created') return 'already-stopped';
         stop(world, host, container, 'us');
@@ -179,9 +183,9 @@ function unprepare(host: Host): 'removed' {
   return 'removed';
 }
 
-function wantedText(text: (component: Component) => string, { component }: ModelContainer): string | undefined {
+function wantedText(specTextOf: (component: Component) => string, { component }: ModelContainer): string | undefined {
   try {
-    return text(component);
+    return specTextOf(component);
   } catch {
     return undefined;
   }
@@ -202,11 +206,11 @@ function listed({ id, component, labels, state, exitCode }: ModelContainer) {
   return { id, name: component, image: 'model', labels, state, exitCode, upSeconds: 0 };
 }
 
-function modelFiles({ world, watch, calls }: Simulation, run: Run, host: Host) {
-  const look = () => {
+function modelFiles({ world, safety, calls }: Simulation, run: Run, host: Host) {
+  const checkDirectory = () => {
     const state = directoryState(world, host);
-    if (state === 'intact') watch.seenIntact.add(host.name);
-    else watch.seenIntact.delete(host.name);
+    if (state === 'intact') safety.seenIntact.add(host.name);
+    else safety.seenIntact.delete(host.name);
     return state;
   };
   return {
@@ -230,7 +234,7 @@ function modelFiles({ world, watch, calls }: Simulation, run: Run, host: Host) {
           return { generation: set.manifest.digest };
         },
       }),
-    directoryState: () => calls.read(host, look),
+    directoryState: () => calls.read(host, checkDirectory),
     removeFileSets: () =>
       calls.effect({
         what: `remove files on ${host.name}`,

@@ -12,11 +12,11 @@ import { hostOf, latest, violate, type Host, type ModelContainer, type World } f
 /** State that the safety checks keep between simulation events. */
 export interface SafetyState {
   /** Hosts whose API server we took down. A host is removed once its API server is healthy again or the machine is powered off. */
-  downBecauseOfUs: Set<string>;
+  apiServersDown: Set<string>;
   /** For each component, the hosts on which we replaced a healthy container with a spec that crashes. */
-  tried: Map<Component, Set<string>>;
+  badSpecHosts: Map<Component, Set<string>>;
   /** Healthy components that this operation has stopped for replacement and not yet recreated, as `host component`. */
-  disturbed: Set<string>;
+  beingReplaced: Set<string>;
   /** Nodes that had a Node object in the last observation. */
   registered: Set<string>;
   /** Hosts whose etcd directory was intact when it was last checked before a start. */
@@ -29,9 +29,9 @@ export interface SafetyState {
 
 export function createSafetyState(): SafetyState {
   return {
-    downBecauseOfUs: new Set(),
-    tried: new Map(),
-    disturbed: new Set(),
+    apiServersDown: new Set(),
+    badSpecHosts: new Map(),
+    beingReplaced: new Set(),
     registered: new Set(),
     seenIntact: new Set(),
     snapshot: 'none',
@@ -41,34 +41,34 @@ export function createSafetyState(): SafetyState {
 
 export interface Subject {
   world: World;
-  watch: SafetyState;
+  safety: SafetyState;
   host: Host;
   container: ModelContainer;
 }
 
 /** Checked just before `run` stops a container. `wanted` is the desired spec as text, or undefined if the container should not exist. */
 export function beforeStop(
-  { world, watch, host, container, run }: Subject & { run: Pick<Run, 'state'> },
+  { world, safety, host, container, run }: Subject & { run: Pick<Run, 'state'> },
   wanted: string | undefined,
 ): void {
   const { component } = container;
   if (!serves(world, host, component)) return;
   // Replacing etcd members during bootstrap is not a disruption: they must all have the same spec, and they have no clients yet.
   const isReplaced = wanted !== undefined && (component !== 'etcd' || world.records.etcd.state === 'done');
-  if (isReplaced) watch.disturbed.add(`${host.name} ${component}`);
-  if (component === 'etcd' && world.records.etcd.state === 'done') checkVoterStop({ world, watch, host }, wanted);
+  if (isReplaced) safety.beingReplaced.add(`${host.name} ${component}`);
+  if (component === 'etcd' && world.records.etcd.state === 'done') checkVoterStop({ world, safety, host }, wanted);
   if (component === 'kube-apiserver') checkApiServerWithdrawn(world, host);
   // A Temporal worker can crash after asking Docker to stop a dead API server. If the request arrives just after the server has
   // recovered, the stop does not count as taking the server down.
-  const isMet = component === 'kube-apiserver' && (run.state === 'alive' || hasServed(world, host));
-  const opensGap = isMet || (component === 'etcd-rivers' && hasServed(world, host));
-  if (opensGap && wanted !== undefined) checkOneApiServerDown(world, watch, host);
+  const stopsApiServer = component === 'kube-apiserver' && (run.state === 'alive' || hasServed(world, host));
+  const takesApiServerDown = stopsApiServer || (component === 'etcd-rivers' && hasServed(world, host));
+  if (takesApiServerDown && wanted !== undefined) checkOneApiServerDown(world, safety, host);
   // P15 forbids replacing a healthy container that has the wanted spec. A kubelet without a Node object is exempt, because a restart
   // registers it again. So is a kubelet that started less than 10 s ago: it may have registered after the plan was made.
-  const lost = !watch.registered.has(host.name) || world.now - container.startedAt < 10;
+  const mayNeedRegistration = !safety.registered.has(host.name) || world.now - container.startedAt < 10;
   if (
     container.spec === wanted &&
-    !(component === 'kubelet' && lost) &&
+    !(component === 'kubelet' && mayNeedRegistration) &&
     container.loaded === host.fileSets.get(component)
   )
     violate(world, 'P15', `${component} on ${host.name} was replaced although it was healthy and had the wanted spec`);
@@ -84,16 +84,16 @@ function hasServed(world: World, host: Host): boolean {
  * We take down at most one voter at a time. The voter must not be the leader when it is stopped (I-08). If it is leaving the
  * cluster, it must already be removed from the member list (W-08).
  */
-function checkVoterStop({ world, watch, host }: Omit<Subject, 'container'>, wanted: string | undefined): void {
+function checkVoterStop({ world, safety, host }: Omit<Subject, 'container'>, wanted: string | undefined): void {
   const all = voters(world);
   if (!all.some(({ node }) => node === host.name)) return;
   checkQuorumKept(world, host);
-  watch.votersDown.add(host.name);
-  if (watch.votersDown.size > 1)
+  safety.votersDown.add(host.name);
+  if (safety.votersDown.size > 1)
     violate(
       world,
       'one at a time',
-      `the voters on ${[...watch.votersDown].join(' and ')} are down at the same time because we stopped them`,
+      `the voters on ${[...safety.votersDown].join(' and ')} are down at the same time because we stopped them`,
     );
   const others = all.filter(({ node }) => node !== host.name && isSynced(world, node));
   if (world.etcd.leader === host.name && others.length > 0)
@@ -126,36 +126,36 @@ function checkQuorumKept(world: World, host: Host): void {
 }
 
 /** P6: we never have more than one API server down at a time. */
-function checkOneApiServerDown(world: World, watch: SafetyState, host: Host): void {
+function checkOneApiServerDown(world: World, safety: SafetyState, host: Host): void {
   if (!isDeclaredControlPlane(world, host.name)) return;
-  watch.downBecauseOfUs.add(host.name);
-  if (watch.downBecauseOfUs.size > 1)
+  safety.apiServersDown.add(host.name);
+  if (safety.apiServersDown.size > 1)
     violate(
       world,
       'P6',
-      `API servers on ${[...watch.downBecauseOfUs].join(' and ')} are down at the same time by our doing`,
+      `API servers on ${[...safety.apiServersDown].join(' and ')} are down at the same time by our doing`,
     );
 }
 
 /** Checked just after we create a container. */
-export function afterCreate({ world, watch, host, container }: Subject): void {
+export function afterCreate({ world, safety, host, container }: Subject): void {
   const { component } = container;
-  const replaced = watch.disturbed.delete(`${host.name} ${component}`);
+  const replaced = safety.beingReplaced.delete(`${host.name} ${component}`);
   if (!replaced || !specOf(world, container).container.command.includes(badFlag)) return;
-  const nodes = watch.tried.get(component) ?? new Set<string>();
-  watch.tried.set(component, nodes.add(host.name));
+  const nodes = safety.badSpecHosts.get(component) ?? new Set<string>();
+  safety.badSpecHosts.set(component, nodes.add(host.name));
   if (nodes.size > 1)
     violate(world, 'canary', `a crashing spec replaced a healthy ${component} on ${[...nodes].join(' and ')}`);
 }
 
 /** W-04, W-05: checked just before we start an etcd container. A directory emptied between our check and the start is not our fault. */
-export function beforeStart({ world, watch, host, container }: Subject): void {
+export function beforeStart({ world, safety, host, container }: Subject): void {
   if (container.component !== 'etcd' || world.records.etcd.state !== 'done') return;
   const member = memberOn(world, host.name);
   if (member?.role !== 'voter') return;
   const state = directoryState(world, host);
-  const looked = watch.seenIntact.delete(host.name);
-  if (state !== 'intact' && !looked)
+  const wasSeenIntact = safety.seenIntact.delete(host.name);
+  if (state !== 'intact' && !wasSeenIntact)
     violate(world, 'W-05', `etcd on ${host.name} was started on a directory that is ${state}`);
 }
 
@@ -163,21 +163,22 @@ export function beforeStart({ world, watch, host, container }: Subject): void {
  * Called after every observation. A spec that crashes may be tried on only one node. If that node is unreachable or no longer declared,
  * the attempt is forgotten, so that another node may be tried.
  */
-export function afterObservation({ world, watch }: Pick<Subject, 'world' | 'watch'>, seen: string[]): void {
-  watch.registered = new Set(world.kubernetes.nodes.keys());
-  for (const nodes of watch.tried.values()) for (const name of nodes) if (!seen.includes(name)) nodes.delete(name);
+export function afterObservation({ world, safety }: Pick<Subject, 'world' | 'safety'>, observedNodes: string[]): void {
+  safety.registered = new Set(world.kubernetes.nodes.keys());
+  for (const nodes of safety.badSpecHosts.values())
+    for (const name of nodes) if (!observedNodes.includes(name)) nodes.delete(name);
 }
 
 /** After every event. */
-export function afterEvent(world: World, watch: SafetyState): void {
-  for (const name of watch.downBecauseOfUs) {
+export function afterEvent(world: World, safety: SafetyState): void {
+  for (const name of safety.apiServersDown) {
     const host = hostOf(world, name);
     // An API server on a powered-off machine is not down because of us. On a node that an operator excluded, it may stay down forever.
     const isExcused = !isDeclaredControlPlane(world, name) || host.power === 'off' || world.leftOut.has(name);
-    if (isExcused || serves(world, host, 'kube-apiserver')) watch.downBecauseOfUs.delete(name);
+    if (isExcused || serves(world, host, 'kube-apiserver')) safety.apiServersDown.delete(name);
   }
-  for (const name of watch.votersDown)
-    if (isSynced(world, name) || memberOn(world, name)?.role !== 'voter') watch.votersDown.delete(name);
+  for (const name of safety.votersDown)
+    if (isSynced(world, name) || memberOn(world, name)?.role !== 'voter') safety.votersDown.delete(name);
 }
 
 const isDeclaredControlPlane = (world: World, name: string): boolean => isControlPlane(latest(world), name);

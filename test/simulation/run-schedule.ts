@@ -17,17 +17,17 @@ export interface ScheduleResult {
 interface Play {
   /** Small numbers. The first one chooses the fleet and seeds the random generator. */
   schedule: readonly number[];
-  memory: SpecCache;
+  specCache: SpecCache;
 }
 
 /** Plays one schedule of faults against the model, then lets the faults end and waits for the fleet to converge. */
-export async function runSchedule({ schedule, memory }: Play): Promise<ScheduleResult> {
+export async function runSchedule({ schedule, specCache }: Play): Promise<ScheduleResult> {
   const [first = 0, ...entries] = schedule;
   const { shape, from } = fleetOf(first);
-  const birth = from === 'fresh' ? freshWorld : convergedWorld;
-  const world = birth({ shape, seed: first, memory });
-  const simulation = createSimulation({ world, memory });
-  const scene = { simulation, shape, weather: eventProfileOf(first) };
+  const createWorld = from === 'fresh' ? freshWorld : convergedWorld;
+  const world = createWorld({ shape, seed: first, specCache });
+  const simulation = createSimulation({ world, specCache });
+  const scene = { simulation, shape, profile: eventProfileOf(first) };
   // A schedule never waits for real I/O, so yield here to let the event loop run.
   await new Promise((resolve) => setImmediate(resolve));
   for (const entry of entries) {
@@ -35,7 +35,7 @@ export async function runSchedule({ schedule, memory }: Play): Promise<ScheduleR
     await settle(simulation);
     if (world.violations.length > 0) break;
   }
-  if (world.violations.length === 0) await converge(simulation, scene.weather.people);
+  if (world.violations.length === 0) await converge(simulation, scene.profile.people);
   return { violations: world.violations, trace: world.trace, seconds: world.now };
 }
 

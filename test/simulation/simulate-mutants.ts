@@ -31,7 +31,7 @@ function columns(judgement: Judgement): [by: string, after: string] {
 
 /** A test that fails even without a mutation proves nothing about a mutant. */
 async function requireTestsPassUnmutated(): Promise<void> {
-  const tests = chosen.flatMap(({ hunt }) => (hunt.in === 'a test' ? [{ ...hunt.test, name: '' }] : []));
+  const tests = chosen.flatMap(({ search }) => (search.in === 'a test' ? [{ ...search.test, name: '' }] : []));
   const files = new Map(tests.map((test) => [test.file, test]));
   for (const test of files.values())
     if (await failsWhenMutated([], test)) throw new Error(`${test.file} fails with all guards in place`);

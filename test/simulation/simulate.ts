@@ -37,7 +37,7 @@ else
   );
 
 async function replay(schedule: number[], about: Subject): Promise<void> {
-  const { trace, violations } = await subjects[about].run({ schedule, memory: createSpecCache() });
+  const { trace, violations } = await subjects[about].run({ schedule, specCache: createSpecCache() });
   console.log(trace.join('\n'));
   if (violations.length > 0) process.exitCode = 1;
 }
@@ -46,27 +46,27 @@ async function simulate(seeds: Seeds, lanes: number): Promise<void> {
   const stop = new AbortController();
   process.once('SIGINT', () => stop.abort());
   let [played, modelSeconds, violating] = [0, 0, 0];
-  const began = process.cpuUsage();
+  const cpuAtStart = process.cpuUsage();
   const summary = () => {
-    const { user, system } = process.cpuUsage(began);
+    const { user, system } = process.cpuUsage(cpuAtStart);
     const seconds = (user + system) / 1e6;
     const days = (modelSeconds / 86_400).toFixed(1);
     return `${played} of ${seeds.count} schedules from seed ${seeds.from} (${days} days of the fleet), ${(played / seconds).toFixed(0)} per second and core: ${violating} violating`;
   };
-  const news = setInterval(() => console.log(summary()), progressIntervalSeconds * 1000);
+  const progressTimer = setInterval(() => console.log(summary()), progressIntervalSeconds * 1000);
   await playOnLanes(seeds, lanes, {
     signal: stop.signal,
-    played: (seconds) => {
+    onPlayed: (seconds) => {
       played += 1;
       modelSeconds += seconds;
     },
-    found: ({ seed, property, because, replay: command }) => {
+    onFinding: ({ seed, property, because, replay: command }) => {
       violating += 1;
       console.log(`seed ${seed} breaks ${property}: ${because}\n  ${command}`);
       if (violating >= maxViolatingSchedules) stop.abort();
     },
   });
-  clearInterval(news);
+  clearInterval(progressTimer);
   console.log(summary());
   if (violating > 0) process.exitCode = 1;
 }

@@ -7,34 +7,34 @@ import { scheduleOf } from './schedules.ts';
 
 /** This test always plays the same schedules, so a failure means that the code changed. Use `npm run simulate` to try new ones. */
 const schedules = Number(process.env['SIMULATED_SCHEDULES'] ?? 2000);
-const chosen = process.env['SIMULATION_SEED'];
+const chosenSeed = process.env['SIMULATION_SEED'];
 const ranges: [what: string, firstSeed: number][] =
-  chosen === undefined
+  chosenSeed === undefined
     ? [
         ['machines and managers fail', 910_000],
         ['versions and roles change, and operators answer approval requests', firstUpkeepSeed + 910_000],
       ]
-    : [['from the chosen seed on', Number(chosen)]];
+    : [['from the chosen seed on', Number(chosenSeed)]];
 
 const limitMilliseconds = 30_000;
 const length = 120;
 
 test.each(regressions)('seed %i no longer shows this bug: %s', async (seed) => {
-  const { violations } = await runSchedule({ schedule: scheduleOf(seed, length), memory: createSpecCache() });
+  const { violations } = await runSchedule({ schedule: scheduleOf(seed, length), specCache: createSpecCache() });
   expect(violations).toEqual([]);
 });
 
 test.each(ranges)('%s: no order of events breaks a rule, and everything converges in the end', async (_, firstSeed) => {
-  const memory = createSpecCache();
+  const specCache = createSpecCache();
   const end = performance.now() + limitMilliseconds;
-  let played = 0;
+  let scheduleCount = 0;
   for (let seed = firstSeed; seed < firstSeed + schedules && performance.now() < end; seed += 1) {
     const schedule = scheduleOf(seed, length);
-    const { violations, trace } = await runSchedule({ schedule, memory });
+    const { violations, trace } = await runSchedule({ schedule, specCache });
     const [violation] = violations;
     const replay = `npm run simulate -- --replay ${schedule.join(',')}`;
     expect(violation, `seed ${seed}\n${replay}\n${trace.slice(-60).join('\n')}`).toBeUndefined();
-    played += 1;
+    scheduleCount += 1;
   }
-  expect(played).toBeGreaterThan(0);
+  expect(scheduleCount).toBeGreaterThan(0);
 });

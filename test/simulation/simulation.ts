@@ -21,18 +21,18 @@ import { afterEvent, afterObservation, createSafetyState, type SafetyState } fro
 
 export interface Simulation {
   world: World;
-  memory: SpecCache;
-  watch: SafetyState;
+  specCache: SpecCache;
+  safety: SafetyState;
   calls: Calls;
   /** Tracks how long the etcd members have been unchanged. It is reset when the manager dies. */
-  steadiness: SyncTracker;
+  syncTracker: SyncTracker;
   /** The parts of the cluster that the next observation will miss. */
-  blurs: BlindSpot[];
+  blindSpots: BlindSpot[];
   /** The running operation, if any. */
   run: Run | undefined;
   lastReport: (Report & { at: number }) | undefined;
   /** Hooks for special kinds of schedule, such as rotations. */
-  more: SimulationHooks;
+  hooks: SimulationHooks;
   decide(round: Round): { plan: Plan; decision: Decision };
   /** A new operation takes the next epoch. */
   takeOver(): number;
@@ -52,48 +52,48 @@ export interface SimulationHooks {
   check?: () => void;
   approvals?: () => ApprovalFacts;
   /** Called with the input of each activity, as it would appear in a workflow history. */
-  asked?: (input: unknown) => void;
+  onActivity?: (input: unknown) => void;
   /** Called with each plan. */
-  planned?: (plan: Plan) => void;
+  onPlan?: (plan: Plan) => void;
 }
 
 interface Setting {
   world: World;
-  memory: SpecCache;
+  specCache: SpecCache;
 }
 
-export function createSimulation({ world, memory }: Setting): Simulation {
+export function createSimulation({ world, specCache }: Setting): Simulation {
   const calls = createCalls(world);
   const simulation: Simulation = {
     world,
-    memory,
-    watch: createSafetyState(),
+    specCache,
+    safety: createSafetyState(),
     calls,
-    steadiness: createSyncTracker(() => world.now * 1000),
-    blurs: [],
+    syncTracker: createSyncTracker(() => world.now * 1000),
+    blindSpots: [],
     run: undefined,
     lastReport: undefined,
-    more: {},
+    hooks: {},
     decide: ({ setAside, spent }) => {
       markApprovalsSpent(world, spent);
-      const seen = observe(world, simulation.blurs);
-      const observation = { ...seen, etcd: simulation.steadiness.note('model', seen.etcd) };
-      simulation.blurs = [];
+      const seen = observe(world, simulation.blindSpots);
+      const observation = { ...seen, etcd: simulation.syncTracker.note('model', seen.etcd) };
+      simulation.blindSpots = [];
       afterObservation(simulation, seenNodes(observation));
-      const { compare, readImage } = memory;
+      const { compare, readImage } = specCache;
       const decision = decisionOf(world);
       const { declaration, revision } = decision;
-      const approvals = simulation.more.approvals?.() ?? approvalFacts(world.approvals, revision, timeIn(world));
+      const approvals = simulation.hooks.approvals?.() ?? approvalFacts(world.approvals, revision, timeIn(world));
       const plan = decide({ declaration, observation, setAside, approvals, compare, readImage });
       markApprovalsSpent(world, obsoleteApprovals(world.approvals, plan, timeIn(world)));
       recordApprovalRequests(world, plan.pending ?? []);
-      checkPlan({ world, memory, plan, observation });
-      simulation.more.planned?.(plan);
+      checkPlan({ world, specCache, plan, observation });
+      simulation.hooks.onPlan?.(plan);
       return { plan, decision };
     },
     takeOver: () => {
       settleDeadRuns(simulation);
-      simulation.watch.disturbed.clear();
+      simulation.safety.beingReplaced.clear();
       world.epoch += 1;
       return world.epoch;
     },
@@ -150,7 +150,7 @@ export function crash(simulation: Simulation): void {
   if (simulation.run === undefined) return;
   logTrace(simulation.world, `the manager dies in operation ${simulation.run.epoch}`);
   simulation.run.state = 'dead';
-  simulation.steadiness = createSyncTracker(() => simulation.world.now * 1000);
+  simulation.syncTracker = createSyncTracker(() => simulation.world.now * 1000);
   simulation.run = undefined;
 }
 
@@ -161,8 +161,8 @@ export function tick(simulation: Simulation, seconds = 1): void {
     for (const host of world.hosts.values()) if (host.power === 'on') tickEngine(world, host);
     tickEtcd(world);
     tickKubernetes(world);
-    afterEvent(world, simulation.watch);
-    simulation.more.check?.();
+    afterEvent(world, simulation.safety);
+    simulation.hooks.check?.();
     calls.wakeUp();
   }
 }
@@ -171,8 +171,8 @@ export function tick(simulation: Simulation, seconds = 1): void {
  * Runs all immediate consequences of an event. This works because the `nextTick` callback fires after the microtask queue
  * has drained.
  */
-export async function settle({ world, watch, more }: Simulation): Promise<void> {
+export async function settle({ world, safety, hooks }: Simulation): Promise<void> {
   await new Promise<void>((resolve) => process.nextTick(resolve));
-  afterEvent(world, watch);
-  more.check?.();
+  afterEvent(world, safety);
+  hooks.check?.();
 }

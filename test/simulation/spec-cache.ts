@@ -40,7 +40,7 @@ export function createSpecCache(): SpecCache {
   const shapes = new Map<string, Declaration>();
   const images = new Map<string | undefined, string | undefined>();
 
-  const make = (wanted: WantedSpecInput): CachedSpec =>
+  const build = (wanted: WantedSpecInput): CachedSpec =>
     getOrAdd(byContent, specCacheKey(wanted), () => {
       const spec = componentSpec(wanted);
       const text = specText(spec);
@@ -48,21 +48,21 @@ export function createSpecCache(): SpecCache {
       return getOrAdd(byText, text, () => ({ spec, text, drift: new Map() }));
     });
 
-  const known = (wanted: WantedSpecInput): CachedSpec => {
+  const cached = (wanted: WantedSpecInput): CachedSpec => {
     const { declaration, node, component, membership, ciphers } = wanted;
-    const here = getOrAdd(byDeclaration, declaration, () => new Map<NodeDeclaration, NodeSpecCache>());
-    const onNode = getOrAdd(here, node, (): NodeSpecCache => ({}));
-    if (membership === undefined && ciphers === undefined) return (onNode[component] ??= make(wanted));
+    const byNode = getOrAdd(byDeclaration, declaration, () => new Map<NodeDeclaration, NodeSpecCache>());
+    const onNode = getOrAdd(byNode, node, (): NodeSpecCache => ({}));
+    if (membership === undefined && ciphers === undefined) return (onNode[component] ??= build(wanted));
     const recorded = membership === undefined ? ciphers?.join() : membershipText(membership);
-    return getOrAdd((onNode.recorded ??= new Map()), `${component} ${recorded}`, () => make(wanted));
+    return getOrAdd((onNode.recorded ??= new Map()), `${component} ${recorded}`, () => build(wanted));
   };
 
   return {
     specs,
-    specOf: (wanted) => known(wanted).spec,
-    textOf: (wanted) => known(wanted).text,
+    specOf: (wanted) => cached(wanted).spec,
+    textOf: (wanted) => cached(wanted).text,
     compare: (wanted, label) => {
-      const { spec, text, drift } = known(wanted);
+      const { spec, text, drift } = cached(wanted);
       if (label === text) return undefined;
       if (!drift.has(label)) drift.set(label, explainDrift(spec, label));
       return drift.get(label);

@@ -15,14 +15,14 @@ const kubernetesVersions = ['1.33.13', '1.33.14', '1.34.4', '1.34.5', '1.35.0', 
 const etcdVersions = ['3.6.14', '3.6.15', '3.6.16', '3.7.0', '3.7.1', '3.8.0'];
 
 /** Picks another version, usually a later one. One pick in four may be a downgrade or skip a minor, which `apply` must refuse. */
-export function kubernetesUpgrade({ kubernetes_version }: Declaration, rest: number): DeclarationEdit {
-  return kubernetesAt(pickTargetVersion(parseVersion(kubernetes_version), kubernetesVersions, rest));
+export function kubernetesUpgrade({ kubernetes_version }: Declaration, choice: number): DeclarationEdit {
+  return kubernetesAt(pickTargetVersion(parseVersion(kubernetes_version), kubernetesVersions, choice));
 }
 
 function kubernetesAt(version: string): DeclarationEdit {
   return {
     name: `Kubernetes ${version}`,
-    make: (before) =>
+    apply: (before) =>
       before.kubernetes_version === version
         ? before
         : {
@@ -38,27 +38,27 @@ export function advisedDeclaration(world: World, advice: string): Declaration | 
   const minor = /declare a version of (\d+\.\d+) first/u.exec(advice)?.[1];
   const version = kubernetesVersions.find((one) => minor !== undefined && one.startsWith(`${minor}.`));
   if (version === undefined) return undefined;
-  const [accepted, wished] = [latest(world), kubernetesAt(version).make(latest(world))];
+  const [accepted, wished] = [latest(world), kubernetesAt(version).apply(latest(world))];
   const view = viewCluster({ declaration: accepted, revision: world.declarations.length, observation: observe(world) });
   return allowRevertOfUnusedVersion(validateChange(accepted, wished), { wished, view }).length === 0
     ? wished
     : undefined;
 }
 
-export function etcdUpgrade({ images }: Declaration, rest: number): DeclarationEdit {
-  const image = `quay.io/coreos/etcd:v${pickTargetVersion(versionOfImage(images.etcd), etcdVersions, rest)}`;
+export function etcdUpgrade({ images }: Declaration, choice: number): DeclarationEdit {
+  const image = `quay.io/coreos/etcd:v${pickTargetVersion(versionOfImage(images.etcd), etcdVersions, choice)}`;
   return {
     name: `etcd ${image}`,
-    make: (before) =>
+    apply: (before) =>
       before.images.etcd === image ? before : { ...before, images: { ...before.images, etcd: image } },
   };
 }
 
-function pickTargetVersion(now: Version | undefined, versions: string[], rest: number): string {
+function pickTargetVersion(current: Version | undefined, versions: string[], choice: number): string {
   const later = versions.filter((one) => {
     const version = parseVersion(one);
-    return now !== undefined && version !== undefined && compareVersions(version, now) > 0;
+    return current !== undefined && version !== undefined && compareVersions(version, current) > 0;
   });
-  const anything = rest % 4 === 3 || later.length === 0;
-  return anything ? pick(versions, rest >> 2) : pick(later.slice(0, 3), rest >> 2);
+  const allowAnyVersion = choice % 4 === 3 || later.length === 0;
+  return allowAnyVersion ? pick(versions, choice >> 2) : pick(later.slice(0, 3), choice >> 2);
 }

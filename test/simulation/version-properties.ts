@@ -15,7 +15,7 @@ interface Starting {
 interface Neighbour {
   host: string;
   /** True if the node is no longer declared as a control plane. No clients are sent to its API server. */
-  leaves: boolean;
+  isDeparting: boolean;
   component: Component;
   version: Version;
 }
@@ -56,7 +56,7 @@ function ruleBroken(component: Component, version: Version, other: Neighbour): s
     return Math.abs(minorsAhead(version, other.version)) > 1 ? 'S-01' : undefined;
   if (component === 'kube-apiserver')
     return componentSkewViolation(other.component, minorsAhead(version, other.version));
-  if (other.component === 'kube-apiserver' && !other.leaves)
+  if (other.component === 'kube-apiserver' && !other.isDeparting)
     return componentSkewViolation(component, minorsAhead(other.version, version));
   return undefined;
 }
@@ -70,8 +70,8 @@ const mostBehind: Partial<Record<Component, number>> = {
 
 /** `behind` is the number of minors by which the component is older than an API server. It is negative if the component is newer. */
 function componentSkewViolation(component: Component, behind: number): string | undefined {
-  const most = mostBehind[component];
-  return most !== undefined && (behind < 0 || behind > most) ? 'S-02' : undefined;
+  const maxBehind = mostBehind[component];
+  return maxBehind !== undefined && (behind < 0 || behind > maxBehind) ? 'S-02' : undefined;
 }
 
 /** Running or restarting containers, including those on reachable departing machines, which still write to the same etcd. */
@@ -83,8 +83,8 @@ function neighbours(world: World, { declaration, powered }: Decision): Neighbour
     return [...host.containers.values()].flatMap((container): Neighbour[] => {
       if (container.state !== 'running' && container.state !== 'restarting') return [];
       const version = versionOf(world, container);
-      const leaves = !isControlPlane(declaration, host.name);
-      return version === undefined ? [] : [{ host: host.name, leaves, component: container.component, version }];
+      const isDeparting = !isControlPlane(declaration, host.name);
+      return version === undefined ? [] : [{ host: host.name, isDeparting, component: container.component, version }];
     });
   });
 }

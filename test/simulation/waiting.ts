@@ -19,11 +19,11 @@ export function waitingActivities(
 ): Waiting {
   const { world, calls } = simulation;
 
-  /** Polls `ask` until it returns undefined. On timeout, returns the last reason for waiting. */
-  const until = async (ask: () => Promise<string | undefined>): Promise<string | undefined> => {
+  /** Polls `whyWaiting` until it returns undefined. On timeout, returns the last reason for waiting. */
+  const poll = async (whyWaiting: () => Promise<string | undefined>): Promise<string | undefined> => {
     const deadline = world.now + patienceSeconds;
     for (;;) {
-      const because = await ask();
+      const because = await whyWaiting();
       if (because === undefined || world.now >= deadline) return because;
       await calls.sleep(1);
     }
@@ -33,7 +33,7 @@ export function waitingActivities(
     awaitHealthy: async ({ node, component }) => {
       const host = hostOf(world, node);
       const containerOf = () => host.containers.get(component);
-      const because = await until(() =>
+      const because = await poll(() =>
         calls.read(host, () => {
           const container = containerOf();
           const health = healthOf(world, host, component);
@@ -48,15 +48,15 @@ export function waitingActivities(
 
     awaitMemberSynced: async ({ node }) => {
       const host = hostOf(world, node);
-      await until(() => calls.read(host, () => (isSynced(world, node) ? undefined : 'it is not in sync')));
+      await poll(() => calls.read(host, () => (isSynced(world, node) ? undefined : 'it is not in sync')));
     },
 
     concludeBootstrap: async (mandate) => {
       const declaration = world.declarations[mandate.revision - 1];
       const names = controlPlaneNames(declaration ?? { nodes: [] });
-      const because = await until(async () => {
-        const sick = names.filter((name) => !isSynced(world, name));
-        return sick.length === 0 ? undefined : `${sick.join(', ')} not in sync`;
+      const because = await poll(async () => {
+        const unsynced = names.filter((name) => !isSynced(world, name));
+        return unsynced.length === 0 ? undefined : `${unsynced.join(', ')} not in sync`;
       });
       if (because !== undefined) throw failure('NotHealthy', `etcd does not serve: ${because}`);
       await places.at({ ...mandate, node: names[0] ?? '' });

@@ -20,24 +20,24 @@ export async function retryingEtcdClient(names: readonly string[]): Promise<Etcd
   const clients = names.map((name) =>
     openEtcdClient({ endpoint: clientUrl(lab.node(name).address), credentials, timeoutMs: 3_000 }),
   );
-  const end = new AbortController();
+  const abortController = new AbortController();
   const failed: string[] = [];
   let done = 0;
   const retried = async (what: string, first: number, call: (at: number) => Promise<unknown>) => {
-    const met = new Set<string>();
-    for (let attempt = 0; attempt < tries && !end.signal.aborted; attempt += 1) {
+    const errors = new Set<string>();
+    for (let attempt = 0; attempt < tries && !abortController.signal.aborted; attempt += 1) {
       try {
         await call((first + attempt) % clients.length);
         return;
       } catch (error) {
-        met.add(error instanceof Error ? error.message : String(error));
+        errors.add(error instanceof Error ? error.message : String(error));
       }
       await sleep(500);
     }
-    if (!end.signal.aborted) failed.push(`${what}: ${[...met].join(', ')}`);
+    if (!abortController.signal.aborted) failed.push(`${what}: ${[...errors].join(', ')}`);
   };
-  const going = (async () => {
-    for (; !end.signal.aborted; done += 1) {
+  const loop = (async () => {
+    for (; !abortController.signal.aborted; done += 1) {
       const value = String(done);
       await retried(`write ${value}`, done, async (at) => clients[at]?.put('soak/value').value(value).exec());
       await retried(`read ${value}`, done + 1, async (at) => {
@@ -50,8 +50,8 @@ export async function retryingEtcdClient(names: readonly string[]): Promise<Etcd
   return {
     failed,
     async stop() {
-      end.abort();
-      await going;
+      abortController.abort();
+      await loop;
       for (const client of clients) client.close();
       return done;
     },

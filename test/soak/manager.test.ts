@@ -25,16 +25,16 @@ import { startWorkload, type Workload } from '../workload/workload.ts';
 /** 20 minutes, unless `CKE_SOAK_MINUTES` is set. */
 const minutes = Number(env['CKE_SOAK_MINUTES'] ?? 20);
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
-const machine = 'the whole machine';
+const wholeMachine = 'the whole machine';
 
 let stopDns: (() => Promise<void>) | undefined;
 let manager: ManagerMachine;
 let keys: VaultKeys;
 
 beforeAll(async () => {
-  const isKept = existsSync(lab.paths.directory);
+  const labExists = existsSync(lab.paths.directory);
   stopDns = await startBareControlPlanes(controlPlanes.length);
-  if (isKept) {
+  if (labExists) {
     manager = managerMachine('manager');
     keys = await vaultKeys(manager);
     return;
@@ -47,14 +47,14 @@ afterAll(async () => stopDns?.());
 
 test(`for ${minutes} minutes operations survive restarts of each manager container and of the manager’s machine`, async () => {
   const begun = Date.now();
-  const services = (await manager.type('docker compose ps --services')).trim().split('\n');
+  const services = (await manager.run('docker compose ps --services')).trim().split('\n');
   const api = retryingApiClient(controlPlanes, identity);
   // Every service, and the machine, is restarted at least once, however short the test is.
   for (let turn = 0; turn <= services.length || Date.now() < begun + minutes * 60_000; turn += 1) {
-    const restarted = [...services, machine][turn % (services.length + 1)] ?? machine;
+    const restarted = [...services, wholeMachine][turn % (services.length + 1)] ?? wholeMachine;
     const since = performance.now();
     const workload = await startWriting(`soak-${begun.toString(36)}-${turn}`);
-    const revision = await change(turn);
+    const revision = await applyChange(turn);
     await sleep(Math.random() * 10_000);
     await restart(restarted);
     await until(`revision ${revision} after a restart of ${restarted}`, () => isConverged(revision), {
@@ -69,7 +69,7 @@ test(`for ${minutes} minutes operations survive restarts of each manager contain
   }
   printMeasurement('requests to the API answered', await api.stop());
   expect(api.failed, 'requests to the API that no retry saved').toEqual([]);
-  const history = fromJson<HistoryEntry[]>(await manager.type('cke-client history --limit 1000 --output json'));
+  const history = fromJson<HistoryEntry[]>(await manager.run('cke-client history --limit 1000 --output json'));
   // Blocked operations are tolerated because they resume automatically. On a busy machine, etcd may not answer an observation in time.
   const failed = history.filter(({ at, report }) => Date.parse(at) > begun && report.outcome === 'failed');
   expect(failed.map(({ at, report }) => `${at}: ${report.failed.map(({ message }) => message).join(', ')}`)).toEqual(
@@ -78,42 +78,42 @@ test(`for ${minutes} minutes operations survive restarts of each manager contain
 });
 
 /** Triggers a rolling replacement of all API servers. Returns the revision of the declaration. */
-async function change(turn: number): Promise<number> {
+async function applyChange(turn: number): Promise<number> {
   await declare(manager, (document) =>
     document.setIn(['options', 'kube-api', 'extra_args'], [`--event-ttl=${60 + (turn % 2)}m`]),
   );
-  await manager.type('cke-client apply cluster.yaml --no-wait');
+  await manager.run('cke-client apply cluster.yaml --no-wait');
   return (await status()).revision ?? 0;
 }
 
 async function restart(restarted: string): Promise<void> {
-  if (restarted === machine) {
+  if (restarted === wholeMachine) {
     await manager.node.powerOff();
     await manager.node.powerOn();
-  } else await manager.type(`docker compose restart ${restarted}`);
-  if (restarted === machine || restarted === 'vault')
+  } else await manager.run(`docker compose restart ${restarted}`);
+  if (restarted === wholeMachine || restarted === 'vault')
     await until('an unsealed Vault', () => unseal(manager, keys).then(() => true), { seconds: 120 });
 }
 
-const status = async () => fromJson<ClusterSituation>(await manager.type('cke-client status --output json || true'));
+const status = async () => fromJson<ClusterSituation>(await manager.run('cke-client status --output json || true'));
 
 async function isConverged(revision: number): Promise<true | undefined> {
   const report = (await status()).status?.lastReport;
   return (report?.revision === revision && report.outcome === 'converged') || undefined;
 }
 
-const identity = async () => identityOf(await manager.type('cke-client kubeconfig'));
+const identity = async () => identityOf(await manager.run('cke-client kubeconfig'));
 
 /** Starts API and etcd clients, whose writes must not be lost. Their appends make values grow, so each turn uses new objects. */
 async function startWriting(name: string): Promise<Workload> {
   const { ca, cert, key } = await identity();
-  const etcd = fromJson<{ ca: string; cert: string; key: string }>(await manager.type('cke-client etcd root-cert'));
+  const etcd = fromJson<{ ca: string; cert: string; key: string }>(await manager.run('cke-client etcd root-cert'));
   return startWorkload({
     addresses: controlPlanes.map((node) => lab.node(node).address),
     kubernetes: { ca, certificate: cert, privateKey: key },
     etcd: { ca: etcd.ca, certificate: etcd.cert, privateKey: etcd.key },
     name,
     // The manager and three control planes share the processors of this machine with the clients.
-    pace: 5,
+    pauseFactor: 5,
   });
 }

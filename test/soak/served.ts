@@ -35,31 +35,32 @@ interface CertificateSamples {
 /** Repeatedly samples certificates: those that components serve (by TLS handshake) and those they started with (by container label). */
 export function sampleCertificates(): CertificateSampler {
   const seen: CertificateSamples = { samples: 0, expired: new Set(), serials: new Map() };
-  const note = (place: string, serial: string, until: number) => {
-    seen.serials.set(place, (seen.serials.get(place) ?? new Set()).add(serial));
-    if (until <= Date.now()) seen.expired.add(`${place}: ${serial} ended at ${new Date(until).toISOString()}`);
+  const record = (location: string, serial: string, expiresAt: number) => {
+    seen.serials.set(location, (seen.serials.get(location) ?? new Set()).add(serial));
+    if (expiresAt <= Date.now())
+      seen.expired.add(`${location}: ${serial} ended at ${new Date(expiresAt).toISOString()}`);
   };
   const stop = repeatUntilStopped(async () => {
-    await Promise.all([sampleServedCertificates(note), sampleLabelCertificates(note)]);
+    await Promise.all([sampleServedCertificates(record), sampleLabelCertificates(record)]);
     seen.samples += 1;
     await sleep(pauseMilliseconds);
   });
   return { seen, stop: () => stop().then(() => seen) };
 }
 
-type RecordCertificate = (place: string, serial: string, until: number) => void;
+type RecordCertificate = (location: string, serial: string, expiresAt: number) => void;
 
 /** A server that is restarting presents no certificate. That is not a failure. */
-async function sampleServedCertificates(note: RecordCertificate): Promise<void> {
-  const asked = declaredNames.flatMap((name) =>
+async function sampleServedCertificates(record: RecordCertificate): Promise<void> {
+  const handshakes = declaredNames.flatMap((name) =>
     tlsPorts
       .filter(({ component }) => name.startsWith('cp-') || component === 'kubelet')
       .map(async ({ component, port }) => {
-        const shown = await certificateServedAt(lab.node(name).address, port);
-        if (shown !== undefined) note(`${name} ${component}:${port}`, shown.serial, shown.until);
+        const served = await certificateServedAt(lab.node(name).address, port);
+        if (served !== undefined) record(`${name} ${component}:${port}`, served.serial, served.until);
       }),
   );
-  await Promise.all(asked);
+  await Promise.all(handshakes);
 }
 
 function certificateServedAt(host: string, port: number): Promise<{ serial: string; until: number } | undefined> {
@@ -76,11 +77,11 @@ function certificateServedAt(host: string, port: number): Promise<{ serial: stri
 }
 
 /** A component that loads certificates only at startup uses the ones listed in its container label. */
-async function sampleLabelCertificates(note: RecordCertificate): Promise<void> {
+async function sampleLabelCertificates(record: RecordCertificate): Promise<void> {
   const containers = await allContainers(declaredNames.map((name) => lab.node(name)));
   for (const container of containers) {
     if (!container.running || container.name === 'etcd' || container.name === 'kube-apiserver') continue;
     for (const { kind, serial, notAfter } of certificatesOf(container))
-      note(`${container.node} ${kind}`, serial, Date.parse(notAfter));
+      record(`${container.node} ${kind}`, serial, Date.parse(notAfter));
   }
 }

@@ -15,7 +15,7 @@ const lifetimeMinutes = 3;
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 
 /** Each certificate is valid for three minutes, and is renewed in the second half of its lifetime. */
-function shortLived(): string {
+function writeShortLivedDeclaration(): string {
   return writeDeclaration((document) =>
     document.set('certificates', { lifetime_hours: lifetimeMinutes / 60, renew_before_hours: lifetimeMinutes / 120 }),
   );
@@ -25,7 +25,7 @@ describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minut
   beforeAll(async () => {
     await ensureCluster();
     const begun = performance.now();
-    const { outcome } = await apply(shortLived());
+    const { outcome } = await apply(writeShortLivedDeclaration());
     printMeasurement(`switch to short-lived certificates: ${outcome}`, seconds(performance.now() - begun));
   });
   afterAll(async () => {
@@ -54,9 +54,9 @@ describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minut
     expect([...seen.expired]).toEqual([]);
     expect(api.failed, 'requests to the API that no retry saved').toEqual([]);
     expect(etcd.failed, 'requests to etcd that no retry saved').toEqual([]);
-    const seldom = [...seen.serials].filter(([, { size }]) => size <= minutes / lifetimeMinutes);
+    const rarelyRenewed = [...seen.serials].filter(([, { size }]) => size <= minutes / lifetimeMinutes);
     expect(
-      seldom.map(([place]) => place),
+      rarelyRenewed.map(([place]) => place),
       'certificates that were renewed too rarely',
     ).toEqual([]);
     await untilConverged(300);

@@ -16,22 +16,25 @@ const files = readdirSync(directory).filter((name) => name.endsWith('.yaml'));
 const read = (name: string): string => readFileSync(new URL(name, directory), 'utf8');
 
 /** Default images that a later release replaced. The running release sets the defaults, even for an older declaration. */
-const renewed = [
+const replacedImages = [
   ['ghcr.io/cybozu/unbound:1.25.1.1', 'ghcr.io/cybozu/unbound:1.25.2.1'],
   ['haproxy:3.0.10', 'haproxy:3.0.25'],
 ] as const;
 
 test.each(files)('%s still parses to the same declaration as when it was accepted', (file) => {
-  const then = read(file.replace(/yaml$/, 'json'));
-  const now = renewed.reduce((text, [old, image]) => text.replaceAll(`"${old}"`, `"${image}"`), then);
+  const oldJson = read(file.replace(/yaml$/, 'json'));
+  const expectedJson = replacedImages.reduce(
+    (text, [old, image]) => text.replaceAll(`"${old}"`, `"${image}"`),
+    oldJson,
+  );
   // Only a partial match: fields added by later releases are present too, with their defaults.
   expect(parseAcceptedDeclaration({ text: read(file) })).toMatchObject({
     outcome: 'opened',
-    declaration: JSON.parse(now) as unknown,
+    declaration: JSON.parse(expectedJson) as unknown,
   });
 });
 
-const builtThen = {
+const originalImages = {
   etcd: 'quay.io/coreos/etcd:v3.6.16',
   'kube-apiserver': 'registry.k8s.io/kube-apiserver:v1.34.4',
   'kube-controller-manager': 'registry.k8s.io/kube-controller-manager:v1.34.4',
@@ -41,16 +44,16 @@ const builtThen = {
 };
 
 test('a cluster whose declaration sets no version keeps its images when the default version changes', () => {
-  const opening = parseAcceptedDeclaration({ text: read('flow.yaml') });
-  if (opening.outcome === 'refused') throw new Error('refused');
-  const { declaration } = opening;
+  const parsed = parseAcceptedDeclaration({ text: read('flow.yaml') });
+  if (parsed.outcome === 'refused') throw new Error('refused');
+  const { declaration } = parsed;
   const images = declaration.nodes.flatMap((node) =>
     componentsOf(declaration, node).map((component) => {
       const membership = { start: 'settled', directory: 'm-1' } as const;
       return [component, componentSpec({ declaration, node, component, membership }).container.image];
     }),
   );
-  expect(Object.fromEntries(images)).toMatchObject(builtThen);
+  expect(Object.fromEntries(images)).toMatchObject(originalImages);
   expect(JSON.stringify(corednsDeployment({ declaration, upstreams: [] }))).toContain('coredns/coredns:v1.14.7');
 });
 

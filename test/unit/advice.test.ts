@@ -27,8 +27,8 @@ test('recommended commands are found in the sources', () => {
 test.each([...new Set(advice)])('cke-client %s is a valid command', async (text) => {
   const words = text.match(/"[^"]*"|[^\s"]+/gu) ?? [];
   // The text may include prose after the command, but the command extends at least to its last flag.
-  const least = Math.max(1, words.findLastIndex((word) => word.startsWith('-')) + 1);
-  const lengths = Array.from({ length: words.length - least + 1 }, (_, index) => words.length - index);
+  const minWords = Math.max(1, words.findLastIndex((word) => word.startsWith('-')) + 1);
+  const lengths = Array.from({ length: words.length - minWords + 1 }, (_, index) => words.length - index);
   const outcomes = await Promise.all(lengths.map((length) => outcomeOf(words.slice(0, length))));
   expect(outcomes).toContain('understood');
 });

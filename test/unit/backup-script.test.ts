@@ -16,26 +16,26 @@ case "$*" in
 esac`;
 
 let home: string;
-const at = (name: string) => join(home, name);
+const pathOf = (name: string) => join(home, name);
 
 beforeAll(() => {
   home = mkdtempSync(join(tmpdir(), 'cke-backup-'));
-  mkdirSync(at('deploy'));
+  mkdirSync(pathOf('deploy'));
   for (const script of ['deploy/backup.sh', 'deploy/backup-file.sh'])
-    copyFileSync(new URL(`../../${script}`, import.meta.url), at(script));
+    copyFileSync(new URL(`../../${script}`, import.meta.url), pathOf(script));
   // The empty line from .env.example, followed by a line that an operator added.
-  writeFileSync(at('.env'), 'BACKUP_PASSWORD=\nBACKUP_PASSWORD=two\n');
-  writeFileSync(at('docker'), docker, { mode: 0o755 });
+  writeFileSync(pathOf('.env'), 'BACKUP_PASSWORD=\nBACKUP_PASSWORD=two\n');
+  writeFileSync(pathOf('docker'), docker, { mode: 0o755 });
 });
 afterAll(() => rmSync(home, { recursive: true }));
 
 test("backup.sh: the operator's token never appears in docker's arguments or environment", async () => {
   const variables = { ...env, PATH: `${home}:${env['PATH']}`, VAULT_TOKEN: 'hvs.planted' };
-  const { code, stdout, stderr } = await tryRun('sh', [at('deploy/backup.sh')], { env: variables });
+  const { code, stdout, stderr } = await tryRun('sh', [pathOf('deploy/backup.sh')], { env: variables });
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(stdout).toMatch(/^Salted__/u);
-  expect(readFileSync(at('calls'), 'utf8')).not.toContain('hvs.planted');
-  expect(readFileSync(at('input'), 'utf8')).toBe('hvs.planted\n');
+  expect(readFileSync(pathOf('calls'), 'utf8')).not.toContain('hvs.planted');
+  expect(readFileSync(pathOf('input'), 'utf8')).toBe('hvs.planted\n');
 });
 
 test.each([
@@ -43,8 +43,8 @@ test.each([
   ['such a password as version 0.1.0 read it (with a leading newline)', '\ntwo'],
 ])('a backup that was encrypted with %s can be decrypted', (_, password) => {
   const shell = (script: string) => execFileSync('sh', ['-euc', script], { cwd: home, env: { ...env, password } });
-  rmSync(at('unpacked'), { recursive: true, force: true });
+  rmSync(pathOf('unpacked'), { recursive: true, force: true });
   shell('mkdir unpacked && tar -cz .env | openssl enc -aes-256-cbc -pbkdf2 -pass env:password -out backup');
   shell('. ./deploy/backup-file.sh && decrypt .env backup unpacked 2>/dev/null');
-  expect(existsSync(at('unpacked/.env'))).toBe(true);
+  expect(existsSync(pathOf('unpacked/.env'))).toBe(true);
 });

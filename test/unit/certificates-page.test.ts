@@ -16,7 +16,7 @@ const [node] = declaration.nodes;
 if (node === undefined) throw new Error('no node');
 
 /** The paths at which a control plane's specs put a kind of certificate, without file extensions. */
-function placesOf(kind: CertificateKind): string[] {
+function pathsOf(kind: CertificateKind): string[] {
   const files = componentsOf(declaration, node!).flatMap((component) => {
     const membership = { start: 'settled' as const, directory: 'm-1' };
     return componentSpec({ declaration, node: node!, component, ...(component === 'etcd' && { membership }) }).files;
@@ -28,7 +28,7 @@ function placesOf(kind: CertificateKind): string[] {
 test.each(certificateKinds)('a certificate of kind %s is installed at the paths listed in the catalogue', (kind) => {
   const { holder, places } = certificateLocations[kind];
   const isOnNodes = components.some((component) => component === holder);
-  expect(placesOf(kind)).toEqual(isOnNodes ? [...places].sort() : []);
+  expect(pathsOf(kind)).toEqual(isOnNodes ? [...places].sort() : []);
 });
 
 test('only root can read a private key or a kubeconfig', () => {

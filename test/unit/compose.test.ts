@@ -27,13 +27,13 @@ const composeSchema = z.object({
   services: z.record(z.string(), serviceSchema),
   volumes: z.record(z.string(), z.unknown()),
 });
-const readCompose = (path: string) => composeSchema.parse(parse(text(path), { merge: true }));
+const readCompose = (path: string) => composeSchema.parse(parse(readText(path), { merge: true }));
 const compose = readCompose('docker-compose.yml');
 const services = Object.entries(compose.services);
-const composeOfThree = readCompose('deploy/three/docker-compose.yml');
-const dockerfile = text('Dockerfile');
+const threeMachineCompose = readCompose('deploy/three/docker-compose.yml');
+const dockerfile = readText('Dockerfile');
 
-function text(path: string): string {
+function readText(path: string): string {
   return readFileSync(new URL(path, root), 'utf8');
 }
 
@@ -72,12 +72,12 @@ describe('docker-compose.yml', () => {
     ['etcd', ['logins', 'worker', 'client', 'login-file']],
     ['temporal', ['postgres', 'temporal-schema', 'temporal-namespace', 'temporal-ui', 'logins', 'worker', 'client']],
   ])('%s: only the expected containers can reach it', (name, neighbours) => {
-    const own = compose.services[name]?.networks;
-    const near = services.filter(
+    const ownNetworks = compose.services[name]?.networks;
+    const connected = services.filter(
       ([other, { networks, network_mode }]) =>
-        other !== name && network_mode !== 'none' && networks.some((network) => own?.includes(network)),
+        other !== name && network_mode !== 'none' && networks.some((network) => ownNetworks?.includes(network)),
     );
-    expect(near.map(([other]) => other)).toEqual(neighbours);
+    expect(connected.map(([other]) => other)).toEqual(neighbours);
   });
 
   test("Temporal admits only the manager's own programs, because a user with a login file may also have a shell on this machine", () => {
@@ -101,7 +101,7 @@ describe('docker-compose.yml', () => {
 
 describe.each([
   ['docker-compose.yml', compose],
-  ['deploy/three/docker-compose.yml', composeOfThree],
+  ['deploy/three/docker-compose.yml', threeMachineCompose],
 ])('%s', (_file, { services: all }) => {
   test.each(Object.entries(all))(
     '%s: core dumps are disabled, because they would contain the service’s keys',
@@ -111,7 +111,7 @@ describe.each([
   );
 
   test("Vault's audit log has the capacity that docs/manager-care.md promises", () => {
-    expect(text('docs/manager-care.md')).toContain('Docker keeps the latest 500 MB, in ten files');
+    expect(readText('docs/manager-care.md')).toContain('Docker keeps the latest 500 MB, in ten files');
     expect(all['vault']?.logging).toMatchObject({ options: { 'max-size': '50m', 'max-file': '10' } });
   });
 });
@@ -120,48 +120,48 @@ test("the worker's settings are valid", () => {
   const settings = loadSettings(fileURLToPath(new URL('deploy/cke.yaml', root)));
   const health = `http://127.0.0.1:${settings.metrics?.address.split(':')[1]}/healthz`;
   expect(dockerfile).toContain(health);
-  expect(text('deploy/temporal-namespace.sh')).toContain(`namespace=${settings.temporal.namespace}\n`);
+  expect(readText('deploy/temporal-namespace.sh')).toContain(`namespace=${settings.temporal.namespace}\n`);
 });
 
 test('the worker can write its credentials and snapshots although its file system is read-only', () => {
   const settings = loadSettings(fileURLToPath(new URL('deploy/cke.yaml', root)));
   const { volumes = [] } = compose.services['worker'] ?? {};
-  const prepared = text('deploy/prepare.sh');
+  const prepareScript = readText('deploy/prepare.sh');
   for (const directory of [
     settings.credentials_directory,
     join(dirname(settings.credentials_directory), 'snapshots'),
   ]) {
     expect(volumes).toContain(`${basename(directory)}:${directory}`);
-    expect(prepared).toContain(`/out/${basename(directory)}`);
+    expect(prepareScript).toContain(`/out/${basename(directory)}`);
   }
 });
 
 describe('deploy/three', () => {
   const folder = new URL('deploy/three/', root);
 
-  test.each(Object.entries(composeOfThree.services))(
+  test.each(Object.entries(threeMachineCompose.services))(
     '%s: its image is pinned, and everything that it mounts exists',
     (_, { image, volumes }) => {
       expect(image).toMatch(/:v?\d+\.\d+/u);
       for (const volume of volumes) {
         const [source = ''] = volume.startsWith('${') ? [] : volume.split(':');
         if (source.startsWith('.')) expect(existsSync(new URL(source, folder)), source).toBe(true);
-        else if (source !== '') expect(Object.keys(composeOfThree.volumes)).toContain(source);
+        else if (source !== '') expect(Object.keys(threeMachineCompose.volumes)).toContain(source);
       }
     },
   );
 
   test('the settings are valid, and Temporal has the same namespace and dynamic config as on one machine', () => {
     const settings = loadSettings(fileURLToPath(new URL('cke.yaml', folder)));
-    expect(text('deploy/temporal-namespace.sh')).toContain(`namespace=${settings.temporal.namespace}\n`);
-    expect(parse(text('deploy/three/temporal-dynamic-config.yaml'))).toMatchObject(
-      parse(text('deploy/temporal-dynamic-config.yaml')),
+    expect(readText('deploy/temporal-namespace.sh')).toContain(`namespace=${settings.temporal.namespace}\n`);
+    expect(parse(readText('deploy/three/temporal-dynamic-config.yaml'))).toMatchObject(
+      parse(readText('deploy/temporal-dynamic-config.yaml')),
     );
   });
 });
 
 test('Temporal may poll its queues 500 times a second', () => {
-  expect(parse(text('deploy/temporal-dynamic-config.yaml'))).toEqual({
+  expect(parse(readText('deploy/temporal-dynamic-config.yaml'))).toEqual({
     'history.transferProcessorMaxPollRPS': [{ value: 500, constraints: {} }],
   });
 });
@@ -177,7 +177,7 @@ describe('Dockerfile', () => {
   });
 
   test('every copied folder is in the build context', () => {
-    const ignore = text('.dockerignore');
+    const ignore = readText('.dockerignore');
     const copied = [...dockerfile.matchAll(/^COPY (?!--from)(.+) \S+$/gmu)].flatMap(([, names = '']) =>
       names.split(' '),
     );

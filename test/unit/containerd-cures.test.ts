@@ -9,14 +9,14 @@ import { runtimeLacks } from '../../cluster/node-needs/runtime-lacks.ts';
 import { ordinaryRequirements, readyNode } from '../../cluster/node-needs/testing/ready-node.ts';
 
 /** Runs the recommended fix commands, except the restart, on a temporary config file and returns its new contents. */
-function cured(text: string, containerd: Partial<typeof readyNode.containerd>): string {
+function fixedConfig(text: string, containerd: Partial<typeof readyNode.containerd>): string {
   const file = join(mkdtempSync(join(tmpdir(), 'containerd-')), 'config.toml');
   writeFileSync(file, text);
-  const lacks = runtimeLacks(
+  const unmetNeeds = runtimeLacks(
     { ...readyNode, containerd: { ...readyNode.containerd, ...containerd } },
     ordinaryRequirements,
   );
-  for (const { cure } of lacks)
+  for (const { cure } of unmetNeeds)
     for (const command of cure.by === 'commands' ? cure.commands : [])
       if (command.startsWith('sed')) execFileSync('sh', ['-c', command.replace('/etc/containerd/config.toml', file)]);
   expect(readFileSync(`${file}.before-cke`, 'utf8')).toBe(text);
@@ -33,13 +33,15 @@ test.each([
   ['on a line of its own', 'disabled_plugins = [\n  "cri",\n  "aufs",\n]', 'disabled_plugins = [\n\n  "aufs",\n]'],
 ])('the CRI plugin is removed from disabled_plugins: %s', (_which, before, after) => {
   const disabledPlugins = before.slice(before.indexOf('[')).replaceAll('\n', ' ');
-  expect(cured(`${comment}${before}\n${table}`, { disabledPlugins })).toBe(`${comment}${after}\n${table}`);
+  expect(fixedConfig(`${comment}${before}\n${table}`, { disabledPlugins })).toBe(`${comment}${after}\n${table}`);
 });
 
 test('the CRI plugin is also recognised by its full name', () => {
   const name = 'io.containerd.grpc.v1.cri';
   const text = `disabled_plugins = ["${name}"]\n[plugins."${name}".cni]\n`;
-  expect(cured(text, { disabledPlugins: `["${name}"]` })).toBe(`disabled_plugins = []\n[plugins."${name}".cni]\n`);
+  expect(fixedConfig(text, { disabledPlugins: `["${name}"]` })).toBe(
+    `disabled_plugins = []\n[plugins."${name}".cni]\n`,
+  );
 });
 
 test.each([
@@ -71,13 +73,13 @@ test.each([
     /^\[docker-ce-stable\]\n.*baseurl=https:\S+\/\$releasever\/\$basearch\/stable\n/s,
   ],
   ['dnf offers Docker from a mirror: its repositories are unchanged', 'true', /^$/],
-])('%s', (_which, listed, written) => {
+])('%s', (_which, listCommand, written) => {
   const directory = mkdtempSync(join(tmpdir(), 'dnf-'));
   const file = join(directory, 'docker-ce.repo');
   writeFileSync(file, '');
   const cure = installDocker({ id: 'rocky', like: ['rhel', 'centos', 'fedora'] });
   const [repository = ''] = cure.by === 'commands' ? cure.commands : [];
-  const command = repository.replace('dnf list docker-ce', listed).replace('/etc/yum.repos.d', directory);
+  const command = repository.replace('dnf list docker-ce', listCommand).replace('/etc/yum.repos.d', directory);
   execFileSync('sh', ['-c', command]);
   expect(readFileSync(file, 'utf8')).toMatch(written);
 });

@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (file: string) => readFileSync(posix.join(root, file), 'utf8');
 const docs = globSync('docs/*.md', { cwd: root }).toSorted();
 const pages = new Map(['README.md', ...docs].map((file) => [file, read(file)]));
-const everything = [...pages.values()].join('\n');
+const allPagesText = [...pages.values()].join('\n');
 
 describe('an operator looks up an error code at 3 a.m.', () => {
   const codes = [
@@ -38,7 +38,8 @@ describe('an operator looks up an error code at 3 a.m.', () => {
 
 describe('the content of the documentation', () => {
   test('every exit code is explained', () => {
-    for (const code of Object.values(exitCodes)) expect(everything).toMatch(new RegExp(`\n\\| ${code} +\\| \\S`, 'u'));
+    for (const code of Object.values(exitCodes))
+      expect(allPagesText).toMatch(new RegExp(`\n\\| ${code} +\\| \\S`, 'u'));
   });
 
   test.each([...pages.keys()])('%s: no Vault token appears in a command line', (file) => {
@@ -61,8 +62,8 @@ describe('the content of the documentation', () => {
 
   test.each(declarations)('%s: this part of a cluster.yaml is accepted\n%s', (_, yaml) => {
     const part = parse(withValues(yaml));
-    const whole = { ...smallest, ...part, nodes: [...smallest.nodes, ...(part.nodes ?? [])] };
-    expect(parseDeclaration(stringify(whole))).toHaveProperty('outcome', 'accepted');
+    const merged = { ...minimalDeclaration, ...part, nodes: [...minimalDeclaration.nodes, ...(part.nodes ?? [])] };
+    expect(parseDeclaration(stringify(merged))).toHaveProperty('outcome', 'accepted');
   });
 
   test.each(['README.md', 'docs/operations.md'])('%s links to every page', (file) => {
@@ -97,7 +98,7 @@ describe('links lead to a file, and to a heading in it', () => {
   });
 });
 
-const smallest = {
+const minimalDeclaration = {
   name: 'prod',
   service_subnet: '10.96.0.0/16',
   nodes: [{ address: '10.0.0.11', hostname: 'cp-1', user: 'cke', control_plane: true }],

@@ -56,15 +56,15 @@ describe('the commands in the guides are valid', () => {
 
 describe('documented commands are run by a test, or the page says why not', () => {
   const all = pages.flatMap(blocksIn);
-  const ofCommands = all.filter(({ language }) => ['sh', 'bash', 'crontab'].includes(language));
+  const commandBlocks = all.filter(({ language }) => ['sh', 'bash', 'crontab'].includes(language));
 
-  const isTyped = ({ page, chapter }: Block) =>
+  const isRunByTest = ({ page, chapter }: Block) =>
     Object.values(chaptersByTestFile).some((chapters) =>
-      chapters[page]?.some((beginning) => chapter.startsWith(beginning)),
+      chapters[page]?.some((titlePrefix) => chapter.startsWith(titlePrefix)),
     );
 
   test('each block of commands is assigned to a test or marked as not run', () => {
-    const forgotten = ofCommands.filter((block) => block.notRun === undefined && !isTyped(block));
+    const forgotten = commandBlocks.filter((block) => block.notRun === undefined && !isRunByTest(block));
     const help =
       'run this block from test/long and list its chapter in chaptersByTestFile (test/long/guide.ts); or put above it: <!-- not run: needs … -->';
     expect(forgotten.map(({ page, line }) => `${page}:${line}: ${help}`)).toEqual([]);
@@ -72,14 +72,14 @@ describe('documented commands are run by a test, or the page says why not', () =
 
   test.each(Object.entries(chaptersByTestFile))('%s runs the chapters assigned to it', (name, chapters) => {
     const source = read(`test/long/${name}`);
-    for (const [page, beginnings] of Object.entries(chapters))
-      for (const beginning of beginnings) {
+    for (const [page, titlePrefixes] of Object.entries(chapters))
+      for (const titlePrefix of titlePrefixes) {
         expect(
-          ofCommands.some((block) => block.page === page && block.chapter.startsWith(beginning)),
-          `${page}: ${beginning}`,
+          commandBlocks.some((block) => block.page === page && block.chapter.startsWith(titlePrefix)),
+          `${page}: ${titlePrefix}`,
         ).toBe(true);
         expect(source).toContain(`'${page}'`);
-        expect(source).toContain(`'${beginning}'`);
+        expect(source).toContain(`'${titlePrefix}'`);
       }
   });
 

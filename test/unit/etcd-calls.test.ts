@@ -11,12 +11,12 @@ function linesWith(text: string): string[] {
   );
 }
 
-const sources = shipped.flatMap((room) =>
-  readdirSync(new URL(room, root), { recursive: true, encoding: 'utf8' })
+const sources = shipped.flatMap((folder) =>
+  readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'))
     .map((file) => ({
-      file: `${room}/${file}`,
-      lines: readFileSync(new URL(`${room}/${file}`, root), 'utf8').split('\n'),
+      file: `${folder}/${file}`,
+      lines: readFileSync(new URL(`${folder}/${file}`, root), 'utf8').split('\n'),
     })),
 );
 
@@ -24,9 +24,9 @@ test.each([
   ['members are only ever added as learners (I-05)', '.memberAdd(', /memberAdd\(\{ [^}]*isLearner: true \}\)/],
   ['members are removed by their id (I-11)', '.memberRemove(', /memberRemove\(\{ ID: id \}\)/],
   ['learners are promoted by their id (I-11)', '.memberPromote(', /memberPromote\(\{ ID: id \}\)/],
-])('%s, and in one place only', (_, call, as) => {
+])('%s, and in one place only', (_, call, pattern) => {
   const lines = linesWith(call);
-  expect(lines).toEqual([expect.stringMatching(as)]);
+  expect(lines).toEqual([expect.stringMatching(pattern)]);
   expect(lines[0]).toMatch(/^activities\/etcd\/gateway\.ts: /u);
 });
 

@@ -45,8 +45,8 @@ interface World {
   memberships?: Record<string, Membership>;
   restore?: EtcdRestore;
   etcd?: 'never' | 'started';
-  standing?: 'nothing';
-  order?: 'given up';
+  existingContainers?: 'nothing';
+  destructionOrder?: 'given up';
   reboot?: 'asked' | 'begun';
 }
 
@@ -65,7 +65,7 @@ type Kind = Case | 'no effect' | 'epoch';
 const resource = '-/ConfigMap/default/a';
 
 const settled: Membership = { directory: 'm-1', memberId: '1000', state: 'settled' };
-const first: Membership = { directory: 'm-1', state: 'first-start' };
+const firstStart: Membership = { directory: 'm-1', state: 'first-start' };
 const removed: Membership = { ...settled, state: 'removed' };
 const withMembership = (membership: Membership): World => ({ memberships: { 'cp-1': membership } });
 
@@ -76,18 +76,18 @@ const snapshot = join(mkdtempSync(join(tmpdir(), 'cke-snapshot-')), 'a.db');
 writeFileSync(snapshot, file);
 afterAll(() => rmSync(dirname(snapshot), { recursive: true }));
 const restoring: World = {
-  ...withMembership(first),
+  ...withMembership(firstStart),
   etcd: 'started',
   restore: { place: snapshot, digest: createHash('sha256').update(file).digest('hex'), by: 'a', at: '', before: {} },
 };
 
 const builtIn = builtInObjects({ declaration, upstreams: [] });
 
-type Fenced = StepActivities & DestructionActivities & RestoreActivities & RecoveryActivities;
+type FencedActivities = StepActivities & DestructionActivities & RestoreActivities & RecoveryActivities;
 
 /** Every activity that an operation, a destruction or a restore calls. The type forces a new activity to be classified here. */
-const activities: Record<keyof Fenced, Kind> = {
-  checkNode: { world: { standing: 'nothing' } },
+const activities: Record<keyof FencedActivities, Kind> = {
+  checkNode: { world: { existingContainers: 'nothing' } },
   pullImages: {},
   createFileContainer: {},
   installFiles: { input: { component: 'kubelet' } },
@@ -99,9 +99,9 @@ const activities: Record<keyof Fenced, Kind> = {
   awaitCertificates: { input: { component: 'kubelet', containerId: 'kubelet-id' } },
   installCniConfiguration: {},
   recordBootstrap: { world: { etcd: 'never' } },
-  createDataDirectory: { world: withMembership(first) },
+  createDataDirectory: { world: withMembership(firstStart) },
   stopForRestore: { world: restoring },
-  restoreDirectory: { world: { ...restoring, standing: 'nothing' } },
+  restoreDirectory: { world: { ...restoring, existingContainers: 'nothing' } },
   concludeBootstrap: { world: { etcd: 'started' } },
   moveLeaderAway: {},
   restartMember: {},
@@ -110,9 +110,9 @@ const activities: Record<keyof Fenced, Kind> = {
   enableEtcdAuthentication: {},
   takeEtcdSnapshot: 'no effect',
   recordMembership: { world: { memberships: {} } },
-  addLearner: { world: withMembership(first) },
-  startLearner: { world: withMembership({ ...first, memberId: '1000' }) },
-  recordSettled: { world: withMembership({ ...first, memberId: '1000' }) },
+  addLearner: { world: withMembership(firstStart) },
+  startLearner: { world: withMembership({ ...firstStart, memberId: '1000' }) },
+  recordSettled: { world: withMembership({ ...firstStart, memberId: '1000' }) },
   promoteLearner: { input: { memberId: '1000' } },
   removeMember: { input: { memberId: '1000', manner: 'learner' } },
   recordRemoval: {
@@ -125,7 +125,7 @@ const activities: Record<keyof Fenced, Kind> = {
   },
   trashDirectory: {
     input: { node: 'gone-1' },
-    world: { memberships: { 'gone-1': { ...removed, memberId: '99' } }, standing: 'nothing' },
+    world: { memberships: { 'gone-1': { ...removed, memberId: '99' } }, existingContainers: 'nothing' },
   },
   dropMembership: { world: withMembership(removed) },
   evictPods: { input: { before: 'upgrade' } },
@@ -153,10 +153,10 @@ const activities: Record<keyof Fenced, Kind> = {
   lookAtSurvivors: 'no effect',
   beginRecovery: 'epoch',
   beginDestruction: 'epoch',
-  stopCondemnedMember: { world: { order: 'given up' } },
+  stopCondemnedMember: { world: { destructionOrder: 'given up' } },
   giveUpData: {
     input: { data: 'purge' },
-    world: { ...withMembership(settled), standing: 'nothing', order: 'given up' },
+    world: { ...withMembership(settled), existingContainers: 'nothing', destructionOrder: 'given up' },
   },
   confirmClean: 'no effect',
   concludeDestruction: 'epoch',
@@ -168,23 +168,23 @@ describe('when a newer operation has begun, an older one does nothing more', () 
   );
 
   test.each(cases)('$name checks the fence before its first effect', async ({ name, kind: { input, world = {} } }) => {
-    const happened: string[] = [];
-    const all = stepsIn(world, happened) as Record<string, (input: object) => Promise<unknown>>;
+    const effects: string[] = [];
+    const all = activitiesIn(world, effects) as Record<string, (input: object) => Promise<unknown>>;
     const called = new MockActivityEnvironment().run(all[name] ?? missing, { ...mandate, ...input });
     await expect(called).rejects.toThrow('a newer one has begun');
-    expect(happened).toEqual([]);
+    expect(effects).toEqual([]);
   });
 });
 
 const missing = () => Promise.reject(new Error('there is no such activity'));
 
-/** A fake port. The calls in `reads` only read; any other call counts as an effect and is recorded in `happened`. */
-function port<T extends object>(happened: string[], reads: T): T {
+/** A fake port. The calls in `reads` only read; any other call counts as an effect and is recorded in `effects`. */
+function fakePort<T extends object>(effects: string[], reads: T): T {
   return new Proxy(reads, {
     get: (target, name) =>
       Reflect.get(target, name) ??
       ((): Promise<undefined> => {
-        happened.push(String(name));
+        effects.push(String(name));
         return Promise.resolve(undefined);
       }),
   });
@@ -197,11 +197,11 @@ function recordOf({ etcd, memberships, restore }: World): EtcdRecord {
 }
 
 /** The real activities on fake ports, with a fence that always refuses. */
-function stepsIn(world: World, happened: string[]) {
+function activitiesIn(world: World, effects: string[]) {
   const record = recordOf(world);
   const drains = { 'cp-1': { before: 'schedulable', since: '', at: '', refused: [] } };
   const records = { ...observation.records, etcd: record, drains };
-  const { docker, files } = machine(world, happened);
+  const { docker, files } = fakeNodePorts(world, effects);
   const place = (name: string) => {
     const node = nodeNamed(declaration, name) ?? { ...nodeNamed(declaration, 'cp-1'), name };
     const wanted = async (component: Component) =>
@@ -211,12 +211,18 @@ function stepsIn(world: World, happened: string[]) {
         component,
         membership: { start: 'settled', directory: 'm-1' },
       });
-    const pull = async () => void happened.push('pull');
-    const system = port(happened, { bootId: async () => 'b-1' });
+    const pull = async () => void effects.push('pull');
+    const system = fakePort(effects, { bootId: async () => 'b-1' });
     return { declaration, node, docker, files, pull, wanted, machine: system, preflight: async () => [] };
   };
   const at = async ({ node }: { node: string }) => place(node);
-  const order = { by: 'a', at: '', data: 'purge', revision: 1, epoch: world.order === undefined ? 0 : mandate.epoch };
+  const order = {
+    by: 'a',
+    at: '',
+    data: 'purge',
+    revision: 1,
+    epoch: world.destructionOrder === undefined ? 0 : mandate.epoch,
+  };
   const ports = {
     places: { at, departed: at, anywhere: at, ofMember: at },
     fence: {
@@ -225,32 +231,34 @@ function stepsIn(world: World, happened: string[]) {
     declarations: { get: async () => ({ declaration, revision: 1 }) },
     credentials: { etcd: async () => ({}), kubernetes: async () => ({}) },
     store: {
-      records: port(happened, {
+      records: fakePort(effects, {
         all: async () => records,
         ofNode: async () => ({ drain: drains['cp-1'] }),
         getEtcdRecord: async () => ({ record, version: '1' }),
       }),
-      rotations: port(happened, { list: async () => [] }),
-      destructions: port(happened, { get: async () => order }),
-      history: port(happened, {}),
-      reboots: port(happened, {
+      rotations: fakePort(effects, { list: async () => [] }),
+      destructions: fakePort(effects, { get: async () => order }),
+      history: fakePort(effects, {}),
+      reboots: fakePort(effects, {
         get: async () => ({ by: 'a', at: '', ...(world.reboot === 'begun' && { begun: { at: '', bootId: 'b-1' } }) }),
       }),
-      repairs: port(happened, { get: async () => ({ machineType: 'a', operation: 'b', step: 0, command: undefined }) }),
-      resources: port(happened, {
+      repairs: fakePort(effects, {
+        get: async () => ({ machineType: 'a', operation: 'b', step: 0, command: undefined }),
+      }),
+      resources: fakePort(effects, {
         definitions: async () => new Map([[resource, { resource: { object: { apiVersion: 'v1' } }, revision: '1' }]]),
         revisions: async () => new Map(),
         applied: async () => new Map(),
       }),
     },
-    etcd: port(happened, { observe: async () => observation.etcd }),
-    kubernetes: port(happened, {
+    etcd: fakePort(effects, { observe: async () => observation.etcd }),
+    kubernetes: fakePort(effects, {
       schedulability: async () => 'schedulable',
       builtInObjects: async () => builtIn,
       openRequest: async () => ({ asked: { state: 'unreadable' } }),
     }),
-    vault: port(happened, {}),
-    recordEncryption: async () => void happened.push('recordEncryption'),
+    vault: fakePort(effects, {}),
+    recordEncryption: async () => void effects.push('recordEncryption'),
     snapshotBeforeChange: async () => undefined,
     pause: async () => undefined,
   } as never;
@@ -271,22 +279,22 @@ function stepsIn(world: World, happened: string[]) {
   };
 }
 
-function machine({ standing, restore }: World, happened: string[]) {
+function fakeNodePorts({ existingContainers, restore }: World, effects: string[]) {
   const labels = { 'cke.cluster': 'test', 'cke.epoch': '1' };
   const spec = { 'cke.spec': '--initial-cluster=settled=https://127.0.0.1:2380' };
   const labelsOf = (name: string) => (name.startsWith('etcd') ? { ...labels, ...spec } : labels);
-  const found = (name: string) => ({
+  const runningContainer = (name: string) => ({
     id: `${name.replace(/-id$/, '')}-id`,
     name,
     state: 'running',
     labels: labelsOf(name),
   });
-  const docker = port(happened, {
+  const docker = fakePort(effects, {
     list: async () => [],
-    inspect: async (name: string) => (standing === 'nothing' ? undefined : found(name)),
+    inspect: async (name: string) => (existingContainers === 'nothing' ? undefined : runningContainer(name)),
     hasImage: async (image: string) => image === declaration.images.rivers,
   });
-  const files = port(happened, {
+  const files = fakePort(effects, {
     readManifest: async () => undefined,
     directoryState: async () => (restore === undefined ? 'intact' : 'absent'),
     damage: async () => [],

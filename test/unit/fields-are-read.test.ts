@@ -55,13 +55,13 @@ function isRead(path: string): boolean {
 }
 
 /** Fields whose only effect is to make validation stricter. */
-const checks = ['.apiVersion', '.images.require_digests'];
+const validationOnly = ['.apiVersion', '.images.require_digests'];
 
 /**
  * Fields that are read, but that `isRead` misses. Either the code uses another name for their parent object, or `parseAcceptedDeclaration`
  * merges them into other fields.
  */
-const renamed = [
+const readIndirectly = [
   '.nodes[].hostname',
   '.pools[].labels',
   '.pools[].taints',
@@ -79,7 +79,7 @@ const renamed = [
 test('every field of cluster.yaml is read by code that does something with it', () => {
   const paths = pathsIn(z.toJSONSchema(declarationSchema, { io: 'input', unrepresentable: 'any' }));
   expect(paths.length).toBeGreaterThan(200);
-  expect(paths.filter((path) => !isRead(path)).toSorted()).toEqual([...checks, ...renamed].toSorted());
+  expect(paths.filter((path) => !isRead(path)).toSorted()).toEqual([...validationOnly, ...readIndirectly].toSorted());
 });
 
 test('a field does not count as read just because another field has the same name', () => {

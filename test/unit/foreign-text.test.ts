@@ -29,19 +29,19 @@ import { summaryOf } from '../../workflows/summaries.ts';
  * Hostile text: a colour code, links, a clear-screen code, a right-to-left override and a lone surrogate. The non-ASCII names at the
  * end must stay unchanged.
  */
-const foreign =
+const hostile =
   '\u001b[31mred \u001b]8;;http://evil\u0007here\u001b]8;;\u0007 \u009b2J \u202egnp.exe \ud800 [click](http://evil) <http://evil> Müller 日本';
-const shown = String.raw`\x1b[31mred \x1b]8;;http://evil\x07here\x1b]8;;\x07 \x9b2J \u202egnp.exe \ud800 [click](http://evil) <http://evil> Müller 日本`;
-const commanding = /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}␛]/u;
+const escaped = String.raw`\x1b[31mred \x1b]8;;http://evil\x07here\x1b]8;;\x07 \x9b2J \u202egnp.exe \ud800 [click](http://evil) <http://evil> Müller 日本`;
+const controlCharacter = /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}␛]/u;
 
-const blocker = { gate: 'crash-loop', code: 'CrashLoop' as const, because: foreign, fix: foreign };
+const blocker = { gate: 'crash-loop', code: 'CrashLoop' as const, because: hostile, fix: hostile };
 const report: OperationReport = {
   outcome: 'blocked',
   rounds: 1,
-  done: [foreign],
-  failed: [{ step: foreign, code: 'NotHealthy', message: foreign }],
+  done: [hostile],
+  failed: [{ step: hostile, code: 'NotHealthy', message: hostile }],
   blockers: [blocker],
-  waits: [{ on: foreign, because: foreign }],
+  waits: [{ on: hostile, because: hostile }],
   revision: 3,
   epoch: 7,
 };
@@ -61,9 +61,9 @@ const view: ClusterView = {
           component: 'kube-proxy',
           state: 'restarting',
           upSeconds: 0,
-          health: foreign,
-          drift: foreign,
-          lastLog: [foreign],
+          health: hostile,
+          drift: hostile,
+          lastLog: [hostile],
         },
       ],
     },
@@ -71,12 +71,12 @@ const view: ClusterView = {
       name: 'w-2',
       address: '10.0.0.22',
       role: 'worker',
-      reachable: { because: foreign },
+      reachable: { because: hostile },
       ready: 'unknown',
       components: [],
     },
   ],
-  etcd: { state: 'unobservable', because: foreign },
+  etcd: { state: 'unobservable', because: hostile },
   kubernetes: 'observed',
 };
 const status: ClusterStatus = {
@@ -84,7 +84,7 @@ const status: ClusterStatus = {
   state: 'reconciling',
   requestedTicket: 1,
   completedTicket: 0,
-  because: foreign,
+  because: hostile,
   lastReport: report,
   lastFinishedAt: '2026-01-01T00:09:30Z',
   intervalSeconds: 60,
@@ -92,17 +92,17 @@ const status: ClusterStatus = {
 const progress: OperationProgress = {
   round: 1,
   phase: 'components',
-  running: [{ step: foreign, done: 0, of: 1 }],
-  done: [foreign],
+  running: [{ step: hostile, done: 0, of: 1 }],
+  done: [hostile],
   blockers: [blocker],
   waits: report.waits,
 };
-const retry = { because: foreign, code: foreign, fix: foreign, attempts: 1, steps: 1 };
+const retry = { because: hostile, code: hostile, fix: hostile, attempts: 1, steps: 1 };
 const complaint = {
   code: 'NodeUnreachable' as const,
-  message: foreign,
-  got: foreign,
-  fix: foreign,
+  message: hostile,
+  got: hostile,
+  fix: hostile,
   remedy: 'retry' as const,
 };
 
@@ -110,9 +110,9 @@ const now = Date.parse('2026-01-01T00:10:00Z');
 const [node] = view.nodes;
 
 /** Returns the text written to a terminal, without our own colour codes. */
-function onTerminal(say: (output: ReturnType<typeof outputTo>) => void): string {
+function onTerminal(print: (output: ReturnType<typeof outputTo>) => void): string {
   let written = '';
-  say(outputTo({ write: (text) => (written += text), isTTY: true, columns: 4000 }));
+  print(outputTo({ write: (text) => (written += text), isTTY: true, columns: 4000 }));
   return written.replaceAll('\u001b', '␛').replaceAll(/␛\[(?:[12]|22|3[1239])m|\r␛\[2K|␛\[H␛\[2J/gu, '');
 }
 
@@ -125,7 +125,7 @@ describe('untrusted text is escaped on a terminal', () => {
       'status',
       () =>
         statusText(
-          { cluster: 'prod', at: '', status, progress, retries: [retry], rotations: [], view, unknown: [foreign] },
+          { cluster: 'prod', at: '', status, progress, retries: [retry], rotations: [], view, unknown: [hostile] },
           { paint, now },
         ),
     ],
@@ -137,7 +137,7 @@ describe('untrusted text is escaped on a terminal', () => {
     [
       'history',
       () =>
-        historyText([{ at: '2026-01-01T00:00:00Z', because: foreign, requestedBy: foreign, report }], {
+        historyText([{ at: '2026-01-01T00:00:00Z', because: hostile, requestedBy: hostile, report }], {
           paint,
           now,
           detail: 'summary',
@@ -146,7 +146,7 @@ describe('untrusted text is escaped on a terminal', () => {
     [
       'history --steps',
       () =>
-        historyText([{ at: '2026-01-01T00:00:00Z', because: foreign, requestedBy: foreign, report }], {
+        historyText([{ at: '2026-01-01T00:00:00Z', because: hostile, requestedBy: hostile, report }], {
           paint,
           now,
           detail: 'steps',
@@ -157,24 +157,24 @@ describe('untrusted text is escaped on a terminal', () => {
     ['an error', () => explainFailure(new CkeError(complaint))],
   ])('%s', (_, text) => {
     const written = onTerminal((output) => output.write(text()));
-    expect(written).toContain(shown);
-    expect(written).not.toMatch(commanding);
+    expect(written).toContain(escaped);
+    expect(written).not.toMatch(controlCharacter);
   });
 
   test('progress', () => {
     const written = onTerminal((output) => {
-      const shows = new ProgressView(output);
-      shows.show({ seen: 'progress', progress, retries: [retry] });
-      shows.say(foreign);
-      shows.end();
+      const progressView = new ProgressView(output);
+      progressView.show({ seen: 'progress', progress, retries: [retry] });
+      progressView.printLine(hostile);
+      progressView.end();
     });
-    expect(written).toContain(shown);
-    expect(written).not.toMatch(commanding);
+    expect(written).toContain(escaped);
+    expect(written).not.toMatch(controlCharacter);
   });
 
   test('a redrawn screen', () => {
-    const written = onTerminal((output) => output.replaceScreen(foreign));
-    expect(written).toBe(shown);
+    const written = onTerminal((output) => output.replaceScreen(hostile));
+    expect(written).toBe(escaped);
   });
 
   test('a second line of untrusted text is indented, so it can’t pass for our own output', () => {
@@ -189,9 +189,9 @@ describe('untrusted text is escaped on a terminal', () => {
   });
 
   test.each(['json', 'yaml'] as const)('%s output holds the same data, without raw control characters', (format) => {
-    const data = { [foreign]: [foreign, `${foreign}\n${foreign}`, 'plain', 'two\nlines\n'], report };
+    const data = { [hostile]: [hostile, `${hostile}\n${hostile}`, 'plain', 'two\nlines\n'], report };
     const text = rendered({ data, format, asText: () => '' });
-    expect(text).not.toMatch(commanding);
+    expect(text).not.toMatch(controlCharacter);
     expect(format === 'json' ? JSON.parse(text) : parse(text)).toEqual(data);
   });
 });
@@ -205,16 +205,16 @@ describe('untrusted text is escaped in the Web UI', () => {
     ['the page of an operation', describeProgress('prod', progress)],
     [
       'the page of a rotation',
-      describeRotation({ cluster: 'prod', of: 'etcd' }, { stage: 'done', missing: [foreign], more: 0 }),
+      describeRotation({ cluster: 'prod', of: 'etcd' }, { stage: 'done', missing: [hostile], more: 0 }),
     ],
   ])('%s', (_, markdown) => {
     expect(markdown).toContain(String.raw`\[click\](http://evil)`);
     expect(markdown).not.toMatch(link);
-    expect(markdown).not.toMatch(commanding);
+    expect(markdown).not.toMatch(controlCharacter);
   });
 
   test('a line of the timeline', () => {
-    expect(summaryOf('signRequests', { cluster: 'prod', names: [foreign] })).toContain(shown.slice(0, 100));
+    expect(summaryOf('signRequests', { cluster: 'prod', names: [hostile] })).toContain(escaped.slice(0, 100));
   });
 
   test.each([
@@ -247,9 +247,9 @@ describe('untrusted text in a notification', () => {
     const declaration = { notifications: { webhooks: [{ name: 'chat', url, events: ['blocked'] }] } };
     const declarations = { get: async () => ({ declaration }) } as unknown as AcceptedDeclarations;
     const activities = notifyActivities({ declarations, vault: { notificationSecrets: async () => ({}) } });
-    const story = { event: 'blocked' as const, keys: [], title: foreign, lines: [foreign] };
+    const story = { event: 'blocked' as const, keys: [], title: hostile, lines: [hostile] };
     await activities.tellWebhook({ cluster: 'prod', webhook: 'chat', story, at: '2026-01-01T00:00:00Z' });
-    expect(JSON.parse(body)).toMatchObject({ title: shown, lines: [shown] });
+    expect(JSON.parse(body)).toMatchObject({ title: escaped, lines: [escaped] });
   });
 });
 
@@ -259,9 +259,9 @@ test('escapeControlCharacters keeps newlines and tabs; escapedLine returns one l
 });
 
 /** Returns the lines of all source files below these folders, except tests. */
-function linesOf(...rooms: string[]): { file: string; line: string }[] {
-  return rooms
-    .flatMap((room) => readdirSync(room, { recursive: true, encoding: 'utf8' }).map((file) => `${room}/${file}`))
+function linesOf(...folders: string[]): { file: string; line: string }[] {
+  return folders
+    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => `${folder}/${file}`))
     .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts') && !file.includes('/testing/'))
     .flatMap((file) =>
       readFileSync(file, 'utf8')
@@ -271,14 +271,14 @@ function linesOf(...rooms: string[]): { file: string; line: string }[] {
 }
 
 describe('no output bypasses the escaping', () => {
-  const found = (pattern: RegExp, rooms: string[], except: string[]) =>
-    linesOf(...rooms)
+  const matchingLines = (pattern: RegExp, folders: string[], except: string[]) =>
+    linesOf(...folders)
       .filter(({ file, line }) => pattern.test(line) && !except.includes(file))
       .map(({ file, line }) => `${file}: ${line.trim()}`);
 
   test('cke-client writes to stdout and stderr only through client/terminal.ts', () => {
     const streams = /\bconsole\.\w+\(|process\.std(?:out|err)\.write|import .*\bstd(?:out|err)\b.*'node:process'/u;
-    expect(found(streams, ['client'], ['client/terminal.ts', 'client/paint.ts'])).toEqual([]);
+    expect(matchingLines(streams, ['client'], ['client/terminal.ts', 'client/paint.ts'])).toEqual([]);
   });
 
   test('a worker writes to stdout and stderr only through its logger and a few known files', () => {
@@ -293,19 +293,19 @@ describe('no output bypasses the escaping', () => {
       'activities/steps/reboots.ts',
       'activities/vault/issue.ts',
     ];
-    expect(found(streams, ['worker', 'activities', 'workflows', 'cluster'], known)).toEqual([]);
+    expect(matchingLines(streams, ['worker', 'activities', 'workflows', 'cluster'], known)).toEqual([]);
   });
 
   test('text for the Web UI is either Markdown that we built or a single line', () => {
-    const rooms = ['workflows', 'client'];
-    expect(found(/setCurrentDetails/u, rooms, ['workflows/show-details.ts'])).toEqual([]);
+    const folders = ['workflows', 'client'];
+    expect(matchingLines(/setCurrentDetails/u, folders, ['workflows/show-details.ts'])).toEqual([]);
     expect(
-      found(
+      matchingLines(
         /\bstatic(?:Summary|Details): (?!inMarkdown`|workflowDescriptions\.|(?:definition\.)?details\b)/u,
-        rooms,
+        folders,
         [],
       ),
     ).toEqual([]);
-    expect(found(/\{ summary: (?!'|escapedLine\(|summaryOf\()/u, ['workflows'], [])).toEqual([]);
+    expect(matchingLines(/\{ summary: (?!'|escapedLine\(|summaryOf\()/u, ['workflows'], [])).toEqual([]);
   });
 });

@@ -18,13 +18,13 @@ const seed = Number(env['CKE_INVENTORY_SEED'] ?? 1);
 const dayMs = 86_400_000;
 const begin = Date.parse('2026-01-01T00:00:00Z');
 const perRack = 20;
-const wanted = 7;
+const wantedControlPlanes = 7;
 
 /** With 1000 machines, both limits apply on some days: 4 removals can break `minimumWorkersRate`, and 6 exceed `maximumRemovals`. */
 const limits = { maximumRemovals: 5, minimumWorkersRate: 99 };
 const text = `name: prod
 service_subnet: 10.96.0.0/16
-constraints: {control_plane_count: ${wanted}, minimum_workers_rate: ${limits.minimumWorkersRate}}
+constraints: {control_plane_count: ${wantedControlPlanes}, minimum_workers_rate: ${limits.minimumWorkersRate}}
 inventory: {command: [machines], maximum_removals: ${limits.maximumRemovals}}
 nodes:
   - {user: cke, control_plane: true}
@@ -42,7 +42,7 @@ const template = fleetOf(text);
 const justRetired = 100;
 
 /** Days between validations of the whole generated declaration, as if it were hand-written. Validating daily would be too slow. */
-const judgedEvery = 120;
+const validateEveryDays = 120;
 
 const controlPlanes = (nodes: readonly NodeEntry[]) =>
   nodes.flatMap(({ address, control_plane }) => (control_plane === true ? [address] : []));
@@ -54,19 +54,20 @@ const controlPlanes = (nodes: readonly NodeEntry[]) =>
 function createYear() {
   const random = seeded(seed);
   let next = size;
-  const made = (number: number, today: number): Machine => {
+  const newMachine = (number: number, today: number): Machine => {
     const retiresAt = new Date(today + (30 + random() * 1500) * dayMs).toISOString();
     return machine(number, { rack: Math.floor(number / perRack), retiresAt });
   };
-  let machines = Array.from({ length: size }, (_, number) => made(number, begin));
+  let machines = Array.from({ length: size }, (_, number) => newMachine(number, begin));
   return (today: number): Machine[] => {
-    const dark = random() < 0.03 ? Math.floor((random() * next) / perRack) : undefined;
+    const unpoweredRack = random() < 0.03 ? Math.floor((random() * next) / perRack) : undefined;
     machines = machines.flatMap((one): Machine[] => {
-      const overdue = (today - Date.parse(one.retiresAt ?? '')) / dayMs;
-      if (overdue > 20 || random() < 0.003) return [made(next++, today)];
-      if (overdue > 10) return [{ ...one, state: 'retired', secondsInState: overdue > 11 ? 86_400 : justRetired }];
-      if (overdue > 0) return [{ ...one, state: 'retiring' }];
-      if (one.rack === dark || random() < 0.002) return [{ ...one, state: 'unreachable' }];
+      const daysOverdue = (today - Date.parse(one.retiresAt ?? '')) / dayMs;
+      if (daysOverdue > 20 || random() < 0.003) return [newMachine(next++, today)];
+      if (daysOverdue > 10)
+        return [{ ...one, state: 'retired', secondsInState: daysOverdue > 11 ? 86_400 : justRetired }];
+      if (daysOverdue > 0) return [{ ...one, state: 'retiring' }];
+      if (one.rack === unpoweredRack || random() < 0.002) return [{ ...one, state: 'unreachable' }];
       if (random() < 0.002) return [{ ...one, state: 'unhealthy' }];
       return [random() < 0.3 && one.state !== 'healthy' ? { ...one, state: 'healthy' } : one];
     });
@@ -80,23 +81,23 @@ const problemsOf = memoByIdentity((node: NodeEntry) => nodeSchema.safeParse(node
 const declarationOf = memoByIdentity((nodes: readonly NodeEntry[]) => accepted(generatedText(text, nodes)));
 
 test(`a year of ${size} machines, seed ${seed}: each change is valid, within its limits, and keeps etcd’s quorum`, () => {
-  const pass = createYear();
+  const simulateDay = createYear();
   let nodes: readonly NodeEntry[] = [];
-  const seen = { changes: 0, withheld: 0, replaced: 0, judged: 0 };
+  const counts = { changes: 0, withheld: 0, replaced: 0, judged: 0 };
 
   /** Applies the inventory once and checks the result. Withheld changes are treated as approved by a person. */
-  const follow = (known: FleetFacts): 'changed' | 'unchanged' | 'refused' => {
+  const applyInventory = (fleetFacts: FleetFacts): 'changed' | 'unchanged' | 'refused' => {
     const before = controlPlanes(nodes);
-    const first = nextNodes(known);
+    const first = nextNodes(fleetFacts);
     if (first.outcome === 'refused') {
-      const found = new Set(known.machines.map(({ address }) => address));
+      const found = new Set(fleetFacts.machines.map(({ address }) => address));
       const lost = before.filter((address) => !found.has(address)).length;
       expect(lost, first.refusal.message).toBeGreaterThan(before.length / 2);
       return 'refused';
     }
-    const next = first.withheld === undefined ? first : nextNodes(known, first.withheld.nodes);
+    const next = first.withheld === undefined ? first : nextNodes(fleetFacts, first.withheld.nodes);
     if (next.outcome === 'refused') throw new Error('an approval led to a refusal');
-    if (first.withheld !== undefined) seen.withheld += 1;
+    if (first.withheld !== undefined) counts.withheld += 1;
     const isAsBefore = (node: NodeEntry, index: number) => textOf(node) === (nodes[index] && textOf(nodes[index]));
     if (next.nodes.length === nodes.length && next.nodes.every(isAsBefore)) return 'unchanged';
 
@@ -106,34 +107,34 @@ test(`a year of ${size} machines, seed ${seed}: each change is valid, within its
     const staying = before.filter((address) => after.includes(address)).length;
     expect(removed.length).toBeLessThanOrEqual(limits.maximumRemovals);
     if (removed.length > 0) {
-      const all = new Set([...known.machines, ...nodes].map(({ address }) => address)).size;
-      const workers = first.nodes.length - wanted;
+      const all = new Set([...fleetFacts.machines, ...nodes].map(({ address }) => address)).size;
+      const workers = first.nodes.length - wantedControlPlanes;
       expect((workers / all) * 100).toBeGreaterThanOrEqual(limits.minimumWorkersRate);
     }
-    expect(after).toHaveLength(wanted);
+    expect(after).toHaveLength(wantedControlPlanes);
     expect(staying).toBeGreaterThanOrEqual(before.length === 0 ? 0 : Math.floor(before.length / 2) + 1);
     expect(next.nodes.flatMap(problemsOf)).toEqual([]);
     expect(new Set(next.nodes.map(({ address }) => address)).size).toBe(next.nodes.length);
-    if (nodes.length > 0 && ((known.now.getTime() - begin) / dayMs) % judgedEvery === 0) {
+    if (nodes.length > 0 && ((fleetFacts.now.getTime() - begin) / dayMs) % validateEveryDays === 0) {
       expect(validateChange(declarationOf(nodes), declarationOf(next.nodes))).toEqual([]);
-      seen.judged += 1;
+      counts.judged += 1;
     }
 
-    seen.changes += 1;
-    seen.replaced += before.length - staying;
+    counts.changes += 1;
+    counts.replaced += before.length - staying;
     nodes = next.nodes;
     return 'changed';
   };
 
   for (let today = begin; today < begin + 365 * dayMs; today += dayMs) {
-    const known = (): FleetFacts =>
-      facts({ template, machines, nodes, limits, controlPlaneCount: wanted, now: new Date(today) });
-    const machines = pass(today);
+    const currentFacts = (): FleetFacts =>
+      facts({ template, machines, nodes, limits, controlPlaneCount: wantedControlPlanes, now: new Date(today) });
+    const machines = simulateDay(today);
     const before = new Set(nodes.map(({ address }) => address));
-    let answer = follow(known());
-    for (let looks = 0; answer === 'changed' && looks < 20; looks += 1) answer = follow(known());
-    if (answer === 'refused') continue;
-    expect(answer).toBe('unchanged');
+    let outcome = applyInventory(currentFacts());
+    for (let passes = 0; outcome === 'changed' && passes < 20; passes += 1) outcome = applyInventory(currentFacts());
+    if (outcome === 'refused') continue;
+    expect(outcome).toBe('unchanged');
     const used = new Set(nodes.map(({ address }) => address));
     expect(machines.filter(({ state, address }) => state === 'healthy' && !used.has(address))).toEqual([]);
     const isGone = ({ state, secondsInState }: Machine) => state === 'retired' && secondsInState !== justRetired;
@@ -141,8 +142,8 @@ test(`a year of ${size} machines, seed ${seed}: each change is valid, within its
     expect(nodes.filter(({ address, control_plane }) => control_plane !== true && !kept.has(address))).toEqual([]);
     expect([...before].filter((address) => kept.has(address) && !used.has(address))).toEqual([]);
   }
-  expect(seen.changes).toBeGreaterThan(100);
-  expect(seen.replaced).toBeGreaterThan(0);
-  expect(seen.withheld).toBeGreaterThan(0);
-  expect(seen.judged).toBeGreaterThan(0);
+  expect(counts.changes).toBeGreaterThan(100);
+  expect(counts.replaced).toBeGreaterThan(0);
+  expect(counts.withheld).toBeGreaterThan(0);
+  expect(counts.judged).toBeGreaterThan(0);
 });

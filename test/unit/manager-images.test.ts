@@ -17,7 +17,7 @@ test('the lab can build every image named in the compose files and their Dockerf
     ...services.map(({ image }) => image),
     ...[...dockerfiles.matchAll(/^FROM (\S+)/gm)].map(([, image = '']) => image),
   ].filter((image) => !image.startsWith('cke-'));
-  const made = [...Object.keys(managerImages), ...imageRecipes.map(({ name }) => name)];
-  expect(pulled.filter((image) => !made.includes(image))).toEqual([]);
+  const buildable = [...Object.keys(managerImages), ...imageRecipes.map(({ name }) => name)];
+  expect(pulled.filter((image) => !buildable.includes(image))).toEqual([]);
   expect(Object.keys(managerImages).filter((image) => !pulled.includes(image))).toEqual([]);
 });

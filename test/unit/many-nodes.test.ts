@@ -32,7 +32,7 @@ const workersOf = ({ declaration }: Facts): string[] => declaration.nodes.slice(
  * Returns the lowest CPU time of three runs, in milliseconds. A warm-up run first compiles the code and fills caches. Only this thread is
  * measured, because other threads may still be garbage-collecting after earlier test files.
  */
-function cpuOf(run: () => unknown): number {
+function cpuMilliseconds(run: () => unknown): number {
   run();
   const spent = Array.from({ length: 3 }, () => {
     const before = process.threadCpuUsage();
@@ -48,11 +48,11 @@ function growth<T>(prepare: (facts: Facts) => T, run: (prepared: T) => unknown):
   const [a, b] = [prepare(few), prepare(many)];
   // Both measurements take about equally long, so a busy machine disturbs both alike.
   const eightSmallRuns = () => Array.from({ length: 8 }, () => run(a));
-  return (8 * cpuOf(() => run(b))) / cpuOf(eightSmallRuns);
+  return (8 * cpuMilliseconds(() => run(b))) / cpuMilliseconds(eightSmallRuns);
 }
 
 /** Makes a third of the workers unreachable, and records a failed step for another third. */
-function sick(facts: Facts): Facts {
+function withFailingWorkers(facts: Facts): Facts {
   const workers = workersOf(facts);
   const third = Math.floor(workers.length / 3);
   const setAside = workers.slice(-third).map((node): SetAside => {
@@ -67,11 +67,11 @@ function sick(facts: Facts): Facts {
 describe('run time grows at most linearly with the number of nodes', { retry: 2 }, () => {
   test('making a decision', () => {
     expect(growth((facts) => facts, decide)).toBeLessThan(20);
-    expect(growth(sick, decide)).toBeLessThan(20);
+    expect(growth(withFailingWorkers, decide)).toBeLessThan(20);
   });
 
   test('forecasting a plan: six rounds for the small cluster, two for the large cluster', () => {
-    expect(growth(bare, forecast)).toBeLessThan(15);
+    expect(growth(withoutWorkerComponents, forecast)).toBeLessThan(15);
   });
 
   test('finding the nodes that have left the declaration', () => {
@@ -89,15 +89,15 @@ describe('run time grows at most linearly with the number of nodes', { retry: 2 
 });
 
 /** The canaries of kubelet and kube-proxy crash, so the rollout to all other nodes is held back. */
-function halted(facts: Facts): Facts {
+function withCrashingCanaries(facts: Facts): Facts {
   const [canary = '', ...workers] = workersOf(facts);
   const others = ['cp-1', 'cp-2', 'cp-3', ...workers];
-  const rolled = outdated('kube-proxy', ...others)(outdated('kubelet', ...others)(copyOf(facts)));
-  return crashLooping('kube-proxy', canary)(crashLooping('kubelet', canary)(rolled));
+  const withOutdatedSpecs = outdated('kube-proxy', ...others)(outdated('kubelet', ...others)(copyOf(facts)));
+  return crashLooping('kube-proxy', canary)(crashLooping('kubelet', canary)(withOutdatedSpecs));
 }
 
 /** rivers, kube-proxy and kubelet are missing on every worker. */
-const bare = (facts: Facts): Facts =>
+const withoutWorkerComponents = (facts: Facts): Facts =>
   missingContainer(
     'rivers',
     ...workersOf(facts),
@@ -111,26 +111,29 @@ const bare = (facts: Facts): Facts =>
 describe('5,000 nodes in the worst case', () => {
   const key = { id: 'a', secret: Buffer.alloc(32, 'a') };
   const codec = createPayloadCodec({ current: async () => key, named: async () => key });
-  const payloadOf = async (value: unknown): Promise<number> => {
+  const payloadBytes = async (value: unknown): Promise<number> => {
     const [sealed] = await codec.encode([defaultPayloadConverter.toPayload(value) ?? {}]);
     return sealed?.data?.length ?? 0;
   };
-  const most = 512_000;
+  const maxPayloadBytes = 512_000;
 
   test.each([
-    ['canaries crash', halted],
-    ['a third of the workers is unreachable, and a step failed on another third', sick],
-    ['components are missing everywhere', bare],
-  ])('%s: the plan fits into a Temporal payload, and its blockers and waits fit into a stored record', async (_, change) => {
-    const facts = change(many);
-    const plan = decide(facts);
-    expect(await payloadOf(plan)).toBeLessThan(most);
-    expect(await payloadOf(facts.setAside)).toBeLessThan(most);
-    expect(await payloadOf(viewCluster({ ...facts, revision: 1 }))).toBeLessThan(most);
-    expect(await payloadOf(viewCertificates(facts))).toBeLessThan(most);
-    const { blockers, waits, pending, notes } = plan;
-    expect(JSON.stringify({ blockers, waits, pending, notes }).length).toBeLessThan(most / 10);
-  });
+    ['canaries crash', withCrashingCanaries],
+    ['a third of the workers is unreachable, and a step failed on another third', withFailingWorkers],
+    ['components are missing everywhere', withoutWorkerComponents],
+  ])(
+    '%s: the plan fits into a Temporal payload, and its blockers and waits fit into a stored record',
+    async (_, change) => {
+      const facts = change(many);
+      const plan = decide(facts);
+      expect(await payloadBytes(plan)).toBeLessThan(maxPayloadBytes);
+      expect(await payloadBytes(facts.setAside)).toBeLessThan(maxPayloadBytes);
+      expect(await payloadBytes(viewCluster({ ...facts, revision: 1 }))).toBeLessThan(maxPayloadBytes);
+      expect(await payloadBytes(viewCertificates(facts))).toBeLessThan(maxPayloadBytes);
+      const { blockers, waits, pending, notes } = plan;
+      expect(JSON.stringify({ blockers, waits, pending, notes }).length).toBeLessThan(maxPayloadBytes / 10);
+    },
+  );
 
   test('a declaration with a host key and labels for each node is accepted, and fits into a payload', async () => {
     const labels = Array.from({ length: 4 }, (_, index) => `inventory.example.com/label-${index}: some-value-${index}`);
@@ -140,11 +143,11 @@ describe('5,000 nodes in the worst case', () => {
     });
     expect(text.length).toBeGreaterThan(1_500_000);
     expect(parseDeclaration(text).outcome).toBe('accepted');
-    expect(await payloadOf(text)).toBeLessThan(most);
+    expect(await payloadBytes(text)).toBeLessThan(maxPayloadBytes);
   });
 
   test('there is one blocker per reason, with a count of the nodes and some of their names', () => {
-    const { blockers } = decide(halted(many));
+    const { blockers } = decide(withCrashingCanaries(many));
     expect(blockers.map(({ gate, component, node }) => `${gate} ${component} ${node}`).toSorted()).toEqual([
       'crash-loop kube-proxy worker-1',
       'crash-loop kubelet worker-1',
@@ -157,13 +160,13 @@ describe('5,000 nodes in the worst case', () => {
 
 test('a step on one node does not read the records of all nodes', async () => {
   const all = vi.fn(async () => few.observation.records);
-  const done = async () => undefined;
+  const noop = async () => undefined;
   const ports = {
     declarations: { get: async () => ({ declaration: few.declaration, revision: 1 }) },
     credentials: { kubernetes: async () => ({}) },
-    fence: { mayAct: done },
-    kubernetes: { updateNodeAttributes: done },
-    store: { records: { all, ofNode: async () => ({}), putOwnedAttributes: done } },
+    fence: { mayAct: noop },
+    kubernetes: { updateNodeAttributes: noop },
+    store: { records: { all, ofNode: async () => ({}), putOwnedAttributes: noop } },
   };
   const activities = kubernetesActivities(ports as never);
   const mandate = { cluster: 'fleet', revision: 1, epoch: 1, node: 'worker-1' };

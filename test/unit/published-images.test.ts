@@ -21,8 +21,8 @@ test.each(imageNames)('every lab has the default image %s, built from its entry 
 });
 
 test.each(Object.values(minors))('a lab with all Kubernetes versions has the images for $tested', ({ tested }) => {
-  const made = [...imageRecipes, ...moreImages['all older too'], ...moreImages['kms too']].map(({ name }) => name);
-  expect(Object.values(defaultImages(tested)).filter((image) => !made.includes(image))).toEqual([]);
+  const buildable = [...imageRecipes, ...moreImages['all older too'], ...moreImages['kms too']].map(({ name }) => name);
+  expect(Object.values(defaultImages(tested)).filter((image) => !buildable.includes(image))).toEqual([]);
 });
 
 test.each(components)('the command of %s resolves to the path of the binary in its image', (component) => {
@@ -31,6 +31,8 @@ test.each(components)('the command of %s resolves to the path of the binary in i
   const membership = { start: 'settled', directory: 'm-1' } as const;
   const [binary = ''] = componentSpec({ declaration, node, component, membership }).container.command;
   const { program, path = '/usr/local/bin:/usr/bin' } = facts[componentInfo[component].image] ?? {};
-  const places = binary.startsWith('/') ? [binary] : path.split(':').map((directory) => `${directory}/${binary}`);
-  expect(places).toContain(program);
+  const candidatePaths = binary.startsWith('/')
+    ? [binary]
+    : path.split(':').map((directory) => `${directory}/${binary}`);
+  expect(candidatePaths).toContain(program);
 });

@@ -17,7 +17,7 @@ const version = (text: string) => document({ x: `kubernetes_version: ${text}` })
 const domain = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, clusterDomain: b.org';
 
 const change = (from: string, to: string) => validateChange(accepted(from), accepted(to));
-const seen = (synced: string): EtcdView => ({
+const etcdView = (synced: string): EtcdView => ({
   state: 'observed',
   members: [1, 2, 3].map((n) => ({
     node: `10.0.0.${n}`,
@@ -27,46 +27,46 @@ const seen = (synced: string): EtcdView => ({
     leader: 'follower',
   })),
 });
-const observed = (to: string, synced: string) =>
-  judgeObservedChange({ accepted: accepted(document(cp(1, 2, 3))), wished: accepted(to), etcd: seen(synced) });
-const elsewhere = [{ cluster: 'other', nodes: [{ name: 'w-7', address: '10.0.0.2' }] }];
+const observedChange = (to: string, synced: string) =>
+  judgeObservedChange({ accepted: accepted(document(cp(1, 2, 3))), wished: accepted(to), etcd: etcdView(synced) });
+const otherClusters = [{ cluster: 'other', nodes: [{ name: 'w-7', address: '10.0.0.2' }] }];
 
 interface Row {
   question: string;
-  found: () => Problem[];
+  validate: () => Problem[];
   /** The code and JSON pointer of the expected problem. Omitted if the change is accepted. */
   at?: string;
   /** Must match the problem's `got`, `want` and `hint`, which give the numbers and say what would make the change acceptable. */
-  says?: RegExp;
+  messagePattern?: RegExp;
 }
 
 // prettier-ignore
 const rows: Row[] = [
-  { question: 'the name is already used by another cluster', found: () => change(document(cp(1)), document(cp(9))), at: 'name-in-use /name', says: /runs on 10\.0\.0\.1.*name of its own/ },
-  { question: 'the service subnet changed', found: () => change(document(), document({ service_subnet: 'service_subnet: 10.97.0.0/16' })), at: 'immutable-field /service_subnet', says: /10\.96\.0\.0\/16 → 10\.97\.0\.0\/16/ },
-  { question: 'the cluster domain changed', found: () => change(document(), document(options('kubelet', `config: {${domain}}`))), at: 'immutable-field /options/kubelet/config/clusterDomain', says: /cluster\.local → b\.org/ },
-  { question: 'a minor version skipped', found: () => change(version('1.33.5'), version('1.35.0')), at: 'minor-skipped /kubernetes_version', says: /a version of 1\.34 first/ },
-  { question: 'a downgrade', found: () => change(version('1.34.4'), version('1.33.9')), at: 'downgrade /kubernetes_version', says: /1\.34\.4 or later/ },
-  { question: 'etcd below the minimum version', found: () => refused(document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' })), at: 'etcd-version /images/etcd', says: /3\.6\.14.*older versions are insecure/ },
-  { question: 'removes 2 of 3 control planes', found: () => change(document(cp(1, 2, 3)), document(cp(1))), at: 'control-plane-majority /nodes', says: /1 of 3.*1 < quorum 2.*rolling_replace/ },
-  { question: 'replaces all 3 at once', found: () => change(document(cp(1, 2, 3)), document(cp(4, 5, 6))), at: 'control-plane-majority /nodes', says: /0 of 3.*majority overlap.*rolling_replace: true/ },
-  { question: 'replaces all 3 with rolling_replace', found: () => change(document(cp(1, 2, 3)), document({ ...cp(4, 5, 6), ...rolling })) },
-  { question: 'replaces the control plane that is down', found: () => observed(document(cp(1, 3, 4)), '13'), },
-  { question: 'removes a healthy control plane and keeps the one that is down', found: () => observed(document(cp(1, 3, 4)), '12'), at: 'control-plane-margin /nodes', says: /10\.0\.0\.3 is unsynced.*margin -1.*bring back or replace 10\.0\.0\.3 first/ },
-  { question: 'shrinks 3 → 1 with rolling_replace while all members are in sync', found: () => observed(document({ ...cp(1), ...rolling }), '123') },
-  { question: 'shrinks 3 → 1 with rolling_replace while one member is down', found: () => observed(document({ ...cp(1), ...rolling }), '12'), at: 'control-plane-margin /nodes', says: /2 of 3 members in sync.*all 3 in sync.*bring 10\.0\.0\.3 back/ },
-  { question: 'demotes the only control plane that is in sync', found: () => observed(document({ ...nodes('address: 10.0.0.1, user: cke', ...[2, 3, 4].map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`)) }), '1'), at: 'control-plane-margin /nodes', says: /10\.0\.0\.1 in sync would leave.*0 of the 2 that stay are in sync/ },
-  { question: 'a machine of another cluster', found: () => validateEnrolment(accepted(document(fleet(1, 1))), elsewhere), at: 'enrolled-elsewhere /nodes/1/address', says: /w-7 of cluster other.*take it out/ },
-  { question: 'encryption of Secrets disabled', found: () => refused(document(options('kube-api', 'extra_args: ["--encryption-provider-config="]'))), at: 'managed-flag /options/kube-api/extra_args/0', says: /./ },
+  { question: 'the name is already used by another cluster', validate: () => change(document(cp(1)), document(cp(9))), at: 'name-in-use /name', messagePattern: /runs on 10\.0\.0\.1.*name of its own/ },
+  { question: 'the service subnet changed', validate: () => change(document(), document({ service_subnet: 'service_subnet: 10.97.0.0/16' })), at: 'immutable-field /service_subnet', messagePattern: /10\.96\.0\.0\/16 → 10\.97\.0\.0\/16/ },
+  { question: 'the cluster domain changed', validate: () => change(document(), document(options('kubelet', `config: {${domain}}`))), at: 'immutable-field /options/kubelet/config/clusterDomain', messagePattern: /cluster\.local → b\.org/ },
+  { question: 'a minor version skipped', validate: () => change(version('1.33.5'), version('1.35.0')), at: 'minor-skipped /kubernetes_version', messagePattern: /a version of 1\.34 first/ },
+  { question: 'a downgrade', validate: () => change(version('1.34.4'), version('1.33.9')), at: 'downgrade /kubernetes_version', messagePattern: /1\.34\.4 or later/ },
+  { question: 'etcd below the minimum version', validate: () => refused(document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' })), at: 'etcd-version /images/etcd', messagePattern: /3\.6\.14.*older versions are insecure/ },
+  { question: 'removes 2 of 3 control planes', validate: () => change(document(cp(1, 2, 3)), document(cp(1))), at: 'control-plane-majority /nodes', messagePattern: /1 of 3.*1 < quorum 2.*rolling_replace/ },
+  { question: 'replaces all 3 at once', validate: () => change(document(cp(1, 2, 3)), document(cp(4, 5, 6))), at: 'control-plane-majority /nodes', messagePattern: /0 of 3.*majority overlap.*rolling_replace: true/ },
+  { question: 'replaces all 3 with rolling_replace', validate: () => change(document(cp(1, 2, 3)), document({ ...cp(4, 5, 6), ...rolling })) },
+  { question: 'replaces the control plane that is down', validate: () => observedChange(document(cp(1, 3, 4)), '13'), },
+  { question: 'removes a healthy control plane and keeps the one that is down', validate: () => observedChange(document(cp(1, 3, 4)), '12'), at: 'control-plane-margin /nodes', messagePattern: /10\.0\.0\.3 is unsynced.*margin -1.*bring back or replace 10\.0\.0\.3 first/ },
+  { question: 'shrinks 3 → 1 with rolling_replace while all members are in sync', validate: () => observedChange(document({ ...cp(1), ...rolling }), '123') },
+  { question: 'shrinks 3 → 1 with rolling_replace while one member is down', validate: () => observedChange(document({ ...cp(1), ...rolling }), '12'), at: 'control-plane-margin /nodes', messagePattern: /2 of 3 members in sync.*all 3 in sync.*bring 10\.0\.0\.3 back/ },
+  { question: 'demotes the only control plane that is in sync', validate: () => observedChange(document({ ...nodes('address: 10.0.0.1, user: cke', ...[2, 3, 4].map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`)) }), '1'), at: 'control-plane-margin /nodes', messagePattern: /10\.0\.0\.1 in sync would leave.*0 of the 2 that stay are in sync/ },
+  { question: 'a machine of another cluster', validate: () => validateEnrolment(accepted(document(fleet(1, 1))), otherClusters), at: 'enrolled-elsewhere /nodes/1/address', messagePattern: /w-7 of cluster other.*take it out/ },
+  { question: 'encryption of Secrets disabled', validate: () => refused(document(options('kube-api', 'extra_args: ["--encryption-provider-config="]'))), at: 'managed-flag /options/kube-api/extra_args/0', messagePattern: /./ },
 ];
 
 describe('a safe change is accepted; an unsafe change is refused with the field, the actual and required values, and a fix', () => {
-  test.each(rows)('$question', ({ found, at, says = /./ }) => {
-    const problems = found();
+  test.each(rows)('$question', ({ validate, at, messagePattern = /./ }) => {
+    const problems = validate();
     if (at === undefined) return expect(problems).toEqual([]);
     const problem = problems.find(({ code, path }) => `${code} ${path}` === at);
     expect(problem, JSON.stringify(problems)).toBeDefined();
-    expect(`${problem?.got}; ${problem?.want}; ${problem?.hint}`).toMatch(says);
+    expect(`${problem?.got}; ${problem?.want}; ${problem?.hint}`).toMatch(messagePattern);
   });
 });
 
@@ -90,36 +90,40 @@ test('in a shrink to one control plane, machines that are no longer etcd members
   expect(steps.map(({ kind }) => kind)).not.toEqual([]);
 });
 
-const lost = { voters: { synced: 1, total: 3 }, currentRevision: '900' };
+const quorumLost = { voters: { synced: 1, total: 3 }, currentRevision: '900' };
 test.each([
   [
     'not if it is older than the cluster',
-    { ...lost, snapshotRevision: '700', loss: 'not accepted' },
+    { ...quorumLost, snapshotRevision: '700', loss: 'not accepted' },
     /200 revisions would be lost/,
   ],
-  ['yes if it is older and the loss is accepted', { ...lost, snapshotRevision: '700', loss: 'accepted' }, undefined],
+  [
+    'yes if it is older and the loss is accepted',
+    { ...quorumLost, snapshotRevision: '700', loss: 'accepted' },
+    undefined,
+  ],
   [
     'not if the cluster’s revision is unknown',
-    { ...lost, currentRevision: undefined, snapshotRevision: '700', loss: 'not accepted' },
+    { ...quorumLost, currentRevision: undefined, snapshotRevision: '700', loss: 'not accepted' },
     /cannot observe/,
   ],
   [
     'not while the quorum is healthy',
-    { ...lost, voters: { synced: 2, total: 3 }, snapshotRevision: '900', loss: 'accepted' },
+    { ...quorumLost, voters: { synced: 2, total: 3 }, snapshotRevision: '900', loss: 'accepted' },
     /2 of 3 voters are in sync/,
   ],
   [
     'not if the state of the quorum is unknown',
-    { ...lost, voters: undefined, running: ['cp-1', 'cp-2'], snapshotRevision: '900', loss: 'accepted' },
+    { ...quorumLost, voters: undefined, running: ['cp-1', 'cp-2'], snapshotRevision: '900', loss: 'accepted' },
     /cannot observe.*etcd runs on cp-1, cp-2/,
   ],
-] as const)('may a snapshot be restored? %s', (_, facts, says) => {
+] as const)('may a snapshot be restored? %s', (_, facts, messagePattern) => {
   const verdict = mayRestore(facts);
-  if (says === undefined) expect(verdict.kind).toBe('allowed');
-  else expect(verdict).toMatchObject({ because: expect.stringMatching(says) as string });
+  if (messagePattern === undefined) expect(verdict.kind).toBe('allowed');
+  else expect(verdict).toMatchObject({ because: expect.stringMatching(messagePattern) as string });
 });
 
-const question: ApprovalRecord = {
+const request: ApprovalRecord = {
   kind: 'remove-node',
   target: 'w',
   from: 'worker',
@@ -136,24 +140,20 @@ const question: ApprovalRecord = {
 const alice = { answer: 'approved', by: 'alice', at: '2026-01-01T01:00:00Z' } as const;
 test.each<[string, ApprovalRecord | undefined, RegExp | undefined]>([
   ['not for another fingerprint', undefined, /no approval was requested/],
-  ['not if the request has expired', { ...question, expiresAt: '2026-01-01T02:00:00Z' }, /expired at 2026-01-01T02/],
-  ['not from the same approver twice', { ...question, answer: alice }, /you have approved it already/],
-  [
-    'not if somebody else has answered',
-    { ...question, answer: { ...alice, by: 'bob' } },
-    /bob has approved it already/,
-  ],
+  ['not if the request has expired', { ...request, expiresAt: '2026-01-01T02:00:00Z' }, /expired at 2026-01-01T02/],
+  ['not from the same approver twice', { ...request, answer: alice }, /you have approved it already/],
+  ['not if somebody else has answered', { ...request, answer: { ...alice, by: 'bob' } }, /bob has approved it already/],
   [
     'not if the approval was already used',
-    { ...question, answer: alice, spentAt: '2026-01-01T03:00:00Z' },
+    { ...request, answer: alice, spentAt: '2026-01-01T03:00:00Z' },
     /used at .* can be used only once/,
   ],
-  ['yes if the request is still open', question, undefined],
-])('does an answer to an approval request count? %s', (_, value, says) => {
+  ['yes if the request is still open', request, undefined],
+])('does an answer to an approval request count? %s', (_, value, messagePattern) => {
   const given = { fingerprint: 'f', answer: 'approved', by: 'alice' } as const;
-  const said = whyNotAnswerable(value && { value }, given, new Date('2026-01-01T12:00:00Z'));
-  if (says === undefined) expect(said).toBeUndefined();
-  else expect(said).toMatch(says);
+  const refusal = whyNotAnswerable(value && { value }, given, new Date('2026-01-01T12:00:00Z'));
+  if (messagePattern === undefined) expect(refusal).toBeUndefined();
+  else expect(refusal).toMatch(messagePattern);
 });
 
 test('a plan made from an older revision is refused, and the message names both revisions', () => {

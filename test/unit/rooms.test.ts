@@ -1,53 +1,56 @@
 import { describe, expect, test } from 'vitest';
 import { importsIn, importsOf, loadedFrom, type Import } from '../../packages/imports.ts';
 
-const rooms = ['cluster', 'workflows', 'activities', 'worker', 'client', 'lab', 'packages', 'test'];
+const folders = ['cluster', 'workflows', 'activities', 'worker', 'client', 'lab', 'packages', 'test'];
 
 /** The allowed imports of each top-level folder. Dependencies point one way only. Tests may import anything. */
-const arrows: Record<string, { rooms: string[]; packages: RegExp }> = {
-  cluster: { rooms: ['cluster'], packages: /^(zod|yaml|semver|ipaddr\.js)$/ },
-  workflows: { rooms: ['workflows', 'cluster'], packages: /^@temporalio\/(workflow|common)$/ },
-  activities: { rooms: ['activities', 'cluster'], packages: /^(?!@temporalio\/(workflow|worker)$)/ },
-  worker: { rooms: ['worker', 'activities', 'workflows', 'cluster'], packages: /^/ },
-  client: { rooms: ['client', 'activities', 'workflows', 'cluster'], packages: /^(?!@temporalio\/worker$)/ },
-  lab: { rooms: ['lab'], packages: /^(?!@temporalio\/)/ },
-  packages: { rooms: ['packages', 'package.json'], packages: /^node:/ },
+const allowedImports: Record<string, { folders: string[]; packages: RegExp }> = {
+  cluster: { folders: ['cluster'], packages: /^(zod|yaml|semver|ipaddr\.js)$/ },
+  workflows: { folders: ['workflows', 'cluster'], packages: /^@temporalio\/(workflow|common)$/ },
+  activities: { folders: ['activities', 'cluster'], packages: /^(?!@temporalio\/(workflow|worker)$)/ },
+  worker: { folders: ['worker', 'activities', 'workflows', 'cluster'], packages: /^/ },
+  client: { folders: ['client', 'activities', 'workflows', 'cluster'], packages: /^(?!@temporalio\/worker$)/ },
+  lab: { folders: ['lab'], packages: /^(?!@temporalio\/)/ },
+  packages: { folders: ['packages', 'package.json'], packages: /^node:/ },
 };
 
 /** Holds the schema of cluster.yaml. The schema is used only to parse input text, never in workflow code. */
 const schemaFolder = 'cluster/declaration/';
 
-const imports = importsOf(rooms);
+const imports = importsOf(folders);
 const isTest = (file: string) => file.endsWith('.test.ts') || file.includes('/testing/');
-const shipped = imports.filter(({ from }) => !isTest(from));
-const roomOf = (file: string) => file.split('/')[0] ?? '';
-const say = ({ from, to, use }: Import) => `${from} → ${to} (${use})`;
+const productionImports = imports.filter(({ from }) => !isTest(from));
+const folderOf = (file: string) => file.split('/')[0] ?? '';
+const formatImport = ({ from, to, use }: Import) => `${from} → ${to} (${use})`;
 
 describe('which top-level folder may import which', () => {
-  test.each(Object.entries(arrows))('%s imports only from its allowed folders', (room, { rooms: allowed }) => {
-    const wrong = shipped.filter(
-      ({ from, to, kind }) => kind === 'file' && roomOf(from) === room && !allowed.includes(roomOf(to)),
-    );
-    const mistakes = wrong.filter((one) => !isTypeOfActivities(one));
-    expect(mistakes.map(say)).toEqual([]);
-  });
+  test.each(Object.entries(allowedImports))(
+    '%s imports only from its allowed folders',
+    (folder, { folders: allowed }) => {
+      const wrong = productionImports.filter(
+        ({ from, to, kind }) => kind === 'file' && folderOf(from) === folder && !allowed.includes(folderOf(to)),
+      );
+      const violations = wrong.filter((one) => !isAllowedTypeImport(one));
+      expect(violations.map(formatImport)).toEqual([]);
+    },
+  );
 
-  test.each(Object.entries(arrows))('%s uses only its allowed packages', (room, { packages }) => {
-    const wrong = shipped.filter(
-      ({ from, to, kind }) => kind === 'package' && roomOf(from) === room && !packages.test(to),
+  test.each(Object.entries(allowedImports))('%s uses only its allowed packages', (folder, { packages }) => {
+    const wrong = productionImports.filter(
+      ({ from, to, kind }) => kind === 'package' && folderOf(from) === folder && !packages.test(to),
     );
-    expect(wrong.map(say)).toEqual([]);
+    expect(wrong.map(formatImport)).toEqual([]);
   });
 
   test('within cluster/, only cluster/declaration/ imports zod and yaml', () => {
-    const wrong = shipped.filter(
-      ({ from, to }) => roomOf(from) === 'cluster' && /^(zod|yaml)$/.test(to) && !from.startsWith(schemaFolder),
+    const wrong = productionImports.filter(
+      ({ from, to }) => folderOf(from) === 'cluster' && /^(zod|yaml)$/.test(to) && !from.startsWith(schemaFolder),
     );
-    expect(wrong.map(say)).toEqual([]);
+    expect(wrong.map(formatImport)).toEqual([]);
   });
 
   test('imports are found in every folder, or these tests would prove nothing', () => {
-    expect(rooms.map((room) => imports.filter(({ from }) => roomOf(from) === room).length)).not.toContain(0);
+    expect(folders.map((folder) => imports.filter(({ from }) => folderOf(from) === folder).length)).not.toContain(0);
   });
 });
 
@@ -67,7 +70,7 @@ describe('transitive imports', () => {
 
 /** People run these commands all day, some at shell startup, so the commands must not load the slow libraries that talk to servers. */
 describe('the packages that cke-client loads at startup', () => {
-  const atOnce = imports.filter(({ use }) => use !== 'later');
+  const staticImports = imports.filter(({ use }) => use !== 'later');
 
   test.each([
     ['client/run.ts', ['commander']],
@@ -76,14 +79,14 @@ describe('the packages that cke-client loads at startup', () => {
     ['client/commands/validate.ts', ['cli-table3', 'ipaddr.js', 'yaml', 'zod']],
     ['client/commands/new.ts', ['commander', 'ipaddr.js', 'yaml', 'zod']],
   ])('%s: %j', (entry, packages) => {
-    const loaded = [...loadedFrom(entry, atOnce).keys()];
+    const loaded = [...loadedFrom(entry, staticImports).keys()];
     expect(loaded.filter((one) => !/\.ts$|^node:/.test(one)).sort()).toEqual(packages);
   });
 });
 
 /** Workflow code and the steps that it runs may import only types from activities/. */
-function isTypeOfActivities({ from, to, use }: Import): boolean {
-  return /^(workflows|cluster\/steps)\//.test(from) && roomOf(to) === 'activities' && use === 'type';
+function isAllowedTypeImport({ from, to, use }: Import): boolean {
+  return /^(workflows|cluster\/steps)\//.test(from) && folderOf(to) === 'activities' && use === 'type';
 }
 
 describe('how imports are read', () => {

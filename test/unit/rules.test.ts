@@ -8,8 +8,8 @@ const page = read('docs/rules.md');
 /** Ids in the first column of the page's tables. */
 const rules = [...page.matchAll(/^\| ([A-Z]-?\d+) +\|/gm)].flatMap(([, id]) => id ?? []);
 
-const rooms = 'cluster,workflows,activities,worker,client,lab,packages,test';
-const sources = globSync(['README.md', 'docs/*.md', `{${rooms}}/**/*.ts`], { cwd: root });
+const folders = 'cluster,workflows,activities,worker,client,lab,packages,test';
+const sources = globSync(['README.md', 'docs/*.md', `{${folders}}/**/*.ts`], { cwd: root });
 
 test('every cited rule is listed in docs/rules.md', () => {
   const unknown = sources.flatMap((file) => {

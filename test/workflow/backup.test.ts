@@ -8,8 +8,8 @@ const backup = { at: '2026-01-01T00:00:00.000Z', clusterId: 'c', revision: '10',
 
 test('a failed copy to the bucket is retried with the same snapshot, and no new snapshot is taken', async () => {
   const calls: string[] = [];
-  const performance = scriptActivities({
-    others: {
+  const scripted = scriptActivities({
+    overrides: {
       backUpEtcd: async () => {
         calls.push('snapshot');
         return { outcome: 'kept', backup, copy: 'to come' };
@@ -21,7 +21,7 @@ test('a failed copy to the bucket is retried with the same snapshot, and no new 
       },
     },
   });
-  await withTestCluster('copies', performance, async ({ client, cluster, taskQueue }) => {
+  await withTestCluster('copies', scripted, async ({ client, cluster, taskQueue }) => {
     const options = {
       workflowId: `cluster/${cluster}/backup`,
       taskQueue,

@@ -35,37 +35,37 @@ import { withTestCluster } from './test-cluster.ts';
 let etcd: TestEtcd;
 let store: Store;
 let gateway: TestGateway;
-const open: Store[] = [];
+const openStores: Store[] = [];
 
 const storeOf = (user: string, role?: PersonRole): Store => {
   const endpoints = etcd.members.map(({ clientUrl }) => clientUrl);
   const person = role && { name: personOf(user), role };
-  const own = createStore({ endpoints, credentials: etcd.authority.credentials(user), person });
-  open.push(own);
-  return own;
+  const userStore = createStore({ endpoints, credentials: etcd.authority.credentials(user), person });
+  openStores.push(userStore);
+  return userStore;
 };
 
 beforeAll(async () => {
   etcd = await startTestEtcd(1);
   store = storeOf('root');
   await store.access.setUp('client');
-  await store.access.switchOn();
+  await store.access.enableAuth();
   gateway = await startGateway(etcd.authority, (user) => store.access.roleOf(user));
 });
 afterAll(async () => {
   await gateway?.close();
-  for (const one of open) one.close();
+  for (const one of openStores) one.close();
   await etcd?.down();
 });
 
 async function login(name: string, role: PersonRole): Promise<{ client: Client; store: Store; direct: Store }> {
-  const user = await store.access.admit(name, role, [cluster]);
+  const user = await store.access.grantRole(name, role, [cluster]);
   const client = await gateway.clientOf(user);
   const direct = storeOf(user, role);
   return { client, direct, store: personalStore(direct, { person: { name, role }, temporal: async () => client }) };
 }
 
-const question: PendingApproval = {
+const pendingApproval: PendingApproval = {
   kind: 'remove-node',
   target: 'w-9',
   from: 'worker',
@@ -81,9 +81,9 @@ test('an operator can’t have a change approved in the name of somebody else', 
   const declarations = acceptedDeclarations(store.declarations);
   const campaigns = campaignActivities({ store, declarations, observe: {} as never });
   const reboots: string[] = [];
-  const performance = scriptActivities({
-    look: () => ({ plan: { ...nothingToDo, phase: 'waiting', pending: [question] } }),
-    others: {
+  const scripted = scriptActivities({
+    look: () => ({ plan: { ...nothingToDo, phase: 'waiting', pending: [pendingApproval] } }),
+    overrides: {
       ...approvalActivities({ store }),
       ...peopleActivities({ store }),
       acceptDeclaration: (input) => campaigns.acceptDeclaration(input),
@@ -91,24 +91,32 @@ test('an operator can’t have a change approved in the name of somebody else', 
       lookAtReboot: async () => ({ stage: 'done', because: 'it was rebooted', isNext: false }),
     },
   });
-  await withTestCluster(cluster, performance, async () => {
+  await withTestCluster(cluster, scripted, async () => {
     const otto = await login('otto', 'operator');
     const anna = await login('anna', 'approver');
     const text = document({ name: `name: ${cluster}` });
-    const put = { kubernetesVersion: '1.37.3', defaults: 1, by: 'anna' };
+    const putOptions = { kubernetesVersion: '1.37.3', defaults: 1, by: 'anna' };
 
     // Otto tries to write as Anna: first directly to the management etcd, then through the worker.
-    await expect(otto.direct.declarations.put(cluster, text, put)).rejects.toThrow('does not let otto change this');
-    expect(await otto.store.declarations.put(cluster, text, { ...put, expectedRevision: 0 })).toBe(1);
-    const order = { write: 'declaration', cluster, text: `${text}\n# again`, baseRevision: 1, by: 'anna' } as const;
-    expect(await askToWrite(otto.client, order)).toEqual({ revision: 2 });
+    await expect(otto.direct.declarations.put(cluster, text, putOptions)).rejects.toThrow(
+      'does not let otto change this',
+    );
+    expect(await otto.store.declarations.put(cluster, text, { ...putOptions, expectedRevision: 0 })).toBe(1);
+    const writeRequest = {
+      write: 'declaration',
+      cluster,
+      text: `${text}\n# again`,
+      baseRevision: 1,
+      by: 'anna',
+    } as const;
+    expect(await askToWrite(otto.client, writeRequest)).toEqual({ revision: 2 });
     expect((await store.declarations.get(cluster, 1))?.by).toBe('otto');
     expect((await store.declarations.get(cluster, 2))?.by).toBe('otto');
 
     const epoch = await store.epochs.acquire(cluster);
     const policy = { required_for: ['worker-removal' as const], expire_after_hours: 24, by_another_person: true };
     await store.approvals.putPolicy(cluster, policy, { epoch });
-    await store.approvals.request(cluster, [question], { by: 'timer', expireAfterHours: 24, epoch });
+    await store.approvals.request(cluster, [pendingApproval], { by: 'timer', expireAfterHours: 24, epoch });
 
     const startWorkflowOperation = new WithStartWorkflowOperation<typeof clusterWorkflow>('clusterWorkflow', {
       workflowId: clusterWorkflowId(cluster),
@@ -120,12 +128,12 @@ test('an operator can’t have a change approved in the name of somebody else', 
       args: [{ requestedBy: 'anna', because: 'a test' }],
       startWorkflowOperation,
     });
-    await expect.poll(() => performance.looks[0]?.requestedBy, { timeout: 60_000 }).toBe('otto');
+    await expect.poll(() => scripted.looks[0]?.requestedBy, { timeout: 60_000 }).toBe('otto');
 
     const approveAs = ({ client }: { client: Client }, by: string) =>
       client.workflow
         .getHandle(clusterWorkflowId(cluster))
-        .executeUpdate(approve, { args: [{ fingerprint: question.fingerprint, by }] })
+        .executeUpdate(approve, { args: [{ fingerprint: pendingApproval.fingerprint, by }] })
         .then(() => 'approved', explainFailure);
     expect(await approveAs(otto, 'anna')).toContain('otto can’t approve this change: otto asked for it');
     expect(await approveAs(anna, 'somebody')).toBe('approved');
@@ -140,21 +148,21 @@ test('an operator can’t have a change approved in the name of somebody else', 
 });
 
 test('a scheduled inventory run is not attributed to the person who created the schedule', async () => {
-  const orders: unknown[] = [];
+  const inputs: unknown[] = [];
   const run: InventoryRun = { at: '2026-01-01T00:00:00Z', outcome: 'unchanged', machines: 1, reasons: [] };
-  const applyInventory: Activities['applyInventory'] = async (order) => {
-    orders.push(order);
+  const applyInventory: Activities['applyInventory'] = async (input) => {
+    inputs.push(input);
     return { run, stories: [], webhooks: [] };
   };
-  await withTestCluster(cluster, scriptActivities({ others: { applyInventory } }), async () => {
+  await withTestCluster(cluster, scriptActivities({ overrides: { applyInventory } }), async () => {
     const { client } = await login('ada', 'administrator');
     const schedule = client.schedule.getHandle(inventoryWorkflowId(cluster));
     await ensureInventorySchedule(client, { cluster, everyMinutes: 1440 });
     await schedule.trigger();
-    await expect.poll(() => orders, { timeout: 60_000 }).toEqual([{ cluster }]);
+    await expect.poll(() => inputs, { timeout: 60_000 }).toEqual([{ cluster }]);
     await schedule.delete();
     const workflowId = inventoryWorkflowId(cluster);
     await client.workflow.execute('applyInventory', { workflowId, taskQueue: cluster, args: [{ cluster }] });
-    expect(orders.at(-1), 'but a run that she starts is hers').toEqual({ cluster, by: 'ada' });
+    expect(inputs.at(-1), 'but a run that she starts is hers').toEqual({ cluster, by: 'ada' });
   });
 });

@@ -21,19 +21,19 @@ export interface TestGateway {
 export async function startGateway(authority: TestAuthority, roleOf: GatewayOptions['roleOf']): Promise<TestGateway> {
   await authority.issue({ name: 'temporal', commonName: 'temporal', addresses: ['127.0.0.1'] });
   await authority.issue({ name: 'manager', commonName: 'manager', addresses: [] });
-  const shown = authority.credentials('temporal');
-  const tls = { ca: shown.ca, cert: shown.certificate, key: shown.privateKey };
-  const secured = createServer(
+  const serverCredentials = authority.credentials('temporal');
+  const tls = { ca: serverCredentials.ca, cert: serverCredentials.certificate, key: serverCredentials.privateKey };
+  const tlsProxy = createServer(
     { ...tls, requestCert: true, rejectUnauthorized: true, ALPNProtocols: ['h2'] },
     (socket) => {
       const [host = '', port] = inject('temporalAddress').split(':');
       pipeline(socket, connect(Number(port), host), socket, () => undefined);
     },
   ).listen(0, '127.0.0.1');
-  await once(secured, 'listening');
-  const { port } = secured.address() as AddressInfo;
+  await once(tlsProxy, 'listening');
+  const { port } = tlsProxy.address() as AddressInfo;
   const temporal = { address: `127.0.0.1:${port}`, ...authority.credentials('manager') };
-  const gateway = await serveTemporalGateway({ address: '127.0.0.1:0', shown, temporal, roleOf });
+  const gateway = await serveTemporalGateway({ address: '127.0.0.1:0', shown: serverCredentials, temporal, roleOf });
   const address = `127.0.0.1:${gateway.port}`;
   const connections: Connection[] = [];
   return {
@@ -50,7 +50,7 @@ export async function startGateway(authority: TestAuthority, roleOf: GatewayOpti
     async close() {
       await Promise.all(connections.map((one) => one.close()));
       gateway.close();
-      secured.close();
+      tlsProxy.close();
     },
   };
 }

@@ -7,26 +7,26 @@ import { record } from './record.ts';
 import { scriptActivities } from './script.ts';
 import { connectTestCluster, withTestCluster, until } from './test-cluster.ts';
 
-const doomed = fileURLToPath(new URL('doomed-worker.ts', import.meta.url));
+const doomedWorkerPath = fileURLToPath(new URL('doomed-worker.ts', import.meta.url));
 
 test('when a worker is killed in the middle of a step, another worker completes the step', async () => {
   const cluster = 'lost-worker';
   const address = inject('temporalAddress');
-  const first = spawn(execPath, [doomed, address, cluster, inject('workflowBundle')], {
+  const firstWorker = spawn(execPath, [doomedWorkerPath, address, cluster, inject('workflowBundle')], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const said: string[] = [];
-  first.stdout.on('data', (chunk: Buffer) => said.push(chunk.toString()));
-  const stage = await connectTestCluster(cluster);
-  const ticket = await stage.request();
-  await until('the step runs', async () => said.find((line) => line.includes('updateNodeAttributes cp-1')));
-  first.kill('SIGKILL');
-  await stage.close();
-  const performance = scriptActivities({});
-  await withTestCluster(cluster, performance, async (other) => {
-    const { lastReport } = await other.done(ticket);
+  const output: string[] = [];
+  firstWorker.stdout.on('data', (chunk: Buffer) => output.push(chunk.toString()));
+  const testCluster = await connectTestCluster(cluster);
+  const ticket = await testCluster.request();
+  await until('the step runs', async () => output.find((line) => line.includes('updateNodeAttributes cp-1')));
+  firstWorker.kill('SIGKILL');
+  await testCluster.close();
+  const scripted = scriptActivities({});
+  await withTestCluster(cluster, scripted, async (reconnected) => {
+    const { lastReport } = await reconnected.waitForTicket(ticket);
     expect(lastReport).toMatchObject({ outcome: 'converged', epoch: 1, failed: [] });
-    expect(performance.calls).toEqual(['updateNodeAttributes cp-1']);
+    expect(scripted.calls).toEqual(['updateNodeAttributes cp-1']);
     await record({ type: 'reconcile', name: 'worker-killed', workflowId: operationWorkflowId(cluster) });
   });
 });

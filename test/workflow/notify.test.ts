@@ -16,45 +16,45 @@ const blocked: Plan = {
   phase: 'waiting',
   blockers: [{ gate: 'I-01', code: 'QuorumAtRisk', because: '1 of 3 voters is in sync', fix: 'bring cp-2 back' }],
 };
-const listeners = webhooks.map(({ name, events }) => ({ name, events: [...events] }));
+const subscriptions = webhooks.map(({ name, events }) => ({ name, events: [...events] }));
 
 test('a blocker and its resolution each cause one notification, and a failing webhook does not hold up the cluster', async () => {
-  const told: WebhookNotification[] = [];
+  const delivered: WebhookNotification[] = [];
   let attempts = 0;
-  const performance = scriptActivities({
-    look: (look) => ({ plan: look <= 2 ? blocked : nothingToDo, webhooks: listeners }),
-    others: {
+  const scripted = scriptActivities({
+    look: (look) => ({ plan: look <= 2 ? blocked : nothingToDo, webhooks: subscriptions }),
+    overrides: {
       tellWebhook: async (call) => {
         attempts += 1;
         if (attempts === 1)
           throw new CkeError({ code: 'NotificationFailed', message: 'the webhook chat answered 503', remedy: 'retry' });
-        told.push(call);
+        delivered.push(call);
       },
     },
   });
-  await withTestCluster('tells', performance, async (stage) => {
-    const first = await stage.done(await stage.request());
+  await withTestCluster('tells', scripted, async (testCluster) => {
+    const first = await testCluster.waitForTicket(await testCluster.request());
     expect(first.lastReport?.outcome).toBe('blocked');
-    expect(told).toEqual([]);
-    await stage.done(await stage.request());
-    const last = await stage.done(await stage.request());
+    expect(delivered).toEqual([]);
+    await testCluster.waitForTicket(await testCluster.request());
+    const last = await testCluster.waitForTicket(await testCluster.request());
     expect(last.lastReport?.outcome).toBe('converged');
-    await until('both notifications are sent', async () => (told.length === 2 ? told : undefined));
-    const stories = told.map(({ webhook, story }) => `${webhook}: ${story.event}: ${story.lines.join()}`).sort();
-    expect(stories).toEqual([
+    await until('both notifications are sent', async () => (delivered.length === 2 ? delivered : undefined));
+    const messages = delivered.map(({ webhook, story }) => `${webhook}: ${story.event}: ${story.lines.join()}`).sort();
+    expect(messages).toEqual([
       'chat: blocked: 1 of 3 voters is in sync — bring cp-2 back',
       'chat: converged: declaration revision 1',
     ]);
     expect(attempts).toBe(3);
-    await record({ type: 'clusterWorkflow', name: 'tells-people', workflowId: clusterWorkflowId(stage.cluster) });
+    await record({ type: 'clusterWorkflow', name: 'tells-people', workflowId: clusterWorkflowId(testCluster.cluster) });
   });
 });
 
 test('without webhooks, no notification workflow is started', async () => {
-  const performance = scriptActivities({ look: () => ({ plan: blocked }) });
-  await withTestCluster('tells-nobody', performance, async (stage) => {
-    await stage.done(await stage.request());
-    const history = await stage.client.workflow.getHandle(clusterWorkflowId(stage.cluster)).fetchHistory();
+  const scripted = scriptActivities({ look: () => ({ plan: blocked }) });
+  await withTestCluster('tells-nobody', scripted, async (testCluster) => {
+    await testCluster.waitForTicket(await testCluster.request());
+    const history = await testCluster.client.workflow.getHandle(clusterWorkflowId(testCluster.cluster)).fetchHistory();
     const started = (history.events ?? []).flatMap((event) => {
       const type = event.startChildWorkflowExecutionInitiatedEventAttributes?.workflowType?.name;
       return type == null ? [] : [type];

@@ -39,12 +39,16 @@ async function unpack(name: string): Promise<void> {
   }
 }
 
-const client = (name: string, ...words: string[]) => tryRun(execPath, [commandOf(name, 'cke-client'), ...words]);
+const runClient = (name: string, ...args: string[]) => tryRun(execPath, [commandOf(name, 'cke-client'), ...args]);
 
 test.each(['cke-client', 'cke-temporal'])('%s: cke-client runs', async (name) => {
-  const judged = await client(name, 'validate', join(repository, 'examples', 'production.yaml'));
-  expect(judged).toMatchObject({ code: 0, stderr: '', stdout: expect.stringContaining('valid: cluster production') });
-  expect(await client(name, 'versions')).toMatchObject({ code: 0, stderr: '' });
+  const validation = await runClient(name, 'validate', join(repository, 'examples', 'production.yaml'));
+  expect(validation).toMatchObject({
+    code: 0,
+    stderr: '',
+    stdout: expect.stringContaining('valid: cluster production'),
+  });
+  expect(await runClient(name, 'versions')).toMatchObject({ code: 0, stderr: '' });
 });
 
 test('cke-client does not depend on packages that only the worker needs', () => {
@@ -76,15 +80,15 @@ test('cke-temporal: cke-worker starts polling with prebundled workflow code', as
     env: { CKE_CONFIG: settings, TMPDIR: join(directory, 'missing') },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  const [said, complaints] = [text(worker.stdout), text(worker.stderr)];
+  const [stdout, stderr] = [text(worker.stdout), text(worker.stderr)];
   await Promise.race([once(worker.stdout, 'data'), once(worker, 'exit')]);
   worker.kill('SIGTERM');
-  expect(await said, await complaints).toContain('worker: polling');
+  expect(await stdout, await stderr).toContain('worker: polling');
 });
 
 test('cke-client reports an error if Node is older than its package requires', async () => {
   const manifest = { ...manifestOf('cke-client'), engines: { node: '>=99' } };
   writeFileSync(join(modulesOf('cke-client'), 'cke-client', 'package.json'), JSON.stringify(manifest));
-  const said = await client('cke-client', 'versions');
-  expect(said).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('want  Node >=99') });
+  const result = await runClient('cke-client', 'versions');
+  expect(result).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('want  Node >=99') });
 });

@@ -7,7 +7,7 @@ import { inject } from 'vitest';
 
 export const historiesDirectory = fileURLToPath(new URL('../histories/', import.meta.url));
 
-interface Recorded {
+interface RecordOptions {
   type: 'clusterWorkflow' | 'reconcile' | 'batch' | 'replaceNode' | 'rotateAuthority';
   /** File name without the extension. */
   name: string;
@@ -17,11 +17,11 @@ interface Recorded {
 }
 
 /** Writes a run's history to test/histories/<type>/<name>.json when CKE_RECORD_HISTORIES is set. */
-export async function record({ type, name, workflowId, runId }: Recorded): Promise<void> {
+export async function record({ type, name, workflowId, runId }: RecordOptions): Promise<void> {
   if (env['CKE_RECORD_HISTORIES'] === undefined) return;
   const argv = ['workflow', 'show', '--address', inject('temporalAddress'), '--workflow-id', workflowId];
-  const run = runId === undefined ? [] : ['--run-id', runId];
-  const { stdout } = await promisify(execFile)(inject('temporalProgram'), [...argv, ...run, '--output', 'json'], {
+  const runIdArgs = runId === undefined ? [] : ['--run-id', runId];
+  const { stdout } = await promisify(execFile)(inject('temporalProgram'), [...argv, ...runIdArgs, '--output', 'json'], {
     maxBuffer: 64 * 1024 * 1024,
   });
   await mkdir(`${historiesDirectory}${type}`, { recursive: true });

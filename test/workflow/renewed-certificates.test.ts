@@ -19,8 +19,8 @@ const namespace = 'renewed';
 
 test('a worker exits with code 1 when its certificate is renewed, so that it is restarted', async () => {
   const authority = await createAuthority(directory);
-  const own = { name: 'worker', commonName: 'worker', addresses: [] };
-  await authority.issue(own);
+  const workerCertificate = { name: 'worker', commonName: 'worker', addresses: [] };
+  await authority.issue(workerCertificate);
   const address = inject('temporalAddress');
   const connection = await Connection.connect({ address });
   const workflowExecutionRetentionPeriod = msToTs('1 day');
@@ -39,15 +39,15 @@ test('a worker exits with code 1 when its certificate is renewed, so that it is 
     env: { ...env, CKE_CONFIG: join(directory, 'cke.yaml'), CKE_WORKFLOW_BUNDLE: inject('workflowBundle') },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  const ended = once(worker, 'exit');
-  const complaints = text(worker.stderr);
+  const exited = once(worker, 'exit');
+  const stderr = text(worker.stderr);
   const polling = (async () => {
-    for await (const said of worker.stdout) if (String(said).includes('worker: polling')) return 'polling';
-    return complaints;
+    for await (const chunk of worker.stdout) if (String(chunk).includes('worker: polling')) return 'polling';
+    return stderr;
   })();
   expect(await polling).toBe('polling');
-  await authority.issue(own);
-  expect(await ended).toEqual([1, null]);
-  expect(await complaints).toContain('worker.crt has a new certificate');
+  await authority.issue(workerCertificate);
+  expect(await exited).toEqual([1, null]);
+  expect(await stderr).toContain('worker.crt has a new certificate');
   await connection.close();
 });

@@ -23,35 +23,35 @@ const repair = ({ client, cluster, taskQueue }: TestCluster) =>
   });
 
 test('a repair is recorded once, triggers a reconcile, and is polled until it is over', async () => {
-  const asked: string[] = [];
+  const requested: string[] = [];
   const stages: RepairCheckResult['stage'][] = ['repairing', 'failed'];
-  const performance = scriptActivities({
-    others: {
-      askForRepair: async ({ machine }) => void asked.push(machine),
+  const scripted = scriptActivities({
+    overrides: {
+      askForRepair: async ({ machine }) => void requested.push(machine),
       lookAtRepair: async () => ({ stage: stages.shift() ?? 'deleted', because: 'no power', isNext: false }),
     },
   });
-  await withTestCluster('repaired', performance, async (stage) => {
-    await stage.done(await stage.request());
-    const handle = await repair(stage);
+  await withTestCluster('repaired', scripted, async (testCluster) => {
+    await testCluster.waitForTicket(await testCluster.request());
+    const handle = await repair(testCluster);
     expect(await handle.result()).toEqual({ stage: 'failed', because: 'no power' });
-    expect(asked).toEqual(['worker-1']);
-    await until('the repair triggers an operation', async () => performance.looks[1]);
+    expect(requested).toEqual(['worker-1']);
+    await until('the repair triggers an operation', async () => scripted.looks[1]);
   });
 });
 
 test('a person who cancels the workflow cancels the repair', async () => {
   const cancelled: string[] = [];
-  const performance = scriptActivities({
-    others: {
+  const scripted = scriptActivities({
+    overrides: {
       askForRepair: async () => undefined,
       lookAtRepair: async () => ({ stage: 'queued', because: 'its turn has not come', isNext: false }),
       cancelRepair: async ({ machine }) => void cancelled.push(machine),
     },
   });
-  await withTestCluster('repair-cancelled', performance, async (stage) => {
-    await stage.done(await stage.request());
-    const handle = await repair(stage);
+  await withTestCluster('repair-cancelled', scripted, async (testCluster) => {
+    await testCluster.waitForTicket(await testCluster.request());
+    const handle = await repair(testCluster);
     await until('the repair is queued', async () =>
       (await handle.query(repairProgress)).stage === 'queued' ? true : undefined,
     );
@@ -62,27 +62,27 @@ test('a person who cancels the workflow cancels the repair', async () => {
 });
 
 test('a reboot or repair that is requested again while its previous workflow still runs is recorded again', async () => {
-  const asked: string[] = [];
-  const waits = { stage: 'queued', because: 'its turn has not come', isNext: false } as const;
-  const performance = scriptActivities({
-    others: {
-      askForReboot: async ({ node }) => void asked.push(`reboot ${node}`),
-      askForRepair: async ({ machine }) => void asked.push(`repair ${machine}`),
-      lookAtReboot: async () => waits,
-      lookAtRepair: async () => waits,
+  const requested: string[] = [];
+  const queued = { stage: 'queued', because: 'its turn has not come', isNext: false } as const;
+  const scripted = scriptActivities({
+    overrides: {
+      askForReboot: async ({ node }) => void requested.push(`reboot ${node}`),
+      askForRepair: async ({ machine }) => void requested.push(`repair ${machine}`),
+      lookAtReboot: async () => queued,
+      lookAtRepair: async () => queued,
       cancelReboot: async () => undefined,
     },
   });
-  await withTestCluster(queueOfClients, performance, async ({ client, cluster, ...stage }) => {
-    await stage.done(await stage.request());
+  await withTestCluster(queueOfClients, scripted, async ({ client, cluster, ...testCluster }) => {
+    await testCluster.waitForTicket(await testCluster.request());
     const workflowId = rebootWorkflowId(cluster, 'w-1');
     expect(await stateOfCampaign(client, workflowId), 'before anybody has asked').toBe('over');
     for (const times of [1, 2]) {
       await startReboot(client, { cluster, node: 'w-1', by: 'alice' });
       await startRepair(client, { cluster, machine: 'w-2', operation: 'reset', machineType: 'a', by: 'alice' });
-      await until('both requests are recorded', async () => (asked.length === 2 * times ? true : undefined));
+      await until('both requests are recorded', async () => (requested.length === 2 * times ? true : undefined));
     }
-    expect(asked.toSorted()).toEqual(['reboot w-1', 'reboot w-1', 'repair w-2', 'repair w-2']);
+    expect(requested.toSorted()).toEqual(['reboot w-1', 'reboot w-1', 'repair w-2', 'repair w-2']);
     expect(await stateOfCampaign(client, workflowId)).toBe('running');
     await client.workflow.getHandle(workflowId).cancel();
     expect(await stateOfCampaign(client, workflowId)).toBe('cancelled');

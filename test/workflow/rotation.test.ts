@@ -16,89 +16,98 @@ import { scriptActivities } from './script.ts';
 import { withTestCluster, until, type TestCluster } from './test-cluster.ts';
 
 const at = '2026-01-01T00:00:00Z';
-const peers = 'etcd-peer';
+const peerCa = 'etcd-peer';
 
 /** Fakes the stored record and the cluster for one rotation. `missing` returns the reasons why a stage is not yet complete. */
-function campaign(missing: (stage: string, look: number) => string[]) {
+function fakeRotation(missing: (stage: string, look: number) => string[]) {
   const stages: string[] = [];
   /** The stages that called `settleHolders`, which updates the copies of the CA that reconcile does not manage, such as Vault's. */
-  const told: string[] = [];
+  const settledStages: string[] = [];
   let trust: AuthorityTrust | undefined;
   let looks = 0;
-  const open = (): Rotation | undefined => (trust === undefined || trust.stage === 'settled' ? undefined : trust);
+  const activeRotation = (): Rotation | undefined =>
+    trust === undefined || trust.stage === 'settled' ? undefined : trust;
   const activities: RotationActivities = {
     beginRotation: async ({ to, by, without }) => {
-      const known = open();
-      if (known) return known;
-      const fresh = { stage: 'trust-both' as const, from: 'root-1', to, by, startedAt: at, since: at };
-      const begun: Rotation = { ...fresh, direction: 'forward', without, pods: 'ask' };
-      trust = begun;
-      stages.push(begun.stage);
-      return begun;
+      const active = activeRotation();
+      if (active) return active;
+      const base = { stage: 'trust-both' as const, from: 'root-1', to, by, startedAt: at, since: at };
+      const started: Rotation = { ...base, direction: 'forward', without, pods: 'ask' };
+      trust = started;
+      stages.push(started.stage);
+      return started;
     },
     directRotation: async ({ turn }) => {
-      const known = open();
-      const next = known && turn ? rolledBackRotation(known, at) : known;
+      const active = activeRotation();
+      const next = active && turn ? rolledBackRotation(active, at) : active;
       if (next === undefined)
         throw new CkeError({ code: 'RotationRefused', message: 'it can’t be rolled back any more', remedy: 'never' });
       trust = next;
       return next;
     },
     lookAtRotation: async (): Promise<RotationCheckResult> => {
-      const rotation = open();
+      const rotation = activeRotation();
       if (rotation === undefined) return { state: 'over', missing: [], more: 0 };
-      const gaps = missing(rotation.stage, (looks += 1));
-      return { state: gaps.length === 0 ? 'complete' : 'going on', rotation, missing: gaps, more: 0 };
+      const reasons = missing(rotation.stage, (looks += 1));
+      return { state: reasons.length === 0 ? 'complete' : 'going on', rotation, missing: reasons, more: 0 };
     },
     advanceRotation: async ({ stage }) => {
-      const rotation = open();
+      const rotation = activeRotation();
       if (rotation?.stage !== stage) return;
-      trust = trustAfterStage(peers, rotation, at);
+      trust = trustAfterStage(peerCa, rotation, at);
       stages.push(trust.stage);
     },
-    settleHolders: async () => void told.push(open()?.stage ?? ''),
+    settleHolders: async () => void settledStages.push(activeRotation()?.stage ?? ''),
   };
-  return { performance: scriptActivities({ others: activities }), stages, told };
+  return { scripted: scriptActivities({ overrides: activities }), stages, told: settledStages };
 }
 
-async function begin({ client, cluster, taskQueue }: TestCluster, of: Rotatable = peers) {
-  const wish = { by: 'alice@bastion', without: [] };
+async function startRotation({ client, cluster, taskQueue }: TestCluster, of: Rotatable = peerCa) {
+  const instructions = { by: 'alice@bastion', without: [] };
   return client.workflow.start<(input: object) => Promise<RotationProgress>>('rotateAuthority', {
     workflowId: rotationWorkflowId(cluster, of),
     taskQueue,
-    args: [{ cluster, of, wish }],
+    args: [{ cluster, of, wish: instructions }],
   });
 }
 
 describe('the rotation of a CA', () => {
   test('enters each stage only when the previous stage is complete', async () => {
-    const { performance, stages } = campaign((stage, look) => (stage === 'trust-both' && look === 1 ? ['cp-2'] : []));
-    await withTestCluster('rotation-stages', performance, async (stage) => {
-      const handle = await begin(stage);
+    const { scripted, stages } = fakeRotation((stage, look) => (stage === 'trust-both' && look === 1 ? ['cp-2'] : []));
+    await withTestCluster('rotation-stages', scripted, async (testCluster) => {
+      const handle = await startRotation(testCluster);
       await until('it waits', async () => (await handle.query(rotationProgress)).missing.includes('cp-2') || undefined);
       expect(stages).toEqual(['trust-both']);
       expect(await handle.result()).toMatchObject({ stage: 'done', from: 'root-1', direction: 'forward' });
       expect(stages).toEqual(['trust-both', 'reissue', 'drop-old', 'settled']);
-      await record({ type: 'rotateAuthority', name: 'stages', workflowId: rotationWorkflowId(stage.cluster, peers) });
+      await record({
+        type: 'rotateAuthority',
+        name: 'stages',
+        workflowId: rotationWorkflowId(testCluster.cluster, peerCa),
+      });
     });
   });
 
   test('begins only after another person has approved it, if the declaration requires approval', async () => {
     let missing: string | undefined = 'the approval of another person';
-    const asked: object[] = [];
-    const { performance, stages } = campaign(() => []);
-    const missingForRotation = async (input: object) => (asked.push(input), missing);
+    const approvalChecks: object[] = [];
+    const { scripted, stages } = fakeRotation(() => []);
+    const missingForRotation = async (input: object) => (approvalChecks.push(input), missing);
     await withTestCluster(
       'rotation-asks',
-      { ...performance, activities: { ...performance.activities, missingForRotation } },
-      async (stage) => {
-        const handle = await begin(stage);
+      { ...scripted, activities: { ...scripted.activities, missingForRotation } },
+      async (testCluster) => {
+        const handle = await startRotation(testCluster);
         await until(
           'it waits',
           async () => (await handle.query(rotationProgress)).missing[0]?.includes('another') || undefined,
         );
         expect(stages).toEqual([]);
-        expect(asked[0]).toMatchObject({ of: peers, by: 'alice@bastion', to: expect.stringMatching(/^root-/u) });
+        expect(approvalChecks[0]).toMatchObject({
+          of: peerCa,
+          by: 'alice@bastion',
+          to: expect.stringMatching(/^root-/u),
+        });
         missing = undefined;
         expect(await handle.result()).toMatchObject({ stage: 'done' });
         expect(stages[0]).toBe('trust-both');
@@ -108,15 +117,16 @@ describe('the rotation of a CA', () => {
 
   test('reports that Vault was sealed midway, and waits until it is unsealed', async () => {
     let sealed = true;
-    const { performance, stages } = campaign((stage) => {
+    const { scripted, stages } = fakeRotation((stage) => {
       if (stage === 'reissue' && sealed)
         throw new CkeError({ code: 'VaultSealed', message: 'Vault is sealed', remedy: 'retry' });
       return [];
     });
-    await withTestCluster('rotation-sealed', performance, async (stage) => {
-      const handle = await begin(stage);
-      const says = async () => (await handle.query(rotationProgress)).missing.includes('Vault is sealed') || undefined;
-      await until('it says that Vault is sealed', says);
+    await withTestCluster('rotation-sealed', scripted, async (testCluster) => {
+      const handle = await startRotation(testCluster);
+      const reportsSealed = async () =>
+        (await handle.query(rotationProgress)).missing.includes('Vault is sealed') || undefined;
+      await until('it says that Vault is sealed', reportsSealed);
       expect(stages).toEqual(['trust-both', 'reissue']);
       sealed = false;
       await handle.result();
@@ -129,56 +139,58 @@ describe('the rotation of a CA', () => {
       ['vault-kms', 'plugins'],
       ['etcd-peer', 'peers'],
     ] as const) {
-      let held = 'trust-both';
-      const { performance, told } = campaign((stage) => (stage === held ? ['Vault does not believe it yet'] : []));
-      await withTestCluster(`rotation-${name}`, performance, async (stage) => {
-        const handle = await begin(stage, of);
-        const waits = async () => (await handle.query(rotationProgress)).missing.length > 0 || undefined;
-        await until('it waits', waits);
+      let blockedStage = 'trust-both';
+      const { scripted, told } = fakeRotation((stage) =>
+        stage === blockedStage ? ['Vault does not believe it yet'] : [],
+      );
+      await withTestCluster(`rotation-${name}`, scripted, async (testCluster) => {
+        const handle = await startRotation(testCluster, of);
+        const isWaiting = async () => (await handle.query(rotationProgress)).missing.length > 0 || undefined;
+        await until('it waits', isWaiting);
         if (of === 'vault-kms') await until('Vault is told', async () => told.includes('trust-both') || undefined);
         expect([...new Set(told)]).toEqual(of === 'vault-kms' ? ['trust-both'] : []);
-        held = '';
+        blockedStage = '';
         await handle.result();
         expect([...new Set(told)]).toEqual(['trust-both', 'reissue', 'drop-old']);
-        const workflowId = rotationWorkflowId(stage.cluster, of);
+        const workflowId = rotationWorkflowId(testCluster.cluster, of);
         if (of === 'vault-kms') await record({ type: 'rotateAuthority', name: 'plugins', workflowId });
       });
     }
   });
 
   test('ends with the original CA when it is rolled back', async () => {
-    let held = 'reissue';
-    const { performance, stages } = campaign((stage) => (stage === held ? ['worker-1'] : []));
-    await withTestCluster('rotation-back', performance, async (stage) => {
-      const handle = await begin(stage);
+    let blockedStage = 'reissue';
+    const { scripted, stages } = fakeRotation((stage) => (stage === blockedStage ? ['worker-1'] : []));
+    await withTestCluster('rotation-back', scripted, async (testCluster) => {
+      const handle = await startRotation(testCluster);
       await until('it waits', async () => (await handle.query(rotationProgress)).missing.length > 0 || undefined);
-      const said = { by: 'bob@bastion', without: [], turn: 'back' as const };
-      expect(await handle.executeUpdate(directRotation, { args: [said] })).toMatchObject({
+      const rollback = { by: 'bob@bastion', without: [], turn: 'back' as const };
+      expect(await handle.executeUpdate(directRotation, { args: [rollback] })).toMatchObject({
         to: 'root-1',
         stage: 'reissue',
       });
-      held = 'drop-old';
+      blockedStage = 'drop-old';
       await until('drop-old', async () => stages.includes('drop-old') || undefined);
-      held = '';
+      blockedStage = '';
       expect(await handle.result()).toMatchObject({ stage: 'done', to: 'root-1', direction: 'back' });
       await record({
         type: 'rotateAuthority',
         name: 'turned-back',
-        workflowId: rotationWorkflowId(stage.cluster, peers),
+        workflowId: rotationWorkflowId(testCluster.cluster, peerCa),
       });
     });
   });
 
   test('refuses a rollback that comes too late, and continues', async () => {
-    let held = 'drop-old';
-    const { performance } = campaign((stage) => (stage === held ? ['worker-1'] : []));
-    await withTestCluster('rotation-late', performance, async (stage) => {
-      const handle = await begin(stage);
+    let blockedStage = 'drop-old';
+    const { scripted } = fakeRotation((stage) => (stage === blockedStage ? ['worker-1'] : []));
+    await withTestCluster('rotation-late', scripted, async (testCluster) => {
+      const handle = await startRotation(testCluster);
       await until('drop-old', async () => (await handle.query(rotationProgress)).stage === 'drop-old' || undefined);
-      const said = { by: 'bob@bastion', without: [], turn: 'back' as const };
-      const refusal = await handle.executeUpdate(directRotation, { args: [said] }).catch((error: unknown) => error);
+      const rollback = { by: 'bob@bastion', without: [], turn: 'back' as const };
+      const refusal = await handle.executeUpdate(directRotation, { args: [rollback] }).catch((error: unknown) => error);
       expect(refusal).toBeInstanceOf(WorkflowUpdateFailedError);
-      held = '';
+      blockedStage = '';
       expect(await handle.result()).toMatchObject({ stage: 'done', direction: 'forward' });
     });
   });

@@ -5,7 +5,7 @@ import type { PlannedChange } from '../../cluster/saved-plan.ts';
 import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
 import { gate, withTestCluster, until } from './test-cluster.ts';
 
-const planned = (cluster: string): PlannedChange => ({
+const savedPlanFor = (cluster: string): PlannedChange => ({
   version: 1,
   cluster,
   madeAt: '2026-01-01T00:00:00.000Z',
@@ -17,36 +17,38 @@ const planned = (cluster: string): PlannedChange => ({
 
 describe('a saved plan', () => {
   test('applies to the first observation of the next operation; a second plan is refused while the first is queued', async () => {
-    const first = gate();
-    const performance = scriptActivities({
+    const stepGate = gate();
+    const scripted = scriptActivities({
       look: (look) => (look === 1 || look === 3 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
-      step: async () => first.opened,
+      step: async () => stepGate.opened,
     });
-    await withTestCluster('saved-plan', performance, async (stage) => {
-      await stage.request();
-      await until('an operation runs', async () => performance.calls[0]);
-      const plan = planned(stage.cluster);
-      const ticket = await stage.request('alice applied plan.json', { planned: plan });
-      const refused: unknown = await stage.request('again', { planned: plan }).catch((error: unknown) => error);
+    await withTestCluster('saved-plan', scripted, async (testCluster) => {
+      await testCluster.request();
+      await until('an operation runs', async () => scripted.calls[0]);
+      const plan = savedPlanFor(testCluster.cluster);
+      const ticket = await testCluster.request('alice applied plan.json', { planned: plan });
+      const refused: unknown = await testCluster.request('again', { planned: plan }).catch((error: unknown) => error);
       expect(refused).toBeInstanceOf(WorkflowUpdateFailedError);
-      first.open();
-      await stage.done(ticket);
-      expect(performance.looks.map((look) => look.planned?.by)).toEqual([undefined, undefined, 'alice', undefined]);
+      stepGate.open();
+      await testCluster.waitForTicket(ticket);
+      expect(scripted.looks.map((look) => look.planned?.by)).toEqual([undefined, undefined, 'alice', undefined]);
     });
   });
 
   test('that has become stale fails its operation; the next operation runs without the plan', async () => {
-    const stale = () => new CkeError({ code: 'StalePlan', message: 'cp-1 is not as it was', remedy: 'never' });
-    const performance = scriptActivities({
+    const stalePlanError = () => new CkeError({ code: 'StalePlan', message: 'cp-1 is not as it was', remedy: 'never' });
+    const scripted = scriptActivities({
       look: (_look, round) => {
-        if (round.planned) throw stale();
+        if (round.planned) throw stalePlanError();
         return {};
       },
     });
-    await withTestCluster('stale-plan', performance, async (stage) => {
-      const { lastReport } = await stage.done(await stage.request('alice', { planned: planned(stage.cluster) }));
+    await withTestCluster('stale-plan', scripted, async (testCluster) => {
+      const { lastReport } = await testCluster.waitForTicket(
+        await testCluster.request('alice', { planned: savedPlanFor(testCluster.cluster) }),
+      );
       expect(lastReport).toMatchObject({ outcome: 'failed', done: [], failed: [{ code: 'StalePlan' }] });
-      expect((await stage.done(await stage.request('bob'))).lastReport?.outcome).toBe('converged');
+      expect((await testCluster.waitForTicket(await testCluster.request('bob'))).lastReport?.outcome).toBe('converged');
     });
   });
 });

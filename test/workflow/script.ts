@@ -11,7 +11,7 @@ export interface Script {
   /** Runs as the activity of every step. By default, steps do nothing. */
   step?: (at: { node: string }) => Promise<void>;
   /** Further activities. They override the default activities of operations and of the watch. */
-  others?: Partial<Activities>;
+  overrides?: Partial<Activities>;
 }
 
 /** Activities that follow a script, and a record of their calls. */
@@ -22,7 +22,7 @@ export interface ScriptedActivities {
   calls: string[];
   finished: OperationReport[];
   /** Makes the `watchCluster` activity return. */
-  end: () => void;
+  endWatch: () => void;
 }
 
 export const nothingToDo: Plan = { phase: 'converged', steps: [], blockers: [], waits: [] };
@@ -41,26 +41,26 @@ export function decisionWithSteps(...steps: Plan['steps']): Partial<Decision> {
  * Builds fake activities. Only the workflow tests use fakes, because these tests check the timing of activity calls. The
  * fakes send heartbeats and report failures like the real activities.
  */
-export function scriptActivities({ look, step, others }: Script): ScriptedActivities {
-  const shown: Pick<ScriptedActivities, 'looks' | 'calls' | 'finished'> = { looks: [], calls: [], finished: [] };
-  const over = Promise.withResolvers<void>();
+export function scriptActivities({ look, step, overrides }: Script): ScriptedActivities {
+  const recorded: Pick<ScriptedActivities, 'looks' | 'calls' | 'finished'> = { looks: [], calls: [], finished: [] };
+  const watchEnded = Promise.withResolvers<void>();
   let epoch = 0;
   const activities = asActivities({
     observeAndDecide: async (round: Round) => {
       const observedAt = new Date().toISOString();
-      shown.looks.push(round);
-      const found = look?.(shown.looks.length, round);
+      recorded.looks.push(round);
+      const decision = look?.(recorded.looks.length, round);
       epoch = round.epoch ?? epoch + 1;
-      return { plan: nothingToDo, epoch, revision: 1, intervalSeconds: 3600, lanes: 10, observedAt, ...found };
+      return { plan: nothingToDo, epoch, revision: 1, intervalSeconds: 3600, lanes: 10, observedAt, ...decision };
     },
-    finishOperation: async ({ report }: { report: OperationReport }) => void shown.finished.push(report),
-    watchCluster: async () => over.promise,
-    ...others,
+    finishOperation: async ({ report }: { report: OperationReport }) => void recorded.finished.push(report),
+    watchCluster: async () => watchEnded.promise,
+    ...overrides,
     /** Handles every activity that is not defined above, which means the activities of steps. */
     default: async ({ node = '' }: { node?: string }) => {
-      shown.calls.push(`${Context.current().info.activityType} ${node}`.trim());
+      recorded.calls.push(`${Context.current().info.activityType} ${node}`.trim());
       await step?.({ node });
     },
   });
-  return { ...shown, activities, end: over.resolve };
+  return { ...recorded, activities, endWatch: watchEnded.resolve };
 }

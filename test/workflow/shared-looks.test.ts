@@ -10,21 +10,21 @@ import { withTestCluster, until } from './test-cluster.ts';
 /** A cluster whose nodes are split into three shares for observation. Observing the second share fails. */
 function largeCluster() {
   const queues: string[] = [];
-  const performance = scriptActivities({
+  const scripted = scriptActivities({
     look: () => {
       queues.push(Context.current().info.taskQueue);
       return { shares: 3 };
     },
-    others: {
+    overrides: {
       lookAtShare: async ({ share }) => (share === 1 ? Promise.reject(new Error('it broke')) : [`digest-${share}`]),
     },
   });
-  return { performance, queues };
+  return { performance: scripted, queues };
 }
 
 test('observing a large cluster is split among Temporal workers; the worker that watches the cluster makes the plan', async () => {
   const { performance, queues } = largeCluster();
-  await withTestCluster('shared', performance, async (stage) => {
+  await withTestCluster('shared', performance, async (testCluster) => {
     const connection = await NativeConnection.connect({ address: inject('temporalAddress') });
     const watch = new AbortController();
     const taskQueue = watchQueue('shared');
@@ -33,12 +33,14 @@ test('observing a large cluster is split among Temporal workers; the worker that
     try {
       // On a busy machine the second queue may not be polled in time at first.
       await until('the watching worker decides', async () => {
-        await stage.done(await stage.request());
+        await testCluster.waitForTicket(await testCluster.request());
         return queues.at(-1) === taskQueue || undefined;
       });
       expect(looks.at(-1)?.nodeDigests).toEqual(['digest-0', 'digest-2']);
       await record({ type: 'reconcile', name: 'shared-look', workflowId: operationWorkflowId('shared') });
-      await stage.client.workflow.getHandle(clusterWorkflowId('shared')).signal(wake, { because: 'a container died' });
+      await testCluster.client.workflow
+        .getHandle(clusterWorkflowId('shared'))
+        .signal(wake, { because: 'a container died' });
       const afterEvent = await until('the next look', async () => looks.find((one) => one.requestedBy === 'event'));
       expect(afterEvent.nodeDigests).toBeUndefined();
     } finally {
@@ -51,9 +53,9 @@ test('observing a large cluster is split among Temporal workers; the worker that
 
 test('any Temporal worker may decide for a large cluster that no worker watches', async () => {
   const { performance, queues } = largeCluster();
-  await withTestCluster('unwatched', performance, async (stage) => {
-    await stage.done(await stage.request());
-    const { lastReport } = await stage.done(await stage.request());
+  await withTestCluster('unwatched', performance, async (testCluster) => {
+    await testCluster.waitForTicket(await testCluster.request());
+    const { lastReport } = await testCluster.waitForTicket(await testCluster.request());
     expect(lastReport?.outcome).toBe('converged');
     expect(queues).toEqual(['unwatched', 'unwatched']);
   });

@@ -25,10 +25,10 @@ export interface TestCluster {
   client: Client;
   taskQueue: string;
   /** Requests a reconcile and returns its ticket. Starts the cluster workflow if it is not running. */
-  request(because?: string, more?: Pick<ReconcileRequest, 'planned'>): Promise<number>;
+  request(because?: string, options?: Pick<ReconcileRequest, 'planned'>): Promise<number>;
   status(): Promise<ClusterStatus>;
   /** Waits until the ticket is completed, and returns the status at that time. */
-  done(ticket: number): Promise<ClusterStatus>;
+  waitForTicket(ticket: number): Promise<ClusterStatus>;
 }
 
 /** Connects to the test's Temporal server, for a cluster whose worker runs elsewhere. */
@@ -42,19 +42,19 @@ export async function connectTestCluster(
 }
 
 /**
- * Runs `play` while a worker polls, then terminates the cluster's workflows. With a codec, client and worker both encrypt payloads,
+ * Runs `body` while a worker polls, then terminates the cluster's workflows. With a codec, client and worker both encrypt payloads,
  * as in production.
  */
 export async function withTestCluster(
   cluster: string,
-  { activities, end }: ScriptedActivities,
-  play: (stage: TestCluster) => Promise<void>,
+  { activities, endWatch }: ScriptedActivities,
+  body: (testCluster: TestCluster) => Promise<void>,
   codec?: PayloadCodec,
 ): Promise<void> {
   installRuntime();
   const address = inject('temporalAddress');
   const connection = await NativeConnection.connect({ address });
-  const stage = await connectTestCluster(cluster, codec);
+  const testCluster = await connectTestCluster(cluster, codec);
   const worker = await createWorker({
     connection,
     namespace: 'default',
@@ -65,13 +65,13 @@ export async function withTestCluster(
   });
   const running = worker.run();
   try {
-    await play(stage);
+    await body(testCluster);
   } finally {
-    await endAll(stage.client, cluster);
-    end();
+    await endAll(testCluster.client, cluster);
+    endWatch();
     worker.shutdown();
     await running;
-    await stage.close();
+    await testCluster.close();
     await connection.close();
   }
 }
@@ -88,38 +88,38 @@ function installRuntime(): void {
 }
 
 function testClusterOf(client: Client, cluster: string): TestCluster {
-  const ask = () => client.workflow.getHandle(clusterWorkflowId(cluster)).query(status);
+  const queryStatus = () => client.workflow.getHandle(clusterWorkflowId(cluster)).query(status);
   return {
     cluster,
     client,
     taskQueue: cluster,
-    status: ask,
-    async request(because = 'the test asked', more = {}) {
+    status: queryStatus,
+    async request(because = 'the test asked', options = {}) {
       const start = new WithStartWorkflowOperation<typeof clusterWorkflow>('clusterWorkflow', {
         workflowId: clusterWorkflowId(cluster),
         workflowIdConflictPolicy: 'USE_EXISTING',
         taskQueue: cluster,
         args: [{ cluster }],
       });
-      const request = { requestedBy: 'test', because, ...more };
+      const request = { requestedBy: 'test', because, ...options };
       const { ticket } = await client.workflow.executeUpdateWithStart(requestReconcile, {
         args: [request],
         startWorkflowOperation: start,
       });
       return ticket;
     },
-    async done(ticket) {
+    async waitForTicket(ticket) {
       return until(`ticket ${ticket} is done`, async () => {
-        const now = await ask();
-        return now.completedTicket >= ticket ? now : undefined;
+        const current = await queryStatus();
+        return current.completedTicket >= ticket ? current : undefined;
       });
     },
   };
 }
 
 async function endAll(client: Client, cluster: string): Promise<void> {
-  for (const id of [clusterWorkflowId, watchWorkflowId, operationWorkflowId, destroyWorkflowId].map((of) =>
-    of(cluster),
+  for (const id of [clusterWorkflowId, watchWorkflowId, operationWorkflowId, destroyWorkflowId].map((idOf) =>
+    idOf(cluster),
   ))
     await client.workflow
       .getHandle(id)
@@ -127,12 +127,12 @@ async function endAll(client: Client, cluster: string): Promise<void> {
       .catch(() => undefined);
 }
 
-/** Calls `ask` every 30 ms until it returns a value. The timeout is a generous 110 s, because builds may slow the machine down. */
-export async function until<T>(what: string, ask: () => Promise<T | undefined>): Promise<T> {
+/** Calls `poll` every 30 ms until it returns a value. The timeout is a generous 110 s, because builds may slow the machine down. */
+export async function until<T>(what: string, poll: () => Promise<T | undefined>): Promise<T> {
   const deadline = Date.now() + 110_000;
   while (Date.now() < deadline) {
-    const answer = await ask();
-    if (answer !== undefined) return answer;
+    const value = await poll();
+    if (value !== undefined) return value;
     await sleep(30);
   }
   throw new Error(`not in time: ${what}`);

@@ -17,19 +17,19 @@ const message = /is not encrypted with a key of this manager: nothing was done.*
 test('a client without the encryption key can neither start work nor affect a running workflow', async () => {
   const accepted: string[] = [];
   const acceptDeclaration = async () => ({ revision: accepted.push('accepted') });
-  const performance = scriptActivities({ others: { acceptDeclaration } });
-  const play = async (stage: Parameters<Parameters<typeof withTestCluster>[2]>[0]) => {
-    const { cluster, taskQueue } = stage;
-    await stage.done(await stage.request());
+  const scripted = scriptActivities({ overrides: { acceptDeclaration } });
+  const body = async (testCluster: Parameters<Parameters<typeof withTestCluster>[2]>[0]) => {
+    const { cluster, taskQueue } = testCluster;
+    await testCluster.waitForTicket(await testCluster.request());
     const stranger = await connectTestCluster(cluster);
     const { workflow } = stranger.client;
     const input = { cluster, old: 'cp-2', replacement: 'cp-7', text: 'evil', baseRevision: 1, by: 'alice' };
-    const start = { workflowId: replaceWorkflowId(cluster, 'cp-2'), taskQueue };
+    const startOptions = { workflowId: replaceWorkflowId(cluster, 'cp-2'), taskQueue };
     for (const args of [[input], [], ['cp-2']]) {
       // Only the manager can read why the workflow failed; the stranger can't.
-      await workflow.start('replaceNode', { ...start, args });
-      const ended = stage.client.workflow.getHandle(start.workflowId).result();
-      expect(await ended.then(() => 'done', explainFailure)).toMatch(message);
+      await workflow.start('replaceNode', { ...startOptions, args });
+      const result = testCluster.client.workflow.getHandle(startOptions.workflowId).result();
+      expect(await result.then(() => 'done', explainFailure)).toMatch(message);
     }
     const entity = workflow.getHandle(clusterWorkflowId(cluster));
     await entity.signal(wake, { because: 'evil' });
@@ -37,11 +37,11 @@ test('a client without the encryption key can neither start work nor affect a ru
       entity.executeUpdate(requestReconcile, { args: [{ requestedBy: 'x', because: 'evil' }] }),
     ).rejects.toThrow();
     await stranger.close();
-    await stage.done(await stage.request('the manager asked'));
-    expect(performance.looks, 'only the manager’s requests cause observations').toHaveLength(2);
+    await testCluster.waitForTicket(await testCluster.request('the manager asked'));
+    expect(scripted.looks, 'only the manager’s requests cause observations').toHaveLength(2);
     expect(accepted).toEqual([]);
   };
-  await withTestCluster('strangers', performance, play, codec);
+  await withTestCluster('strangers', scripted, body, codec);
 });
 
 test.each([

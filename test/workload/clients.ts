@@ -9,7 +9,7 @@ export interface Client {
   /** The client picks one of these objects at random for each iteration. */
   readonly objects: readonly string[];
   readonly kind: 'register' | 'log';
-  readonly doors: ServerPicker<Store>;
+  readonly servers: ServerPicker<Store>;
   readonly pauseMilliseconds: number;
 }
 
@@ -20,53 +20,59 @@ const now = (): number => performance.now();
  * while.
  */
 export async function runWorkloadClient(client: Client, history: Operation[], stop: AbortSignal): Promise<void> {
-  const { name, objects, doors, pauseMilliseconds } = client;
+  const { name, objects, servers, pauseMilliseconds } = client;
   for (let count = 1; !stop.aborted; count++) {
     const object = objects[Math.floor(Math.random() * objects.length)] ?? '';
-    const store = doors.pick();
+    const store = servers.pick();
     try {
-      const held = await readOnce(client, { object, store, history });
-      if (held) await changeOnce(client, { object, store, history, held, mark: `${name}-${count}` });
+      const current = await readOnce(client, { object, store, history });
+      if (current) await changeOnce(client, { object, store, history, current, uniqueValue: `${name}-${count}` });
     } catch {
-      doors.shun(store);
+      servers.markFailed(store);
     }
     await sleep(pauseMilliseconds * (0.5 + Math.random()));
   }
 }
 
-interface Turn {
+interface OperationContext {
   readonly object: string;
   readonly store: Store;
   readonly history: Operation[];
 }
 
 /** Reads an object and records the answer. Throws if there is no answer. */
-export async function readOnce({ kind }: Pick<Client, 'kind'>, turn: Turn): Promise<VersionedValue | undefined> {
-  const { object, store, history } = turn;
+export async function readOnce(
+  { kind }: Pick<Client, 'kind'>,
+  context: OperationContext,
+): Promise<VersionedValue | undefined> {
+  const { object, store, history } = context;
   const begin = now();
-  const held = await store.read(object);
+  const current = await store.read(object);
   const end = now();
-  if (kind === 'register') history.push({ kind: 'read', object, begin, end, value: held?.value ?? 'nothing' });
-  else history.push({ kind: 'log-read', object, begin, end, entries: entriesOf(held) });
-  return held;
+  if (kind === 'register') history.push({ kind: 'read', object, begin, end, value: current?.value ?? 'nothing' });
+  else history.push({ kind: 'log-read', object, begin, end, entries: entriesOf(current) });
+  return current;
 }
 
-const entriesOf = (held: VersionedValue | undefined): string[] =>
-  (held?.value ?? '').split(' ').filter((entry) => entry !== '');
+const entriesOf = (current: VersionedValue | undefined): string[] =>
+  (current?.value ?? '').split(' ').filter((entry) => entry !== '');
 
 /** Attempts one change and records its outcome. Throws if there is no answer. */
-async function changeOnce({ kind }: Client, turn: Turn & { held: VersionedValue; mark: string }): Promise<void> {
-  const { object, store, history, held, mark } = turn;
+async function changeOnce(
+  { kind }: Client,
+  context: OperationContext & { current: VersionedValue; uniqueValue: string },
+): Promise<void> {
+  const { object, store, history, current, uniqueValue } = context;
   const begin = now();
-  const note = (outcome: Outcome) => {
+  const recordOutcome = (outcome: Outcome) => {
     const end = now();
-    if (kind === 'log') history.push({ kind: 'append', object, begin, end, entry: mark, outcome });
-    else history.push({ kind: 'write', object, begin, end, from: held.value, to: mark, outcome });
+    if (kind === 'log') history.push({ kind: 'append', object, begin, end, entry: uniqueValue, outcome });
+    else history.push({ kind: 'write', object, begin, end, from: current.value, to: uniqueValue, outcome });
   };
   try {
-    note(await store.write(object, held, kind === 'log' ? `${held.value} ${mark}` : mark));
+    recordOutcome(await store.write(object, current, kind === 'log' ? `${current.value} ${uniqueValue}` : uniqueValue));
   } catch (error) {
-    note('unknown');
+    recordOutcome('unknown');
     throw error;
   }
 }

@@ -16,11 +16,11 @@ export function configMapStore(send: SendRequest): Store {
         throw error;
       }
     },
-    async write(object, held, value) {
-      const metadata = { name: object, ...(held !== undefined && { resourceVersion: held.version }) };
+    async write(object, previous, value) {
+      const metadata = { name: object, ...(previous !== undefined && { resourceVersion: previous.version }) };
       const body = { metadata, data: { value } };
       try {
-        if (held === undefined) await send({ method: 'POST', path: corePath('configmaps', { namespace }), body });
+        if (previous === undefined) await send({ method: 'POST', path: corePath('configmaps', { namespace }), body });
         else await send({ method: 'PUT', path: corePath('configmaps', { namespace, name: object }), body });
         return 'ok';
       } catch (error) {

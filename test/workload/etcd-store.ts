@@ -11,8 +11,8 @@ export interface VersionedValue {
 export interface Store {
   /** A linearizable read. Returns undefined if the object does not exist. */
   read(object: string): Promise<VersionedValue | undefined>;
-  /** Fails if the object has changed since `held` was read. Creates the object if `held` is undefined. */
-  write(object: string, held: VersionedValue | undefined, value: string): Promise<Exclude<Outcome, 'unknown'>>;
+  /** Fails if the object has changed since `previous` was read. Creates the object if `previous` is undefined. */
+  write(object: string, previous: VersionedValue | undefined, value: string): Promise<Exclude<Outcome, 'unknown'>>;
 }
 
 /** A store of etcd keys. Each write is a transaction that compares the key's revision. */
@@ -24,9 +24,9 @@ export function etcdStore(client: Etcd3): Store {
       const [kv] = kvs;
       return kv && { value: kv.value.toString(), version: kv.mod_revision };
     },
-    async write(object, held, value) {
+    async write(object, previous, value) {
       const { succeeded } = await client
-        .if(keyOf(object), 'Mod', '==', Number(held?.version ?? 0))
+        .if(keyOf(object), 'Mod', '==', Number(previous?.version ?? 0))
         .then(client.put(keyOf(object)).value(value))
         .commit();
       return succeeded ? 'ok' : 'failed';

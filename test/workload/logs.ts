@@ -7,16 +7,16 @@ export function checkLog(object: string, history: readonly Operation[]): Violati
   const reads = history.filter((one): one is LogRead => one.kind === 'log-read' && one.object === object);
   const last = reads.toSorted((a, b) => a.begin - b.begin).at(-1);
   if (last === undefined) return [];
-  const places = new Map(last.entries.map((entry, index) => [entry, index + 1]));
+  const positions = new Map(last.entries.map((entry, index) => [entry, index + 1]));
   return [
     ...judgeEntries(object, last.entries, appends),
     ...appends.flatMap(({ entry, outcome }): Violation[] =>
-      outcome === 'ok' && !places.has(entry)
+      outcome === 'ok' && !positions.has(entry)
         ? [{ kind: 'lost', object, because: `${entry} was acknowledged, and is not there` }]
         : [],
     ),
     ...reads.flatMap((read) => judgeRead(read, last.entries)),
-    ...checkRealTimeOrder([...appends, ...reads].flatMap((one) => placed(one, places))),
+    ...checkRealTimeOrder([...appends, ...reads].flatMap((one) => placed(one, positions))),
   ];
 }
 
@@ -34,20 +34,29 @@ function judgeEntries(object: string, entries: readonly string[], appends: reado
 function judgeRead({ object, entries }: LogRead, last: readonly string[]): Violation[] {
   const index = entries.findIndex((entry, at) => last[at] !== entry);
   if (index === -1) return [];
-  const place = `at place ${index + 1}`;
+  const where = `at place ${index + 1}`;
   return [
-    { kind: 'lost', object, because: `${entries[index]} was read ${place}, and ${last[index] ?? 'nothing'} is there` },
+    { kind: 'lost', object, because: `${entries[index]} was read ${where}, and ${last[index] ?? 'nothing'} is there` },
   ];
 }
 
-function placed(operation: Append | LogRead, places: Map<string, number>): OrderedOperation[] {
+function placed(operation: Append | LogRead, positions: Map<string, number>): OrderedOperation[] {
   const { object, begin, end } = operation;
   if (operation.kind === 'log-read') {
-    const place = operation.entries.length;
-    return [{ object, begin, end, place, effect: 'read', what: `a read of ${place} entries` }];
+    const position = operation.entries.length;
+    return [{ object, begin, end, position, effect: 'read', description: `a read of ${position} entries` }];
   }
-  const place = places.get(operation.entry);
+  const place = positions.get(operation.entry);
   if (place === undefined) return [];
-  const answered = operation.outcome === 'unknown' ? Infinity : end;
-  return [{ object, begin, end: answered, place, effect: 'write', what: `the append of ${operation.entry}` }];
+  const effectiveEnd = operation.outcome === 'unknown' ? Infinity : end;
+  return [
+    {
+      object,
+      begin,
+      end: effectiveEnd,
+      position: place,
+      effect: 'write',
+      description: `the append of ${operation.entry}`,
+    },
+  ];
 }

@@ -23,26 +23,31 @@ const maxSilentSamples = 8;
  * members. A voter is out of service from the exit of its process until its first answer after the restart.
  */
 export function checkMembers(samples: readonly MemberSample[]): string[] {
-  const heard = new Map(Object.entries(samples[0]?.runningSince ?? {}));
-  const silent = new Map<string, number>();
+  const startTimeAtLastAnswer = new Map(Object.entries(samples[0]?.runningSince ?? {}));
+  const silentSamples = new Map<string, number>();
   return samples.flatMap((sample) => {
     const { at, members = [], runningSince, answering, excused } = sample;
-    for (const address of answering) heard.set(address, runningSince[address] ?? heard.get(address) ?? '');
+    for (const address of answering)
+      startTimeAtLastAnswer.set(address, runningSince[address] ?? startTimeAtLastAnswer.get(address) ?? '');
     for (const address of Object.keys(runningSince))
-      silent.set(address, answering.includes(address) ? 0 : (silent.get(address) ?? 0) + 1);
-    const isIn = (address: string) => {
+      silentSamples.set(address, answering.includes(address) ? 0 : (silentSamples.get(address) ?? 0) + 1);
+    const isInService = (address: string) => {
       const since = runningSince[address];
-      return since !== undefined && heard.get(address) === since && (silent.get(address) ?? 0) < maxSilentSamples;
+      return (
+        since !== undefined &&
+        startTimeAtLastAnswer.get(address) === since &&
+        (silentSamples.get(address) ?? 0) < maxSilentSamples
+      );
     };
     const voters = members.filter(({ role }) => role === 'voter').map(({ address }) => address);
-    const ours = voters.filter((address) => !isIn(address) && !excused.includes(address));
-    const synced = voters.filter(isIn).length;
+    const takenOutByCke = voters.filter((address) => !isInService(address) && !excused.includes(address));
+    const inService = voters.filter(isInService).length;
     const quorum = Math.floor(voters.length / 2) + 1;
     const when = `${Math.round(at / 1000)} s`;
     return [
-      ...(ours.length > 1 ? [`${when}: ${ours.join(' and ')} are out at the same time`] : []),
-      ...(ours.length > 0 && synced < quorum
-        ? [`${when}: ${ours.join(', ')} is out, and ${synced} of ${voters.length} voters are left`]
+      ...(takenOutByCke.length > 1 ? [`${when}: ${takenOutByCke.join(' and ')} are out at the same time`] : []),
+      ...(takenOutByCke.length > 0 && inService < quorum
+        ? [`${when}: ${takenOutByCke.join(', ')} is out, and ${inService} of ${voters.length} voters are left`]
         : []),
       ...(new Set(members.map(({ address }) => address)).size < members.length
         ? [`${when}: two members at one address: ${members.map(({ address }) => address).join(', ')}`]

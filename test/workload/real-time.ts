@@ -7,9 +7,9 @@ export interface OrderedOperation {
   /** Infinity for an unanswered operation, which may take effect at any later time. */
   readonly end: number;
   /** Each write has its own position. A read has the position of the write that it saw. */
-  readonly place: number;
+  readonly position: number;
   readonly effect: 'read' | 'write';
-  readonly what: string;
+  readonly description: string;
 }
 
 /**
@@ -23,14 +23,15 @@ export function checkRealTimeOrder(operations: readonly OrderedOperation[]): Vio
   let latest: OrderedOperation | undefined;
   for (const operation of operations.toSorted((a, b) => a.begin - b.begin)) {
     for (let next = byEnd[ended]; next && next.end < operation.begin; next = byEnd[++ended])
-      if (latest === undefined || next.place > latest.place) latest = next;
+      if (latest === undefined || next.position > latest.position) latest = next;
     if (latest === undefined) continue;
-    const goesBack = operation.effect === 'read' ? operation.place < latest.place : operation.place <= latest.place;
+    const goesBack =
+      operation.effect === 'read' ? operation.position < latest.position : operation.position <= latest.position;
     if (goesBack)
       violations.push({
         kind: 'stale',
         object: operation.object,
-        because: `${operation.what} (place ${operation.place}) began after ${latest.what} (place ${latest.place}) had ended`,
+        because: `${operation.description} (place ${operation.position}) began after ${latest.description} (place ${latest.position}) had ended`,
       });
   }
   return violations;

@@ -10,13 +10,13 @@ export function checkRegister(object: string, history: readonly Operation[]): Vi
   const reads = history.filter((one): one is Read => one.kind === 'read' && one.object === object);
   const last = reads.toSorted((a, b) => a.begin - b.begin).at(-1);
   if (last === undefined) return [];
-  const places = placesUpTo(last.value, writes);
-  if (places === undefined)
+  const positions = placesUpTo(last.value, writes);
+  if (positions === undefined)
     return [{ kind: 'thin-air', object, because: `it holds ${last.value}, which comes from no write` }];
   return [
-    ...writes.flatMap((write) => judgeWrite(write, places)),
-    ...reads.flatMap((read) => judgeRead(read, places, writes)),
-    ...checkRealTimeOrder([...writes, ...reads].flatMap((one) => placed(one, places))),
+    ...writes.flatMap((write) => judgeWrite(write, positions)),
+    ...reads.flatMap((read) => judgeRead(read, positions, writes)),
+    ...checkRealTimeOrder([...writes, ...reads].flatMap((one) => placed(one, positions))),
   ];
 }
 
@@ -27,37 +27,38 @@ export function checkRegister(object: string, history: readonly Operation[]): Vi
 function placesUpTo(value: string, writes: readonly Write[]): Map<string, number> | undefined {
   const writeOf = new Map(writes.map((write) => [write.to, write]));
   const values = [value];
-  for (let at = value; at !== firstValue;) {
-    const write = writeOf.get(at);
+  for (let current = value; current !== firstValue;) {
+    const write = writeOf.get(current);
     if (write === undefined || values.length > writes.length) return undefined;
-    at = write.from;
-    values.push(at);
+    current = write.from;
+    values.push(current);
   }
-  return new Map(values.toReversed().map((held, index) => [held, index]));
+  return new Map(values.toReversed().map((each, index) => [each, index]));
 }
 
-function judgeWrite({ object, from, to, outcome }: Write, places: Map<string, number>): Violation[] {
-  const held = places.has(to);
-  if (outcome === 'ok' && !held)
+function judgeWrite({ object, from, to, outcome }: Write, positions: Map<string, number>): Violation[] {
+  const tookEffect = positions.has(to);
+  if (outcome === 'ok' && !tookEffect)
     return [{ kind: 'lost', object, because: `the write ${from} → ${to} was acknowledged, and is not there` }];
-  if (outcome === 'failed' && held)
+  if (outcome === 'failed' && tookEffect)
     return [{ kind: 'thin-air', object, because: `the write ${from} → ${to} was refused, and is there` }];
   return [];
 }
 
-function judgeRead({ object, value }: Read, places: Map<string, number>, writes: readonly Write[]): Violation[] {
-  if (places.has(value)) return [];
+function judgeRead({ object, value }: Read, positions: Map<string, number>, writes: readonly Write[]): Violation[] {
+  if (positions.has(value)) return [];
   return writes.some(({ to }) => to === value)
     ? [{ kind: 'lost', object, because: `${value} was read, and is not there` }]
     : [{ kind: 'thin-air', object, because: `${value} was read, and nobody wrote it` }];
 }
 
-function placed(operation: Write | Read, places: Map<string, number>): OrderedOperation[] {
+function placed(operation: Write | Read, positions: Map<string, number>): OrderedOperation[] {
   const { object, begin, end } = operation;
   const value = operation.kind === 'write' ? operation.to : operation.value;
-  const place = places.get(value);
-  if (place === undefined) return [];
-  if (operation.kind === 'read') return [{ object, begin, end, place, effect: 'read', what: `a read of ${value}` }];
-  const answered = operation.outcome === 'unknown' ? Infinity : end;
-  return [{ object, begin, end: answered, place, effect: 'write', what: `the write of ${value}` }];
+  const position = positions.get(value);
+  if (position === undefined) return [];
+  if (operation.kind === 'read')
+    return [{ object, begin, end, position, effect: 'read', description: `a read of ${value}` }];
+  const effectiveEnd = operation.outcome === 'unknown' ? Infinity : end;
+  return [{ object, begin, end: effectiveEnd, position, effect: 'write', description: `the write of ${value}` }];
 }

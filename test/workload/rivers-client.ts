@@ -29,27 +29,37 @@ interface Answer {
   text: string;
 }
 
-function call({ method, path: where, body }: Call): Promise<Answer> {
+function call({ method, path: requestPath, body }: Call): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
     const headers = { 'content-type': type };
-    const options = { host: '127.0.0.1', port: 16443, path: where, method, ca, cert, key, headers, timeout: 3_000 };
-    const asked = request({ ...options, servername: 'kubernetes', agent: false }, (response) => {
-      text(response).then((said) => resolve({ status: response.statusCode ?? 0, text: said }), reject);
+    const options = {
+      host: '127.0.0.1',
+      port: 16443,
+      path: requestPath,
+      method,
+      ca,
+      cert,
+      key,
+      headers,
+      timeout: 3_000,
+    };
+    const outgoing = request({ ...options, servername: 'kubernetes', agent: false }, (response) => {
+      text(response).then((responseText) => resolve({ status: response.statusCode ?? 0, text: responseText }), reject);
     });
-    asked.on('timeout', () => asked.destroy(new Error('no answer within 3 s')));
-    asked.on('error', reject);
-    asked.end(body === undefined ? undefined : JSON.stringify(body));
+    outgoing.on('timeout', () => outgoing.destroy(new Error('no answer within 3 s')));
+    outgoing.on('error', reject);
+    outgoing.end(body === undefined ? undefined : JSON.stringify(body));
   });
 }
 
-/** Sends a request until `proper` accepts the answer, at most `mostAttempts` times, and prints the outcome. */
-async function ask(kind: RiversRequest['kind'], one: Call, proper: (answer: Answer) => boolean): Promise<void> {
+/** Sends a request until `isExpected` accepts the answer, at most `mostAttempts` times, and prints the outcome. */
+async function ask(kind: RiversRequest['kind'], apiCall: Call, isExpected: (answer: Answer) => boolean): Promise<void> {
   const at = Date.now();
   const failures: string[] = [];
   for (let attempt = 1; attempt <= mostAttempts; attempt += 1) {
-    const failure = await call(one).then(
-      (answer) => (proper(answer) ? undefined : `${answer.status} ${answer.text.slice(0, 200)}`),
+    const failure = await call(apiCall).then(
+      (answer) => (isExpected(answer) ? undefined : `${answer.status} ${answer.text.slice(0, 200)}`),
       (error: unknown) => String(error),
     );
     if (failure === undefined) break;
@@ -65,13 +75,17 @@ const body = { metadata: { name }, data: { value: '0' } };
 await ask('write', { method: 'POST', path, body }, ({ status }) => status === 201 || status === 409);
 for (let count = 1; ; count += 1) {
   const value = String(count);
-  const one = `${path}/${name}`;
-  await ask('write', { method: 'PATCH', path: one, body: { data: { value } } }, ({ status }) => status === 200);
-  await ask('read', { method: 'GET', path: one }, (answer) => answer.status === 200 && holds(answer.text, value));
+  const objectPath = `${path}/${name}`;
+  await ask('write', { method: 'PATCH', path: objectPath, body: { data: { value } } }, ({ status }) => status === 200);
+  await ask(
+    'read',
+    { method: 'GET', path: objectPath },
+    (answer) => answer.status === 200 && holds(answer.text, value),
+  );
   await sleep(pauseMilliseconds);
 }
 
 /** Checks that the ConfigMap holds the acknowledged value. It must, because only this client writes to it. */
-function holds(said: string, value: string): boolean {
-  return fromJson<{ data?: { value?: string } }>(said).data?.value === value;
+function holds(responseText: string, value: string): boolean {
+  return fromJson<{ data?: { value?: string } }>(responseText).data?.value === value;
 }

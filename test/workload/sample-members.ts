@@ -17,17 +17,21 @@ const timeoutMs = 2_000;
 
 /** Samples etcd from outside once a second until stopped. Each sample queries the container engines first, then every running member. */
 export function sampleMembers(machines: readonly Machine[], credentials: ClientCredentials) {
-  const eyes = machines.map((machine) => ({
+  const probes = machines.map((machine) => ({
     machine,
     gateway: openEtcdGateway({ endpoint: clientUrl(machine.address), credentials, timeoutMs }),
   }));
   const samples: MemberSample[] = [];
   const stopped = new AbortController();
-  const look = async () => {
+  const takeSample = async () => {
     const at = performance.now();
     const excused = machines.filter((machine) => machine.isExcused()).map(({ address }) => address);
-    const since = await Promise.all(machines.map(async (one) => [one.address, await one.etcdRunsSince()] as const));
-    const running = eyes.filter(({ machine }) => since.some(([address, from]) => address === machine.address && from));
+    const startTimes = await Promise.all(
+      machines.map(async (one) => [one.address, await one.etcdRunsSince()] as const),
+    );
+    const running = probes.filter(({ machine }) =>
+      startTimes.some(([address, from]) => address === machine.address && from),
+    );
     const lists = await Promise.allSettled(running.map(({ gateway }) => gateway.members()));
     const list = lists.find((one) => one.status === 'fulfilled')?.value;
     const statuses = await Promise.allSettled(running.map(({ gateway }) => gateway.status()));
@@ -35,7 +39,7 @@ export function sampleMembers(machines: readonly Machine[], credentials: ClientC
       at,
       ...(list && { members: membersOf(list) }),
       runningSince: Object.fromEntries(
-        since.flatMap(([address, from]) => (from === undefined ? [] : [[address, from]])),
+        startTimes.flatMap(([address, from]) => (from === undefined ? [] : [[address, from]])),
       ),
       answering: running.flatMap(({ machine }, index) =>
         statuses[index]?.status === 'fulfilled' ? [machine.address] : [],
@@ -43,18 +47,18 @@ export function sampleMembers(machines: readonly Machine[], credentials: ClientC
       excused,
     });
   };
-  const looking = (async () => {
+  const sampling = (async () => {
     while (!stopped.signal.aborted) {
       const next = performance.now() + everyMilliseconds;
-      await look();
+      await takeSample();
       await sleep(Math.max(0, next - performance.now()));
     }
   })();
   return {
     async stop(): Promise<MemberSample[]> {
       stopped.abort();
-      await looking;
-      for (const { gateway } of eyes) gateway.close();
+      await sampling;
+      for (const { gateway } of probes) gateway.close();
       return samples;
     },
   };

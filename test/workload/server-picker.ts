@@ -2,22 +2,22 @@
 export interface ServerPicker<T> {
   /** Picks a random server, preferring servers that have not failed recently. */
   pick(): T;
-  shun(door: T): void;
+  markFailed(server: T): void;
 }
 
 const shunMilliseconds = 3_000;
 
 export function createServerPicker<T>(all: readonly T[]): ServerPicker<T> {
-  const shunned = new Map<T, number>();
+  const failedAt = new Map<T, number>();
   return {
     pick() {
       const now = Date.now();
-      const open = all.filter((door) => now - (shunned.get(door) ?? 0) >= shunMilliseconds);
-      const from = open.length > 0 ? open : all;
-      const door = from[Math.floor(Math.random() * from.length)];
+      const available = all.filter((server) => now - (failedAt.get(server) ?? 0) >= shunMilliseconds);
+      const candidates = available.length > 0 ? available : all;
+      const door = candidates[Math.floor(Math.random() * candidates.length)];
       if (door === undefined) throw new Error('there is no server to ask');
       return door;
     },
-    shun: (door) => void shunned.set(door, Date.now()),
+    markFailed: (server) => void failedAt.set(server, Date.now()),
   };
 }

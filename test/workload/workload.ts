@@ -17,7 +17,7 @@ export interface WorkloadOptions {
   /** Part of each object's name, so that one workload's leftovers do not disturb the next workload. */
   readonly name: string;
   /** Multiplies the clients' pause between two changes. Defaults to 1. */
-  readonly pace?: number;
+  readonly pauseFactor?: number;
 }
 
 export interface Workload {
@@ -34,37 +34,40 @@ export async function startWorkload({
   etcd,
   kubernetes,
   name,
-  pace = 1,
+  pauseFactor = 1,
 }: WorkloadOptions): Promise<Workload> {
-  const etcds = addresses.map((address) =>
+  const etcdClients = addresses.map((address) =>
     openEtcdClient({ endpoint: clientUrl(address), credentials: etcd, timeoutMs }),
   );
-  const [keys, configMaps] = [etcds.map(etcdStore), addresses.map((address) => configMapsAt(address, kubernetes))];
-  const registers = { kind: 'register', objects: numbered(`${name}-register`, 3), stores: keys } as const;
-  const logs = { kind: 'log', objects: numbered(`${name}-log`, 3), stores: keys } as const;
-  const counters = { kind: 'register', objects: numbered(`${name}-counter`, 2), stores: configMaps } as const;
-  const parts = [registers, logs, counters];
+  const [etcdStores, configMapStores] = [
+    etcdClients.map(etcdStore),
+    addresses.map((address) => configMapsAt(address, kubernetes)),
+  ];
+  const registers = { kind: 'register', objects: numbered(`${name}-register`, 3), stores: etcdStores } as const;
+  const logs = { kind: 'log', objects: numbered(`${name}-log`, 3), stores: etcdStores } as const;
+  const counters = { kind: 'register', objects: numbered(`${name}-counter`, 2), stores: configMapStores } as const;
+  const groups = [registers, logs, counters];
   const history: Operation[] = [];
   const stopped = new AbortController();
-  for (const part of parts) for (const object of part.objects) await create(object, part);
-  const clients = parts.flatMap((part, index) => {
-    const doors = createServerPicker<Store>(part.stores);
+  for (const group of groups) for (const object of group.objects) await create(object, group);
+  const clients = groups.flatMap((group, index) => {
+    const servers = createServerPicker<Store>(group.stores);
     return [1, 2].map((number): Client => ({
-      ...part,
+      ...group,
       name: `c${index}${number}`,
-      doors,
-      pauseMilliseconds: pace * (index === 1 ? 150 : 60),
+      servers,
+      pauseMilliseconds: pauseFactor * (index === 1 ? 150 : 60),
     }));
   });
-  const working = clients.map((client) => runWorkloadClient(client, history, stopped.signal));
+  const running = clients.map((client) => runWorkloadClient(client, history, stopped.signal));
   return {
     async stop() {
       stopped.abort();
-      await Promise.all(working);
+      await Promise.all(running);
       try {
-        for (const part of parts) for (const object of part.objects) await readEverywhere(object, part, history);
+        for (const group of groups) for (const object of group.objects) await readEverywhere(object, group, history);
       } finally {
-        for (const client of etcds) client.close();
+        for (const client of etcdClients) client.close();
       }
       return history;
     },
@@ -98,8 +101,8 @@ async function readEverywhere(object: string, { kind, stores }: Part, history: O
 }
 
 async function retryOnAnyStore(stores: readonly Store[], call: (store: Store) => Promise<unknown>): Promise<void> {
-  const end = Date.now() + patienceMilliseconds;
-  for (let failure: unknown; Date.now() < end; await sleep(500)) {
+  const deadline = Date.now() + patienceMilliseconds;
+  for (let failure: unknown; Date.now() < deadline; await sleep(500)) {
     for (const store of stores) {
       try {
         await call(store);
@@ -108,6 +111,6 @@ async function retryOnAnyStore(stores: readonly Store[], call: (store: Store) =>
         failure = error;
       }
     }
-    if (Date.now() + 500 > end) throw failure;
+    if (Date.now() + 500 > deadline) throw failure;
   }
 }

@@ -5,7 +5,7 @@ import type { KeyChangeStage } from '../../cluster/encryption/key-change.ts';
 export interface KeyChangeCampaign {
   activities: EncryptionActivities;
   /** Reports the progress. */
-  tell: (next: { stage?: KeyChangeStage | 'done'; because: string }) => void;
+  reportProgress: (next: { stage?: KeyChangeStage | 'done'; because: string }) => void;
   /** Wakes the cluster's workflow after the desired state has changed. */
   wake: (because: string) => Promise<void>;
 }
@@ -18,12 +18,12 @@ export type Pace = 'busy' | 'idle';
 
 /** Checks the current stage of the key change, and advances to the next stage if possible. Keeps waiting while servers are down. */
 export async function checkKeyChange(cluster: string, campaign: KeyChangeCampaign): Promise<Pace> {
-  const { activities, tell, wake } = campaign;
-  const seen = await activities.advanceKeyChange({ cluster, secrets: 'unknown' });
-  tell({ ...(seen.stage && { stage: seen.stage }), because: seen.because });
-  if (seen.state === 'done') tell({ stage: 'done', because: seen.because });
-  if (seen.state === 'moved') await wake(`key of Secrets: ${seen.because}`);
-  return seen.stage === 'rewriting' ? rewriteAll({ cluster, look: seen }, campaign) : 'busy';
+  const { activities, reportProgress, wake } = campaign;
+  const result = await activities.advanceKeyChange({ cluster, secrets: 'unknown' });
+  reportProgress({ ...(result.stage && { stage: result.stage }), because: result.because });
+  if (result.state === 'done') reportProgress({ stage: 'done', because: result.because });
+  if (result.state === 'moved') await wake(`key of Secrets: ${result.because}`);
+  return result.stage === 'rewriting' ? rewriteAll({ cluster, look: result }, campaign) : 'busy';
 }
 
 interface RewritePassInput {
@@ -38,7 +38,7 @@ interface RewritePassInput {
  */
 async function rewriteAll(
   { cluster, look }: RewritePassInput,
-  { activities, tell, wake }: KeyChangeCampaign,
+  { activities, reportProgress, wake }: KeyChangeCampaign,
 ): Promise<Pace> {
   let pass = { cluster, looked: 0, rewritten: 0, after: undefined as string | undefined };
   do {
@@ -46,16 +46,16 @@ async function rewriteAll(
     const next = await activities.rewriteSecrets({ ...input, ...(after !== undefined && { after }) });
     pass = { ...next, after: next.after };
   } while (pass.after !== undefined);
-  tell({ because: `${pass.looked} Secrets were checked, and ${pass.rewritten} were rewritten` });
+  reportProgress({ because: `${pass.looked} Secrets were checked, and ${pass.rewritten} were rewritten` });
   if (pass.rewritten > 0) return 'busy';
   // An API server that came back during the pass may have written Secrets with the old key. So the pass counts only if every API server
   // had the keys of this stage right before the pass began (`open` means that this was not confirmed).
   if (look.servers === 'open') {
-    tell({ because: look.because });
+    reportProgress({ because: look.because });
     return look.state === 'moved' ? 'busy' : 'idle';
   }
-  const seen = await activities.advanceKeyChange({ cluster, secrets: 'clean' });
-  tell({ ...(seen.stage && { stage: seen.stage }), because: seen.because });
-  if (seen.state === 'moved') await wake(`key of Secrets: ${seen.because}`);
-  return seen.state === 'moved' ? 'busy' : 'idle';
+  const result = await activities.advanceKeyChange({ cluster, secrets: 'clean' });
+  reportProgress({ ...(result.stage && { stage: result.stage }), because: result.because });
+  if (result.state === 'moved') await wake(`key of Secrets: ${result.because}`);
+  return result.state === 'moved' ? 'busy' : 'idle';
 }

@@ -11,20 +11,20 @@ export interface RotationCampaign {
 
 /** Checks the rotation's current stage. If that stage is complete, advances to the next one. */
 export async function lookAtRotation(
-  place: RotationRef,
+  ref: RotationRef,
   { activities, wake }: RotationCampaign,
 ): Promise<RotationCheckResult> {
-  const seen = await activities.lookAtRotation(place);
-  const { rotation, state } = seen;
-  if (rotation === undefined || state === 'over') return seen;
+  const result = await activities.lookAtRotation(ref);
+  const { rotation, state } = result;
+  if (rotation === undefined || state === 'over') return result;
   if (state === 'complete') {
-    await activities.settleHolders(place);
-    await activities.advanceRotation({ ...place, stage: rotation.stage });
-    await wake(`${place.of}: ${rotation.stage} is complete`);
-  } else if (needsHoldersFirst(place.of, rotation)) {
-    await activities.settleHolders(place);
+    await activities.settleHolders(ref);
+    await activities.advanceRotation({ ...ref, stage: rotation.stage });
+    await wake(`${ref.of}: ${rotation.stage} is complete`);
+  } else if (needsHoldersFirst(ref.of, rotation)) {
+    await activities.settleHolders(ref);
   }
-  return seen;
+  return result;
 }
 
 /**

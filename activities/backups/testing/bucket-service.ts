@@ -23,7 +23,7 @@ interface Refusal {
 type Answer = Refusal | { status: number; body?: string | Buffer; length?: number };
 
 /** Starts an in-memory S3 service with one bucket on loopback. It supports only single-part uploads and path-style URLs. */
-export async function startBucketService(habits: BucketQuirks = {}) {
+export async function startBucketService(quirks: BucketQuirks = {}) {
   const objects = new Map<string, Buffer>();
   const server = createServer((request, response) => {
     void buffer(request).then((content) => {
@@ -45,30 +45,33 @@ export async function startBucketService(habits: BucketQuirks = {}) {
     if (request.method === 'GET' && searchParams.has('list-type'))
       return { status: 200, body: listText([...objects.keys()], searchParams) };
     if (request.method === 'GET' || request.method === 'HEAD') {
-      if (habits.mayRead === 'no') return accessDenied;
+      if (quirks.mayRead === 'no') return accessDenied;
       if (object === undefined) return { status: 404, code: 'NoSuchKey', message: 'the key does not exist' };
       return request.method === 'GET' ? { status: 200, body: object } : { status: 200, length: object.length };
     }
     // A POST is a bulk deletion, which the SDK sends without Content-MD5. Older MinIO, ECS and OVH refuse such a request.
     if (request.method === 'POST') return refusal('MissingContentMD5', 'Missing required header: Content-MD5');
-    if (habits.mayDelete === 'no') return accessDenied;
+    if (quirks.mayDelete === 'no') return accessDenied;
     objects.delete(key);
     return { status: 204 };
   };
   const refusalOf = ({ headers }: IncomingMessage, content: Buffer): Refusal | undefined => {
-    if (habits.uploads === 'refused') return refusal('QuotaExceeded', 'the bucket is full');
-    const summed = Object.keys(headers).find((name) => /^x-amz-(checksum|sdk-checksum|trailer)/u.test(name));
-    if (habits.checksums === 'refused' && summed) return refusal('InvalidArgument', `Unsupported header '${summed}'`);
-    if (habits.checksums === 'required' && !summed)
+    if (quirks.uploads === 'refused') return refusal('QuotaExceeded', 'the bucket is full');
+    const checksumHeader = Object.keys(headers).find((name) => /^x-amz-(checksum|sdk-checksum|trailer)/u.test(name));
+    if (quirks.checksums === 'refused' && checksumHeader)
+      return refusal('InvalidArgument', `Unsupported header '${checksumHeader}'`);
+    if (quirks.checksums === 'required' && !checksumHeader)
       return refusal('InvalidRequest', 'Content-MD5 OR x-amz-checksum- HTTP header is required');
-    const signed = headers['x-amz-content-sha256'];
-    const found = createHash('sha256').update(content).digest('hex');
-    return signed === found ? undefined : refusal('XAmzContentSHA256Mismatch', 'the content is not what was signed');
+    const signedHash = headers['x-amz-content-sha256'];
+    const actualHash = createHash('sha256').update(content).digest('hex');
+    return signedHash === actualHash
+      ? undefined
+      : refusal('XAmzContentSHA256Mismatch', 'the content is not what was signed');
   };
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { endpoint, objects, habits, stop: () => server.close() };
+  return { endpoint, objects, habits: quirks, stop: () => server.close() };
 }
 
 const accessDenied: Refusal = { status: 403, code: 'AccessDenied', message: 'Access Denied' };

@@ -15,7 +15,7 @@ import { etcdAccessOf, observeEtcdOrThrow, observeEtcdUntilAllowed, type EtcdPor
 /** Adds a member as a learner. Its id is recorded before its process starts. */
 export async function addLearner(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { declaration, node } = await ports.places.at(mandate);
-  const reach = await etcdAccessOf(ports, declaration);
+  const etcdAccess = await etcdAccessOf(ports, declaration);
   const staying = controlPlaneNames(declaration);
   const learner = { peerUrl: peerUrl(node.address), wantedSize: staying.length, staying };
   const etcd = await observeEtcdUntilAllowed({
@@ -24,7 +24,7 @@ export async function addLearner(ports: EtcdPorts, mandate: NodeMandate): Promis
     may: (seen) => mayAddLearner({ ...learner, etcd: seen, stableSeconds: stableSeconds(seen) }),
   });
   await ports.fence.mayAct(mandate);
-  const memberId = await ports.etcd.addLearner({ ...reach, ...learner, stableSeconds: stableSeconds(etcd) });
+  const memberId = await ports.etcd.addLearner({ ...etcdAccess, ...learner, stableSeconds: stableSeconds(etcd) });
   await updateMembership(ports, mandate, (membership) => {
     if (membership?.state !== 'first-start') throw staleMembershipError(mandate.node);
     return { ...membership, memberId };
@@ -57,7 +57,7 @@ export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Prom
 export async function promoteLearner(ports: EtcdPorts, mandate: NodeMandate & { memberId: string }): Promise<void> {
   const { memberId } = mandate;
   const place = await ports.places.at(mandate);
-  const learner = (seen: ObservedEtcd) => ({
+  const promotionFacts = (seen: ObservedEtcd) => ({
     memberId,
     staying: controlPlaneNames(place.declaration),
     caughtUpSeconds: secondsInSyncState(seen, memberId, 'synced'),
@@ -65,15 +65,16 @@ export async function promoteLearner(ports: EtcdPorts, mandate: NodeMandate & { 
   const etcd = await observeEtcdUntilAllowed({
     ports,
     declaration: place.declaration,
-    may: (seen) => mayPromote({ ...learner(seen), etcd: seen, directory: 'matches' }),
+    may: (seen) => mayPromote({ ...promotionFacts(seen), etcd: seen, directory: 'matches' }),
   });
   const container = await place.docker.inspect('etcd');
-  const labelled = container && readLabels(container.labels).spec;
-  const runs = container?.state === 'running' && explainDrift(await place.wanted('etcd'), labelled) === undefined;
+  const specLabel = container && readLabels(container.labels).spec;
+  const runsWantedSpec =
+    container?.state === 'running' && explainDrift(await place.wanted('etcd'), specLabel) === undefined;
   await ports.fence.mayAct(mandate);
   await ports.etcd.promote({
     ...(await etcdAccessOf(ports, place.declaration)),
-    ...learner(etcd),
-    directory: runs ? 'matches' : 'differs',
+    ...promotionFacts(etcd),
+    directory: runsWantedSpec ? 'matches' : 'differs',
   });
 }

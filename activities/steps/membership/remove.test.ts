@@ -8,13 +8,16 @@ const settled = (memberId: string): Membership => ({ directory: `m-${memberId}`,
 const memberships = { 'cp-1': settled('1'), 'cp-2': settled('2'), 'cp-3': settled('3'), 'cp-9': settled('9') };
 const three = etcdWith({ synced: 3 });
 const down = { sync: 'unsynced', sinceSeconds: 60 } as const;
-const leaving = { ...three, members: [...three.members, memberOf(9, down)] };
-const emptied = { ...three, members: three.members.map((one) => (one.id === '3' ? { ...one, ...down } : one)) };
+const withUndeclaredMember = { ...three, members: [...three.members, memberOf(9, down)] };
+const withThirdMemberDown = {
+  ...three,
+  members: three.members.map((one) => (one.id === '3' ? { ...one, ...down } : one)),
+};
 
 type Removal = Omit<Parameters<typeof removeMember>[1], keyof typeof mandate>;
 
 function remove(removal: Removal, scene: Partial<Scene> = {}) {
-  const { ports, happened } = sceneWith({ etcd: leaving, memberships, ...scene });
+  const { ports, happened } = sceneWith({ etcd: withUndeclaredMember, memberships, ...scene });
   return { happened, done: removeMember(ports, { ...mandate, ...removal }) };
 }
 
@@ -24,7 +27,7 @@ describe('a member is removed right away', () => {
     [
       'when its data is lost, although its node is declared',
       { node: 'cp-3', memberId: '3', manner: 'lost-data' },
-      { etcd: emptied, directory: 'empty' },
+      { etcd: withThirdMemberDown, directory: 'empty' },
     ],
   ])('%s', async (_, removal, scene) => {
     const { happened, done } = remove(removal, scene);
@@ -44,18 +47,18 @@ describe('a member is not removed', () => {
     [
       'when its node is declared again (I-09)',
       { node: 'cp-3', memberId: '3', manner: 'failed-voter' },
-      { etcd: emptied },
+      { etcd: withThirdMemberDown },
       'cp-3 is declared as a control plane',
     ],
     [
       'when its data is back (W-05)',
       { node: 'cp-3', memberId: '3', manner: 'lost-data' },
-      { etcd: emptied, directory: 'intact' },
+      { etcd: withThirdMemberDown, directory: 'intact' },
       'its data directory is intact',
     ],
-  ])('%s', async (_, removal, scene, says) => {
+  ])('%s', async (_, removal, scene, expectedError) => {
     const { happened, done } = remove(removal, scene);
-    await expect(done).rejects.toThrow(says);
+    await expect(done).rejects.toThrow(expectedError);
     expect(happened).toEqual([]);
   });
 });

@@ -26,22 +26,22 @@ type Removal = Parameters<EtcdActivities['removeMember']>[0];
 export async function removeMember(ports: EtcdPorts, mandate: Removal): Promise<void> {
   const { memberId, manner, node } = mandate;
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const reach = await etcdAccessOf(ports, declaration);
+  const etcdAccess = await etcdAccessOf(ports, declaration);
   const recorded = await recordedMembership(ports, mandate);
   const facts = { declaration, recorded };
   const etcd = await observeEtcdUntilAllowed({ ports, declaration, may: (seen) => mayRemove(mandate, facts, seen) });
   const member = memberById(etcd, memberId);
   if (member === undefined) return;
-  const act = `remove the etcd member of ${node}`;
-  if (member.node !== node) requireAllowed(refused('I-11', `member ${memberId} does not belong to ${node}`), act);
+  const action = `remove the etcd member of ${node}`;
+  if (member.node !== node) requireAllowed(refused('I-11', `member ${memberId} does not belong to ${node}`), action);
   if (manner !== 'learner' && manner !== 'lost-data' && isControlPlane(declaration, node))
-    requireAllowed(refused('I-09', `${node} is declared as a control plane`), act);
+    requireAllowed(refused('I-09', `${node} is declared as a control plane`), action);
   if (manner === 'lost-data') await requireNoData(ports, mandate);
   await ports.fence.mayAct(mandate);
-  if (manner === 'learner') return ports.etcd.removeLearner({ ...reach, memberId, recorded });
+  if (manner === 'learner') return ports.etcd.removeLearner({ ...etcdAccess, memberId, recorded });
   if (manner === 'healthy-voter')
-    return ports.etcd.removeHealthyVoter({ ...reach, ...healthyVoterFacts(mandate, declaration, etcd) });
-  await ports.etcd.removeFailedVoter({ ...reach, ...failedVoterFacts(mandate, etcd) });
+    return ports.etcd.removeHealthyVoter({ ...etcdAccess, ...healthyVoterFacts(mandate, declaration, etcd) });
+  await ports.etcd.removeFailedVoter({ ...etcdAccess, ...failedVoterFacts(mandate, etcd) });
 }
 
 interface RemovalFacts {

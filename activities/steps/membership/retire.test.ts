@@ -5,7 +5,7 @@ import { recordRemoval, stopRemovedMember, trashDirectory } from './retire.ts';
 import { mandate, sceneWith, type Scene } from './testing/scene.ts';
 
 const node = 'cp-9';
-const place = { ...mandate, node };
+const nodeMandate = { ...mandate, node };
 const removed: Membership = { directory: 'm-9', memberId: '9', state: 'removed' };
 const three = etcdWith({ synced: 3 });
 const stillListed = { ...three, members: [...three.members, memberOf(9, { sync: 'unsynced' })] };
@@ -15,7 +15,7 @@ const scene = (change: Partial<Scene> = {}) => sceneWith({ etcd: three, membersh
 describe('cleaning up after a removed member', () => {
   test('its directory is renamed into the trash, and nothing is deleted (W-02)', async () => {
     const { ports, happened } = scene();
-    await trashDirectory(ports, place);
+    await trashDirectory(ports, nodeMandate);
     expect(happened).toEqual([expect.stringMatching(/^rename .*etcd-cke\/m-9.*etcd-cke\/trash\/9-7-\d+"/u)]);
   });
 
@@ -29,32 +29,32 @@ describe('cleaning up after a removed member', () => {
     ],
   ])('its directory stays %s', async (_, change) => {
     const { ports, happened } = scene(change);
-    await expect(trashDirectory(ports, place)).rejects.toMatchObject({ complaint: { code: 'QuorumAtRisk' } });
+    await expect(trashDirectory(ports, nodeMandate)).rejects.toMatchObject({ complaint: { code: 'QuorumAtRisk' } });
     expect(happened).toEqual([]);
   });
 
   test('its process is not stopped while the member is listed (W-08)', async () => {
     const { ports, happened } = scene({ etcd: stillListed, container: 'running' });
-    await expect(stopRemovedMember(ports, place)).rejects.toThrow('member 9 is still in the member list');
+    await expect(stopRemovedMember(ports, nodeMandate)).rejects.toThrow('member 9 is still in the member list');
     expect(happened).toEqual([]);
   });
 
   test('its process is not stopped while the node has a newer member that the old record does not mention (W-08)', async () => {
-    const later = { ...three, members: [...three.members, memberOf(10, { node })] };
-    const { ports, happened } = scene({ etcd: later, container: 'running' });
-    await expect(stopRemovedMember(ports, place)).rejects.toThrow('member 10 is still in the member list');
+    const withNewerMember = { ...three, members: [...three.members, memberOf(10, { node })] };
+    const { ports, happened } = scene({ etcd: withNewerMember, container: 'running' });
+    await expect(stopRemovedMember(ports, nodeMandate)).rejects.toThrow('member 10 is still in the member list');
     expect(happened).toEqual([]);
   });
 
   test('it is not recorded as removed while the member is listed (W-08)', async () => {
     const { ports, happened } = scene({ etcd: stillListed, memberships: { [node]: { ...removed, state: 'settled' } } });
-    await expect(recordRemoval(ports, place)).rejects.toThrow('member 9 is still in the member list');
+    await expect(recordRemoval(ports, nodeMandate)).rejects.toThrow('member 9 is still in the member list');
     expect(happened).toEqual([]);
   });
 
   test('its process is stopped, then removed, once the member is out of the list', async () => {
     const { ports, happened } = scene({ container: 'running' });
-    await stopRemovedMember(ports, place);
+    await stopRemovedMember(ports, nodeMandate);
     expect(happened.map((line) => line.split(' ')[0])).toEqual(['stop', 'remove']);
   });
 });

@@ -18,8 +18,8 @@ export const vaultKmsEncryption = '{provider: kms, vault: {address: "https://10.
  * `encryption` is the value of `secrets_encryption`.
  */
 export function declare({ controlPlanes: masters = 3, workers = 3, options = '', encryption = '' } = {}): Declaration {
-  const line = (name: string, octet: number, more = '') =>
-    `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${more}}`;
+  const line = (name: string, octet: number, extraFields = '') =>
+    `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${extraFields}}`;
   const nodes = [
     ...Array.from({ length: masters }, (_, index) => line(`cp-${index + 1}`, 11 + index, ', control_plane: true')),
     ...Array.from({ length: workers }, (_, index) => line(`worker-${index + 1}`, 21 + index)),
@@ -40,9 +40,9 @@ const kubernetesVersion = `v${defaultKubernetesVersion}`;
 
 /** Facts of a fully observed cluster that has been running as declared for an hour. */
 export function converged(declaration: Declaration = declare()): Facts {
-  const masters = controlPlanes(declaration);
+  const controlPlaneNodes = controlPlanes(declaration);
   const memberships = Object.fromEntries(
-    masters.map(({ name }) => [name, { directory: 'm-1', state: 'settled' as const }]),
+    controlPlaneNodes.map(({ name }) => [name, { directory: 'm-1', state: 'settled' as const }]),
   );
   const observation: Observation = {
     at: '2026-01-01T00:00:00Z',
@@ -50,13 +50,13 @@ export function converged(declaration: Declaration = declare()): Facts {
     etcd: {
       state: 'observed',
       clusterId: '1',
-      members: masters.map((node, index) => member(node, index)),
+      members: controlPlaneNodes.map((node, index) => member(node, index)),
       authentication: 'enabled',
     },
     kubernetes: {
       state: 'observed',
       nodes: declaration.nodes.map((node, index) => registered(declaration, node, index)),
-      apiEndpoints: { ready: masters.map(({ address }) => address), notReady: [] },
+      apiEndpoints: { ready: controlPlaneNodes.map(({ address }) => address), notReady: [] },
       outdatedObjects: [],
     },
     records: { etcd: { state: 'done', token: 't', memberships }, ownedAttributes: {}, cniConfigurations: {} },
@@ -144,15 +144,15 @@ function registered(declaration: Declaration, node: NodeDeclaration, index: numb
     live: { labels: {}, annotations: {}, taints: [] },
     owned: { labels: [], annotations: [], taints: [] },
   });
-  const kept = (values: Record<string, string | null> = {}) =>
+  const withoutNulls = (values: Record<string, string | null> = {}) =>
     Object.fromEntries(Object.entries(values).filter((entry): entry is [string, string] => entry[1] !== null));
   return {
     name: node.name,
     ready: 'true',
     readyMessage: 'kubelet is posting ready status',
     schedulable: 'yes',
-    labels: kept(changes?.labels),
-    annotations: kept(changes?.annotations),
+    labels: withoutNulls(changes?.labels),
+    annotations: withoutNulls(changes?.annotations),
     taints: changes?.taints ?? [],
     podCidr: `10.244.${index}.0/24`,
     kubeletVersion: kubernetesVersion,

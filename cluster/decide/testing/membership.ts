@@ -14,15 +14,15 @@ import type { Change } from './situations.ts';
  * container has its wanted spec.
  */
 export function resized({ from, to, leaves = [] }: { from: number; to: number; leaves?: string[] }): Facts {
-  const all = declare({ controlPlanes: 5, workers: 2 });
-  const names = controlPlaneNames(all);
+  const largest = declare({ controlPlanes: 5, workers: 2 });
+  const names = controlPlaneNames(largest);
   const before = names.slice(0, from);
   const staying = names.filter((name) => !leaves.includes(name)).slice(0, to);
-  const keep = (wanted: string[]): Declaration => ({
-    ...all,
-    nodes: all.nodes.filter(({ name, control_plane }) => !control_plane || wanted.includes(name)),
+  const withControlPlanes = (wanted: string[]): Declaration => ({
+    ...largest,
+    nodes: largest.nodes.filter(({ name, control_plane }) => !control_plane || wanted.includes(name)),
   });
-  const facts = converged(keep([...before, ...staying.filter((name) => !before.includes(name))]));
+  const facts = converged(withControlPlanes([...before, ...staying.filter((name) => !before.includes(name))]));
   const { observation } = facts;
   const { etcd, records, kubernetes } = observation;
   if (etcd.state !== 'observed' || records.etcd.state !== 'done' || kubernetes.state !== 'observed')
@@ -33,8 +33,8 @@ export function resized({ from, to, leaves = [] }: { from: number; to: number; l
   records.etcd.memberships = Object.fromEntries(
     etcd.members.map(({ node = '', id }) => [node, { directory: 'm-1', memberId: id, state: 'settled' as const }]),
   );
-  records.nodes = Object.fromEntries(all.nodes.map((node) => [node.name, toEnrolledNode(node)]));
-  const declaration = keep(staying);
+  records.nodes = Object.fromEntries(largest.nodes.map((node) => [node.name, toEnrolledNode(node)]));
+  const declaration = withControlPlanes(staying);
   kubernetes.apiEndpoints.ready = controlPlanes(declaration)
     .filter(({ name }) => before.includes(name))
     .map(({ address }) => address);
@@ -45,7 +45,7 @@ export function resized({ from, to, leaves = [] }: { from: number; to: number; l
       delete seen.containers['kube-apiserver'];
     }
   }
-  const departed = all.nodes.filter(({ name }) => before.includes(name) && !staying.includes(name));
+  const departed = largest.nodes.filter(({ name }) => before.includes(name) && !staying.includes(name));
   observation.departing = Object.fromEntries(
     departed.map((node) => {
       const seen = observation.nodes[node.name];

@@ -45,14 +45,14 @@ export function options(component: string, fields: string): { options: string } 
 
 /** The declaration of a document that must be valid. */
 export function accepted(text: string): Declaration {
-  const parsing = parseDeclaration(text);
-  if (parsing.outcome === 'refused') throw new Error(`refused: ${JSON.stringify(parsing.problems)}`);
-  return parsing.declaration;
+  const result = parseDeclaration(text);
+  if (result.outcome === 'refused') throw new Error(`refused: ${JSON.stringify(result.problems)}`);
+  return result.declaration;
 }
 
 /** The problems of a document that must be refused. */
 export function refused(source: string | Uint8Array): Problem[] {
-  const parsing = parseDeclaration(source);
-  if (parsing.outcome === 'accepted') throw new Error('accepted, and should have been refused');
-  return parsing.problems;
+  const result = parseDeclaration(source);
+  if (result.outcome === 'accepted') throw new Error('accepted, and should have been refused');
+  return result.problems;
 }

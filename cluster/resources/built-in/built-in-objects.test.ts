@@ -29,8 +29,8 @@ test('each built-in object has a unique key, and workloads come last', () => {
 
 test('the group used in kubeconfigs is bound to cluster-admin with "defaults: 2", but not with "defaults: 1"', () => {
   const bindingWith = (defaults: number) => {
-    const own = accepted(document({ ...fleet(1), defaults: `defaults: ${defaults}` }));
-    return builtInObjects({ declaration: own, upstreams: [] }).find(
+    const withDefaults = accepted(document({ ...fleet(1), defaults: `defaults: ${defaults}` }));
+    return builtInObjects({ declaration: withDefaults, upstreams: [] }).find(
       ({ metadata }) => metadata.name === 'cke:administrators',
     );
   };
@@ -54,11 +54,13 @@ test('changing the upstream DNS server changes both DNS ConfigMaps, but no pod s
 
 test('dns_exporter adds a container, which does not list its shared port in the pod spec', () => {
   const withExporter = accepted(document({ ...fleet(3, 2), dns: 'dns_exporter: true' }));
-  const others = builtInObjects({ declaration: withExporter, upstreams: [] });
-  const podsOf = (all: typeof objects) => JSON.stringify(all.find(({ kind }) => kind === 'DaemonSet'));
-  expect(podsOf(objects)).not.toContain('exporter');
-  expect(podsOf(others)).toContain('"args":["-unbound.host=unix:///run/unbound/control.sock","-web.reuse-port=true"]');
-  expect(podsOf(others)).not.toContain('ports');
+  const exporterObjects = builtInObjects({ declaration: withExporter, upstreams: [] });
+  const daemonSetJson = (all: typeof objects) => JSON.stringify(all.find(({ kind }) => kind === 'DaemonSet'));
+  expect(daemonSetJson(objects)).not.toContain('exporter');
+  expect(daemonSetJson(exporterObjects)).toContain(
+    '"args":["-unbound.host=unix:///run/unbound/control.sock","-web.reuse-port=true"]',
+  );
+  expect(daemonSetJson(exporterObjects)).not.toContain('ports');
 });
 
 test('CoreDNS gets NET_BIND_SERVICE, because its binary has that file capability and cannot be executed without it', () => {
@@ -73,8 +75,10 @@ test('when CoreDNS fails, its last log lines become its termination message', ()
 
 test('the exporter runs as the owner of the control socket of Unbound', () => {
   const withExporter = accepted(document({ ...fleet(3, 2), dns: 'dns_exporter: true' }));
-  const pods = builtInObjects({ declaration: withExporter, upstreams: [] }).find(({ kind }) => kind === 'DaemonSet');
-  expect(JSON.stringify(pods)).toContain('"runAsGroup":0,"runAsUser":0');
+  const daemonSet = builtInObjects({ declaration: withExporter, upstreams: [] }).find(
+    ({ kind }) => kind === 'DaemonSet',
+  );
+  expect(JSON.stringify(daemonSet)).toContain('"runAsGroup":0,"runAsUser":0');
 });
 
 test('a single-node cluster has one CoreDNS replica, because a second could not be scheduled', () => {
@@ -90,23 +94,22 @@ test.each([
     unbound: /name: "\."\n  forward-addr: 10\.9\.9\.9\n  forward-addr: 10\.9\.9\.8$/m,
   },
   { upstreams: [], coredns: /^(?![^]*forward)/, unbound: /^include: "\/run\/unbound\/node-upstreams\.conf"$/m },
-])(
-  'forwarding of queries for external names when the upstreams are $upstreams',
-  ({ upstreams, coredns, unbound }) => {
-    expect(corefile({ declaration, upstreams })).toMatch(coredns);
-    expect(unboundConf({ declaration, upstreams })).toMatch(unbound);
-  },
-);
+])('forwarding of queries for external names when the upstreams are $upstreams', ({ upstreams, coredns, unbound }) => {
+  expect(corefile({ declaration, upstreams })).toMatch(coredns);
+  expect(unboundConf({ declaration, upstreams })).toMatch(unbound);
+});
 
 test('the DNS servers use the kubelet’s clusterDomain', () => {
-  const other = accepted(
+  const withDomain = accepted(
     document({
       ...fleet(1),
       x: 'options: {kubelet: {config: {apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, clusterDomain: k.example.com}}}',
     }),
   );
-  expect(corefile({ declaration: other, upstreams: [] })).toContain('kubernetes k.example.com in-addr.arpa ip6.arpa {');
-  expect(unboundConf({ declaration: other, upstreams: [] })).toContain(
+  expect(corefile({ declaration: withDomain, upstreams: [] })).toContain(
+    'kubernetes k.example.com in-addr.arpa ip6.arpa {',
+  );
+  expect(unboundConf({ declaration: withDomain, upstreams: [] })).toContain(
     'name: "k.example.com"\n  stub-addr: 10.96.0.10',
   );
 });

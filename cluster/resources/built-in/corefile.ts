@@ -10,11 +10,11 @@ export const corednsPorts = { dns: 1053, metrics: 9153, health: 8080, ready: 818
  * not logged, because search paths cause several of them for every lookup.
  */
 export function corefile({ declaration, upstreams }: BuiltInInput): string {
-  const reverse = 'in-addr.arpa ip6.arpa';
-  const outside =
+  const reverseZones = 'in-addr.arpa ip6.arpa';
+  const upstreamLines =
     upstreams.length === 0
       ? { fallthrough: [], forward: [] }
-      : { fallthrough: [`        fallthrough ${reverse}`], forward: [`    forward . ${upstreams.join(' ')}`] };
+      : { fallthrough: [`        fallthrough ${reverseZones}`], forward: [`    forward . ${upstreams.join(' ')}`] };
   return [
     `.:${corednsPorts.dns} {`,
     '    errors',
@@ -22,11 +22,11 @@ export function corefile({ declaration, upstreams }: BuiltInInput): string {
     '        lameduck 2s',
     '    }',
     `    ready :${corednsPorts.ready}`,
-    `    kubernetes ${clusterDomain(declaration)} ${reverse} {`,
+    `    kubernetes ${clusterDomain(declaration)} ${reverseZones} {`,
     '        pods verified',
-    ...outside.fallthrough,
+    ...upstreamLines.fallthrough,
     '    }',
-    ...outside.forward,
+    ...upstreamLines.forward,
     `    prometheus :${corednsPorts.metrics}`,
     '    cache 30',
     '    reload',

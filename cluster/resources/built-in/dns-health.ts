@@ -44,7 +44,7 @@ export function dnsHealth(live: ReadonlyMap<string, unknown>): DnsHealth {
 }
 
 function count(object: unknown, part: 'spec' | 'status', field: string): number {
-  const within = isMapping(object) ? object[part] : undefined;
-  const value = isMapping(within) ? within[field] : undefined;
+  const section = isMapping(object) ? object[part] : undefined;
+  const value = isMapping(section) ? section[field] : undefined;
   return typeof value === 'number' ? value : 0;
 }

@@ -31,9 +31,9 @@ export function withCaBundle(object: KubernetesObject, caBundle: string): Kubern
 
 function withWebhookCaBundles(object: KubernetesObject, caBundle: string): KubernetesObject {
   const webhooks = Array.isArray(object['webhooks']) ? object['webhooks'] : [];
-  const withAuthority = (webhook: Json): Json =>
+  const injectBundle = (webhook: Json): Json =>
     isObject(webhook) ? overlay(webhook, { clientConfig: { caBundle } }) : webhook;
-  return { ...object, webhooks: webhooks.map(withAuthority) };
+  return { ...object, webhooks: webhooks.map(injectBundle) };
 }
 
 /** Leaves a CRD without a conversion webhook unchanged, because it has no `caBundle` field. */
@@ -43,8 +43,8 @@ function withConversionCaBundle(object: KubernetesObject, caBundle: string): Kub
   return specWith(object, { conversion: { webhook: { clientConfig: { caBundle } } } });
 }
 
-function specWith(object: KubernetesObject, more: JsonObject): KubernetesObject {
-  return { ...object, spec: overlay(specOf(object), more) };
+function specWith(object: KubernetesObject, patch: JsonObject): KubernetesObject {
+  return { ...object, spec: overlay(specOf(object), patch) };
 }
 
 function specOf(object: KubernetesObject): JsonObject {

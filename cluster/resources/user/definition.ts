@@ -32,21 +32,29 @@ const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration'
  */
 export function definitionOf(object: KubernetesObject): KubernetesObject {
   const { status: _status, metadata, ...rest } = withoutAggregatedRules(object);
-  const { namespace = 'default', annotations, ...others } = metadata;
-  const kept = Object.fromEntries(Object.entries(others).filter(([field]) => !serverFields.includes(field)));
+  const { namespace = 'default', annotations, ...otherMetadata } = metadata;
+  const userMetadata = Object.fromEntries(
+    Object.entries(otherMetadata).filter(([field]) => !serverFields.includes(field)),
+  );
   const {
-    [lastAppliedAnnotation]: _copy,
+    [lastAppliedAnnotation]: _lastApplied,
     [addonAnnotation]: _addon,
     [addonPinAnnotation]: _pin,
-    ...ours
+    ...userAnnotations
   } = annotations ?? {};
-  const scope = isNamespaced(object);
-  const placed = scope === false || (scope === undefined && metadata.namespace === undefined) ? {} : { namespace };
+  const namespaced = isNamespaced(object);
+  const namespaceField =
+    namespaced === false || (namespaced === undefined && metadata.namespace === undefined) ? {} : { namespace };
   return {
     ...rest,
     apiVersion: object.apiVersion,
     kind: object.kind,
-    metadata: { ...kept, name: metadata.name, ...placed, ...(Object.keys(ours).length > 0 && { annotations: ours }) },
+    metadata: {
+      ...userMetadata,
+      name: metadata.name,
+      ...namespaceField,
+      ...(Object.keys(userAnnotations).length > 0 && { annotations: userAnnotations }),
+    },
   };
 }
 

@@ -54,10 +54,10 @@ export function findingsOf(facts: ResourceFacts): ResourceFindings {
     const refusal = record?.refused?.revision === revision ? record.refused : undefined;
     const reason = whyApply(facts, key, revision);
     if (reason === undefined) continue;
-    const held = refusal ?? repeatedConflict(record, reason);
-    const isBackingOff = held !== undefined && isInBackoff(held, at);
-    if (held !== undefined && (isBackingOff || held === refusal))
-      refused.push({ key, because: held.because, ...rotationHoldOf(record) });
+    const lastFailure = refusal ?? repeatedConflict(record, reason);
+    const isBackingOff = lastFailure !== undefined && isInBackoff(lastFailure, at);
+    if (lastFailure !== undefined && (isBackingOff || lastFailure === refusal))
+      refused.push({ key, because: lastFailure.because, ...rotationHoldOf(record) });
     if (!isBackingOff) outdated.push({ key, because: reason.because, ...rotationHoldOf(record) });
   }
   const unwanted: ResourceFindings['unwanted'] = [];
@@ -119,10 +119,10 @@ function whyApply(
   const { group, kind, name } = nameOf(key);
   if (unknown.has(`${group}/${kind}`)) return undefined;
   const { namespace } = record;
-  const seen = live.get(keyOf({ group, kind, name, ...(namespace !== undefined && { namespace }) }));
-  if (seen === undefined) return record.passing ? undefined : { because: 'it is missing' };
-  if (seen.fields !== record.fields)
-    return { because: `${seen.lastWriter ?? 'somebody'} changed fields that are ours`, rival: true };
+  const liveObject = live.get(keyOf({ group, kind, name, ...(namespace !== undefined && { namespace }) }));
+  if (liveObject === undefined) return record.passing ? undefined : { because: 'it is missing' };
+  if (liveObject.fields !== record.fields)
+    return { because: `${liveObject.lastWriter ?? 'somebody'} changed fields that are ours`, rival: true };
   const because = whyCertificatesOutdated(declaration, record, at);
   return because === undefined ? undefined : { because };
 }

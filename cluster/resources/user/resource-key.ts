@@ -41,6 +41,6 @@ export function nameOf(key: ResourceKey): ResourceName {
 /** Formats a key for messages, e.g. `Deployment web/api`, `Widget.example.com default/a` or `Namespace web`. */
 export function describeResource(key: ResourceKey): string {
   const { group, kind, namespace, name } = nameOf(key);
-  const plain = !group.includes('.') || group.endsWith('.k8s.io');
-  return `${plain ? kind : `${kind}.${group}`} ${namespace === undefined ? name : `${namespace}/${name}`}`;
+  const omitGroup = !group.includes('.') || group.endsWith('.k8s.io');
+  return `${omitGroup ? kind : `${kind}.${group}`} ${namespace === undefined ? name : `${namespace}/${name}`}`;
 }

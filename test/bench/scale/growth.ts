@@ -24,36 +24,36 @@ type Work = () => unknown;
  * measured elsewhere. Each task runs four times, and the fastest of the last three runs counts.
  */
 export async function growth(sizes: readonly number[]): Promise<Growth[]> {
-  const found = new Map<string, number[]>();
+  const timesByTask = new Map<string, number[]>();
   for (const size of sizes)
     for (const [what, run] of Object.entries(tasksToMeasure(size))) {
       await run();
       const spent = [await cpuOf(run), await cpuOf(run), await cpuOf(run)];
-      found.set(what, [...(found.get(what) ?? []), Math.min(...spent)]);
+      timesByTask.set(what, [...(timesByTask.get(what) ?? []), Math.min(...spent)]);
     }
-  return [...found].map(([what, milliseconds]) => ({ what, milliseconds }));
+  return [...timesByTask].map(([what, milliseconds]) => ({ what, milliseconds }));
 }
 
 /** The growth exponent from the first size to the last: 1 if the time is linear in the number of nodes, 2 if it is quadratic. */
 export function exponent(sizes: readonly number[], milliseconds: readonly number[]): number {
-  const times = (values: readonly number[]) => (values.at(-1) ?? 1) / (values[0] ?? 1);
-  return Math.log(times(milliseconds)) / Math.log(times(sizes));
+  const growthFactor = (values: readonly number[]) => (values.at(-1) ?? 1) / (values[0] ?? 1);
+  return Math.log(growthFactor(milliseconds)) / Math.log(growthFactor(sizes));
 }
 
 function tasksToMeasure(nodes: number): Record<string, Work> {
-  const steady = withRecords(converged(declareFleet(nodes)));
-  const calm = clusterFromMemory(nodes, steady);
-  const bare = clusterFromMemory(nodes, untouched(declareFleet(nodes)));
+  const convergedFacts = withRecords(converged(declareFleet(nodes)));
+  const convergedCluster = clusterFromMemory(nodes, convergedFacts);
+  const newCluster = clusterFromMemory(nodes, untouched(declareFleet(nodes)));
   const newKubelets = fleetYaml(nodes, 'options: {kubelet: {extra_args: [--v=3]}}\n');
   return {
-    look: calm.look,
-    'decide, nothing to do': () => decide(steady),
+    look: convergedCluster.look,
+    'decide, nothing to do': () => decide(convergedFacts),
     // Container data is cached per declaration object, so a copy counts as a changed declaration.
-    'decide, declaration changed': () => decide({ ...steady, declaration: { ...steady.declaration } }),
-    status: calm.status,
-    'plan, nothing to do': () => calm.plan(),
-    'plan of new kubelets': () => calm.plan(newKubelets),
-    'plan of a new cluster': () => bare.plan(),
+    'decide, declaration changed': () => decide({ ...convergedFacts, declaration: { ...convergedFacts.declaration } }),
+    status: convergedCluster.status,
+    'plan, nothing to do': () => convergedCluster.plan(),
+    'plan of new kubelets': () => convergedCluster.plan(newKubelets),
+    'plan of a new cluster': () => newCluster.plan(),
   };
 }
 

@@ -19,48 +19,48 @@ export const observationColumns = [
 /** Measures how a new worker observes and watches hollow (simulated) nodes, which run in a separate process. Returns table rows. */
 export async function measureFleetObservations(options: FleetOptions): Promise<string[][]> {
   const server = fork(fileURLToPath(import.meta.resolve('../../fleet/serve.ts')), [JSON.stringify(options)]);
-  const told = async (): Promise<FleetStats> => {
+  const receiveStats = async (): Promise<FleetStats> => {
     const [answer] = (await once(server, 'message')) as [FleetStats];
     return answer;
   };
-  const ask = (): Promise<FleetStats> => {
-    const answer = told();
+  const requestStats = (): Promise<FleetStats> => {
+    const answer = receiveStats();
     server.send('tell');
     return answer;
   };
-  const { port } = await told();
+  const { port } = await receiveStats();
   const plan = planFleet(options);
   const worker = createFleetObserver(plan, port);
   const rows: string[][] = [];
 
   /** Measures `run`, which may observe the nodes, and adds a row to the table. */
   const measure = async (what: string, run: () => Promise<string>): Promise<void> => {
-    const before = await ask();
+    const before = await requestStats();
     const [begun, cpu] = [performance.now(), cpuUsage()];
-    const wrong = await run();
+    const falselyUnreachable = await run();
     const [seconds, { user, system }] = [(performance.now() - begun) / 1000, cpuUsage(cpu)];
-    const after = await ask();
+    const after = await requestStats();
     const connections = after.counts.connections - before.counts.connections;
     const spent = [seconds, (user + system) / 1e6, (after.cpu - before.cpu) / 1e6].map((one) => one.toFixed(2));
-    rows.push([what, ...spent, String(connections), wrong]);
+    rows.push([what, ...spent, String(connections), falselyUnreachable]);
   };
 
   const down = new Set([...plan.fleet.silent, ...plan.fleet.closed]);
-  const look = async (observe = worker.look): Promise<string> => {
+  const countFalselyUnreachable = async (observe = worker.look): Promise<string> => {
     const { nodes } = await observe();
     return String(Object.entries(nodes).filter(([name, { state }]) => state !== 'observed' && !down.has(name)).length);
   };
 
   await measure('first look, while the watch starts', async () => {
     worker.watch();
-    return look();
+    return countFalselyUnreachable();
   });
   await measure('until the watch follows all nodes', async () => {
-    while ((await ask()).counts.streams < options.nodes - down.size) await sleep(100);
+    while ((await requestStats()).counts.streams < options.nodes - down.size) await sleep(100);
     return '';
   });
-  for (const what of ['second look', 'third look']) await measure(what, look);
-  await measure('a look at changed nodes only', () => look(worker.lookAtChanged));
+  for (const what of ['second look', 'third look']) await measure(what, countFalselyUnreachable);
+  await measure('a look at changed nodes only', () => countFalselyUnreachable(worker.lookAtChanged));
   const observation = await worker.look();
   for (const what of ['first decision', 'second decision'])
     await measure(what, async () => {

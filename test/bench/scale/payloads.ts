@@ -19,5 +19,5 @@ export async function largestPayload(client: Client): Promise<number> {
 function largestIn(value: unknown): number {
   if (value instanceof Uint8Array) return value.length;
   if (typeof value !== 'object' || value === null) return 0;
-  return Object.values(value).reduce<number>((most, one) => Math.max(most, largestIn(one)), 0);
+  return Object.values(value).reduce<number>((largest, one) => Math.max(largest, largestIn(one)), 0);
 }

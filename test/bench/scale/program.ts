@@ -43,7 +43,7 @@ interface Bench extends ProgramOptions {
 
 type Row = [what: string, measured: string, goal: string];
 
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
+const log = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** Milliseconds of CPU time. */
 interface Cpu {
@@ -53,7 +53,7 @@ interface Cpu {
   fleet: number;
 }
 
-const pidsOf = (site: FleetSite): number[] => [site.temporal(), site.hollowNodes(), ...site.workers()];
+const pidsOf = (site: FleetSite): number[] => [site.temporalPid(), site.hollowNodesPid(), ...site.workerPids()];
 const cpuOf = ([temporal = 0, fleet = 0, ...workers]: number[]): Cpu => ({ workers, temporal, fleet });
 
 /** Calls `run`, and returns its duration and CPU times as text. */
@@ -64,19 +64,19 @@ async function timed(site: FleetSite, run: () => Promise<unknown>): Promise<stri
   return spentText(performance.now() - begun, cpuOf(spent));
 }
 
-const spentText = (wall: number, { workers, temporal, fleet }: Cpu): string =>
-  `${time(wall)}; CPU ${workers.map(time).join(' + ')}, Temporal ${time(temporal)}, fleet ${time(fleet)}`;
+const spentText = (elapsed: number, { workers, temporal, fleet }: Cpu): string =>
+  `${time(elapsed)}; CPU ${workers.map(time).join(' + ')}, Temporal ${time(temporal)}, fleet ${time(fleet)}`;
 
 const time = (milliseconds: number): string =>
   milliseconds < 1000 ? roundedText(Math.max(0, milliseconds), 'ms') : seconds(milliseconds);
 
-async function apply({ site, nodes }: Pick<Bench, 'site' | 'nodes'>, more = ''): Promise<void> {
+async function apply({ site, nodes }: Pick<Bench, 'site' | 'nodes'>, extraYaml = ''): Promise<void> {
   const file = join(site.directory, 'cluster.yaml');
-  writeFileSync(file, fleetYaml(nodes, `update_strategy: {max_concurrent_updates: 50}\n${more}`, 1));
+  writeFileSync(file, fleetYaml(nodes, `update_strategy: {max_concurrent_updates: 50}\n${extraYaml}`, 1));
   await site.cke(['apply', file, '--yes']);
 }
 
-const reconcile = ({ client }: Bench): Promise<number> => reconcileOnce(client, cluster, say);
+const reconcile = ({ client }: Bench): Promise<number> => reconcileOnce(client, cluster, log);
 
 /** CPU time is the mean of ten reconciles, because the nodes are divided among the workers differently each time. */
 async function noOp(bench: Bench): Promise<Row[]> {
@@ -85,14 +85,14 @@ async function noOp(bench: Bench): Promise<Row[]> {
   await sleep(assumeHealthySeconds * 1000);
   await reconcile(bench);
   const pids = pidsOf(site);
-  const walls: number[] = [];
+  const durations: number[] = [];
   const costs: number[][] = [];
   for (let round = 0; round < 10; round++) {
-    walls.push(await reconcile(bench));
-    costs.push(await costOfReconcile({ client, cluster, onNoWorker: say, pids }));
+    durations.push(await reconcile(bench));
+    costs.push(await costOfReconcile({ client, cluster, onNoWorker: log, pids }));
   }
   const mean = pids.map((_pid, index) => costs.reduce((sum, cost) => sum + (cost[index] ?? 0), 0) / costs.length);
-  return [['reconcile, nothing to do', spentText(quantile(walls, 0.5), cpuOf(mean)), '< 2 s, CPU < 1 s']];
+  return [['reconcile, nothing to do', spentText(quantile(durations, 0.5), cpuOf(mean)), '< 2 s, CPU < 1 s']];
 }
 
 /** Containers of healthy nodes are killed one after the other. */
@@ -100,7 +100,7 @@ async function measureKillRecovery({ site, nodes, rounds }: Bench, healthy = nod
   const times: number[] = [];
   for (let kill = 0; kill < rounds; kill++) {
     const node = `worker-${1 + Math.floor((kill * healthy) / rounds)}`;
-    const { milliseconds = Number.NaN } = await site.fleet({ order: 'kill', node, component: 'kube-proxy' });
+    const { milliseconds = Number.NaN } = await site.sendOrder({ order: 'kill', node, component: 'kube-proxy' });
     times.push(milliseconds);
     // Let the operation that restarted the container finish.
     await sleep(1000);
@@ -113,16 +113,16 @@ async function restart({ site, client, nodes }: Bench, workers: number): Promise
   await site.endWorkers();
   const begun = performance.now();
   await site.startWorkers(workers);
-  const serving = performance.now() - begun;
+  const startupMs = performance.now() - begun;
   const unreachable = new Set<string>();
-  while ((await site.fleet({ order: 'tell' })).streams < nodes) {
+  while ((await site.sendOrder({ order: 'tell' })).streams < nodes) {
     const report = (await askStatus(client, cluster).catch(() => undefined))?.lastReport;
     for (const { gate, because } of report?.blockers ?? []) if (gate === 'node-unreachable') unreachable.add(because);
     await sleep(200);
   }
   return [
-    [`${count(workers, 'new worker')}, until serving`, seconds(serving), ''],
-    ['… and until all nodes are watched', seconds(performance.now() - begun - serving), '< 30 s'],
+    [`${count(workers, 'new worker')}, until serving`, seconds(startupMs), ''],
+    ['… and until all nodes are watched', seconds(performance.now() - begun - startupMs), '< 30 s'],
     ['… false reports of unreachable nodes', String(unreachable.size), '0'],
   ];
 }
@@ -137,12 +137,12 @@ async function repairAndRollout(bench: Bench, verbosity: number): Promise<Row[]>
 }
 
 async function memory(bench: Bench): Promise<Row[]> {
-  const looks = bench.rounds * 5;
-  const resident = () => Math.max(...bench.site.workers().map((pid) => memoryOf(pid, 'VmRSS'))) / 1024;
-  for (let look = 0; look < looks / 10; look++) await reconcile(bench);
+  const reconciles = bench.rounds * 5;
+  const resident = () => Math.max(...bench.site.workerPids().map((pid) => memoryOf(pid, 'VmRSS'))) / 1024;
+  for (let index = 0; index < reconciles / 10; index++) await reconcile(bench);
   const before = resident();
-  for (let look = looks / 10; look < looks; look++) await reconcile(bench);
-  const what = `memory of a worker after ${looks / 10} looks, and after ${looks}`;
+  for (let index = reconciles / 10; index < reconciles; index++) await reconcile(bench);
+  const what = `memory of a worker after ${reconciles / 10} looks, and after ${reconciles}`;
   return [[what, `${roundedText(before, 'MB')}, ${roundedText(resident(), 'MB')}`, '< 400 MB, flat']];
 }
 
@@ -157,22 +157,22 @@ async function measureFaultyFleet(bench: Bench): Promise<Row[]> {
     ['slow', names.slice(healthy, healthy + slow)],
     ['garbage', names.slice(healthy + slow, healthy + slow + 1)],
   ];
-  const atRest = await countReads(site, restSeconds);
-  for (const [fault, broken] of faults) await site.fleet({ order: 'break', nodes: broken, fault });
+  const baseline = await countReads(site, restSeconds);
+  for (const [fault, broken] of faults) await site.sendOrder({ order: 'break', nodes: broken, fault });
   await sleep(restSeconds * 1000);
   const reads = await countReads(site, restSeconds);
-  const died = await measureKillRecovery(bench, healthy);
-  const most = Math.max(...site.workers().map((pid) => memoryOf(pid, 'VmHWM'))) / 1024;
-  const more = (reads.vault + reads.etcd - atRest.vault - atRest.etcd) / restSeconds;
-  const all = names.slice(healthy);
-  await site.fleet({ order: 'break', nodes: all, fault: 'none' });
+  const recoveryTimes = await measureKillRecovery(bench, healthy);
+  const peakMegabytes = Math.max(...site.workerPids().map((pid) => memoryOf(pid, 'VmHWM'))) / 1024;
+  const extraReadsPerSecond = (reads.vault + reads.etcd - baseline.vault - baseline.etcd) / restSeconds;
+  const faultyNodes = names.slice(healthy);
+  await site.sendOrder({ order: 'break', nodes: faultyNodes, fault: 'none' });
   // Wait for convergence, so that later measurements do not start with a report about these nodes.
   do await reconcile(bench);
   while ((await askStatus(bench.client, cluster))?.lastReport?.outcome !== 'converged');
   return [
-    [`killed container, while ${all.length} other nodes are sick, p50 / p95`, died, 'as above'],
-    ['… more reads of Vault and etcd than before', `${more.toFixed(1)} a second`, '< 5'],
-    ['… peak memory of a worker so far', roundedText(most, 'MB'), ''],
+    [`killed container, while ${faultyNodes.length} other nodes are sick, p50 / p95`, recoveryTimes, 'as above'],
+    ['… more reads of Vault and etcd than before', `${extraReadsPerSecond.toFixed(1)} a second`, '< 5'],
+    ['… peak memory of a worker so far', roundedText(peakMegabytes, 'MB'), ''],
   ];
 }
 
@@ -181,9 +181,9 @@ async function measure(options: ProgramOptions): Promise<Row[]> {
   const [workers = 1, ...otherCounts] = options.workers;
   const site = await openFleetSite(options);
   const rows: Row[] = [];
-  const add = (...more: Row[]): void => {
-    rows.push(...more);
-    for (const row of more) say(row.join(': '));
+  const add = (...newRows: Row[]): void => {
+    rows.push(...newRows);
+    for (const row of newRows) log(row.join(': '));
   };
   try {
     await site.cke(['init', cluster, '--ssh-key', site.sshKey]);
@@ -199,8 +199,8 @@ async function measure(options: ProgramOptions): Promise<Row[]> {
     const renew = () => site.cke(['certificates', 'rotate', '--cluster', cluster]);
     add(['renew all certificates', await timed(site, renew), '< 5 min']);
     add(...(await measureFaultyFleet(bench)));
-    for (const [index, other] of otherCounts.entries()) {
-      add(...(await restart(bench, other)));
+    for (const [index, workerCount] of otherCounts.entries()) {
+      add(...(await restart(bench, workerCount)));
       add(...(await noOp(bench)));
       add(...(await repairAndRollout(bench, 2 + index)));
     }
@@ -211,7 +211,7 @@ async function measure(options: ProgramOptions): Promise<Row[]> {
     ]);
   } catch (error) {
     process.exitCode = 1;
-    say(explain(error));
+    log(explain(error));
   }
   await site.close();
   return rows;

@@ -32,10 +32,10 @@ export async function countReads(site: FleetSite, seconds: number): Promise<Read
 async function readsOf({ endpoints, ca_file, cert_file, key_file }: Settings['etcd']): Promise<number> {
   const [ca, cert, key] = [ca_file, cert_file, key_file].map((file) => readFileSync(file));
   const metrics = await new Promise<string>((resolve, reject) => {
-    const asked = request(`${endpoints[0]}/metrics`, { ca, cert, key, agent: false }, (response) => {
+    const req = request(`${endpoints[0]}/metrics`, { ca, cert, key, agent: false }, (response) => {
       text(response).then(resolve, reject);
     });
-    asked.on('error', reject).end();
+    req.on('error', reject).end();
   });
   return Number(/^etcd_mvcc_range_total (\S+)/m.exec(metrics)?.[1]);
 }

@@ -13,7 +13,7 @@ export interface CheckRequest {
   /** A bearer token to use instead of the administrator's certificate. An empty string makes the request anonymous. */
   readonly token?: string;
   /** Ends a streaming response, such as a watch, as soon as this returns true for the text received so far. */
-  readonly enough?: (text: string) => boolean;
+  readonly stopWhen?: (text: string) => boolean;
 }
 
 export interface Answer {
@@ -27,8 +27,8 @@ export class Refused extends Error {
   override readonly name = 'Refused';
   readonly status: number;
 
-  constructor(asked: CheckRequest, { status, text }: Answer) {
-    super(`${asked.method ?? 'GET'} ${asked.path} is answered with ${status}: ${statusMessageOf(text)}`);
+  constructor(req: CheckRequest, { status, text }: Answer) {
+    super(`${req.method ?? 'GET'} ${req.path} is answered with ${status}: ${statusMessageOf(text)}`);
     this.status = status;
   }
 }
@@ -36,54 +36,54 @@ export class Refused extends Error {
 /** A client for one API server. It authenticates as the cluster's administrator and keeps its connections alive. */
 export interface Api {
   /** Returns the response, whatever its status. */
-  ask(asked: CheckRequest): Promise<Answer>;
+  request(req: CheckRequest): Promise<Answer>;
   /** Returns the parsed JSON of the response. @throws Refused */
-  json<T>(asked: CheckRequest): Promise<T>;
+  json<T>(req: CheckRequest): Promise<T>;
   close(): void;
 }
 
 export function openApi(address: string, { ca, cert, key }: Identity): Api {
   // Close idle connections before the API server does (after 90 s): a request sent just as it closes one would fail.
-  const kept = { keepAlive: true, timeout: 30_000 };
-  const known = new Agent({ ca, cert, key, ...kept, maxSockets: 32 });
-  const nobody = new Agent({ ca, ...kept, maxSockets: 8 });
-  const ask = (asked: CheckRequest) =>
-    send(asked.token === undefined ? known : nobody, `https://${address}:6443`, asked);
+  const agentOptions = { keepAlive: true, timeout: 30_000 };
+  const adminAgent = new Agent({ ca, cert, key, ...agentOptions, maxSockets: 32 });
+  const agentWithoutCert = new Agent({ ca, ...agentOptions, maxSockets: 8 });
+  const sendRequest = (req: CheckRequest) =>
+    send(req.token === undefined ? adminAgent : agentWithoutCert, `https://${address}:6443`, req);
   return {
-    ask,
-    json: async <T>(asked: CheckRequest) => {
-      const answer = await ask(asked);
-      if (answer.status >= 300) throw new Refused(asked, answer);
+    request: sendRequest,
+    json: async <T>(req: CheckRequest) => {
+      const answer = await sendRequest(req);
+      if (answer.status >= 300) throw new Refused(req, answer);
       return fromJson<T>(answer.text);
     },
     close: () => {
-      known.destroy();
-      nobody.destroy();
+      adminAgent.destroy();
+      agentWithoutCert.destroy();
     },
   };
 }
 
-function send(agent: Agent, server: string, asked: CheckRequest): Promise<Answer> {
-  const body = asked.body === undefined ? undefined : JSON.stringify(asked.body);
+function send(agent: Agent, server: string, req: CheckRequest): Promise<Answer> {
+  const body = req.body === undefined ? undefined : JSON.stringify(req.body);
   const headers = {
     Accept: 'application/json',
     ...(body !== undefined && {
-      'Content-Type': asked.contentType ?? 'application/json',
+      'Content-Type': req.contentType ?? 'application/json',
       'Content-Length': String(Buffer.byteLength(body)),
     }),
-    ...(asked.token !== undefined && asked.token !== '' && { Authorization: `Bearer ${asked.token}` }),
-    ...asked.headers,
+    ...(req.token !== undefined && req.token !== '' && { Authorization: `Bearer ${req.token}` }),
+    ...req.headers,
   };
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
-    const outgoing = request(`${server}${asked.path}`, { agent, method: asked.method ?? 'GET', headers });
+    const outgoing = request(`${server}${req.path}`, { agent, method: req.method ?? 'GET', headers });
     outgoing.on('response', (incoming) => {
-      const { statusCode: status = 0, headers: told } = incoming;
+      const { statusCode: status = 0, headers: responseHeaders } = incoming;
       const text = () => Buffer.concat(chunks).toString();
-      const done = () => resolve({ status, text: text(), headers: told });
+      const done = () => resolve({ status, text: text(), headers: responseHeaders });
       incoming.on('data', (chunk: Buffer) => {
         chunks.push(chunk);
-        if (asked.enough?.(text()) !== true) return;
+        if (req.stopWhen?.(text()) !== true) return;
         done();
         outgoing.destroy();
       });

@@ -22,18 +22,18 @@ export interface CheckNamespace {
   readonly api: Api;
   readonly namespace: string;
   /** A unique name for a cluster-scoped object. */
-  named(name: string): string;
+  uniqueName(name: string): string;
   create<K extends Kind>(kind: K, name: string, body: Body<K>): Promise<Kinds[K]>;
   read<K extends Kind>(kind: K, name: string): Promise<Kinds[K]>;
   list<K extends Kind>(kind: K, labels?: string): Promise<Kinds[K][]>;
-  patch<K extends Kind>(kind: K, name: string, body: unknown, how?: PatchType): Promise<Kinds[K]>;
+  patch<K extends Kind>(kind: K, name: string, body: unknown, patchType?: PatchType): Promise<Kinds[K]>;
   /** `POST` to a subresource. */
   post<T>(kind: Kind, name: string, subresource: string, body: unknown): Promise<T>;
   remove(kind: Kind, name: string, options?: object): Promise<void>;
   /** True if the object does not exist, otherwise undefined. */
   gone(kind: Kind, name: string): Promise<true | undefined>;
   /** Tries to create an object that must be refused, and returns the refusal. Throws if the object is accepted. */
-  refusal<K extends Kind>(kind: K, name: string, body: Body<K>): Promise<Refused>;
+  createExpectingRefusal<K extends Kind>(kind: K, name: string, body: Body<K>): Promise<Refused>;
   /**
    * Waits until a dry run of creating the object is refused with a message that contains `words`. An API server takes a while to notice
    * new quotas, policies and webhooks.
@@ -45,12 +45,12 @@ export interface CheckNamespace {
   untilIs<K extends Kind>(kind: K, name: string, what: string, probe: (object: Kinds[K]) => boolean): Promise<Kinds[K]>;
   kubectl(...args: string[]): Promise<KubectlResult>;
   /** Deletes the cluster-scoped objects and the namespace, without waiting until the namespace is gone. */
-  leave(): Promise<void>;
+  cleanUp(): Promise<void>;
 }
 
 /** Creates the namespace for a check. Throws Refused. */
 export async function createCheckNamespace(api: Api, labels: Record<string, string> = {}): Promise<CheckNamespace> {
-  const made = await api.json<Kinds['Namespace']>({
+  const created = await api.json<Kinds['Namespace']>({
     method: 'POST',
     path: '/api/v1/namespaces',
     body: {
@@ -59,7 +59,7 @@ export async function createCheckNamespace(api: Api, labels: Record<string, stri
       metadata: { generateName: 'check-', labels: { check: 'yes', ...labels } },
     },
   });
-  const namespace = made.metadata?.name ?? '';
+  const namespace = created.metadata?.name ?? '';
   await waitForDefaultAccount(api, namespace);
   return checkNamespaceOf(api, namespace);
 }
@@ -67,52 +67,52 @@ export async function createCheckNamespace(api: Api, labels: Record<string, stri
 /** Waits for the namespace's default ServiceAccount: pods are refused until it exists. */
 async function waitForDefaultAccount(api: Api, namespace: string): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/serviceaccounts/default`;
-  await until('the default account', async () => (await api.ask({ path })).status === 200 || undefined, patience);
+  await until('the default account', async () => (await api.request({ path })).status === 200 || undefined, patience);
 }
 
 function checkNamespaceOf(api: Api, namespace: string): CheckNamespace {
-  const outside: string[] = [];
-  const at = (kind: Kind, name?: string, subresource?: string) =>
+  const clusterScopedPaths: string[] = [];
+  const pathFor = (kind: Kind, name?: string, subresource?: string) =>
     pathOf(kind, { namespace, ...(name !== undefined && { name }), ...(subresource !== undefined && { subresource }) });
-  const creation = (kind: Kind, name: string, body: Body<Kind>): CheckRequest => ({
+  const createRequest = (kind: Kind, name: string, body: Body<Kind>): CheckRequest => ({
     method: 'POST',
-    path: at(kind),
+    path: pathFor(kind),
     body: { ...body, apiVersion: apiVersionOf(kind), kind, metadata: Object.assign({}, body.metadata, { name }) },
   });
-  const place: CheckNamespace = {
+  const ns: CheckNamespace = {
     api,
     namespace,
-    named: (name) => `${namespace}-${name}`,
+    uniqueName: (name) => `${namespace}-${name}`,
     create: <K extends Kind>(kind: K, name: string, body: Body<K>) => {
-      if (isClusterWide(kind)) outside.unshift(at(kind, name));
-      return api.json<Kinds[K]>(creation(kind, name, body));
+      if (isClusterWide(kind)) clusterScopedPaths.unshift(pathFor(kind, name));
+      return api.json<Kinds[K]>(createRequest(kind, name, body));
     },
-    read: <K extends Kind>(kind: K, name: string) => api.json<Kinds[K]>({ path: at(kind, name) }),
+    read: <K extends Kind>(kind: K, name: string) => api.json<Kinds[K]>({ path: pathFor(kind, name) }),
     list: async <K extends Kind>(kind: K, labels = '') =>
-      (await api.json<{ items: Kinds[K][] }>({ path: `${at(kind)}?labelSelector=${encodeURIComponent(labels)}` }))
+      (await api.json<{ items: Kinds[K][] }>({ path: `${pathFor(kind)}?labelSelector=${encodeURIComponent(labels)}` }))
         .items,
-    patch: <K extends Kind>(kind: K, name: string, body: unknown, how: PatchType = 'merge') =>
+    patch: <K extends Kind>(kind: K, name: string, body: unknown, patchType: PatchType = 'merge') =>
       api.json<Kinds[K]>({
         method: 'PATCH',
-        path: at(kind, name),
+        path: pathFor(kind, name),
         body,
-        contentType: `application/${how}-patch+json`,
+        contentType: `application/${patchType}-patch+json`,
       }),
-    post: (kind, name, subresource, body) => api.json({ method: 'POST', path: at(kind, name, subresource), body }),
+    post: (kind, name, subresource, body) => api.json({ method: 'POST', path: pathFor(kind, name, subresource), body }),
     remove: async (kind, name, options) => {
-      await api.json({ method: 'DELETE', path: at(kind, name), ...(options && { body: options }) });
+      await api.json({ method: 'DELETE', path: pathFor(kind, name), ...(options && { body: options }) });
     },
-    gone: async (kind, name) => (await api.ask({ path: at(kind, name) })).status === 404 || undefined,
-    refusal: async <K extends Kind>(kind: K, name: string, body: Body<K>) => {
-      const asked = creation(kind, name, body);
-      const answer = await api.ask(asked);
+    gone: async (kind, name) => (await api.request({ path: pathFor(kind, name) })).status === 404 || undefined,
+    createExpectingRefusal: async <K extends Kind>(kind: K, name: string, body: Body<K>) => {
+      const request = createRequest(kind, name, body);
+      const answer = await api.request(request);
       if (answer.status < 300) throw new Error(`${kind} ${name} is accepted`);
-      return new Refused(asked, answer);
+      return new Refused(request, answer);
     },
     untilRefused: async <K extends Kind>(kind: K, name: string, body: Body<K>, words: string) => {
-      const asked = creation(kind, name, body);
+      const request = createRequest(kind, name, body);
       const refused = async () => {
-        const { status, text } = await api.ask({ ...asked, path: `${asked.path}?dryRun=All` });
+        const { status, text } = await api.request({ ...request, path: `${request.path}?dryRun=All` });
         if (status >= 400 && text.includes(words)) return true;
         throw new Error(`${status}: ${text}`);
       };
@@ -120,21 +120,22 @@ function checkNamespaceOf(api: Api, namespace: string): CheckNamespace {
     },
     untilEvent: async (name, words) => {
       const path = `/api/v1/namespaces/${namespace}/events?fieldSelector=involvedObject.name%3D${name}`;
-      const told = async () => {
+      const hasEvent = async () => {
         const { items } = await api.json<{ items: { reason: string; message: string }[] }>({ path });
         const events = items.map(({ reason, message }) => `${reason}: ${message}`);
         if (events.some((event) => event.includes(words))) return true;
         throw new Error(`there are ${JSON.stringify(events)}`);
       };
-      await until(`an event about ${name}: ${words}`, told, patience);
+      await until(`an event about ${name}: ${words}`, hasEvent, patience);
     },
-    untilIs: (kind, name, what, probe) => untilIs(() => place.read(kind, name), `${kind} ${name}: ${what}`, probe),
+    untilIs: (kind, name, what, probe) => untilIs(() => ns.read(kind, name), `${kind} ${name}: ${what}`, probe),
     kubectl: (...args) => lab.run('kubectl', ['--namespace', namespace, ...args]),
-    leave: async () => {
-      for (const path of [...outside, `/api/v1/namespaces/${namespace}`]) await api.ask({ method: 'DELETE', path });
+    cleanUp: async () => {
+      for (const path of [...clusterScopedPaths, `/api/v1/namespaces/${namespace}`])
+        await api.request({ method: 'DELETE', path });
     },
   };
-  return place;
+  return ns;
 }
 
 async function untilIs<T extends object>(

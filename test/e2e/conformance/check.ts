@@ -5,5 +5,5 @@ export interface Check {
   readonly what: string;
   /** Labels for the check's namespace. */
   readonly labels?: Record<string, string>;
-  readonly run: (place: CheckNamespace) => Promise<void>;
+  readonly run: (ns: CheckNamespace) => Promise<void>;
 }

@@ -31,8 +31,8 @@ const schema = {
 };
 
 /** Creates a CustomResourceDefinition with these versions in the check's own API group. Returns the API path of its objects. */
-export async function createWidgetCrd(place: CheckNamespace, versions = ['v1']): Promise<string> {
-  const group = `${place.namespace}.example.com`;
+export async function createWidgetCrd(ns: CheckNamespace, versions = ['v1']): Promise<string> {
+  const group = `${ns.namespace}.example.com`;
   const names = { plural: 'widgets', singular: 'widget', kind: 'Widget', shortNames: ['wd'] };
   const version = (name: string, index: number) => ({
     name,
@@ -43,86 +43,86 @@ export async function createWidgetCrd(place: CheckNamespace, versions = ['v1']):
     additionalPrinterColumns: [{ name: 'Size', type: 'integer', jsonPath: '.spec.size' }],
   });
   const name = `widgets.${group}`;
-  await place.create('CustomResourceDefinition', name, {
+  await ns.create('CustomResourceDefinition', name, {
     spec: { group, scope: 'Namespaced', names, versions: versions.map(version) },
   });
   const established = (conditions: { type: string; status: string }[] = []) =>
     conditions.some(({ type, status }) => type === 'Established' && status === 'True');
-  await place.untilIs('CustomResourceDefinition', name, 'established', ({ status }) => established(status?.conditions));
-  const path = `/apis/${group}/v1/namespaces/${place.namespace}/widgets`;
-  await until('served', async () => (await place.api.ask({ path })).status === 200 || undefined, patience);
+  await ns.untilIs('CustomResourceDefinition', name, 'established', ({ status }) => established(status?.conditions));
+  const path = `/apis/${group}/v1/namespaces/${ns.namespace}/widgets`;
+  await until('served', async () => (await ns.api.request({ path })).status === 200 || undefined, patience);
   return path;
 }
 
-function createWidget(place: CheckNamespace, path: string, name: string, spec: object): Promise<Answer> {
+function createWidget(ns: CheckNamespace, path: string, name: string, spec: object): Promise<Answer> {
   const [, , group = '', version = ''] = path.split('/');
   const body = { apiVersion: `${group}/${version}`, kind: 'Widget', metadata: { name }, spec };
-  return place.api.ask({ method: 'POST', path, body });
+  return ns.api.request({ method: 'POST', path, body });
 }
 
 /**
  * Waits until kubectl's output matches `wanted`. kubectl needs discovery and OpenAPI, which list a new kind only some time after the API
  * server starts serving it.
  */
-async function untilKubectl(place: CheckNamespace, args: string[], wanted: RegExp): Promise<void> {
-  const printed = async () => {
-    const { stdout, stderr } = await place.kubectl(...args);
+async function untilKubectl(ns: CheckNamespace, args: string[], wanted: RegExp): Promise<void> {
+  const outputMatches = async () => {
+    const { stdout, stderr } = await ns.kubectl(...args);
     if (wanted.test(stdout)) return true;
     throw new Error(`it prints ${stdout}${stderr}`);
   };
-  await until(`kubectl ${args.join(' ')}`, printed, patience);
+  await until(`kubectl ${args.join(' ')}`, outputMatches, patience);
 }
 
 export const definitions: Check[] = [
   {
     what: 'custom resources are validated, defaulted, and pruned of fields that are not in their schema',
-    run: async (place) => {
-      const path = await createWidgetCrd(place);
-      const bad = await createWidget(place, path, 'bad', { size: 0 });
+    run: async (ns) => {
+      const path = await createWidgetCrd(ns);
+      const bad = await createWidget(ns, path, 'bad', { size: 0 });
       expect([bad.status, bad.text.includes('greater than or equal to 1')]).toEqual([422, true]);
-      expect((await createWidget(place, path, 'worse', { size: 11 })).text).toContain('larger than most');
-      const good = fromJson<Widget>((await createWidget(place, path, 'good', { size: 2, colour: 'red' })).text);
+      expect((await createWidget(ns, path, 'worse', { size: 11 })).text).toContain('larger than most');
+      const good = fromJson<Widget>((await createWidget(ns, path, 'good', { size: 2, colour: 'red' })).text);
       expect(good.spec).toEqual({ size: 2, most: 10, replicas: 1 });
     },
   },
   {
     what: 'a custom resource has a status subresource, can be scaled with kubectl, and shows its printer columns',
-    run: async (place) => {
-      const path = await createWidgetCrd(place);
-      await createWidget(place, path, 'good', { size: 2 });
-      const merge = (rest: string, body: object) =>
-        place.api.json<Widget>({
+    run: async (ns) => {
+      const path = await createWidgetCrd(ns);
+      await createWidget(ns, path, 'good', { size: 2 });
+      const merge = (subresource: string, body: object) =>
+        ns.api.json<Widget>({
           method: 'PATCH',
-          path: `${path}/good${rest}`,
+          path: `${path}/good${subresource}`,
           body,
           contentType: 'application/merge-patch+json',
         });
       await merge('', { status: { replicas: 7 } });
-      expect((await place.api.json<Widget>({ path: `${path}/good` })).status).toBeUndefined();
+      expect((await ns.api.json<Widget>({ path: `${path}/good` })).status).toBeUndefined();
       const { metadata } = await merge('/status', { status: { replicas: 7 }, spec: { size: 3 } });
       expect(metadata.generation).toBe(1);
-      const full = `widgets.${place.namespace}.example.com`;
-      await untilKubectl(place, ['scale', full, 'good', '--replicas=4'], /scaled/u);
-      const { spec, status } = await place.api.json<Widget>({ path: `${path}/good` });
+      const crdName = `widgets.${ns.namespace}.example.com`;
+      await untilKubectl(ns, ['scale', crdName, 'good', '--replicas=4'], /scaled/u);
+      const { spec, status } = await ns.api.json<Widget>({ path: `${path}/good` });
       expect([spec, status]).toEqual([{ size: 2, most: 10, replicas: 4 }, { replicas: 7 }]);
-      await untilKubectl(place, ['get', full], /^NAME\s+SIZE\ngood\s+2\n/u);
-      await untilKubectl(place, ['explain', `${full}.spec.size`], /<integer>/u);
+      await untilKubectl(ns, ['get', crdName], /^NAME\s+SIZE\ngood\s+2\n/u);
+      await untilKubectl(ns, ['explain', `${crdName}.spec.size`], /<integer>/u);
     },
   },
   {
     what: 'two versions of a custom resource serve the same objects, and deleting the definition removes them',
-    run: async (place) => {
-      const path = await createWidgetCrd(place, ['v1', 'v2']);
-      await createWidget(place, path, 'good', { size: 2 });
-      const second = path.replace('/v1/', '/v2/');
-      const other = async () => (await place.api.json<Widget>({ path: `${second}/good` })).apiVersion;
-      expect(await until('the other version', other, patience)).toBe(`${place.namespace}.example.com/v2`);
-      const name = `widgets.${place.namespace}.example.com`;
-      await place.remove('CustomResourceDefinition', name);
-      await until('the definition is gone', () => place.gone('CustomResourceDefinition', name), patience);
+    run: async (ns) => {
+      const path = await createWidgetCrd(ns, ['v1', 'v2']);
+      await createWidget(ns, path, 'good', { size: 2 });
+      const v2Path = path.replace('/v1/', '/v2/');
+      const readApiVersion = async () => (await ns.api.json<Widget>({ path: `${v2Path}/good` })).apiVersion;
+      expect(await until('the other version', readApiVersion, patience)).toBe(`${ns.namespace}.example.com/v2`);
+      const name = `widgets.${ns.namespace}.example.com`;
+      await ns.remove('CustomResourceDefinition', name);
+      await until('the definition is gone', () => ns.gone('CustomResourceDefinition', name), patience);
       await until(
         'it is not served',
-        async () => (await place.api.ask({ path })).status === 404 || undefined,
+        async () => (await ns.api.request({ path })).status === 404 || undefined,
         patience,
       );
     },

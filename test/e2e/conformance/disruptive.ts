@@ -13,71 +13,71 @@ const hostname = 'kubernetes.io/hostname';
 export const disruptive: Check[] = [
   {
     what: 'a NoExecute taint keeps away and evicts pods that do not tolerate it',
-    run: async (place) => {
-      const key = `check.example.com/${place.namespace}`;
+    run: async (ns) => {
+      const key = `check.example.com/${ns.namespace}`;
       const tolerations = [{ key, operator: 'Exists' }];
-      const briefly = [{ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 2 }];
-      const node = await nodeWithoutDns(place);
+      const briefTolerations = [{ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 2 }];
+      const node = await nodeWithoutDns(ns);
       await Promise.all([
-        startPod(place, 'intolerant', pod([sleepContainer()], { nodeName: node })),
-        startPod(place, 'brief', pod([sleepContainer()], { nodeName: node, tolerations: briefly })),
-        startPod(place, 'tolerant', pod([sleepContainer()], { nodeName: node, tolerations })),
+        startPod(ns, 'intolerant', pod([sleepContainer()], { nodeName: node })),
+        startPod(ns, 'brief', pod([sleepContainer()], { nodeName: node, tolerations: briefTolerations })),
+        startPod(ns, 'tolerant', pod([sleepContainer()], { nodeName: node, tolerations })),
       ]);
       const nodeSelector = { [hostname]: node };
-      const waiting = pod([sleepContainer()], { nodeSelector });
-      await retaint(place, node, (taints) => [...taints, { key, value: 'yes', effect: 'NoExecute' }]);
+      const pendingSpec = pod([sleepContainer()], { nodeSelector });
+      await retaint(ns, node, (taints) => [...taints, { key, value: 'yes', effect: 'NoExecute' }]);
       try {
         for (const name of ['intolerant', 'brief'])
-          await until(`${name} is gone`, () => place.gone('Pod', name), patience);
-        expect(isReady(await place.read('Pod', 'tolerant'))).toBe(true);
-        await createUnschedulablePod(place, 'waits', waiting, 'untolerated taint');
-        await startPod(place, 'comes', pod([sleepContainer()], { nodeSelector, tolerations }));
+          await until(`${name} is gone`, () => ns.gone('Pod', name), patience);
+        expect(isReady(await ns.read('Pod', 'tolerant'))).toBe(true);
+        await createUnschedulablePod(ns, 'waits', pendingSpec, 'untolerated taint');
+        await startPod(ns, 'comes', pod([sleepContainer()], { nodeSelector, tolerations }));
       } finally {
-        await retaint(place, node, (taints) => taints.filter((taint) => taint.key !== key));
+        await retaint(ns, node, (taints) => taints.filter((taint) => taint.key !== key));
       }
-      await untilPodScheduled(place, 'waits', waiting);
+      await untilPodScheduled(ns, 'waits', pendingSpec);
     },
   },
   {
     what: 'a cordoned node keeps its pods but accepts no new ones; drain empties it; uncordon makes it schedulable',
-    run: async (place) => {
-      const node = await nodeWithoutDns(place);
-      await startPod(place, 'stays', pod([sleepContainer()], { nodeName: node }));
+    run: async (ns) => {
+      const node = await nodeWithoutDns(ns);
+      await startPod(ns, 'stays', pod([sleepContainer()], { nodeName: node }));
       const nodeSelector = { [hostname]: node };
-      expect((await place.kubectl('cordon', node)).code).toBe(0);
+      expect((await ns.kubectl('cordon', node)).code).toBe(0);
       try {
-        await createUnschedulablePod(place, 'waits', pod([sleepContainer()], { nodeSelector }), 'unschedulable');
-        expect(isReady(await place.read('Pod', 'stays'))).toBe(true);
+        await createUnschedulablePod(ns, 'waits', pod([sleepContainer()], { nodeSelector }), 'unschedulable');
+        expect(isReady(await ns.read('Pod', 'stays'))).toBe(true);
         const flags = ['--ignore-daemonsets', '--force', '--delete-emptydir-data', `--timeout=${patience.seconds}s`];
-        const drained = await place.kubectl('drain', node, ...flags);
+        const drained = await ns.kubectl('drain', node, ...flags);
         expect(drained.code, drained.stderr).toBe(0);
-        expect(await place.gone('Pod', 'stays')).toBe(true);
+        expect(await ns.gone('Pod', 'stays')).toBe(true);
       } finally {
-        await place.kubectl('uncordon', node);
+        await ns.kubectl('uncordon', node);
       }
-      await place.untilIs('Pod', 'waits', 'Ready', isReady);
+      await ns.untilIs('Pod', 'waits', 'Ready', isReady);
     },
   },
 ];
 
 /** Changes the taints of a node; tries again when the Node was changed between reading and writing. */
-const retaint = (place: CheckNamespace, node: string, change: (taints: V1Taint[]) => V1Taint[]) =>
+const retaint = (ns: CheckNamespace, node: string, change: (taints: V1Taint[]) => V1Taint[]) =>
   until(
     `changed taints of ${node}`,
     async () => {
-      const { metadata, spec } = await place.read('Node', node);
+      const { metadata, spec } = await ns.read('Node', node);
       const { resourceVersion } = metadata ?? {};
-      return place.patch('Node', node, { metadata: { resourceVersion }, spec: { taints: change(spec?.taints ?? []) } });
+      return ns.patch('Node', node, { metadata: { resourceVersion }, spec: { taints: change(spec?.taints ?? []) } });
     },
     patience,
   );
 
 /** A node that runs neither of the two CoreDNS pods, so draining it does not disturb DNS. */
-async function nodeWithoutDns(place: CheckNamespace): Promise<string> {
+async function nodeWithoutDns(ns: CheckNamespace): Promise<string> {
   const path = '/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dcoredns';
-  const { items } = await place.api.json<{ items: V1Pod[] }>({ path });
-  const taken = items.map(({ spec }) => spec?.nodeName);
-  const free = declaredNames.toReversed().find((name) => !taken.includes(name));
+  const { items } = await ns.api.json<{ items: V1Pod[] }>({ path });
+  const dnsNodes = items.map(({ spec }) => spec?.nodeName);
+  const free = declaredNames.toReversed().find((name) => !dnsNodes.includes(name));
   if (free === undefined) throw new Error('CoreDNS is on every node');
   return free;
 }

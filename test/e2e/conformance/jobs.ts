@@ -11,9 +11,9 @@ const batchPod = (script: string, extra = {}) => ({
 export const jobs: Check[] = [
   {
     what: 'a Job runs some of its pods in parallel and completes once enough have succeeded',
-    run: async (place) => {
-      await place.create('Job', 'three', { spec: { completions: 3, parallelism: 2, template: batchPod('true') } });
-      const { status } = await place.untilIs('Job', 'three', 'complete', ({ status: now }) =>
+    run: async (ns) => {
+      await ns.create('Job', 'three', { spec: { completions: 3, parallelism: 2, template: batchPod('true') } });
+      const { status } = await ns.untilIs('Job', 'three', 'complete', ({ status: now }) =>
         (now?.conditions ?? []).some(({ type, status: is }) => type === 'Complete' && is === 'True'),
       );
       expect(status?.succeeded).toBe(3);
@@ -21,8 +21,8 @@ export const jobs: Check[] = [
   },
   {
     what: 'an indexed Job gives each pod its index',
-    run: async (place) => {
-      await place.create('Job', 'indexed', {
+    run: async (ns) => {
+      await ns.create('Job', 'indexed', {
         spec: {
           completionMode: 'Indexed',
           completions: 2,
@@ -30,48 +30,48 @@ export const jobs: Check[] = [
           template: batchPod('[ $JOB_COMPLETION_INDEX -lt 2 ]'),
         },
       });
-      const { status } = await place.untilIs('Job', 'indexed', 'complete', ({ status: now }) => now?.succeeded === 2);
+      const { status } = await ns.untilIs('Job', 'indexed', 'complete', ({ status: now }) => now?.succeeded === 2);
       expect(status?.completedIndexes).toBe('0,1');
     },
   },
   {
     what: 'a pod failure policy fails a Job at once; a Job that exceeds its backoffLimit is deleted after its TTL',
-    run: async (place) => {
-      const failed = (name: string) =>
-        place.untilIs('Job', name, 'failed', ({ status }) =>
+    run: async (ns) => {
+      const untilFailed = (name: string) =>
+        ns.untilIs('Job', name, 'failed', ({ status }) =>
           (status?.conditions ?? []).some(({ type, status: is }) => type === 'Failed' && is === 'True'),
         );
       const rules = [{ action: 'FailJob', onExitCodes: { operator: 'In', values: [42] } }];
-      await place.create('Job', 'hopeless', { spec: { podFailurePolicy: { rules }, template: batchPod('exit 42') } });
-      const { status } = await failed('hopeless');
+      await ns.create('Job', 'hopeless', { spec: { podFailurePolicy: { rules }, template: batchPod('exit 42') } });
+      const { status } = await untilFailed('hopeless');
       expect([status?.failed, status?.conditions?.at(-1)?.reason]).toEqual([1, 'PodFailurePolicy']);
-      await place.create('Job', 'limited', {
+      await ns.create('Job', 'limited', {
         spec: { backoffLimit: 0, ttlSecondsAfterFinished: 1, template: batchPod('exit 1') },
       });
-      await until('the Job is gone', () => place.gone('Job', 'limited'), patience);
+      await until('the Job is gone', () => ns.gone('Job', 'limited'), patience);
     },
   },
   {
     what: 'a suspended Job has no pods until it is resumed',
-    run: async (place) => {
-      await place.create('Job', 'later', { spec: { suspend: true, template: batchPod('true') } });
-      await place.untilIs('Job', 'later', 'suspended', ({ status }) =>
+    run: async (ns) => {
+      await ns.create('Job', 'later', { spec: { suspend: true, template: batchPod('true') } });
+      await ns.untilIs('Job', 'later', 'suspended', ({ status }) =>
         (status?.conditions ?? []).some(({ type }) => type === 'Suspended'),
       );
-      expect(await place.list('Pod')).toEqual([]);
-      await place.patch('Job', 'later', { spec: { suspend: false } });
-      await place.untilIs('Job', 'later', 'complete', ({ status }) => status?.succeeded === 1);
+      expect(await ns.list('Pod')).toEqual([]);
+      await ns.patch('Job', 'later', { spec: { suspend: false } });
+      await ns.untilIs('Job', 'later', 'complete', ({ status }) => status?.succeeded === 1);
     },
   },
   {
     what: 'a CronJob creates a Job on schedule, and a suspended CronJob creates none',
-    run: async (place) => {
+    run: async (ns) => {
       const spec = { schedule: '* * * * *', jobTemplate: { spec: { template: batchPod('true') } } };
-      await place.create('CronJob', 'never', { spec: { ...spec, suspend: true } });
-      await place.create('CronJob', 'minutely', { spec: { ...spec, successfulJobsHistoryLimit: 1 } });
-      await place.untilIs('CronJob', 'minutely', 'made a Job', ({ status }) => status?.lastScheduleTime !== undefined);
-      await place.untilIs('CronJob', 'minutely', 'succeeded', ({ status }) => status?.lastSuccessfulTime !== undefined);
-      const owners = (await place.list('Job')).map(({ metadata }) => metadata?.ownerReferences?.[0]?.name);
+      await ns.create('CronJob', 'never', { spec: { ...spec, suspend: true } });
+      await ns.create('CronJob', 'minutely', { spec: { ...spec, successfulJobsHistoryLimit: 1 } });
+      await ns.untilIs('CronJob', 'minutely', 'made a Job', ({ status }) => status?.lastScheduleTime !== undefined);
+      await ns.untilIs('CronJob', 'minutely', 'succeeded', ({ status }) => status?.lastSuccessfulTime !== undefined);
+      const owners = (await ns.list('Job')).map(({ metadata }) => metadata?.ownerReferences?.[0]?.name);
       expect([...new Set(owners)]).toEqual(['minutely']);
     },
   },

@@ -20,50 +20,45 @@ const blockingOwnerMetadata = (owner: Kinds['ConfigMap']) => ({
 export const lifetimes: Check[] = [
   {
     what: 'a dependent is deleted after its owner, before it, or not at all, according to propagationPolicy',
-    run: async (place) => {
-      const family = async (name: string) => {
-        const owner = await place.create('ConfigMap', name, {});
-        await place.create('ConfigMap', `${name}-child`, { metadata: blockingOwnerMetadata(owner) });
+    run: async (ns) => {
+      const createOwnerAndChild = async (name: string) => {
+        const owner = await ns.create('ConfigMap', name, {});
+        await ns.create('ConfigMap', `${name}-child`, { metadata: blockingOwnerMetadata(owner) });
       };
-      for (const name of ['background', 'foreground', 'orphan']) await family(name);
-      await place.remove('ConfigMap', 'background', { propagationPolicy: 'Background' });
-      expect(await place.gone('ConfigMap', 'background')).toBe(true);
-      await until('the child goes', () => place.gone('ConfigMap', 'background-child'), patience);
-      await place.patch('ConfigMap', 'foreground-child', { metadata: { finalizers: ['example.com/hold'] } });
-      await place.remove('ConfigMap', 'foreground', { propagationPolicy: 'Foreground' });
-      await place.untilIs(
+      for (const name of ['background', 'foreground', 'orphan']) await createOwnerAndChild(name);
+      await ns.remove('ConfigMap', 'background', { propagationPolicy: 'Background' });
+      expect(await ns.gone('ConfigMap', 'background')).toBe(true);
+      await until('the child goes', () => ns.gone('ConfigMap', 'background-child'), patience);
+      await ns.patch('ConfigMap', 'foreground-child', { metadata: { finalizers: ['example.com/hold'] } });
+      await ns.remove('ConfigMap', 'foreground', { propagationPolicy: 'Foreground' });
+      await ns.untilIs(
         'ConfigMap',
         'foreground-child',
         'marked for deletion',
         ({ metadata }) => metadata?.deletionTimestamp !== undefined,
       );
-      expect((await place.read('ConfigMap', 'foreground')).metadata?.finalizers).toEqual(['foregroundDeletion']);
-      await place.patch('ConfigMap', 'foreground-child', { metadata: { finalizers: null } });
-      await until('the owner goes', () => place.gone('ConfigMap', 'foreground'), patience);
-      await place.remove('ConfigMap', 'orphan', { propagationPolicy: 'Orphan' });
-      await place.untilIs(
-        'ConfigMap',
-        'orphan-child',
-        'free',
-        ({ metadata }) => metadata?.ownerReferences === undefined,
-      );
+      expect((await ns.read('ConfigMap', 'foreground')).metadata?.finalizers).toEqual(['foregroundDeletion']);
+      await ns.patch('ConfigMap', 'foreground-child', { metadata: { finalizers: null } });
+      await until('the owner goes', () => ns.gone('ConfigMap', 'foreground'), patience);
+      await ns.remove('ConfigMap', 'orphan', { propagationPolicy: 'Orphan' });
+      await ns.untilIs('ConfigMap', 'orphan-child', 'free', ({ metadata }) => metadata?.ownerReferences === undefined);
     },
   },
   {
     what: 'deleting a namespace deletes everything in it',
-    run: async (place) => {
-      const name = place.named('full');
-      await place.create('Namespace', name, {});
-      const inside = (rest: string, body: object) => place.api.json({ method: 'POST', path: rest, body });
-      await inside(`/api/v1/namespaces/${name}/configmaps`, { metadata: { name: 'a' } });
+    run: async (ns) => {
+      const name = ns.uniqueName('full');
+      await ns.create('Namespace', name, {});
+      const post = (path: string, body: object) => ns.api.json({ method: 'POST', path: path, body });
+      await post(`/api/v1/namespaces/${name}/configmaps`, { metadata: { name: 'a' } });
       const spec = { replicas: 1, selector: selecting('web'), template: template('web', [sleepContainer()]) };
-      await inside(`/apis/apps/v1/namespaces/${name}/deployments`, { metadata: { name: 'web' }, spec });
-      const pods = async () =>
-        (await place.api.json<{ items: unknown[] }>({ path: `/api/v1/namespaces/${name}/pods` })).items.length;
-      await until('a pod in it', async () => (await pods()) === 1 || undefined, patience);
-      await place.remove('Namespace', name);
-      await until('it has ended', () => place.gone('Namespace', name), patience);
-      await until('no pod is left', async () => (await pods()) === 0 || undefined, patience);
+      await post(`/apis/apps/v1/namespaces/${name}/deployments`, { metadata: { name: 'web' }, spec });
+      const countPods = async () =>
+        (await ns.api.json<{ items: unknown[] }>({ path: `/api/v1/namespaces/${name}/pods` })).items.length;
+      await until('a pod in it', async () => (await countPods()) === 1 || undefined, patience);
+      await ns.remove('Namespace', name);
+      await until('it has ended', () => ns.gone('Namespace', name), patience);
+      await until('no pod is left', async () => (await countPods()) === 0 || undefined, patience);
     },
   },
 ];

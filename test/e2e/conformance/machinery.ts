@@ -13,15 +13,15 @@ interface Event {
 
 /** Watches `path` while `act` makes changes, and returns the events once there are `count` of them. */
 async function collectWatchEvents(
-  place: CheckNamespace,
+  ns: CheckNamespace,
   path: string,
   act: () => Promise<unknown>,
   count: number,
 ): Promise<Event[]> {
   const linesOf = (text: string) => text.split('\n').slice(0, -1);
-  const watching = place.api.ask({
+  const watching = ns.api.request({
     path: `${path}&watch=true&timeoutSeconds=${patience.seconds}`,
-    enough: (text) => linesOf(text).length >= count,
+    stopWhen: (text) => linesOf(text).length >= count,
   });
   const [{ text }] = await Promise.all([watching, act()]);
   const events = linesOf(text).map((line) => fromJson<Event>(line));
@@ -29,12 +29,12 @@ async function collectWatchEvents(
   return events;
 }
 
-const configMapsPath = (place: CheckNamespace, rest = '') => `/api/v1/namespaces/${place.namespace}/configmaps${rest}`;
+const configMapsPath = (ns: CheckNamespace, suffix = '') => `/api/v1/namespaces/${ns.namespace}/configmaps${suffix}`;
 
-const serverSideApply = (place: CheckNamespace, manager: string, data: Record<string, string>, more = '') =>
-  place.api.ask({
+const serverSideApply = (ns: CheckNamespace, manager: string, data: Record<string, string>, extraQuery = '') =>
+  ns.api.request({
     method: 'PATCH',
-    path: configMapsPath(place, `/shared?fieldManager=${manager}${more}`),
+    path: configMapsPath(ns, `/shared?fieldManager=${manager}${extraQuery}`),
     body: { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'shared' }, data },
     contentType: 'application/apply-patch+yaml',
   });
@@ -42,29 +42,29 @@ const serverSideApply = (place: CheckNamespace, manager: string, data: Record<st
 export const machinery: Check[] = [
   {
     what: 'server-side apply: changing another manager’s field conflicts unless forced, and omitting a field removes it',
-    run: async (place) => {
-      expect((await serverSideApply(place, 'one', { a: '1', b: '1' })).status).toBe(201);
-      const conflict = await serverSideApply(place, 'two', { a: '2' });
+    run: async (ns) => {
+      expect((await serverSideApply(ns, 'one', { a: '1', b: '1' })).status).toBe(201);
+      const conflict = await serverSideApply(ns, 'two', { a: '2' });
       expect([conflict.status, conflict.text.includes('.data.a')]).toEqual([409, true]);
-      expect((await serverSideApply(place, 'two', { a: '2' }, '&force=true')).status).toBe(200);
-      expect((await serverSideApply(place, 'one', {})).status).toBe(200);
-      expect((await place.read('ConfigMap', 'shared')).data).toEqual({ a: '2' });
+      expect((await serverSideApply(ns, 'two', { a: '2' }, '&force=true')).status).toBe(200);
+      expect((await serverSideApply(ns, 'one', {})).status).toBe(200);
+      expect((await ns.read('ConfigMap', 'shared')).data).toEqual({ a: '2' });
     },
   },
   {
     what: 'an update with a stale resourceVersion conflicts; JSON, merge and strategic merge patches work',
-    run: async (place) => {
-      const made = await place.create('ConfigMap', 'map', { data: { a: '1', b: '1' } });
-      await place.patch('ConfigMap', 'map', [{ op: 'replace', path: '/data/a', value: '2' }], 'json');
-      await place.patch('ConfigMap', 'map', { data: { b: null } });
-      const old = await place.api.ask({
+    run: async (ns) => {
+      const created = await ns.create('ConfigMap', 'map', { data: { a: '1', b: '1' } });
+      await ns.patch('ConfigMap', 'map', [{ op: 'replace', path: '/data/a', value: '2' }], 'json');
+      await ns.patch('ConfigMap', 'map', { data: { b: null } });
+      const staleUpdate = await ns.api.request({
         method: 'PUT',
-        path: configMapsPath(place, '/map'),
-        body: Object.assign(made, { data: {} }),
+        path: configMapsPath(ns, '/map'),
+        body: Object.assign(created, { data: {} }),
       });
-      expect(old.status).toBe(409);
-      expect((await place.read('ConfigMap', 'map')).data).toEqual({ a: '2' });
-      await place.create('Deployment', 'web', {
+      expect(staleUpdate.status).toBe(409);
+      expect((await ns.read('ConfigMap', 'map')).data).toEqual({ a: '2' });
+      await ns.create('Deployment', 'web', {
         spec: {
           replicas: 0,
           selector: selecting('web'),
@@ -72,7 +72,7 @@ export const machinery: Check[] = [
         },
       });
       const containers = [{ name: 'two', env: [{ name: 'A', value: '1' }] }];
-      const { spec } = await place.patch(
+      const { spec } = await ns.patch(
         'Deployment',
         'web',
         { spec: { template: { spec: { containers } } } },
@@ -83,12 +83,12 @@ export const machinery: Check[] = [
   },
   {
     what: 'a dry run changes nothing; strict validation refuses an unknown field',
-    run: async (place) => {
+    run: async (ns) => {
       const post = (query: string, body: object) =>
-        place.api.ask({ method: 'POST', path: configMapsPath(place, query), body });
+        ns.api.request({ method: 'POST', path: configMapsPath(ns, query), body });
       const map = { metadata: { name: 'dry' } };
       expect((await post('?dryRun=All', map)).status).toBe(201);
-      expect((await place.api.ask({ path: configMapsPath(place, '/dry') })).status).toBe(404);
+      expect((await ns.api.request({ path: configMapsPath(ns, '/dry') })).status).toBe(404);
       const strict = await post('?fieldValidation=Strict', { ...map, colour: 'red' });
       expect([strict.status, strict.text.includes('unknown field')]).toEqual([400, true]);
       const lax = await post('?fieldValidation=Warn', { ...map, colour: 'red' });
@@ -97,14 +97,14 @@ export const machinery: Check[] = [
   },
   {
     what: 'lists can be paginated and filtered by label and field; a collection can be deleted by label',
-    run: async (place) => {
+    run: async (ns) => {
       for (const name of ['a', 'b', 'c', 'd']) {
         const labels = { half: name < 'c' ? 'first' : 'second' };
-        await place.create('ConfigMap', name, { metadata: { labels } });
+        await ns.create('ConfigMap', name, { metadata: { labels } });
       }
       const page = (query: string) =>
-        place.api.json<{ items: Kinds['ConfigMap'][]; metadata: { continue?: string } }>({
-          path: configMapsPath(place, query),
+        ns.api.json<{ items: Kinds['ConfigMap'][]; metadata: { continue?: string } }>({
+          path: configMapsPath(ns, query),
         });
       const namesOf = ({ items }: { items: Kinds['ConfigMap'][] }) => items.map(({ metadata }) => metadata?.name);
       const first = await page('?limit=2&labelSelector=half');
@@ -113,28 +113,28 @@ export const machinery: Check[] = [
       expect(namesOf(await page(`?limit=2&labelSelector=half&continue=${next}`))).toEqual(['c', 'd']);
       expect(namesOf(await page('?labelSelector=half%20notin%20(first),half'))).toEqual(['c', 'd']);
       expect(namesOf(await page('?fieldSelector=metadata.name%3Db'))).toEqual(['b']);
-      await place.api.json({ method: 'DELETE', path: configMapsPath(place, '?labelSelector=half%3Dfirst') });
+      await ns.api.json({ method: 'DELETE', path: configMapsPath(ns, '?labelSelector=half%3Dfirst') });
       expect(namesOf(await page('?labelSelector=half'))).toEqual(['c', 'd']);
     },
   },
   {
     what: 'a watch reports every change in order, and can resume from an earlier resourceVersion',
-    run: async (place) => {
+    run: async (ns) => {
       const change = async () => {
-        await place.create('ConfigMap', 'seen', { data: { a: '1' } });
-        await place.patch('ConfigMap', 'seen', { data: { a: '2' } });
-        await place.remove('ConfigMap', 'seen');
-        await place.create('ConfigMap', 'seen', {});
+        await ns.create('ConfigMap', 'seen', { data: { a: '1' } });
+        await ns.patch('ConfigMap', 'seen', { data: { a: '2' } });
+        await ns.remove('ConfigMap', 'seen');
+        await ns.create('ConfigMap', 'seen', {});
       };
-      const path = configMapsPath(place, '?fieldSelector=metadata.name%3Dseen');
+      const path = configMapsPath(ns, '?fieldSelector=metadata.name%3Dseen');
       // Without a resourceVersion, a watch that is served late would start from the state at that time and miss changes.
-      const from = (version: string | undefined) => `${path}&resourceVersion=${version}`;
-      const list = await place.api.json<{ metadata: { resourceVersion: string } }>({ path });
-      const events = await collectWatchEvents(place, from(list.metadata.resourceVersion), change, 4);
+      const pathFrom = (version: string | undefined) => `${path}&resourceVersion=${version}`;
+      const list = await ns.api.json<{ metadata: { resourceVersion: string } }>({ path });
+      const events = await collectWatchEvents(ns, pathFrom(list.metadata.resourceVersion), change, 4);
       expect(events.map(({ type }) => type)).toEqual(['ADDED', 'MODIFIED', 'DELETED', 'ADDED']);
       const later = await collectWatchEvents(
-        place,
-        from(events[0]?.object.metadata.resourceVersion),
+        ns,
+        pathFrom(events[0]?.object.metadata.resourceVersion),
         async () => {},
         3,
       );
@@ -143,20 +143,20 @@ export const machinery: Check[] = [
   },
   {
     what: 'events report that a pod was scheduled, created and started',
-    run: async (place) => {
-      await place.create('Pod', 'told', { spec: { containers: [sleepContainer()], terminationGracePeriodSeconds: 0 } });
-      for (const reason of ['Scheduled', 'Created', 'Started']) await place.untilEvent('told', `${reason}: `);
+    run: async (ns) => {
+      await ns.create('Pod', 'told', { spec: { containers: [sleepContainer()], terminationGracePeriodSeconds: 0 } });
+      for (const reason of ['Scheduled', 'Created', 'Started']) await ns.untilEvent('told', `${reason}: `);
     },
   },
   {
     what: 'the API server serves discovery, OpenAPI schemas and tables, and names the FlowSchema of a request',
-    run: async (place) => {
-      const { paths } = await place.api.json<{ paths: Record<string, unknown> }>({ path: '/openapi/v3' });
+    run: async (ns) => {
+      const { paths } = await ns.api.json<{ paths: Record<string, unknown> }>({ path: '/openapi/v3' });
       expect(Object.keys(paths)).toEqual(expect.arrayContaining(['api/v1', 'apis/apps/v1', 'apis/batch/v1']));
-      const { groups } = await place.api.json<{ groups: { name: string }[] }>({ path: '/apis' });
+      const { groups } = await ns.api.json<{ groups: { name: string }[] }>({ path: '/apis' });
       expect(groups.map(({ name }) => name)).toEqual(expect.arrayContaining(['apps', 'batch', 'policy']));
       const Accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
-      const answer = await place.api.ask({ path: configMapsPath(place), headers: { Accept } });
+      const answer = await ns.api.request({ path: configMapsPath(ns), headers: { Accept } });
       const table = fromJson<{ kind: string; columnDefinitions: { name: string }[] }>(answer.text);
       expect([table.kind, table.columnDefinitions.map(({ name }) => name)]).toEqual(['Table', ['Name', 'Data', 'Age']]);
       expect(answer.headers['x-kubernetes-pf-flowschema-uid']).toMatch(/[0-9a-f-]{36}/u);

@@ -15,11 +15,11 @@ import {
 const domain = 'svc.cluster.local';
 const ports = [{ name: 'http', port: 80, targetPort: 8080 }];
 
-const startClientPod = (place: CheckNamespace) => startPod(place, 'asker', pod([sleepContainer()]));
+const startClientPod = (ns: CheckNamespace) => startPod(ns, 'asker', pod([sleepContainer()]));
 
 /** Queries the node's resolver until `wanted` accepts the answer. */
-const untilDnsAnswers = (place: CheckNamespace, type: string, name: string, wanted: (text: string) => boolean) =>
-  untilExecOutput(place, 'asker', `nslookup -type=${type} ${name} || true`, wanted);
+const untilDnsAnswers = (ns: CheckNamespace, type: string, name: string, wanted: (text: string) => boolean) =>
+  untilExecOutput(ns, 'asker', `nslookup -type=${type} ${name} || true`, wanted);
 
 const addresses = (text: string): string[] =>
   [...text.matchAll(/^Address:\s+(\d[\d.]+)$/gmu)].map(([, address = '']) => address).sort();
@@ -27,72 +27,72 @@ const addresses = (text: string): string[] =>
 export const names: Check[] = [
   {
     what: 'a pod uses its own node’s resolver, and finds Services in its namespace by their short names',
-    run: async (place) => {
-      const { spec } = await place.create('Service', 'web', { spec: { selector: { app: 'web' }, ports } });
-      const made = await startClientPod(place);
-      const address = lab.node(made.spec?.nodeName ?? '').address;
-      await untilDnsAnswers(place, 'a', `web.${place.namespace}.${domain}`, (text) =>
+    run: async (ns) => {
+      const { spec } = await ns.create('Service', 'web', { spec: { selector: { app: 'web' }, ports } });
+      const clientPod = await startClientPod(ns);
+      const address = lab.node(clientPod.spec?.nodeName ?? '').address;
+      await untilDnsAnswers(ns, 'a', `web.${ns.namespace}.${domain}`, (text) =>
         addresses(text).includes(spec?.clusterIP ?? '-'),
       );
-      const resolver = await untilExecOutput(place, 'asker', 'cat /etc/resolv.conf', () => true);
+      const resolver = await untilExecOutput(ns, 'asker', 'cat /etc/resolv.conf', () => true);
       expect(resolver).toContain(`nameserver ${address}`);
-      expect(resolver).toContain(`search ${place.namespace}.${domain} ${domain} cluster.local`);
-      await startPod(place, 'web', pod([echoContainer()]), { app: 'web' });
-      await untilExecOutput(place, 'asker', 'timeout 5 wget -qO- http://web/', (text) => text === 'web answers GET /');
+      expect(resolver).toContain(`search ${ns.namespace}.${domain} ${domain} cluster.local`);
+      await startPod(ns, 'web', pod([echoContainer()]), { app: 'web' });
+      await untilExecOutput(ns, 'asker', 'timeout 5 wget -qO- http://web/', (text) => text === 'web answers GET /');
     },
   },
   {
     what: 'a headless Service resolves to the addresses of its pods, and each pod has its own DNS name',
-    run: async (place) => {
-      await place.create('Service', 'set', { spec: { clusterIP: 'None', selector: { app: 'set' }, ports } });
-      const one = (name: string) =>
-        startPod(place, name, pod([echoContainer()], { hostname: name, subdomain: 'set' }), { app: 'set' });
-      const [, ...all] = await Promise.all([startClientPod(place), one('one'), one('two')]);
-      const wanted = all.map(({ status }) => status?.podIP ?? '').sort();
-      const full = `set.${place.namespace}.${domain}`;
-      await untilDnsAnswers(place, 'a', full, (text) => wanted.every((address) => addresses(text).includes(address)));
-      await untilDnsAnswers(place, 'a', `one.${full}`, (text) =>
-        addresses(text).includes(all[0]?.status?.podIP ?? '-'),
+    run: async (ns) => {
+      await ns.create('Service', 'set', { spec: { clusterIP: 'None', selector: { app: 'set' }, ports } });
+      const startBackend = (name: string) =>
+        startPod(ns, name, pod([echoContainer()], { hostname: name, subdomain: 'set' }), { app: 'set' });
+      const [, ...backends] = await Promise.all([startClientPod(ns), startBackend('one'), startBackend('two')]);
+      const wanted = backends.map(({ status }) => status?.podIP ?? '').sort();
+      const fqdn = `set.${ns.namespace}.${domain}`;
+      await untilDnsAnswers(ns, 'a', fqdn, (text) => wanted.every((address) => addresses(text).includes(address)));
+      await untilDnsAnswers(ns, 'a', `one.${fqdn}`, (text) =>
+        addresses(text).includes(backends[0]?.status?.podIP ?? '-'),
       );
     },
   },
   {
     what: 'a named port has an SRV record',
-    run: async (place) => {
-      await place.create('Service', 'web', { spec: { selector: { app: 'web' }, ports } });
-      await startClientPod(place);
-      const full = `web.${place.namespace}.${domain}`;
-      await untilDnsAnswers(place, 'srv', `_http._tcp.${full}`, (text) => text.includes(`80 ${full}`));
+    run: async (ns) => {
+      await ns.create('Service', 'web', { spec: { selector: { app: 'web' }, ports } });
+      await startClientPod(ns);
+      const fqdn = `web.${ns.namespace}.${domain}`;
+      await untilDnsAnswers(ns, 'srv', `_http._tcp.${fqdn}`, (text) => text.includes(`80 ${fqdn}`));
     },
   },
   {
     what: 'an ExternalName Service resolves to a CNAME record',
-    run: async (place) => {
-      await place.create('Service', 'elsewhere', { spec: { type: 'ExternalName', externalName: 'www.example.org' } });
-      await startClientPod(place);
-      const full = `elsewhere.${place.namespace}.${domain}`;
-      await untilDnsAnswers(place, 'cname', full, (text) => /canonical name = www\.example\.org/u.test(text));
+    run: async (ns) => {
+      await ns.create('Service', 'elsewhere', { spec: { type: 'ExternalName', externalName: 'www.example.org' } });
+      await startClientPod(ns);
+      const fqdn = `elsewhere.${ns.namespace}.${domain}`;
+      await untilDnsAnswers(ns, 'cname', fqdn, (text) => /canonical name = www\.example\.org/u.test(text));
     },
   },
   {
     what: 'a reverse lookup of a Service’s address returns its name',
-    run: async (place) => {
-      const { spec } = await place.create('Service', 'web', { spec: { selector: { app: 'web' }, ports } });
-      await startClientPod(place);
-      const wanted = `web.${place.namespace}.${domain}`;
-      await untilExecOutput(place, 'asker', `nslookup ${spec?.clusterIP} || true`, (text) => text.includes(wanted));
+    run: async (ns) => {
+      const { spec } = await ns.create('Service', 'web', { spec: { selector: { app: 'web' }, ports } });
+      await startClientPod(ns);
+      const wanted = `web.${ns.namespace}.${domain}`;
+      await untilExecOutput(ns, 'asker', `nslookup ${spec?.clusterIP} || true`, (text) => text.includes(wanted));
     },
   },
   {
     what: 'with dnsPolicy None, resolv.conf contains exactly the pod’s dnsConfig',
-    run: async (place) => {
+    run: async (ns) => {
       const dnsConfig = {
         nameservers: ['192.0.2.53'],
         searches: ['shop.example.com'],
         options: [{ name: 'ndots', value: '2' }],
       };
       const spec = pod([shellContainer('cat /etc/resolv.conf')], { dnsPolicy: 'None', dnsConfig });
-      const { log } = await runPodToCompletion(place, 'own', spec);
+      const { log } = await runPodToCompletion(ns, 'own', spec);
       expect(log.trim().split('\n').sort()).toEqual([
         'nameserver 192.0.2.53',
         'options ndots:2',
@@ -102,17 +102,17 @@ export const names: Check[] = [
   },
   {
     what: '/etc/hosts lists hostAliases and the pod’s own name, which hostname and subdomain set',
-    run: async (place) => {
+    run: async (ns) => {
       const hostAliases = [{ ip: '192.0.2.9', hostnames: ['old.example.com'] }];
       const spec = pod([shellContainer('hostname; cat /etc/hosts')], {
         hostAliases,
         hostname: 'named',
         subdomain: 'set',
       });
-      const { log } = await runPodToCompletion(place, 'aliased', spec);
+      const { log } = await runPodToCompletion(ns, 'aliased', spec);
       expect(log).toMatch(/^named\n/u);
       expect(log).toMatch(/^192\.0\.2\.9\s+old\.example\.com$/mu);
-      expect(log).toContain(`named.set.${place.namespace}.${domain}`);
+      expect(log).toContain(`named.set.${ns.namespace}.${domain}`);
     },
   },
 ];

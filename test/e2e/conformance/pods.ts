@@ -43,68 +43,64 @@ export const isReady = ({ status }: V1Pod): boolean =>
 
 /** Creates a pod and waits until it is Ready. */
 export async function startPod(
-  place: CheckNamespace,
+  ns: CheckNamespace,
   name: string,
   spec: PodSpec,
   labels: Record<string, string> = {},
 ): Promise<V1Pod> {
-  await place.create('Pod', name, { metadata: { labels }, spec });
-  return place.untilIs('Pod', name, 'Ready', isReady);
+  await ns.create('Pod', name, { metadata: { labels }, spec });
+  return ns.untilIs('Pod', name, 'Ready', isReady);
 }
 
 /** Creates a pod and waits until it has ended. Returns the log of its container `main`, and the pod. */
 export async function runPodToCompletion(
-  place: CheckNamespace,
+  ns: CheckNamespace,
   name: string,
   spec: PodSpec,
 ): Promise<{ log: string; pod: V1Pod }> {
-  await place.create('Pod', name, { spec: { restartPolicy: 'Never', ...spec } });
-  const made = await place.untilIs('Pod', name, 'ended', ({ status }) =>
+  await ns.create('Pod', name, { spec: { restartPolicy: 'Never', ...spec } });
+  const finished = await ns.untilIs('Pod', name, 'ended', ({ status }) =>
     ['Succeeded', 'Failed'].includes(status?.phase ?? ''),
   );
-  return { log: await logOf(place, name), pod: made };
+  return { log: await logOf(ns, name), pod: finished };
 }
 
 /** Runs a script in a new pod and returns its output. Throws if the script fails. */
-export async function runInNewPod(
-  place: CheckNamespace,
-  script: string,
-  extra: Partial<Container> = {},
-): Promise<string> {
+export async function runInNewPod(ns: CheckNamespace, script: string, extra: Partial<Container> = {}): Promise<string> {
   const name = `ask-${Math.random().toString(36).slice(2, 8)}`;
-  const { log, pod: made } = await runPodToCompletion(place, name, pod([shellContainer(script, extra)]));
-  if (made.status?.phase !== 'Succeeded') throw new Error(`${script} failed: ${log}`);
+  const { log, pod: finished } = await runPodToCompletion(ns, name, pod([shellContainer(script, extra)]));
+  if (finished.status?.phase !== 'Succeeded') throw new Error(`${script} failed: ${log}`);
   return log.trim();
 }
 
 /** The log of a container. `query` is the query string for the API's log endpoint. */
-export async function logOf(place: CheckNamespace, name: string, query = 'container=main'): Promise<string> {
-  const path = `/api/v1/namespaces/${place.namespace}/pods/${name}/log?${query}`;
-  const { status, text } = await place.api.ask({ path });
+export async function logOf(ns: CheckNamespace, name: string, query = 'container=main'): Promise<string> {
+  const path = `/api/v1/namespaces/${ns.namespace}/pods/${name}/log?${query}`;
+  const { status, text } = await ns.api.request({ path });
   if (status !== 200) throw new Error(`the log of ${name}: ${text}`);
   return text;
 }
 
 /** Waits until the log of a running container is exactly `wanted`: the container may be Ready before it prints. */
-export async function untilLog(place: CheckNamespace, name: string, wanted: string): Promise<void> {
-  const printed = async () => {
-    const text = await logOf(place, name);
+export async function untilLog(ns: CheckNamespace, name: string, wanted: string): Promise<void> {
+  const logMatches = async () => {
+    const text = await logOf(ns, name);
     if (text === wanted) return true;
     throw new Error(`it is ${JSON.stringify(text)}, not ${JSON.stringify(wanted)}`);
   };
-  await until(`the log of ${name}`, printed, patience);
+  await until(`the log of ${name}`, logMatches, patience);
 }
 
 /** Runs a script in a running pod and returns its output. Throws if the script fails. */
-export async function execInPod(place: CheckNamespace, name: string, script: string): Promise<string> {
-  const { code, stdout, stderr } = await place.kubectl('exec', name, '--', 'sh', '-c', script);
+export async function execInPod(ns: CheckNamespace, name: string, script: string): Promise<string> {
+  const { code, stdout, stderr } = await ns.kubectl('exec', name, '--', 'sh', '-c', script);
   if (code !== 0) throw new Error(`${script} in ${name} ended with ${code}: ${stdout}${stderr}`);
   return stdout.trim();
 }
 
 /** Like `execInPod`, but retries until the script succeeds and `wanted` accepts its output. */
 export function untilExecOutput(
-  place: CheckNamespace,
+  ns: CheckNamespace,
   name: string,
   script: string,
   wanted: (text: string) => boolean,
@@ -112,7 +108,7 @@ export function untilExecOutput(
   return until(
     `${script} in ${name}`,
     async () => {
-      const text = await execInPod(place, name, script);
+      const text = await execInPod(ns, name, script);
       if (wanted(text)) return text;
       throw new Error(`it prints ${text}`);
     },
@@ -124,8 +120,8 @@ export const statusOf = ({ status }: V1Pod, container = 'main') =>
   status?.containerStatuses?.find(({ name }) => name === container);
 
 /** The reason why a container is waiting; empty if it is not waiting. */
-export const containerWaitingReason = (made: V1Pod, container = 'main'): string =>
-  statusOf(made, container)?.state?.waiting?.reason ?? '';
+export const containerWaitingReason = (current: V1Pod, container = 'main'): string =>
+  statusOf(current, container)?.state?.waiting?.reason ?? '';
 
 /** Why a pod is unschedulable; empty if it is scheduled, or if the scheduler has not tried yet. */
 const whyPending = ({ status }: V1Pod): string =>
@@ -133,49 +129,49 @@ const whyPending = ({ status }: V1Pod): string =>
 
 /** Creates a pod, and waits until it is unschedulable with a message that contains `words`. */
 export const createUnschedulablePod = (
-  place: CheckNamespace,
+  ns: CheckNamespace,
   name: string,
   spec: PodSpec,
   words: string,
 ): Promise<V1Pod> =>
-  recreatePodUntil(place, name, spec, {
+  recreatePodUntil(ns, name, spec, {
     what: words,
-    right: (made) => whyPending(made).includes(words),
-    wrong: (made) => made.spec?.nodeName !== undefined,
+    isExpected: (current) => whyPending(current).includes(words),
+    needsRecreation: (current) => current.spec?.nodeName !== undefined,
   });
 
 /** Waits until a previously unschedulable pod is scheduled and Ready. */
-export const untilPodScheduled = (place: CheckNamespace, name: string, spec: PodSpec): Promise<V1Pod> =>
-  recreatePodUntil(place, name, spec, {
+export const untilPodScheduled = (ns: CheckNamespace, name: string, spec: PodSpec): Promise<V1Pod> =>
+  recreatePodUntil(ns, name, spec, {
     what: 'Ready',
-    right: isReady,
-    wrong: ({ status }) => status?.phase === 'Failed',
+    isExpected: isReady,
+    needsRecreation: ({ status }) => status?.phase === 'Failed',
   });
 
 interface Outcome {
   readonly what: string;
-  readonly right: (made: V1Pod) => boolean;
-  readonly wrong: (made: V1Pod) => boolean;
+  readonly isExpected: (current: V1Pod) => boolean;
+  readonly needsRecreation: (current: V1Pod) => boolean;
 }
 
 /**
- * Creates a pod and waits until `right` accepts it. Recreates the pod whenever `wrong` is true: the scheduler and the kubelet decide about
+ * Creates a pod and waits until `isExpected` accepts it. Recreates the pod whenever `needsRecreation` is true: the scheduler and the kubelet decide about
  * a pod only once, and may not have seen the latest change to the Node by then.
  */
 function recreatePodUntil(
-  place: CheckNamespace,
+  ns: CheckNamespace,
   name: string,
   spec: PodSpec,
-  { what, right, wrong }: Outcome,
+  { what, isExpected, needsRecreation }: Outcome,
 ): Promise<V1Pod> {
   return until(
     `Pod ${name}: ${what}`,
     async () => {
-      if (await place.gone('Pod', name)) await place.create('Pod', name, { spec });
-      const made = await place.read('Pod', name);
-      if (right(made)) return made;
-      if (wrong(made)) await place.remove('Pod', name);
-      throw new Error(`it says ${JSON.stringify(made.status)}`);
+      if (await ns.gone('Pod', name)) await ns.create('Pod', name, { spec });
+      const current = await ns.read('Pod', name);
+      if (isExpected(current)) return current;
+      if (needsRecreation(current)) await ns.remove('Pod', name);
+      throw new Error(`it says ${JSON.stringify(current.status)}`);
     },
     patience,
   );

@@ -7,95 +7,95 @@ import type { CheckNamespace } from './check-namespace.ts';
 import { isReady, pod, startPod, sleepContainer, createUnschedulablePod } from './pods.ts';
 import type { PodSpec } from './pods.ts';
 
-const [here = '', there = ''] = workerNames;
+const [firstWorker = '', secondWorker = ''] = workerNames;
 const hostname = 'kubernetes.io/hostname';
 
 const startPodAndGetNode = async (
-  place: CheckNamespace,
+  ns: CheckNamespace,
   name: string,
   spec: Partial<PodSpec>,
   app = name,
-): Promise<string> => (await startPod(place, name, pod([sleepContainer()], spec), { app })).spec?.nodeName ?? '';
+): Promise<string> => (await startPod(ns, name, pod([sleepContainer()], spec), { app })).spec?.nodeName ?? '';
 
 const podAffinityTerm = (app: string) => ({ labelSelector: { matchLabels: { app } }, topologyKey: hostname });
 
 const onNode = (...values: string[]) => ({ matchExpressions: [{ key: hostname, operator: 'In', values }] });
 
 /** Gives a node two units of an extended resource that only this check uses. */
-async function addExtendedResource(place: CheckNamespace, node: string, thing: string): Promise<void> {
-  await place.api.json({
+async function addExtendedResource(ns: CheckNamespace, node: string, resourceName: string): Promise<void> {
+  await ns.api.json({
     method: 'PATCH',
     path: `/api/v1/nodes/${node}/status`,
-    body: [{ op: 'add', path: `/status/capacity/${thing.replace('/', '~1')}`, value: '2' }],
+    body: [{ op: 'add', path: `/status/capacity/${resourceName.replace('/', '~1')}`, value: '2' }],
     contentType: 'application/json-patch+json',
   });
-  await place.untilIs('Node', node, 'offers the resource', ({ status }) => status?.allocatable?.[thing] === '2');
+  await ns.untilIs('Node', node, 'offers the resource', ({ status }) => status?.allocatable?.[resourceName] === '2');
 }
 
-const removeExtendedResource = (place: CheckNamespace, node: string, thing: string) =>
-  place.api.ask({
+const removeExtendedResource = (ns: CheckNamespace, node: string, resourceName: string) =>
+  ns.api.request({
     method: 'PATCH',
     path: `/api/v1/nodes/${node}/status`,
-    body: { status: { capacity: { [thing]: null }, allocatable: { [thing]: null } } },
+    body: { status: { capacity: { [resourceName]: null }, allocatable: { [resourceName]: null } } },
     contentType: 'application/merge-patch+json',
   });
 
 export const scheduling: Check[] = [
   {
     what: 'an unschedulable pod reports the reason, and is scheduled once a node matches',
-    run: async (place) => {
-      const label = `check.example.com/${place.namespace}`;
+    run: async (ns) => {
+      const label = `check.example.com/${ns.namespace}`;
       await createUnschedulablePod(
-        place,
+        ns,
         'picky',
         pod([sleepContainer()], { nodeSelector: { [label]: 'yes' } }),
         'affinity/selector',
       );
-      await place.patch('Node', there, { metadata: { labels: { [label]: 'yes' } } });
+      await ns.patch('Node', secondWorker, { metadata: { labels: { [label]: 'yes' } } });
       try {
-        const made = await place.untilIs('Pod', 'picky', 'Ready', isReady);
-        expect(made.spec?.nodeName).toBe(there);
+        const scheduled = await ns.untilIs('Pod', 'picky', 'Ready', isReady);
+        expect(scheduled.spec?.nodeName).toBe(secondWorker);
       } finally {
-        await place.patch('Node', there, { metadata: { labels: { [label]: null } } });
+        await ns.patch('Node', secondWorker, { metadata: { labels: { [label]: null } } });
       }
     },
   },
   {
     what: 'a pod that requests more memory than any node has is reported as unschedulable',
-    run: async (place) => {
+    run: async (ns) => {
       const resources = { requests: { memory: '900Gi' } };
-      await createUnschedulablePod(place, 'huge', pod([sleepContainer({ resources })]), 'Insufficient memory');
+      await createUnschedulablePod(ns, 'huge', pod([sleepContainer({ resources })]), 'Insufficient memory');
     },
   },
   {
     what: 'required and preferred node affinity decide where a pod is scheduled',
-    run: async (place) => {
-      const required = { nodeSelectorTerms: [onNode(here, there)] };
-      const preferred = [{ weight: 100, preference: onNode(there) }];
+    run: async (ns) => {
+      const required = { nodeSelectorTerms: [onNode(firstWorker, secondWorker)] };
+      const preferred = [{ weight: 100, preference: onNode(secondWorker) }];
       const nodeAffinity = {
         requiredDuringSchedulingIgnoredDuringExecution: required,
         preferredDuringSchedulingIgnoredDuringExecution: preferred,
       };
-      expect(await startPodAndGetNode(place, 'fond', { affinity: { nodeAffinity } })).toBe(there);
+      expect(await startPodAndGetNode(ns, 'fond', { affinity: { nodeAffinity } })).toBe(secondWorker);
     },
   },
   {
     what: 'affinity between pods brings them together, anti-affinity keeps them apart',
-    run: async (place) => {
-      const first = await startPodAndGetNode(place, 'first', {});
+    run: async (ns) => {
+      const first = await startPodAndGetNode(ns, 'first', {});
       const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [podAffinityTerm('first')] };
       const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [podAffinityTerm('first')] };
-      const [close, away] = await Promise.all([
-        startPodAndGetNode(place, 'close', { affinity: { podAffinity } }),
-        startPodAndGetNode(place, 'away', { affinity: { podAntiAffinity } }),
+      const [affinityNode, antiAffinityNode] = await Promise.all([
+        startPodAndGetNode(ns, 'close', { affinity: { podAffinity } }),
+        startPodAndGetNode(ns, 'away', { affinity: { podAntiAffinity } }),
       ]);
-      expect(close).toBe(first);
-      expect(away).not.toBe(first);
+      expect(affinityNode).toBe(first);
+      expect(antiAffinityNode).not.toBe(first);
     },
   },
   {
     what: 'topology spread: no node gets a second pod before every node has one',
-    run: async (place) => {
+    run: async (ns) => {
       const spread = {
         maxSkew: 1,
         topologyKey: hostname,
@@ -103,64 +103,64 @@ export const scheduling: Check[] = [
         nodeTaintsPolicy: 'Ignore',
       };
       const topologySpreadConstraints = [{ ...spread, labelSelector: { matchLabels: { app: 'spread' } } }];
-      const on: string[] = [];
+      const nodeNames: string[] = [];
       for (const name of ['a', 'b', 'c'])
-        on.push(await startPodAndGetNode(place, name, { topologySpreadConstraints }, 'spread'));
-      expect(new Set(on).size).toBe(3);
+        nodeNames.push(await startPodAndGetNode(ns, name, { topologySpreadConstraints }, 'spread'));
+      expect(new Set(nodeNames).size).toBe(3);
     },
   },
   {
     what: 'a scheduling gate keeps a pod from being scheduled until the gate is removed',
-    run: async (place) => {
-      await place.create('Pod', 'gated', {
+    run: async (ns) => {
+      await ns.create('Pod', 'gated', {
         spec: pod([sleepContainer()], { schedulingGates: [{ name: 'example.com/wait' }] }),
       });
-      await startPod(place, 'later', pod([sleepContainer()]));
-      const { spec, status } = await place.read('Pod', 'gated');
+      await startPod(ns, 'later', pod([sleepContainer()]));
+      const { spec, status } = await ns.read('Pod', 'gated');
       expect([spec?.nodeName, status?.conditions?.[0]?.reason]).toEqual([undefined, 'SchedulingGated']);
-      await place.patch('Pod', 'gated', { spec: { schedulingGates: [] } }, 'merge');
-      await place.untilIs('Pod', 'gated', 'Ready', isReady);
+      await ns.patch('Pod', 'gated', { spec: { schedulingGates: [] } }, 'merge');
+      await ns.untilIs('Pod', 'gated', 'Ready', isReady);
     },
   },
   {
     what: 'a pod of higher priority preempts a pod of lower priority',
-    run: async (place) => {
-      const thing = `example.com/${place.namespace}`;
-      await place.create('PriorityClass', place.named('high'), { value: 1000 });
-      await place.create('PriorityClass', place.named('low'), { value: -1000, preemptionPolicy: 'Never' });
-      await addExtendedResource(place, here, thing);
+    run: async (ns) => {
+      const resourceName = `example.com/${ns.namespace}`;
+      await ns.create('PriorityClass', ns.uniqueName('high'), { value: 1000 });
+      await ns.create('PriorityClass', ns.uniqueName('low'), { value: -1000, preemptionPolicy: 'Never' });
+      await addExtendedResource(ns, firstWorker, resourceName);
       try {
-        const both = { limits: { [thing]: '2' }, requests: { [thing]: '2' } };
-        const wanting = (priority: string) =>
-          pod([sleepContainer({ resources: both })], { priorityClassName: place.named(priority) });
-        const first = () => place.create('Pod', 'low', { spec: wanting('low') });
-        await until('the API server knows the priority classes', first, patience);
-        await place.untilIs('Pod', 'low', 'Ready', isReady);
-        await startPod(place, 'high', wanting('high'));
-        await until('the other is gone', () => place.gone('Pod', 'low'), patience);
-        await createUnschedulablePod(place, 'last', wanting('low'), `Insufficient ${thing}`);
+        const bothUnits = { limits: { [resourceName]: '2' }, requests: { [resourceName]: '2' } };
+        const podWithPriority = (priority: string) =>
+          pod([sleepContainer({ resources: bothUnits })], { priorityClassName: ns.uniqueName(priority) });
+        const createLow = () => ns.create('Pod', 'low', { spec: podWithPriority('low') });
+        await until('the API server knows the priority classes', createLow, patience);
+        await ns.untilIs('Pod', 'low', 'Ready', isReady);
+        await startPod(ns, 'high', podWithPriority('high'));
+        await until('the other is gone', () => ns.gone('Pod', 'low'), patience);
+        await createUnschedulablePod(ns, 'last', podWithPriority('low'), `Insufficient ${resourceName}`);
       } finally {
-        await removeExtendedResource(place, here, thing);
+        await removeExtendedResource(ns, firstWorker, resourceName);
       }
     },
   },
   {
     what: 'an unknown priority class is refused; a pod without tolerations tolerates a lost node for five minutes',
-    run: async (place) => {
-      const refused = await place.refusal('Pod', 'classy', {
+    run: async (ns) => {
+      const refused = await ns.createExpectingRefusal('Pod', 'classy', {
         spec: pod([sleepContainer()], { priorityClassName: 'no-such' }),
       });
       expect(refused.message).toContain('no PriorityClass with name no-such');
-      const { spec } = await place.create('Pod', 'plain', { spec: pod([sleepContainer()]) });
+      const { spec } = await ns.create('Pod', 'plain', { spec: pod([sleepContainer()]) });
       const tolerated = (spec?.tolerations ?? []).map(({ key, tolerationSeconds }) => `${key} ${tolerationSeconds}`);
       expect(tolerated.sort()).toEqual(['node.kubernetes.io/not-ready 300', 'node.kubernetes.io/unreachable 300']);
     },
   },
   {
     what: 'every node renews its lease, and controller-manager and scheduler hold theirs',
-    run: async (place) => {
+    run: async (ns) => {
       const lease = (namespace: string, name: string) =>
-        place.api.json<{ spec: { renewTime: string; holderIdentity: string } }>({
+        ns.api.json<{ spec: { renewTime: string; holderIdentity: string } }>({
           path: `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/${name}`,
         });
       for (const name of declaredNames) {

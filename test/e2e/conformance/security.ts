@@ -18,12 +18,12 @@ const cpuLimit = 'cut -d" " -f1 /sys/fs/cgroup/cpu.max 2>/dev/null || cat /sys/f
 export const security: Check[] = [
   {
     what: 'runAsUser, runAsGroup, supplementalGroups and fsGroup set the user and groups of a process',
-    run: async (place) => {
+    run: async (ns) => {
       const securityContext = { runAsUser: 1234, runAsGroup: 2345, fsGroup: 3456, supplementalGroups: [4567] };
       const volumes = [{ name: 'disk', emptyDir: {} }];
       const script = 'id -u; id -g; id -G; touch /disk/file; stat -c "%u %g" /disk/file';
       const main = shellContainer(script, { volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
-      const { log } = await runPodToCompletion(place, 'somebody', pod([main], { securityContext, volumes }));
+      const { log } = await runPodToCompletion(ns, 'somebody', pod([main], { securityContext, volumes }));
       const [user, group, groups = '', file] = log.trim().split('\n');
       expect([user, group, file]).toEqual(['1234', '2345', '1234 3456']);
       expect(groups.split(' ').sort()).toEqual(['2345', '3456', '4567']);
@@ -31,89 +31,88 @@ export const security: Check[] = [
   },
   {
     what: 'runAsNonRoot: an image that runs as root does not start',
-    run: async (place) => {
-      await place.create('Pod', 'root', { spec: pod([sleepContainer()], { securityContext: { runAsNonRoot: true } }) });
-      const made = await place.untilIs(
+    run: async (ns) => {
+      await ns.create('Pod', 'root', { spec: pod([sleepContainer()], { securityContext: { runAsNonRoot: true } }) });
+      const waiting = await ns.untilIs(
         'Pod',
         'root',
         'waits',
-        (now) => containerWaitingReason(now) === 'CreateContainerConfigError',
+        (current) => containerWaitingReason(current) === 'CreateContainerConfigError',
       );
-      expect(statusOf(made)?.state?.waiting?.message).toContain('runAsNonRoot');
+      expect(statusOf(waiting)?.state?.waiting?.message).toContain('runAsNonRoot');
     },
   },
   {
     what: 'readOnlyRootFilesystem: only volumes are writable',
-    run: async (place) => {
+    run: async (ns) => {
       const script = 'touch /file 2>&1 || true; touch /disk/file && echo written';
       const main = shellContainer(script, {
         securityContext: { readOnlyRootFilesystem: true },
         volumeMounts: [{ name: 'disk', mountPath: '/disk' }],
       });
-      const { log } = await runPodToCompletion(
-        place,
-        'fixed',
-        pod([main], { volumes: [{ name: 'disk', emptyDir: {} }] }),
-      );
+      const { log } = await runPodToCompletion(ns, 'fixed', pod([main], { volumes: [{ name: 'disk', emptyDir: {} }] }));
       expect(log).toMatch(/Read-only file system\nwritten\n$/u);
     },
   },
   {
     what: 'capabilities can be dropped and added, and allowPrivilegeEscalation false sets NoNewPrivs',
-    run: async (place) => {
-      const read = 'grep -E "^(CapEff|NoNewPrivs)" /proc/self/status | tr -d "\\t"';
-      const all = { securityContext: { capabilities: { drop: ['ALL'] }, allowPrivilegeEscalation: false } };
-      expect(await runInNewPod(place, read, all)).toBe('CapEff:0000000000000000\nNoNewPrivs:1');
-      const one = { securityContext: { capabilities: { drop: ['ALL'], add: ['NET_BIND_SERVICE'] } } };
-      expect(await runInNewPod(place, read, one)).toBe('CapEff:0000000000000400\nNoNewPrivs:0');
+    run: async (ns) => {
+      const script = 'grep -E "^(CapEff|NoNewPrivs)" /proc/self/status | tr -d "\\t"';
+      const dropAll = { securityContext: { capabilities: { drop: ['ALL'] }, allowPrivilegeEscalation: false } };
+      expect(await runInNewPod(ns, script, dropAll)).toBe('CapEff:0000000000000000\nNoNewPrivs:1');
+      const addOne = { securityContext: { capabilities: { drop: ['ALL'], add: ['NET_BIND_SERVICE'] } } };
+      expect(await runInNewPod(ns, script, addOne)).toBe('CapEff:0000000000000400\nNoNewPrivs:0');
     },
   },
   {
     what: 'a privileged container sees the devices of its node; an unprivileged container does not',
-    run: async (place) => {
+    run: async (ns) => {
       const count = 'ls /dev | wc -l';
       const [plain, privileged] = await Promise.all([
-        runInNewPod(place, count),
-        runInNewPod(place, count, { securityContext: { privileged: true } }),
+        runInNewPod(ns, count),
+        runInNewPod(ns, count, { securityContext: { privileged: true } }),
       ]);
       expect(Number(privileged)).toBeGreaterThan(Number(plain));
     },
   },
   {
     what: 'the runtime’s default seccomp profile applies when requested, and not to an Unconfined container',
-    run: async (place) => {
+    run: async (ns) => {
       const securityContext = { seccompProfile: { type: 'RuntimeDefault' } };
-      const read = 'grep "^Seccomp:" /proc/self/status | tr -d "\\t"';
-      expect(await runInNewPod(place, read, { securityContext })).toBe('Seccomp:2');
+      const script = 'grep "^Seccomp:" /proc/self/status | tr -d "\\t"';
+      expect(await runInNewPod(ns, script, { securityContext })).toBe('Seccomp:2');
       const unconfined = { securityContext: { seccompProfile: { type: 'Unconfined' } } };
-      expect(await runInNewPod(place, read, unconfined)).toBe('Seccomp:0');
+      expect(await runInNewPod(ns, script, unconfined)).toBe('Seccomp:0');
     },
   },
   {
     what: 'containers see each other’s processes only with shareProcessNamespace',
-    run: async (place) => {
-      const both = [sleepContainer(), shellContainer('exec sleep 1234567', { name: 'other' })];
-      const others = 'ps | grep -c "[s]leep 1234567" || true';
+    run: async (ns) => {
+      const containers = [sleepContainer(), shellContainer('exec sleep 1234567', { name: 'other' })];
+      const countOtherProcesses = 'ps | grep -c "[s]leep 1234567" || true';
       await Promise.all([
-        startPod(place, 'shared', pod(both, { shareProcessNamespace: true })),
-        startPod(place, 'own', pod(both)),
+        startPod(ns, 'shared', pod(containers, { shareProcessNamespace: true })),
+        startPod(ns, 'own', pod(containers)),
       ]);
-      expect([await execInPod(place, 'shared', others), await execInPod(place, 'own', others)]).toEqual(['1', '0']);
+      expect([
+        await execInPod(ns, 'shared', countOtherProcesses),
+        await execInPod(ns, 'own', countOtherProcesses),
+      ]).toEqual(['1', '0']);
     },
   },
   {
     what: 'memory and CPU limits are set on the container’s cgroup, and determine the QoS class',
-    run: async (place) => {
+    run: async (ns) => {
       const resources = { limits: { memory: '32Mi', cpu: '200m' } };
-      const { log, pod: made } = await runPodToCompletion(
-        place,
+      const { log, pod: finished } = await runPodToCompletion(
+        ns,
         'limited',
         pod([shellContainer(`${memoryLimit}; ${cpuLimit}`, { resources })]),
       );
       expect(log.trim().split('\n')).toEqual([String(32 * 1024 * 1024), '20000']);
-      expect(made.status?.qosClass).toBe('Guaranteed');
+      expect(finished.status?.qosClass).toBe('Guaranteed');
       const burstable = await runPodToCompletion(
-        place,
+        ns,
         'burstable',
         pod([shellContainer('true', { resources: { requests: { cpu: '1m' } } })]),
       );
@@ -122,30 +121,30 @@ export const security: Check[] = [
   },
   {
     what: 'a container that exceeds its memory limit is OOM-killed',
-    run: async (place) => {
+    run: async (ns) => {
       const resources = { limits: { memory: '20Mi' } };
-      const { pod: made } = await runPodToCompletion(
-        place,
+      const { pod: killed } = await runPodToCompletion(
+        ns,
         'greedy',
         pod([shellContainer('exec tail /dev/zero', { resources })]),
       );
-      expect(statusOf(made)?.state?.terminated).toMatchObject({ reason: 'OOMKilled', exitCode: 137 });
+      expect(statusOf(killed)?.state?.terminated).toMatchObject({ reason: 'OOMKilled', exitCode: 137 });
     },
   },
   {
     what: 'a safe sysctl is set for the pod alone; the kubelet refuses an unsafe sysctl',
-    run: async (place) => {
+    run: async (ns) => {
       const sysctl = (name: string, value: string) => ({ securityContext: { sysctls: [{ name, value }] } });
       const script = 'cat /proc/sys/net/ipv4/ip_unprivileged_port_start';
       const { log } = await runPodToCompletion(
-        place,
+        ns,
         'safe',
         pod([shellContainer(script)], sysctl('net.ipv4.ip_unprivileged_port_start', '77')),
       );
       expect(log).toBe('77\n');
-      await place.create('Pod', 'unsafe', { spec: pod([sleepContainer()], sysctl('net.ipv4.ip_forward', '1')) });
-      const made = await place.untilIs('Pod', 'unsafe', 'failed', ({ status }) => status?.phase === 'Failed');
-      expect(made.status?.reason).toBe('SysctlForbidden');
+      await ns.create('Pod', 'unsafe', { spec: pod([sleepContainer()], sysctl('net.ipv4.ip_forward', '1')) });
+      const failedPod = await ns.untilIs('Pod', 'unsafe', 'failed', ({ status }) => status?.phase === 'Failed');
+      expect(failedPod.status?.reason).toBe('SysctlForbidden');
     },
   },
 ];

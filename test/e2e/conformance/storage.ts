@@ -19,7 +19,7 @@ const [node = ''] = workerNames;
 export const storage: Check[] = [
   {
     what: 'containers of a pod share an emptyDir; an in-memory emptyDir is a tmpfs of the requested size',
-    run: async (place) => {
+    run: async (ns) => {
       const volumeMounts = [
         { name: 'disk', mountPath: '/disk' },
         { name: 'memory', mountPath: '/memory' },
@@ -28,91 +28,91 @@ export const storage: Check[] = [
         { name: 'disk', emptyDir: {} },
         { name: 'memory', emptyDir: { medium: 'Memory', sizeLimit: '4Mi' } },
       ];
-      const reading = 'until [ -e /disk/file ]; do sleep 0.2; done; cat /disk/file; grep " /memory " /proc/mounts';
-      const writing = shellContainer('echo written >/disk/file', { name: 'writer', volumeMounts });
+      const readerScript = 'until [ -e /disk/file ]; do sleep 0.2; done; cat /disk/file; grep " /memory " /proc/mounts';
+      const writer = shellContainer('echo written >/disk/file', { name: 'writer', volumeMounts });
       const { log } = await runPodToCompletion(
-        place,
+        ns,
         'shared',
-        pod([shellContainer(reading, { volumeMounts }), writing], { volumes }),
+        pod([shellContainer(readerScript, { volumeMounts }), writer], { volumes }),
       );
       expect(log).toMatch(/^written\ntmpfs \/memory tmpfs .*size=4096k/u);
     },
   },
   {
     what: 'an emptyDir survives a container restart',
-    run: async (place) => {
+    run: async (ns) => {
       const volumeMounts = [{ name: 'disk', mountPath: '/disk' }];
       const script = 'if [ -e /disk/seen ]; then echo again; exit 0; fi; touch /disk/seen; exit 1';
       const volumes = [{ name: 'disk', emptyDir: {} }];
       const spec = pod([shellContainer(script, { volumeMounts })], { volumes, restartPolicy: 'OnFailure' });
-      const { log, pod: made } = await runPodToCompletion(place, 'twice', spec);
+      const { log, pod: finished } = await runPodToCompletion(ns, 'twice', spec);
       expect(log).toBe('again\n');
-      expect(statusOf(made)?.restartCount).toBe(1);
+      expect(statusOf(finished)?.restartCount).toBe(1);
     },
   },
   {
     what: 'a ConfigMap volume holds all keys or selected keys with a mode, is read-only, and follows changes',
-    run: async (place) => {
-      await place.create('ConfigMap', 'settings', { data: { a: 'first', b: 'other' }, binaryData: { c: 'AAEC' } });
+    run: async (ns) => {
+      await ns.create('ConfigMap', 'settings', { data: { a: 'first', b: 'other' }, binaryData: { c: 'AAEC' } });
       const items = [{ key: 'b', path: 'deep/renamed', mode: 0o400 }];
       const volumes = [
         { name: 'all', configMap: { name: 'settings' } },
         { name: 'some', configMap: { name: 'settings', items } },
       ];
       const volumeMounts = volumes.map(({ name }) => ({ name, mountPath: `/${name}` }));
-      await startPod(place, 'reader', pod([sleepContainer({ volumeMounts })], { volumes }));
+      await startPod(ns, 'reader', pod([sleepContainer({ volumeMounts })], { volumes }));
       const script = 'ls /all; stat -L -c %a /some/deep/renamed; wc -c </all/c; touch /all/new 2>&1 || true';
-      const printed = await execInPod(place, 'reader', script);
+      const printed = await execInPod(ns, 'reader', script);
       expect(printed.split('\n').slice(0, 5)).toEqual(['a', 'b', 'c', '400', '3']);
       expect(printed).toContain('Read-only file system');
-      await place.patch('ConfigMap', 'settings', { data: { a: 'second' } });
-      await untilExecOutput(place, 'reader', 'cat /all/a', (text) => text === 'second');
+      await ns.patch('ConfigMap', 'settings', { data: { a: 'second' } });
+      await untilExecOutput(ns, 'reader', 'cat /all/a', (text) => text === 'second');
     },
   },
   {
     what: 'a pod waits for a missing ConfigMap, unless the ConfigMap is optional',
-    run: async (place) => {
+    run: async (ns) => {
       const reference = (name: string, optional: boolean) => ({ configMapRef: { name, optional } });
       const optional = pod([shellContainer('echo "got ${A:-nothing}"', { envFrom: [reference('late', true)] })]);
-      expect((await runPodToCompletion(place, 'optional', optional)).log).toBe('got nothing\n');
-      await place.create('Pod', 'needs', {
+      expect((await runPodToCompletion(ns, 'optional', optional)).log).toBe('got nothing\n');
+      await ns.create('Pod', 'needs', {
         spec: pod([shellContainer('echo "got $A"', { envFrom: [reference('late', false)] })], {
           restartPolicy: 'Never',
         }),
       });
-      await place.untilIs(
+      await ns.untilIs(
         'Pod',
         'needs',
         'waits',
-        (made) => containerWaitingReason(made) === 'CreateContainerConfigError',
+        (current) => containerWaitingReason(current) === 'CreateContainerConfigError',
       );
-      await place.create('ConfigMap', 'late', { data: { A: 'it' } });
-      await place.untilIs('Pod', 'needs', 'goes on', ({ status }) => status?.phase === 'Succeeded');
+      await ns.create('ConfigMap', 'late', { data: { A: 'it' } });
+      await ns.untilIs('Pod', 'needs', 'goes on', ({ status }) => status?.phase === 'Succeeded');
     },
   },
   {
     what: 'a Secret is available as files and as variables; an immutable Secret cannot be changed',
-    run: async (place) => {
+    run: async (ns) => {
       const secret = { stringData: { password: 'swordfish' }, immutable: true };
-      await place.create('Secret', 'door', secret);
+      await ns.create('Secret', 'door', secret);
       const volumes = [{ name: 'door', secret: { secretName: 'door', defaultMode: 0o440 } }];
       const volumeMounts = [{ name: 'door', mountPath: '/door' }];
       const env = [{ name: 'WORD', valueFrom: { secretKeyRef: { name: 'door', key: 'password' } } }];
       const script = 'cat /door/password; echo " $WORD"; stat -L -c %a /door/password; grep " /door " /proc/mounts';
       const { log } = await runPodToCompletion(
-        place,
+        ns,
         'reader',
         pod([shellContainer(script, { volumeMounts, env })], { volumes }),
       );
       expect(log).toMatch(/^swordfish swordfish\n440\ntmpfs /u);
-      await expect(place.patch('Secret', 'door', { stringData: { password: 'other' } })).rejects.toThrow(/immutable/u);
+      await expect(ns.patch('Secret', 'door', { stringData: { password: 'other' } })).rejects.toThrow(/immutable/u);
     },
   },
   {
     what: 'one projected volume holds a ConfigMap, a Secret, the pod’s own fields and a token',
-    run: async (place) => {
-      await place.create('ConfigMap', 'settings', { data: { a: 'of the map' } });
-      await place.create('Secret', 'door', { stringData: { b: 'of the secret' } });
+    run: async (ns) => {
+      await ns.create('ConfigMap', 'settings', { data: { a: 'of the map' } });
+      await ns.create('Secret', 'door', { stringData: { b: 'of the secret' } });
       const sources = [
         { configMap: { name: 'settings' } },
         { secret: { name: 'door' } },
@@ -123,7 +123,7 @@ export const storage: Check[] = [
       const volumeMounts = [{ name: 'all', mountPath: '/all' }];
       const script = 'for file in a b name token; do cat /all/$file; echo; done';
       const { log } = await runPodToCompletion(
-        place,
+        ns,
         'reader',
         pod([shellContainer(script, { volumeMounts })], { volumes }),
       );
@@ -135,7 +135,7 @@ export const storage: Check[] = [
   },
   {
     what: 'downwardAPI files contain labels and limits, and follow changes to the labels',
-    run: async (place) => {
+    run: async (ns) => {
       const items = [
         { path: 'labels', fieldRef: { fieldPath: 'metadata.labels' } },
         { path: 'cpu', resourceFieldRef: { containerName: 'main', resource: 'limits.cpu', divisor: '1m' } },
@@ -145,42 +145,42 @@ export const storage: Check[] = [
         volumeMounts: [{ name: 'own', mountPath: '/own' }],
         resources: { limits: { cpu: '250m' } },
       });
-      await startPod(place, 'self', pod([limited], { volumes }), { colour: 'red' });
-      expect(await execInPod(place, 'self', 'cat /own/labels; echo; cat /own/cpu')).toBe('colour="red"\n250');
-      await place.patch('Pod', 'self', { metadata: { labels: { colour: 'blue' } } });
-      await untilExecOutput(place, 'self', 'cat /own/labels', (text) => text.includes('colour="blue"'));
+      await startPod(ns, 'self', pod([limited], { volumes }), { colour: 'red' });
+      expect(await execInPod(ns, 'self', 'cat /own/labels; echo; cat /own/cpu')).toBe('colour="red"\n250');
+      await ns.patch('Pod', 'self', { metadata: { labels: { colour: 'blue' } } });
+      await untilExecOutput(ns, 'self', 'cat /own/labels', (text) => text.includes('colour="blue"'));
     },
   },
   {
     what: 'a hostPath outlives the pods on its node; a mount with the wrong hostPath type is refused',
-    run: async (place) => {
-      const path = `/tmp/${place.namespace}`;
-      const mounted = (type: string) => ({
+    run: async (ns) => {
+      const path = `/tmp/${ns.namespace}`;
+      const hostPathSpec = (type: string) => ({
         nodeName: node,
         restartPolicy: 'Never',
         volumes: [{ name: 'host', hostPath: { path, type } }],
       });
       const volumeMounts = [{ name: 'host', mountPath: '/host' }];
       await runPodToCompletion(
-        place,
+        ns,
         'writer',
-        pod([shellContainer('echo kept >/host/file', { volumeMounts })], mounted('DirectoryOrCreate')),
+        pod([shellContainer('echo kept >/host/file', { volumeMounts })], hostPathSpec('DirectoryOrCreate')),
       );
-      await place.create('Pod', 'wrong', { spec: pod([sleepContainer({ volumeMounts })], mounted('Socket')) });
+      await ns.create('Pod', 'wrong', { spec: pod([sleepContainer({ volumeMounts })], hostPathSpec('Socket')) });
       const script = 'cat /host/file; rm /host/file';
       const { log } = await runPodToCompletion(
-        place,
+        ns,
         'reader',
-        pod([shellContainer(script, { volumeMounts })], mounted('Directory')),
+        pod([shellContainer(script, { volumeMounts })], hostPathSpec('Directory')),
       );
       expect(log).toBe('kept\n');
-      await place.untilEvent('wrong', 'hostPath type check failed');
-      expect((await place.read('Pod', 'wrong')).status?.phase).toBe('Pending');
+      await ns.untilEvent('wrong', 'hostPath type check failed');
+      expect((await ns.read('Pod', 'wrong')).status?.phase).toBe('Pending');
     },
   },
   {
     what: 'subPath and subPathExpr mount parts of a volume; a read-only mount refuses writes',
-    run: async (place) => {
+    run: async (ns) => {
       const volumeMounts = [
         { name: 'disk', mountPath: '/whole' },
         { name: 'disk', mountPath: '/part', subPath: 'a/b' },
@@ -191,7 +191,7 @@ export const storage: Check[] = [
       const script = 'touch /part/x /own/y; cd /whole; find . -type f | sort; touch /fixed/z 2>&1 || true';
       const volumes = [{ name: 'disk', emptyDir: {} }];
       const { log } = await runPodToCompletion(
-        place,
+        ns,
         'parts',
         pod([shellContainer(script, { volumeMounts, env })], { volumes }),
       );
@@ -201,11 +201,11 @@ export const storage: Check[] = [
   },
   {
     what: 'variables imported with envFrom get their prefix, and other variables can refer to them',
-    run: async (place) => {
-      await place.create('ConfigMap', 'settings', { data: { COLOUR: 'red' } });
+    run: async (ns) => {
+      await ns.create('ConfigMap', 'settings', { data: { COLOUR: 'red' } });
       const envFrom = [{ prefix: 'MY_', configMapRef: { name: 'settings' } }];
       const env = [{ name: 'WHOLE', value: 'it is $(MY_COLOUR), $$(MY_COLOUR)' }];
-      expect(await runInNewPod(place, 'echo "$WHOLE"', { envFrom, env })).toBe('it is red, $(MY_COLOUR)');
+      expect(await runInNewPod(ns, 'echo "$WHOLE"', { envFrom, env })).toBe('it is red, $(MY_COLOUR)');
     },
   },
 ];

@@ -25,18 +25,18 @@ interface WebhookRequest {
   objects: { apiVersion: string }[];
 }
 
-type WebhookHandler = (asked: WebhookRequest) => object;
+type WebhookHandler = (request: WebhookRequest) => object;
 
-/** Serves webhooks over TLS while `use` runs. `verdicts` has the handler for each path; `use` gets the clientConfig of a path. */
+/** Serves webhooks over TLS while `use` runs. `handlers` has the handler for each path; `use` gets the clientConfig of a path. */
 async function withWebhooks(
-  verdicts: Readonly<Record<string, WebhookHandler>>,
-  use: (at: (path: string) => { url: string; caBundle: string }) => Promise<void>,
+  handlers: Readonly<Record<string, WebhookHandler>>,
+  use: (clientConfigOf: (path: string) => { url: string; caBundle: string }) => Promise<void>,
 ): Promise<void> {
   const tls = certificate();
   const server = await serveOutside(({ url = '' }, body) => {
     const { apiVersion, kind, request } = fromJson<Review>(JSON.stringify(body));
     const [path = ''] = url.split('?');
-    const response = { uid: request.uid, ...verdicts[path]?.(request) };
+    const response = { uid: request.uid, ...handlers[path]?.(request) };
     return { status: 200, body: { apiVersion, kind, response } };
   }, tls);
   const address = `https://${outsideAddress()}:${server.port}`;
@@ -50,10 +50,10 @@ async function withWebhooks(
 function certificate(): { cert: string; key: string } {
   const directory = mkdtempSync(join(tmpdir(), 'webhook-'));
   const [key, cert] = [join(directory, 'key.pem'), join(directory, 'cert.pem')];
-  const made = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key, '-out', cert];
-  const named = ['-subj', '/CN=webhook', '-addext', `subjectAltName=IP:${outsideAddress()}`];
+  const keyFlags = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key, '-out', cert];
+  const subjectFlags = ['-subj', '/CN=webhook', '-addext', `subjectAltName=IP:${outsideAddress()}`];
   try {
-    execFileSync('openssl', ['req', '-x509', ...made, '-days', '1', ...named], { stdio: 'ignore' });
+    execFileSync('openssl', ['req', '-x509', ...keyFlags, '-days', '1', ...subjectFlags], { stdio: 'ignore' });
     return { cert: readFileSync(cert, 'utf8'), key: readFileSync(key, 'utf8') };
   } finally {
     rmSync(directory, { recursive: true });
@@ -71,11 +71,11 @@ const noRed: WebhookHandler = ({ object }) =>
     ? { allowed: false, status: { code: 418, message: 'no more red' } }
     : { allowed: true, warnings: ['a colour of one’s own'] };
 
-const hook = (place: CheckNamespace, clientConfig: { url: string; caBundle: string }) => ({
+const hook = (ns: CheckNamespace, clientConfig: { url: string; caBundle: string }) => ({
   name: 'colours.example.com',
   clientConfig,
   rules: [configMapCreateRule],
-  ...inCheckNamespace(place),
+  ...inCheckNamespace(ns),
   matchConditions: [{ name: 'not-the-cluster', expression: "object.metadata.name != 'kube-root-ca.crt'" }],
   failurePolicy: 'Fail',
   sideEffects: 'None',
@@ -83,55 +83,55 @@ const hook = (place: CheckNamespace, clientConfig: { url: string; caBundle: stri
   admissionReviewVersions: ['v1'],
 });
 
-const dryRunCreateConfigMap = (place: CheckNamespace, data: Record<string, string>) =>
-  place.api.ask({
+const dryRunCreateConfigMap = (ns: CheckNamespace, data: Record<string, string>) =>
+  ns.api.request({
     method: 'POST',
-    path: `/api/v1/namespaces/${place.namespace}/configmaps?dryRun=All`,
+    path: `/api/v1/namespaces/${ns.namespace}/configmaps?dryRun=All`,
     body: { metadata: { name: 'map' }, data },
   });
 
 export const webhooks: Check[] = [
   {
     what: 'a mutating webhook changes a new object, and a validating webhook refuses the result with its own message',
-    run: (place) =>
-      withWebhooks({ '/colour': addDefaultColour, '/judge': noRed }, async (at) => {
-        const name = place.named('colours');
-        await place.create('MutatingWebhookConfiguration', name, { webhooks: [hook(place, at('/colour'))] });
+    run: (ns) =>
+      withWebhooks({ '/colour': addDefaultColour, '/judge': noRed }, async (clientConfigOf) => {
+        const name = ns.uniqueName('colours');
+        await ns.create('MutatingWebhookConfiguration', name, { webhooks: [hook(ns, clientConfigOf('/colour'))] });
         await until(
           'the mutating webhook adds a colour',
-          async () => (await dryRunCreateConfigMap(place, { size: '1' })).text.includes('"colour":"red"') || undefined,
+          async () => (await dryRunCreateConfigMap(ns, { size: '1' })).text.includes('"colour":"red"') || undefined,
           patience,
         );
-        await place.create('ValidatingWebhookConfiguration', name, { webhooks: [hook(place, at('/judge'))] });
+        await ns.create('ValidatingWebhookConfiguration', name, { webhooks: [hook(ns, clientConfigOf('/judge'))] });
         const refused = async () => {
-          const { status, text } = await dryRunCreateConfigMap(place, { size: '1' });
+          const { status, text } = await dryRunCreateConfigMap(ns, { size: '1' });
           return (status === 418 && text.includes('no more red')) || undefined;
         };
         await until('the validating webhook refuses the added colour', refused, patience);
-        const blue = await dryRunCreateConfigMap(place, { colour: 'blue' });
+        const blue = await dryRunCreateConfigMap(ns, { colour: 'blue' });
         expect(blue.status).toBe(201);
         expect(String(blue.headers['warning'])).toContain('of one');
       }),
   },
   {
     what: 'a conversion webhook converts custom resources between versions',
-    run: (place) =>
-      withWebhooks({ '/convert': convertWidgets }, async (at) => {
-        const path = await createWidgetCrd(place, ['v1', 'v2']);
+    run: (ns) =>
+      withWebhooks({ '/convert': convertWidgets }, async (clientConfigOf) => {
+        const path = await createWidgetCrd(ns, ['v1', 'v2']);
         const [, , group = ''] = path.split('/');
         const body = { apiVersion: `${group}/v1`, kind: 'Widget', metadata: { name: 'one' }, spec: { size: 2 } };
-        expect((await place.api.ask({ method: 'POST', path, body })).status).toBe(201);
-        const webhook = { clientConfig: at('/convert'), conversionReviewVersions: ['v1'] };
-        await place.patch('CustomResourceDefinition', `widgets.${group}`, {
+        expect((await ns.api.request({ method: 'POST', path, body })).status).toBe(201);
+        const webhook = { clientConfig: clientConfigOf('/convert'), conversionReviewVersions: ['v1'] };
+        await ns.patch('CustomResourceDefinition', `widgets.${group}`, {
           spec: { conversion: { strategy: 'Webhook', webhook } },
         });
-        const other = `${path.replace('/v1/', '/v2/')}/one`;
+        const v2Path = `${path.replace('/v1/', '/v2/')}/one`;
         await until(
           'the object in its other version, as the webhook has made it',
-          async () => (await place.api.ask({ path: other })).text.includes('"most":7') || undefined,
+          async () => (await ns.api.request({ path: v2Path })).text.includes('"most":7') || undefined,
           patience,
         );
-        expect((await place.api.ask({ path: `${path}/one` })).text).toContain('"most":10');
+        expect((await ns.api.request({ path: `${path}/one` })).text).toContain('"most":10');
       }),
   },
 ];

@@ -13,14 +13,14 @@ import { latest, logTrace, type World } from './world.ts';
 export const timeIn = ({ now }: World): Date => new Date(now * 1000);
 
 /** Records approval requests, as activities/operation.ts does after each decision. */
-export function recordApprovalRequests(world: World, questions: PendingApproval[]): void {
+export function recordApprovalRequests(world: World, requests: PendingApproval[]): void {
   const { expire_after_hours: expireAfterHours } = latest(world).approvals;
-  for (const question of questions) {
-    const found = world.approvals.find(({ fingerprint }) => fingerprint === question.fingerprint);
-    const record = approvalRecordOf(question, found, { by: 'the model', expireAfterHours, now: timeIn(world) });
+  for (const request of requests) {
+    const found = world.approvals.find(({ fingerprint }) => fingerprint === request.fingerprint);
+    const record = approvalRecordOf(request, found, { by: 'the model', expireAfterHours, now: timeIn(world) });
     if (record === found) continue;
     put(world, record);
-    logTrace(world, `asked: ${describeSubject(question)}`);
+    logTrace(world, `asked: ${describeSubject(request)}`);
   }
 }
 
@@ -32,10 +32,10 @@ export function markApprovalsSpent(world: World, fingerprints: string[]): void {
 }
 
 /** A person answers a request. If the request can't be answered, nothing changes. */
-export function answer(world: World, record: ApprovalRecord, given: Omit<AnswerInput, 'fingerprint'>): void {
-  const input = { ...given, fingerprint: record.fingerprint };
+export function answer(world: World, record: ApprovalRecord, answerInput: Omit<AnswerInput, 'fingerprint'>): void {
+  const input = { ...answerInput, fingerprint: record.fingerprint };
   if (whyNotAnswerable({ value: record }, input, timeIn(world)) !== undefined) return;
-  logTrace(world, `${given.answer}: ${describeSubject(record)}`);
+  logTrace(world, `${answerInput.answer}: ${describeSubject(record)}`);
   put(world, withAnswer(record, input, timeIn(world)));
 }
 

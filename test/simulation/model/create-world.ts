@@ -19,17 +19,17 @@ const noAttributes: OwnedAttributes = { labels: [], annotations: [], taints: [] 
 interface WorldOptions {
   shape: FleetShape;
   seed: number;
-  memory: SpecCache;
+  specCache: SpecCache;
 }
 
 /** A world with a declaration and with machines on which nothing is installed yet. */
-export function freshWorld({ shape, seed, memory }: WorldOptions): World {
-  const declaration = memory.declare(shape);
-  const spare = Array.from({ length: shape.spares }, (_, index) => spareWorker(declaration, shape, index));
+export function freshWorld({ shape, seed, specCache }: WorldOptions): World {
+  const declaration = specCache.declare(shape);
+  const spareWorkers = Array.from({ length: shape.spares }, (_, index) => spareWorker(declaration, shape, index));
   const spareMasters = Array.from({ length: shape.spareMasters }, (_, index) =>
     spareControlPlane(declaration, shape, index),
   );
-  const hosts = [...declaration.nodes, ...spare, ...spareMasters].map(
+  const hosts = [...declaration.nodes, ...spareWorkers, ...spareMasters].map(
     ({ name, address }) => [name, bareHost(name, address)] as const,
   );
   return {
@@ -44,7 +44,7 @@ export function freshWorld({ shape, seed, memory }: WorldOptions): World {
     approvals: [],
     epoch: 0,
     declarations: [declaration],
-    specs: memory.specs,
+    specs: specCache.specs,
     leftOut: new Set(),
     files: 'as they should be',
     violations: [],
@@ -69,8 +69,8 @@ function bareHost(name: string, address: string): Host {
 }
 
 /** A fleet that has converged and run for a while. */
-export function convergedWorld(birth: WorldOptions): World {
-  const world = freshWorld(birth);
+export function convergedWorld(options: WorldOptions): World {
+  const world = freshWorld(options);
   const [declaration] = world.declarations;
   if (declaration === undefined) return world;
   world.now = 1000;
@@ -80,7 +80,7 @@ export function convergedWorld(birth: WorldOptions): World {
     hostOf(world, node.name).prepared = 'yes';
     world.records.nodes = { ...world.records.nodes, [node.name]: toEnrolledNode(node) };
     for (const component of componentsOf(declaration, node))
-      seedRunningContainer(birth.memory, world, { declaration, node, component });
+      seedRunningContainer(options.specCache, world, { declaration, node, component });
   }
   const addresses = controlPlanes(declaration).map(({ address }) => address);
   const serving = { ready: addresses, notReady: [] };
@@ -118,16 +118,16 @@ function seedBootstrappedEtcd(world: World, declaration: Declaration): void {
 }
 
 function seedRunningContainer(
-  memory: SpecCache,
+  specCache: SpecCache,
   world: World,
-  place: { declaration: Declaration; node: NodeDeclaration; component: Component },
+  placement: { declaration: Declaration; node: NodeDeclaration; component: Component },
 ): void {
-  const { declaration, node, component } = place;
+  const { declaration, node, component } = placement;
   const membership = { start: 'settled' as const, directory: 'm-0' };
-  const wanted = { ...place, ...(component === 'etcd' && { membership }) };
+  const wanted = { ...placement, ...(component === 'etcd' && { membership }) };
   const mandate = { cluster: declaration.name, revision: 1, epoch: 1 };
-  const labels = containerLabels({ mandate, spec: memory.specOf(wanted), certificates: [] });
-  create(world, hostOf(world, node.name), { name: component, spec: memory.textOf(wanted), labels });
+  const labels = containerLabels({ mandate, spec: specCache.specOf(wanted), certificates: [] });
+  create(world, hostOf(world, node.name), { name: component, spec: specCache.textOf(wanted), labels });
   Object.assign(hostOf(world, node.name).containers.get(component) ?? {}, {
     state: 'running',
     startedAt: 0,
@@ -141,15 +141,15 @@ function registerNode(world: World, declaration: Declaration, name: string, inde
   const podCidr = `10.244.${index}.0/24`;
   const live = { labels: {}, annotations: {}, taints: [] };
   const changes = attributeChanges({ declaration, node, live, owned: noAttributes });
-  const kept = (values: Record<string, string | null> | undefined) =>
+  const withoutNulls = (values: Record<string, string | null> | undefined) =>
     Object.fromEntries(Object.entries(values ?? {}).filter((entry): entry is [string, string] => entry[1] !== null));
   world.kubernetes.nodes.set(name, {
     name,
     ready: 'true',
     readyMessage: 'kubelet is posting ready status',
     schedulable: 'yes',
-    labels: kept(changes?.labels),
-    annotations: kept(changes?.annotations),
+    labels: withoutNulls(changes?.labels),
+    annotations: withoutNulls(changes?.annotations),
     taints: changes?.taints ?? [],
     podCidr,
     kubeletVersion: `v${declaration.kubernetes_version}`,

@@ -11,8 +11,8 @@ export function findContainer(host: Host, idOrName: string): ModelContainer | un
 }
 
 export function specOf(world: World, { spec }: Pick<ModelContainer, 'spec'>): ComponentSpec {
-  const known = world.specs.get(spec);
-  if (known !== undefined) return known;
+  const cached = world.specs.get(spec);
+  if (cached !== undefined) return cached;
   const parsed = JSON.parse(spec) as ComponentSpec;
   world.specs.set(spec, parsed);
   return parsed;
@@ -30,8 +30,8 @@ export function create(
   host: Host,
   { name, labels, spec }: Creation,
 ): { outcome: 'created' | 'exists'; id: string } {
-  const standing = host.containers.get(name);
-  if (standing !== undefined) return { outcome: 'exists', id: standing.id };
+  const existing = host.containers.get(name);
+  if (existing !== undefined) return { outcome: 'exists', id: existing.id };
   world.nextId += 1;
   const id = `c${world.nextId}`;
   host.containers.set(name, {
@@ -60,20 +60,20 @@ export function start(world: World, host: Host, container: ModelContainer): 'sta
   container.loaded = host.fileSets.get(container.component);
   if (outcome.state === 'no directory') return 'no mount source';
   if (outcome.state === 'up') container.state = 'running';
-  else crashContainer(world, host, container, outcome.words);
+  else crashContainer(world, host, container, outcome.message);
   return 'started';
 }
 
 function launchProcess(world: World, host: Host, container: ModelContainer): MemberStart {
   const spec = specOf(world, container);
-  if (spec.container.command.includes(badFlag)) return { state: 'ends', words: `unknown flag: ${badFlag}` };
+  if (spec.container.command.includes(badFlag)) return { state: 'ends', message: `unknown flag: ${badFlag}` };
   return container.component === 'etcd' ? startMember(world, host, spec) : { state: 'up' };
 }
 
 /** The process exits with an error. */
-export function crashContainer(world: World, host: Host, container: ModelContainer, words: string): void {
+export function crashContainer(world: World, host: Host, container: ModelContainer, message: string): void {
   const restart = specOf(world, container).container.restart === 'always';
-  Object.assign(container, { state: restart ? 'restarting' : 'exited', exitCode: 1, log: [words] });
+  Object.assign(container, { state: restart ? 'restarting' : 'exited', exitCode: 1, log: [message] });
   if (container.component === 'etcd') endMember(world, host);
 }
 

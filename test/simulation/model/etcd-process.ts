@@ -4,8 +4,8 @@ import { hasQuorum, memberOn } from './etcd.ts';
 import { knownVersion, minorsAhead } from './versions.ts';
 import { latest, violate, type EtcdDisk, type Host, type ModelMember, type World } from './world.ts';
 
-/** The result of starting etcd: it is up, it exits with the error message in `words`, or its data directory is missing. */
-export type MemberStart = { state: 'up' } | { state: 'ends'; words: string } | { state: 'no directory' };
+/** The result of starting etcd: it is up, it exits with the error message in `message`, or its data directory is missing. */
+export type MemberStart = { state: 'up' } | { state: 'ends'; message: string } | { state: 'no directory' };
 
 /** Simulates starting etcd on a data directory: the process either comes up or exits with etcd's error message. */
 export function startMember(world: World, host: Host, spec: ComponentSpec): MemberStart {
@@ -28,9 +28,9 @@ export function startMember(world: World, host: Host, spec: ComponentSpec): Memb
   const token = flag('initial-cluster-token');
   if (token === undefined) return exitsWith('couldn’t find local name in the initial cluster configuration');
   if (flag('initial-cluster-state') === 'existing') return join(world, host, disk, token);
-  const known = world.etcd.token === token && memberOn(world, host.name) !== undefined;
+  const isMember = world.etcd.token === token && memberOn(world, host.name) !== undefined;
   const wasUp = disk.memberId !== '';
-  if (known && wasUp && hasQuorum(world)) return exitsWith('member has already been bootstrapped');
+  if (isMember && wasUp && hasQuorum(world)) return exitsWith('member has already been bootstrapped');
   if (wasUp && world.records.etcd.state === 'done')
     violate(world, 'W-05', `the voter on ${host.name} came up on an emptied directory`);
   foundEtcdCluster(world, token, flag('initial-cluster') ?? '');
@@ -53,7 +53,7 @@ function join(world: World, host: Host, disk: EtcdDisk, token: string): MemberSt
   return { state: 'up' };
 }
 
-const exitsWith = (words: string): MemberStart => ({ state: 'ends', words });
+const exitsWith = (message: string): MemberStart => ({ state: 'ends', message });
 
 function foundEtcdCluster(world: World, token: string, initialCluster: string): void {
   const { etcd } = world;

@@ -117,19 +117,19 @@ function elect(world: World): void {
 
 function write(world: World, leader: string): void {
   const { etcd } = world;
-  const own = memberDisk(world, leader);
-  if (own === undefined) return;
+  const leaderDisk = memberDisk(world, leader);
+  if (leaderDisk === undefined) return;
   for (const name of liveMembers(world)) {
     const disk = memberDisk(world, name);
-    if (disk !== undefined) disk.index = own.index;
+    if (disk !== undefined) disk.index = leaderDisk.index;
   }
-  if (own.index < etcd.acknowledged)
+  if (leaderDisk.index < etcd.acknowledged)
     violate(
       world,
       'P1',
-      `writes are lost: the leader committed index ${own.index + 1}, but index ${etcd.acknowledged} was already acknowledged`,
+      `writes are lost: the leader committed index ${leaderDisk.index + 1}, but index ${etcd.acknowledged} was already acknowledged`,
     );
-  const index = own.index + 1;
+  const index = leaderDisk.index + 1;
   for (const name of someMajority(world, leader)) {
     const disk = memberDisk(world, name);
     if (disk !== undefined) disk.index = index;

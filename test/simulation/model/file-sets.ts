@@ -19,18 +19,18 @@ export interface InstalledSet {
 /** Parses a file set whose content comes from the model's Vault (rotations/vault.ts). */
 export function readSet({ files, manifest, by }: FileSet): InstalledSet {
   const texts = files.map(({ bytes }) => decoded(bytes.toString()));
-  const words = (mark: string) => [
+  const valuesAfter = (prefix: string) => [
     ...new Set(
-      texts.flatMap((text) => [...text.matchAll(new RegExp(`^${mark} (.+)$`, 'gmu'))].map(([, rest = '']) => rest)),
+      texts.flatMap((text) => [...text.matchAll(new RegExp(`^${prefix} (.+)$`, 'gmu'))].map(([, rest = '']) => rest)),
     ),
   ];
-  const [ciphers] = words('ciphers');
+  const [ciphers] = valuesAfter('ciphers');
   return {
     ...manifest,
     epoch: by.epoch,
-    leaves: byAuthority(words('leaf')),
-    trusted: byAuthority(words('ca')),
-    tokens: { signs: words('signs'), verifies: words('verifies') },
+    leaves: byAuthority(valuesAfter('leaf')),
+    trusted: byAuthority(valuesAfter('ca')),
+    tokens: { signs: valuesAfter('signs'), verifies: valuesAfter('verifies') },
     ciphers: ciphers?.split(','),
   };
 }

@@ -54,27 +54,35 @@ options:
   return parsed.declaration;
 }
 
-function nodeLine(name: string, octet: number, more: string): string {
-  return `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${more}}`;
+function nodeLine(name: string, octet: number, extraFields: string): string {
+  return `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${extraFields}}`;
 }
 
 /** The spare worker with this number, as a node of a declaration. */
 export function spareWorker(declaration: Declaration, shape: FleetShape, number: number): NodeDeclaration {
-  const [like] = declaration.nodes;
-  if (like === undefined) throw new Error('the declaration has no nodes');
+  const [template] = declaration.nodes;
+  if (template === undefined) throw new Error('the declaration has no nodes');
   const octet = 31 + shape.workers + number;
   const name = `worker-${shape.workers + number + 1}`;
-  return { ...like, name, hostname: name, address: `10.0.0.${octet}`, control_plane: false, labels: {}, taints: [] };
+  return {
+    ...template,
+    name,
+    hostname: name,
+    address: `10.0.0.${octet}`,
+    control_plane: false,
+    labels: {},
+    taints: [],
+  };
 }
 
 /** The spare control plane with this number. */
 export function spareControlPlane(declaration: Declaration, shape: FleetShape, number: number): NodeDeclaration {
-  const [like] = declaration.nodes;
-  if (like === undefined) throw new Error('the declaration has no nodes');
+  const [template] = declaration.nodes;
+  if (template === undefined) throw new Error('the declaration has no nodes');
   const index = shape.controlPlanes + number;
   const name = `cp-${index + 1}`;
   return {
-    ...like,
+    ...template,
     name,
     hostname: name,
     address: `10.0.0.${11 + index}`,

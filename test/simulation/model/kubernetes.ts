@@ -7,10 +7,10 @@ import { nodeNamed } from '../../../cluster/declaration/nodes.ts';
 export function tickKubernetes(world: World): void {
   if (servingApiServers(world).length === 0) return;
   for (const host of world.hosts.values()) register(world, host);
-  const controls = [...world.hosts.values()].some((host) => serves(world, host, 'kube-controller-manager'));
+  const hasControllerManager = [...world.hosts.values()].some((host) => serves(world, host, 'kube-controller-manager'));
   for (const node of world.kubernetes.nodes.values()) {
     const host = hostOf(world, node.name);
-    if (controls) node.podCidr ??= `10.244.${[...world.hosts.keys()].indexOf(node.name)}.0/24`;
+    if (hasControllerManager) node.podCidr ??= `10.244.${[...world.hosts.keys()].indexOf(node.name)}.0/24`;
     const ready = serves(world, host, 'kubelet') && host.cniConfiguration !== undefined;
     node.ready = ready ? 'true' : 'false';
     node.readyMessage = ready ? 'kubelet is posting ready status' : 'cni plugin not initialized';
@@ -24,9 +24,9 @@ function register(world: World, host: Host): void {
   if (host.containers.get('rivers')?.state !== 'running' || nodeNamed(latest(world), host.name) === undefined) return;
   kubelet.registered = 'yes';
   const kubeletVersion = kubeletVersionText(versionOf(world, kubelet));
-  const known = world.kubernetes.nodes.get(host.name);
-  if (known !== undefined) {
-    known.kubeletVersion = kubeletVersion;
+  const existing = world.kubernetes.nodes.get(host.name);
+  if (existing !== undefined) {
+    existing.kubeletVersion = kubeletVersion;
     return;
   }
   world.kubernetes.nodes.set(host.name, {

@@ -16,9 +16,9 @@ export function addLearner(world: World, node: string): ModelMember {
   throwUnlessQuorum(world);
   if (world.etcd.members.some((member) => member.role === 'learner'))
     violate(world, 'I-04', `a second learner was added, on ${node}`);
-  const sick = voters(world).filter((voter) => !isSynced(world, voter.node));
-  if (sick.length > 0)
-    violate(world, 'I-06', `a learner was added while ${sick.map((one) => one.node).join(', ')} is out of sync`);
+  const unsynced = voters(world).filter((voter) => !isSynced(world, voter.node));
+  if (unsynced.length > 0)
+    violate(world, 'I-06', `a learner was added while ${unsynced.map((one) => one.node).join(', ')} is out of sync`);
   world.nextId += 1;
   const member = newMember({ node, memberId: `member-${world.nextId}`, role: 'learner' });
   world.etcd.members.push(member);
@@ -58,15 +58,15 @@ export function remove(world: World, memberId: string): void {
   logTrace(world, `etcd: ${member.node} is no longer a member`);
 }
 
-function judgeRemoval(world: World, leaver: ModelMember): void {
-  const left = voters(world).filter((voter) => voter !== leaver);
-  const synced = left.filter((voter) => isSynced(world, voter.node)).length;
-  const needed = quorum(left.length);
-  const numbers = `the member on ${leaver.node} was removed with ${synced} of ${left.length} others in sync`;
-  if (left.length === 0 || synced < needed) violate(world, 'P2', numbers);
+function judgeRemoval(world: World, member: ModelMember): void {
+  const remaining = voters(world).filter((voter) => voter !== member);
+  const synced = remaining.filter((voter) => isSynced(world, voter.node)).length;
+  const needed = quorum(remaining.length);
+  const message = `the member on ${member.node} was removed with ${synced} of ${remaining.length} others in sync`;
+  if (remaining.length === 0 || synced < needed) violate(world, 'P2', message);
   const wanted = controlPlanes(latest(world)).length;
-  const mayRestAtTwo = left.length < 3 && wanted < 3;
+  const isShrinkingBelowThree = remaining.length < 3 && wanted < 3;
   // An unreachable member counts as failed, because it can't report its own state.
-  const healthy = isSynced(world, leaver.node) && isReachable(hostOf(world, leaver.node));
-  if (healthy && synced - 1 < needed && !mayRestAtTwo) violate(world, 'P3', numbers);
+  const healthy = isSynced(world, member.node) && isReachable(hostOf(world, member.node));
+  if (healthy && synced - 1 < needed && !isShrinkingBelowThree) violate(world, 'P3', message);
 }

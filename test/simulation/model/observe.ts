@@ -28,40 +28,42 @@ export type BlindSpot =
  * Observes the fleet. The observation may have gaps, but is never wrong. It shares objects with the world instead of copying them, which
  * is safe because callers use it immediately.
  */
-export function observe(world: World, blurs: BlindSpot[] = []): Observation {
-  const isBlurred = (kind: BlindSpot['kind'], node?: string) =>
-    blurs.some((blur) => blur.kind === kind && (node === undefined || ('node' in blur && blur.node === node)));
+export function observe(world: World, blindSpots: BlindSpot[] = []): Observation {
+  const isHidden = (kind: BlindSpot['kind'], node?: string) =>
+    blindSpots.some((blur) => blur.kind === kind && (node === undefined || ('node' in blur && blur.node === node)));
   const nodes = latest(world).nodes.map(({ name }) => {
-    const hidden = blurs.flatMap((blur) => (blur.kind === 'health' && blur.node === name ? [blur.component] : []));
+    const hiddenProbes = blindSpots.flatMap((blur) =>
+      blur.kind === 'health' && blur.node === name ? [blur.component] : [],
+    );
     return [
       name,
-      isBlurred('node', name) ? unreachable(name) : observeHost(world, hostOf(world, name), hidden),
+      isHidden('node', name) ? unreachable(name) : observeHost(world, hostOf(world, name), hiddenProbes),
     ] as const;
   });
   return {
     at: new Date(world.now * 1000).toISOString(),
     nodes: Object.fromEntries(nodes),
-    etcd: isBlurred('etcd')
+    etcd: isHidden('etcd')
       ? { state: 'unobservable', because: 'the look timed out' }
-      : observeEtcd(world, (name) => isBlurred('member', name)),
-    kubernetes: isBlurred('kubernetes')
+      : observeEtcd(world, (name) => isHidden('member', name)),
+    kubernetes: isHidden('kubernetes')
       ? { state: 'unobservable', because: 'the look timed out' }
       : observeKubernetes(world),
     records: world.records,
-    ...observeDeparting(world, (name) => isBlurred('node', name)),
+    ...observeDeparting(world, (name) => isHidden('node', name)),
   };
 }
 
 /** Observes the nodes that are still recorded but no longer declared. */
-function observeDeparting(world: World, isBlurred: (name: string) => boolean): Pick<Observation, 'departing'> {
+function observeDeparting(world: World, isHidden: (name: string) => boolean): Pick<Observation, 'departing'> {
   const declared = new Set(latest(world).nodes.map(({ name }) => name));
-  const gone = Object.entries(world.records.nodes ?? {}).filter(([name]) => !declared.has(name));
-  if (gone.length === 0) return {};
-  const seen = gone.map(([name, known]) => {
-    const look = isBlurred(name) ? unreachable(name) : observeHost(world, hostOf(world, name), []);
-    return [name, { node: departedNode(name, known), seen: look }] as const;
+  const departing = Object.entries(world.records.nodes ?? {}).filter(([name]) => !declared.has(name));
+  if (departing.length === 0) return {};
+  const entries = departing.map(([name, known]) => {
+    const observation = isHidden(name) ? unreachable(name) : observeHost(world, hostOf(world, name), []);
+    return [name, { node: departedNode(name, known), seen: observation }] as const;
   });
-  return { departing: Object.fromEntries(seen) };
+  return { departing: Object.fromEntries(entries) };
 }
 
 const unreachable = (name: string): NodeObservation => ({
@@ -70,23 +72,25 @@ const unreachable = (name: string): NodeObservation => ({
   because: `${name} does not answer`,
 });
 
-function observeHost(world: World, host: Host, hidden: Component[]): NodeObservation {
+function observeHost(world: World, host: Host, hiddenProbes: Component[]): NodeObservation {
   if (!isReachable(host)) return unreachable(host.name);
   const containers: Partial<Record<Component, ContainerObservation>> = {};
   for (const container of host.containers.values()) {
     const { component, state } = container;
     const seen = observeContainer(world, host, container);
-    if (hidden.includes(component) && state === 'running')
+    if (hiddenProbes.includes(component) && state === 'running')
       seen.health = { state: 'unknown', because: 'the probe timed out' };
     containers[component] = seen;
   }
-  const runs = host.containers.get('etcd')?.state === 'running';
+  const isEtcdRunning = host.containers.get('etcd')?.state === 'running';
   return {
     state: 'observed',
     containers,
     preflight: host.prepared === 'yes' ? 'passed' : 'unknown',
     etcdDirectory:
-      runs || host.prepared === 'no' || world.records.etcd.state === 'never' ? 'unknown' : directoryState(world, host),
+      isEtcdRunning || host.prepared === 'no' || world.records.etcd.state === 'never'
+        ? 'unknown'
+        : directoryState(world, host),
   };
 }
 
@@ -115,12 +119,12 @@ function observeContainer(world: World, host: Host, container: ModelContainer): 
 }
 
 /** Queries each member separately. If no member answers as in sync, etcd is unobservable. */
-export function observeEtcd(world: World, isBlurred: (node: string) => boolean = () => false): EtcdObservation {
+export function observeEtcd(world: World, isHidden: (node: string) => boolean = () => false): EtcdObservation {
   const { token, members, authentication } = world.etcd;
   if (token === undefined || world.records.etcd.state === 'never')
     return { state: 'unobservable', because: 'it was never bootstrapped' };
   const known = etcdNodes(latest(world), world.records).map(({ name }) => name);
-  const seen = members.map((member) => observeMember(world, member, { blurred: isBlurred(member.node), known }));
+  const seen = members.map((member) => observeMember(world, member, { blurred: isHidden(member.node), known }));
   if (seen.every(({ sync }) => sync !== 'synced')) return { state: 'unobservable', because: 'no member is in sync' };
   return { state: 'observed', clusterId: token, members: seen, authentication };
 }

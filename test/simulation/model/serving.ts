@@ -23,8 +23,8 @@ export function healthOf(world: World, host: Host, component: Component): Health
   if (host.power === 'off' || container?.state !== 'running')
     return { state: 'unhealthy', because: container === undefined ? 'it is not there' : `it is ${container.state}` };
   if (world.now - container.startedAt < startUp[component]) return { state: 'unhealthy', because: 'it is starting' };
-  const lack = whyDependencyFails(world, host, component);
-  return lack === undefined ? { state: 'healthy' } : { state: 'unhealthy', because: lack };
+  const dependencyFailure = whyDependencyFails(world, host, component);
+  return dependencyFailure === undefined ? { state: 'healthy' } : { state: 'unhealthy', because: dependencyFailure };
 }
 
 export const serves = (world: World, host: Host, component: Component): boolean =>

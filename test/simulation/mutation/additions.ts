@@ -49,8 +49,8 @@ export const additions: Mutant[] = caughtBySmallStates([
   [
     'I-12',
     'no two members share a peer URL: the existing member is adopted (E-05)',
-    { file: addition, find: 'return present ? refused', put: "return present?.id === '' ? refused" },
-    { file: members, find: 'if (present) return', put: 'if (before.clusterId === "") return' },
+    { file: addition, find: 'return existing ? refused', put: "return existing?.id === '' ? refused" },
+    { file: members, find: 'if (existing) return', put: 'if (before.clusterId === "") return' },
   ],
   [
     'I-17',

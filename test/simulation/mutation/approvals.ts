@@ -15,8 +15,8 @@ export const approvalGuards: Mutant[] = caughtByUpkeep([
     'a no is a no',
     {
       file: approvals,
-      find: "if (found.state === 'rejected') return",
-      put: "if (found.state === 'rejected' && !one.nodes) return",
+      find: "if (decision.state === 'rejected') return",
+      put: "if (decision.state === 'rejected' && !request.nodes) return",
     },
   ],
   [

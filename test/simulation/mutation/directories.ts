@@ -7,7 +7,7 @@ export const directories: Mutant[] = caughtBySmallStates([
   [
     'W-01',
     'the directory of a current member is not discarded',
-    { file: directory, find: 'if (counted)', put: 'if (counted?.id === "")' },
+    { file: directory, find: 'if (member)', put: 'if (member?.id === "")' },
   ],
   [
     'W-01',

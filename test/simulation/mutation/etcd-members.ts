@@ -38,12 +38,12 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
   [
     'I-08',
     'leadership is transferred before the leader stops, both in a separate call and right before the stop',
-    { file: etcdSteps, find: 'leader?.node !== leading', put: "leader?.node !== '' || leading !== ''" },
+    { file: etcdSteps, find: 'leader?.node !== fromNode', put: "leader?.node !== '' || fromNode !== ''" },
   ],
   [
     'W-10',
     'a snapshot before a member is added',
-    deletionEdit({ file: steps, find: 'await activities.takeEtcdSnapshot(place);' }),
+    deletionEdit({ file: steps, find: 'await activities.takeEtcdSnapshot(nodeMandate);' }),
   ],
   [
     'W-10',
@@ -98,7 +98,7 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
     'no learner gets an etcd spec that crashes',
     {
       file: 'cluster/decide/membership-learner.ts',
-      find: 'whyUnproven(input.members.filter((one) => one !== placed))',
+      find: 'whyUnproven(input.members.filter((one) => one !== placement))',
       put: 'undefined as string | undefined',
     },
     { file: 'cluster/decide/etcd-maintenance.ts', find: 'if (unproven !== undefined) return unproven;', put: '' },
@@ -108,8 +108,8 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
     'a voter out of sight is not called in sync (unknown blocks)',
     {
       file: 'cluster/decide/etcd-maintenance.ts',
-      find: "sync !== 'synced');\n  return sick",
-      put: "sync === 'unsynced');\n  return sick",
+      find: "sync !== 'synced');\n  return unsynced",
+      put: "sync === 'unsynced');\n  return unsynced",
     },
     {
       file: 'cluster/etcd/quorum.ts',

@@ -83,7 +83,7 @@ export const membersSeenByTests: Mutant[] = [
     [
       'I-14',
       'lists are compared',
-      { file: agreement, find: 'digest(other) !== digest(first)', put: 'first === undefined' },
+      { file: agreement, find: 'membershipKey(other) !== membershipKey(first)', put: 'first === undefined' },
     ],
   ]),
   ...caughtByTest({ ...looks, name: 'two clusters have the same number of answering members' }, [
@@ -105,7 +105,7 @@ export const membersSeenByTests: Mutant[] = [
       'I-14',
       'ids of clusters are compared',
       { file: agreement, find: 'other.clusterId !== first.clusterId', put: 'other.from === first.clusterId' },
-      { file: agreement, find: 'digest(other) !== digest(first)', put: 'first === undefined' },
+      { file: agreement, find: 'membershipKey(other) !== membershipKey(first)', put: 'first === undefined' },
     ],
   ]),
   ...caughtByTest(

@@ -1,5 +1,5 @@
 import { firstUpkeepSeed } from '../fleets.ts';
-import type { MutantSearch } from './hunt.ts';
+import type { MutantSearch } from './search.ts';
 import type { Edit } from './mutate.ts';
 import type { NamedTest } from './named-test.ts';
 
@@ -13,7 +13,7 @@ export interface Mutant {
   /** The guard that the mutant lacks, in words. */
   removes: string;
   edits: Edit[];
-  hunt: MutantSearch | { in: 'a test'; test: NamedTest };
+  search: MutantSearch | { in: 'a test'; test: NamedTest };
 }
 
 export type Row = [rule: string, removes: string, ...edits: Edit[]];
@@ -23,7 +23,7 @@ const maxSchedulesPerMutant = 4000;
 
 /** Mutants that are caught by checking all small states. */
 export const caughtBySmallStates = (rows: Row[]): Mutant[] =>
-  rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, hunt: { in: 'small states' } }));
+  rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, search: { in: 'small states' } }));
 
 /** Mutants that are caught by schedules of faults. */
 export const caughtBySchedules = (rows: Row[]): Mutant[] =>
@@ -31,7 +31,7 @@ export const caughtBySchedules = (rows: Row[]): Mutant[] =>
     rule,
     removes,
     edits,
-    hunt: { in: 'schedules', most: maxSchedulesPerMutant, from: 1 },
+    search: { in: 'schedules', most: maxSchedulesPerMutant, from: 1 },
   }));
 
 /** Mutants that are caught by schedules in which versions and roles change and people answer approval requests. */
@@ -40,19 +40,19 @@ export const caughtByUpkeep = (rows: Row[]): Mutant[] =>
     rule,
     removes,
     edits,
-    hunt: { in: 'schedules', most: maxSchedulesPerMutant, from: firstUpkeepSeed },
+    search: { in: 'schedules', most: maxSchedulesPerMutant, from: firstUpkeepSeed },
   }));
 
 /** Mutants that are caught by a named test, because the removed guard is in a layer that the model does not cover. */
 export const caughtByTest = (test: NamedTest, rows: Row[]): Mutant[] =>
-  rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, hunt: { in: 'a test', test } }));
+  rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, search: { in: 'a test', test } }));
 
 /** The maximum number of rotation schedules per mutant. Each takes as long as dozens of ordinary schedules. */
 const mostRotations = 150;
 
 /** Mutants that are caught by rotation schedules. */
 export const caughtByRotations = (rows: Row[]): Mutant[] =>
-  rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, hunt: { in: 'rotations', most: mostRotations } }));
+  rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, search: { in: 'rotations', most: mostRotations } }));
 
 /** An edit that deletes the matched text, such as part of a condition. */
 export const deletionEdit = (edit: Omit<Edit, 'put'>): Edit => ({ ...edit, put: '' });

@@ -28,9 +28,9 @@ export function mutate(edits: readonly Edit[]): void {
   registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
-      const own = edits.filter(({ file }) => url.endsWith(`/${file}`));
-      if (own.length === 0) return loaded;
-      return { ...loaded, source: own.reduce(mutated, textOf(loaded.source)) };
+      const fileEdits = edits.filter(({ file }) => url.endsWith(`/${file}`));
+      if (fileEdits.length === 0) return loaded;
+      return { ...loaded, source: fileEdits.reduce(mutated, textOf(loaded.source)) };
     },
   });
 }

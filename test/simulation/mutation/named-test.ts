@@ -25,14 +25,14 @@ interface Report {
 export function failsWhenMutated(edits: readonly Edit[], test: NamedTest, signal?: AbortSignal): Promise<boolean> {
   return withMutatedTree(edits, async (directory) => {
     const report = join(directory, 'named-test.json');
-    const said = await runVitest(directory, [...argumentsFor(test), `--outputFile=${report}`], signal);
+    const output = await runVitest(directory, [...argumentsFor(test), `--outputFile=${report}`], signal);
     const { testResults }: Report = existsSync(report)
       ? (JSON.parse(readFileSync(report, 'utf8')) as Report)
       : { testResults: [] };
     const results = testResults.flatMap(({ assertionResults }) => assertionResults);
     const statuses = results.filter(({ fullName }) => fullName.includes(test.name)).map(({ status }) => status);
     const hasRun = statuses.some((status) => status === 'failed' || status === 'passed');
-    if (!hasRun && signal?.aborted !== true) throw new Error(`${test.file}: "${test.name}" did not run\n${said}`);
+    if (!hasRun && signal?.aborted !== true) throw new Error(`${test.file}: "${test.name}" did not run\n${output}`);
     return statuses.includes('failed');
   });
 }
@@ -47,17 +47,17 @@ const envWithoutVitest = Object.fromEntries(
   Object.entries(env).filter(([name]) => !/^(VITEST|NODE_OPTIONS|CKE_TEST)/u.test(name)),
 );
 
-function runVitest(directory: string, words: string[], signal?: AbortSignal): Promise<string> {
+function runVitest(directory: string, args: string[], signal?: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
     const vitest = join(directory, 'node_modules', 'vitest', 'vitest.mjs');
-    const child = spawn(execPath, [vitest, ...words], {
+    const child = spawn(execPath, [vitest, ...args], {
       cwd: directory,
       env: envWithoutVitest,
       ...(signal && { signal }),
     });
-    let said = '';
-    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (said += String(text)));
+    let output = '';
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += String(text)));
     child.once('error', (error) => (error.name === 'AbortError' ? undefined : reject(error)));
-    child.once('close', () => resolve(said.slice(-2000)));
+    child.once('close', () => resolve(output.slice(-2000)));
   });
 }

@@ -41,6 +41,10 @@ export const oneWriter: Mutant[] = caughtBySchedules([
   [
     'E-06',
     'only one part of the control plane is stopped at a time (A-03)',
-    { file: 'cluster/decide/decide.ts', find: 'withoutClashes(facts, asked.steps)', put: 'asked.steps' },
+    {
+      file: 'cluster/decide/decide.ts',
+      find: 'withoutClashes(facts, approvalCheck.steps)',
+      put: 'approvalCheck.steps',
+    },
   ],
 ]);

@@ -116,7 +116,7 @@ export const removals: Mutant[] = caughtBySmallStates([
     'I-15',
     'no removal of a failed member while etcd reports corrupt data',
     { ...failed, find: "cause === 'corrupt'", put: "member.id !== ''" },
-    { ...failed, find: 'noCorruption({ members: others })', put: 'allowed' },
+    { ...failed, find: 'noCorruption({ members: otherVoters })', put: 'allowed' },
   ],
   [
     'I-18',

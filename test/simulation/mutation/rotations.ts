@@ -11,17 +11,17 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   [
     'C-01',
     'the new CA signs nothing until every component trusts it',
-    { file: stages, find: "if (one.stage === 'trust-both') return", put: "if (one.from === '') return" },
+    { file: stages, find: "if (state.stage === 'trust-both') return", put: "if (state.from === '') return" },
   ],
   [
     'C-01',
     'the old CA stays trusted while leaf certificates are reissued',
-    { file: stages, find: "one.stage === 'drop-old' ? [one.to]", put: "one.stage !== 'trust-both' ? [one.to]" },
+    { file: stages, find: "state.stage === 'drop-old' ? [state.to]", put: "state.stage !== 'trust-both' ? [state.to]" },
   ],
   [
     'C-01',
     'a stage waits for containers that have another specification',
-    deletionEdit({ file: decision, find: 'if (drift !== undefined) return say(drift);' }),
+    deletionEdit({ file: decision, find: 'if (drift !== undefined) return obstacle(drift);' }),
   ],
   [
     'C-01',
@@ -45,7 +45,7 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   [
     'C-06',
     'the old token key stays valid until the tokens that it signed have expired',
-    { file: stages, find: "of === tokenSigner ? 'overlap' : 'drop-old'", put: "'drop-old'" },
+    { file: stages, find: "target === tokenSigner ? 'overlap' : 'drop-old'", put: "'drop-old'" },
   ],
   [
     'C-06',

@@ -20,19 +20,23 @@ export const versionGuards: Mutant[] = caughtByUpkeep([
     {
       file: apiServers,
       after: 'export function untilApiServersAreDone',
-      find: 'if (late) return',
+      find: 'if (unfinished) return',
       put: 'if (!drift) return',
     },
   ],
   [
     'S-02',
     'a missing component is not created with a newer minor than an API server',
-    { file: apiServers, find: 'if (old) return', put: 'if (old?.component === "etcd") return' },
+    { file: apiServers, find: 'if (olderServer) return', put: 'if (olderServer?.component === "etcd") return' },
   ],
   [
     'S-02',
     'a missing component is not created with a newer minor than an API server that can’t be seen',
-    { file: apiServers, find: 'return told === undefined || isOlderMinor(told, wanted);', put: 'return false;' },
+    {
+      file: apiServers,
+      find: 'return kubeletVersion === undefined || isOlderMinor(kubeletVersion, wanted);',
+      put: 'return false;',
+    },
   ],
   [
     'S-02',
@@ -46,13 +50,13 @@ export const versionGuards: Mutant[] = caughtByUpkeep([
   [
     'S-03',
     'no minor is skipped, checked against both the declaration and the observed versions',
-    { file: changes, find: 'wanted.minor <= is.minor + 1', put: 'wanted.minor <= is.minor + 9' },
-    { file: skew, find: 'to.minor - is.minor <= allowed', put: 'to.minor - is.minor <= allowed + 9' },
+    { file: changes, find: 'wanted.minor <= current.minor + 1', put: 'wanted.minor <= current.minor + 9' },
+    { file: skew, find: 'to.minor - current.minor <= allowed', put: 'to.minor - current.minor <= allowed + 9' },
   ],
   [
     'S-04',
     'no way back to an older minor',
-    { file: changes, find: 'compareVersions(wanted, is) < 0', put: 'compareVersions(wanted, is) < -9' },
+    { file: changes, find: 'compareVersions(wanted, current) < 0', put: 'compareVersions(wanted, current) < -9' },
   ],
   ['S-05', 'no etcd member is left more than one minor behind', { file: skew, find: 'etcd: 1,', put: 'etcd: 9,' }],
 ]);

@@ -16,27 +16,40 @@ import { modelVault } from './vault.ts';
 export type CampaignActivities = RotationActivities & EncryptionActivities;
 
 /** The real activities of campaigns (CA rotations and key changes), running against the model's Vault, records and API servers. */
-export function modelCampaignActivities(simulation: Simulation, truth: RotationState, run: Run): CampaignActivities {
+export function modelCampaignActivities(
+  simulation: Simulation,
+  rotationState: RotationState,
+  run: Run,
+): CampaignActivities {
   const { world } = simulation;
   const pair = { ca: '', certificate: '', privateKey: '' };
   const ports = {
-    store: modelStore(simulation, truth, run),
+    store: modelStore(simulation, rotationState, run),
     declarations: modelDeclarations(simulation),
-    look: async () => observe(world, simulation.blurs),
+    look: async () => observe(world, simulation.blindSpots),
     now: () => new Date(world.now * 1000),
-    vault: modelVault(simulation, truth, run),
-    kubernetes: modelKubernetesOfCampaigns(simulation, truth, run),
-    etcd: modelEtcdKeys(simulation, truth),
+    vault: modelVault(simulation, rotationState, run),
+    kubernetes: modelKubernetesOfCampaigns(simulation, rotationState, run),
+    etcd: modelEtcdKeys(simulation, rotationState),
     credentials: { etcd: async () => pair, kubernetes: async () => pair },
   };
   return { ...rotationActivities(ports), ...keyChangeActivities(ports) };
 }
 
 /** Activities for file sets with real contents. The real activity renders and installs the files; a reload takes effect immediately. */
-export function fileActivities(simulation: Simulation, truth: RotationState, run: Run): Partial<StepActivities> {
+export function fileActivities(
+  simulation: Simulation,
+  rotationState: RotationState,
+  run: Run,
+): Partial<StepActivities> {
   const { world, calls } = simulation;
   const [places, fence] = [modelPlaces(simulation, run), modelFence(simulation)];
-  const ports = { places, fence, vault: modelVault(simulation, truth, run), store: modelStore(simulation, truth, run) };
+  const ports = {
+    places,
+    fence,
+    vault: modelVault(simulation, rotationState, run),
+    store: modelStore(simulation, rotationState, run),
+  };
   const { installFiles } = nodeFileActivities(ports);
   return {
     installFiles,

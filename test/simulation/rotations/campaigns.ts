@@ -29,7 +29,7 @@ const pauseSeconds = 2;
 /** How many times an activity is attempted before its failure reaches the campaign (workflows/proxies.ts). */
 const attempts = 3;
 
-export function createCampaigns(simulation: Simulation, truth: RotationState): Campaigns {
+export function createCampaigns(simulation: Simulation, rotationState: RotationState): Campaigns {
   const open = new Set<Campaign>();
   let number = 1;
   return {
@@ -40,9 +40,9 @@ export function createCampaigns(simulation: Simulation, truth: RotationState): C
       open.add(campaign);
       number += 1;
       logTrace(simulation.world, `campaign: ${of}`);
-      void run({ simulation, truth, campaign }, number).then((ending) => {
+      void run({ simulation, rotationState, campaign }, number).then((outcome) => {
         open.delete(campaign);
-        logTrace(simulation.world, `campaign of ${of} ends: ${ending}`);
+        logTrace(simulation.world, `campaign of ${of} ends: ${outcome}`);
       });
       return campaign;
     },
@@ -54,7 +54,7 @@ export function createCampaigns(simulation: Simulation, truth: RotationState): C
 
 interface Running {
   simulation: Simulation;
-  truth: RotationState;
+  rotationState: RotationState;
   campaign: Campaign;
 }
 
@@ -72,30 +72,30 @@ async function run(running: Running, number: number): Promise<string> {
 async function rotate(running: Running, of: Rotatable, to: string): Promise<string> {
   const { simulation } = running;
   const activities = durableActivities(running);
-  const place = { cluster: 'model', of };
-  await untilDone(running, () => activities.beginRotation({ ...place, by: 'ann', without: [], to }));
+  const target = { cluster: 'model', of };
+  await untilDone(running, () => activities.beginRotation({ ...target, by: 'ann', without: [], to }));
   for (;;) {
     const seen = await tryAndRecordFailure(running, () =>
-      lookAtRotation(place, { activities, wake: async () => undefined }),
+      lookAtRotation(target, { activities, wake: async () => undefined }),
     );
     if (seen?.state === 'over') return 'done';
-    for (const because of seen?.missing ?? []) running.truth.told.push(because);
+    for (const because of seen?.missing ?? []) running.rotationState.visibleTexts.push(because);
     if (seen?.state !== 'complete') await simulation.calls.sleep(pauseSeconds);
   }
 }
 
 /** The loop of workflows/secrets-key.workflow.ts. */
 async function changeKey(running: Running): Promise<string> {
-  const { simulation, truth } = running;
+  const { simulation, rotationState } = running;
   const activities = durableActivities(running);
   await untilDone(running, () => activities.beginKeyChange({ cluster: 'model', by: 'ann' }));
   for (let stage = 'adding'; ;) {
-    const tell = (next: { stage?: string; because: string }) => {
+    const reportProgress = (next: { stage?: string; because: string }) => {
       stage = next.stage ?? stage;
-      truth.told.push(next.because);
+      rotationState.visibleTexts.push(next.because);
     };
     await tryAndRecordFailure(running, () =>
-      checkKeyChange('model', { activities, tell, wake: async () => undefined }),
+      checkKeyChange('model', { activities, reportProgress, wake: async () => undefined }),
     );
     if (stage === 'done') return stage;
     await simulation.calls.sleep(pauseSeconds);
@@ -105,61 +105,63 @@ async function changeKey(running: Running): Promise<string> {
 /** Retries a campaign's first activity until it succeeds. A permanent refusal ends the campaign. */
 async function untilDone<T>(running: Running, act: () => Promise<T>): Promise<void> {
   for (let done = false; !done;) {
-    const refused = (error: CkeError) => {
+    const throwIfPermanent = (error: CkeError) => {
       if (error.complaint.remedy === 'never') throw error;
     };
-    done = (await tryAndRecordFailure(running, async () => (await act(), true), refused)) ?? false;
+    done = (await tryAndRecordFailure(running, async () => (await act(), true), throwIfPermanent)) ?? false;
     if (!done) await running.simulation.calls.sleep(pauseSeconds);
   }
 }
 
 /** Records a failure instead of throwing it. The caller retries on its next iteration. */
 async function tryAndRecordFailure<T>(
-  { truth }: Running,
+  { rotationState }: Running,
   act: () => Promise<T>,
-  hear: (error: CkeError) => void = () => undefined,
+  onError: (error: CkeError) => void = () => undefined,
 ): Promise<T | undefined> {
   try {
     return await act();
   } catch (error) {
     if (!(error instanceof CkeError)) throw error;
-    truth.told.push(error.message);
-    hear(error);
+    rotationState.visibleTexts.push(error.message);
+    onError(error);
     return undefined;
   }
 }
 
 /** Runs activities as Temporal does: if the worker dies, the attempt is repeated with the same input. */
-function durableActivities({ simulation, truth, campaign }: Running): CampaignActivities {
+function durableActivities({ simulation, rotationState, campaign }: Running): CampaignActivities {
   const attempt = async (name: keyof CampaignActivities, input: unknown): Promise<unknown> => {
-    const own: Run = { epoch: Infinity, state: 'alive' };
-    const activity = modelCampaignActivities(simulation, truth, own)[name] as (given: unknown) => Promise<unknown>;
-    truth.told.push(JSON.stringify(input));
+    const attemptRun: Run = { epoch: Infinity, state: 'alive' };
+    const activity = modelCampaignActivities(simulation, rotationState, attemptRun)[name] as (
+      given: unknown,
+    ) => Promise<unknown>;
+    rotationState.visibleTexts.push(JSON.stringify(input));
     const died = new Promise<'died'>((resolve) => {
       campaign.crash = () => {
-        own.state = 'dead';
+        attemptRun.state = 'dead';
         resolve('died');
       };
     });
-    campaign.run = own;
+    campaign.run = attemptRun;
     const ended = await Promise.race([activity(input).then((value) => ({ value })), died]);
     campaign.run = undefined;
     if (ended === 'died') return attempt(name, input);
-    truth.told.push(JSON.stringify(ended.value) ?? '');
+    rotationState.visibleTexts.push(JSON.stringify(ended.value) ?? '');
     return ended.value;
   };
-  const persistent = async (name: keyof CampaignActivities, input: unknown): Promise<unknown> => {
-    for (let made = 1; ; made += 1) {
+  const withRetries = async (name: keyof CampaignActivities, input: unknown): Promise<unknown> => {
+    for (let attemptNumber = 1; ; attemptNumber += 1) {
       try {
         return await attempt(name, input);
       } catch (error) {
-        const isFinal = !(error instanceof CkeError) || error.complaint.remedy === 'never' || made >= attempts;
+        const isFinal = !(error instanceof CkeError) || error.complaint.remedy === 'never' || attemptNumber >= attempts;
         if (isFinal) throw error;
         await simulation.calls.sleep(1);
       }
     }
   };
   return new Proxy({} as CampaignActivities, {
-    get: (_none, name) => (input: unknown) => persistent(name as keyof CampaignActivities, input),
+    get: (_none, name) => (input: unknown) => withRetries(name as keyof CampaignActivities, input),
   });
 }

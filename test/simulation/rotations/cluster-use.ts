@@ -12,15 +12,18 @@ const tokenSeconds = 60;
 const kmsPollSeconds = 8;
 
 /** Simulates one second of cluster use: Secrets are written constantly, and tokens are signed and used. */
-export function tickClusterUse(world: World, truth: RotationState): void {
-  truth.tokens = truth.tokens.filter(({ until }) => until > world.now);
-  const keys = [...truth.secrets.keys()];
+export function tickClusterUse(world: World, rotationState: RotationState): void {
+  rotationState.tokens = rotationState.tokens.filter(({ until }) => until > world.now);
+  const keys = [...rotationState.secrets.keys()];
   for (const host of servingApiServers(world)) {
-    if (world.random() * kmsPollSeconds < 1) pollKmsPlugin(world, truth, host);
-    if (world.random() < 0.5) write(world, truth, host, pick(keys, Math.floor(world.random() * 64)));
+    if (world.random() * kmsPollSeconds < 1) pollKmsPlugin(world, rotationState, host);
+    if (world.random() < 0.5) write(world, rotationState, host, pick(keys, Math.floor(world.random() * 64)));
     const [signer] = apiServerFilesOn(host)?.tokens.signs ?? [];
-    if (signer !== undefined && !truth.tokens.some(({ key, until }) => key === signer && until > world.now + 50))
-      truth.tokens.push({ key: signer, until: world.now + tokenSeconds });
+    if (
+      signer !== undefined &&
+      !rotationState.tokens.some(({ key, until }) => key === signer && until > world.now + 50)
+    )
+      rotationState.tokens.push({ key: signer, until: world.now + tokenSeconds });
   }
 }
 

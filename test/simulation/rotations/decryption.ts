@@ -5,11 +5,11 @@ import { cipherNeededFor, storedValueText } from './stored-values.ts';
 import type { StoredValue, RotationState } from './rotation-state.ts';
 
 /** P8: every healthy API server can read every stored Secret, except API servers that an operator chose not to wait for. */
-export function checkDecryption(world: World, truth: RotationState): void {
+export function checkDecryption(world: World, rotationState: RotationState): void {
   for (const host of servingApiServers(world)) {
     if (world.leftOut.has(host.name)) continue;
-    for (const [key, value] of truth.secrets)
-      if (!canRead(truth, host, value))
+    for (const [key, value] of rotationState.secrets)
+      if (!canRead(rotationState, host, value))
         return violate(
           world,
           'P8',
@@ -21,18 +21,18 @@ export function checkDecryption(world: World, truth: RotationState): void {
 function canRead({ vault }: RotationState, host: Host, value: StoredValue): boolean {
   const ciphers = apiServerFilesOn(host)?.ciphers;
   if (ciphers === undefined) return true;
-  const lost = value.provider === 'kms' && value.wrappedBy < vault.transit.oldest;
-  return !lost && ciphers.includes(cipherNeededFor(value));
+  const isKeyVersionDropped = value.provider === 'kms' && value.wrappedBy < vault.transit.oldest;
+  return !isKeyVersionDropped && ciphers.includes(cipherNeededFor(value));
 }
 
 /** After a key change, no Secret may remain encrypted with another key, because no API server could read it. */
 export function whyOldKeysRemain(world: World, { secrets }: RotationState): string | undefined {
   const { encryption } = world.records;
   if (encryption === undefined || encryption.change !== undefined) return 'the key change is still in progress';
-  const [writes = ''] = encryption.settled;
-  const stale = [...secrets].find(([, value]) => writerCipherOf(value) !== writes);
-  return stale && `${stale[0]} was written with ${storedValueText(stale[1])}, but the current key is ${writes}`;
+  const [writeCipher = ''] = encryption.settled;
+  const stale = [...secrets].find(([, value]) => writerCipherOf(value) !== writeCipher);
+  return stale && `${stale[0]} was written with ${storedValueText(stale[1])}, but the current key is ${writeCipher}`;
 }
 
 const writerCipherOf = (value: StoredValue): string =>
-  value.provider === 'kms' ? `kms v${value.named}` : cipherNeededFor(value);
+  value.provider === 'kms' ? `kms v${value.reportedVersion}` : cipherNeededFor(value);

@@ -77,12 +77,12 @@ const rotationEventProfiles: EventProfile[] = [
 
 /** Plays one entry of a schedule: an event in the fleet, or a change to the desired certificates and keys. */
 export async function playRotationEvent(scene: RotationScene, shape: FleetShape, entry: number): Promise<void> {
-  const kind = pick(pick(rotationEventMixes, scene.weather), entry);
+  const kind = pick(pick(rotationEventMixes, scene.seed), entry);
   const choice = Math.floor(entry / 48);
   const { simulation, campaigns } = scene;
   switch (kind) {
     case 'fleet':
-      return playEvent({ simulation, shape, weather: pick(rotationEventProfiles, scene.weather) }, choice);
+      return playEvent({ simulation, shape, profile: pick(rotationEventProfiles, scene.seed) }, choice);
     // Skip fault 7, which empties an etcd directory: nothing would converge without an operator. Other schedules cover that fault.
     case 'harm':
       return injectFault(simulation.world, choice % 8 === 7 ? choice - 1 : choice);
@@ -105,13 +105,13 @@ export async function playRotationEvent(scene: RotationScene, shape: FleetShape,
 }
 
 /** An operator reverses the rotation in progress. */
-function reverseRotation({ simulation, truth }: RotationScene): void {
+function reverseRotation({ simulation, rotationState }: RotationScene): void {
   const { world } = simulation;
   const [open] = openRotations(latest(world).trust);
   if (open === undefined) return;
   logTrace(world, `a person turns the rotation of ${open.of} around`);
-  const person = modelCampaignActivities(simulation, truth, { epoch: Infinity, state: 'alive' });
-  person
+  const activities = modelCampaignActivities(simulation, rotationState, { epoch: Infinity, state: 'alive' });
+  activities
     .directRotation({ cluster: 'model', of: open.of, by: 'ann', without: [], turn: 'back' })
     .catch((error: unknown) => {
       if (!(error instanceof CkeError)) throw error;
@@ -119,22 +119,22 @@ function reverseRotation({ simulation, truth }: RotationScene): void {
 }
 
 /** An operator approves every request to exclude an unreachable node from a key change. */
-function approveExclusions({ simulation, truth }: RotationScene): void {
+function approveExclusions({ simulation, rotationState }: RotationScene): void {
   const { world } = simulation;
   const revision = world.declarations.length;
   const now = new Date(world.now * 1000);
-  const approvals = approvalFacts(truth.answers, revision, now);
-  for (const question of exclusionApprovalRequests({
+  const approvals = approvalFacts(rotationState.approvals, revision, now);
+  for (const request of exclusionApprovalRequests({
     declaration: latest(world),
     observation: observe(world),
     approvals,
   })) {
-    logTrace(world, `a person leaves ${question.target} out`);
-    world.leftOut.add(question.target);
+    logTrace(world, `a person leaves ${request.target} out`);
+    world.leftOut.add(request.target);
     const at = now.toISOString();
     const answer = { answer: 'approved' as const, by: 'ann', at };
     const expiresAt = new Date((world.now + 86_400) * 1000).toISOString();
-    truth.answers.push({ ...question, requestedBy: 'ann', requestedAt: at, expiresAt, answer });
+    rotationState.approvals.push({ ...request, requestedBy: 'ann', requestedAt: at, expiresAt, answer });
   }
 }
 

@@ -8,22 +8,22 @@ import type { Simulation } from '../simulation.ts';
 import type { RotationState } from './rotation-state.ts';
 
 /** The part of the management etcd that campaigns use: desired state that is updated by compare-and-swap. */
-export function modelStore({ world, calls }: Simulation, truth: RotationState, run: Run): Store {
+export function modelStore({ world, calls }: Simulation, rotationState: RotationState, run: Run): Store {
   const write = <T>(what: string, act: () => T) => calls.effect({ what: `store: ${what}`, run, act });
   const encryption: Store['encryption'] = {
     get: async () => {
       const { encryption: value } = world.records;
-      return value && { value, version: String(truth.recordVersion) };
+      return value && { value, version: String(rotationState.recordVersion) };
     },
     put: (_cluster, record, { version }) =>
       write(`encryption, ${record.change?.stage ?? 'settled'}`, () => {
         const same = JSON.stringify(world.records.encryption) === JSON.stringify(record);
-        if (!same && version !== String(truth.recordVersion)) throw conflict('the record of encryption');
+        if (!same && version !== String(rotationState.recordVersion)) throw conflict('the record of encryption');
         if (!same) {
           world.records = { ...world.records, encryption: record };
-          truth.recordVersion += 1;
+          rotationState.recordVersion += 1;
         }
-        return { value: record, version: String(truth.recordVersion) };
+        return { value: record, version: String(rotationState.recordVersion) };
       }),
   };
   const declarations: Pick<Store['declarations'], 'putTrust'> = {
@@ -37,7 +37,7 @@ export function modelStore({ world, calls }: Simulation, truth: RotationState, r
     encryption,
     declarations,
     pauses: { get: async () => undefined },
-    approvals: { list: async () => truth.answers },
+    approvals: { list: async () => rotationState.approvals },
     records: { all: async () => world.records },
     rotations: { list: async () => world.records.rotations ?? [] },
   };

@@ -7,11 +7,11 @@ import { playReversedRotation, reversedRotations } from './reversed-rotations.ts
 
 test.each(reversedRotations)(
   'credentials stay trusted when the rotation of $of is reversed while $while',
-  async (story) => {
-    const { simulation } = await playReversedRotation(story, createSpecCache());
+  async (scenario) => {
+    const { simulation } = await playReversedRotation(scenario, createSpecCache());
     const { world } = simulation;
     expect(world.violations, world.trace.join('\n')).toEqual([]);
-    expect(world.trace.join('\n')).toContain(`delete to-2 of ${story.of}`);
+    expect(world.trace.join('\n')).toContain(`delete to-2 of ${scenario.of}`);
     expect(openRotations(latest(world).trust)).toEqual([]);
     expect(whyOldIssuersRemain(world)).toBeUndefined();
   },

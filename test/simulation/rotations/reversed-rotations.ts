@@ -24,27 +24,27 @@ export const reversedRotations: ReversedRotation[] = scriptedRotatables.flatMap(
 const longest = 900;
 
 /** Plays the scenario to its end, or until a property is violated. */
-export async function playReversedRotation(story: ReversedRotation, memory: SpecCache): Promise<RotationScene> {
+export async function playReversedRotation(scenario: ReversedRotation, specCache: SpecCache): Promise<RotationScene> {
   const shape = { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 0 };
-  const scene = await createScene({ shape, seed: 1, memory });
+  const scene = await createScene({ shape, seed: 1, specCache });
   const { simulation, campaigns } = scene;
   const { world } = simulation;
   const deadline = world.now + longest;
-  campaigns.start(story.of);
+  campaigns.start(scenario.of);
   await settle(simulation);
-  for (let turned: 'not yet' | 'back' = 'not yet'; campaigns.open.size > 0 && world.violations.length === 0;) {
-    if (world.now > deadline) violate(world, 'P13', `the rotation of ${story.of} has not ended after ${longest} s`);
+  for (let reversal: 'not yet' | 'back' = 'not yet'; campaigns.open.size > 0 && world.violations.length === 0;) {
+    if (world.now > deadline) violate(world, 'P13', `the rotation of ${scenario.of} has not ended after ${longest} s`);
     if (simulation.run === undefined) await begin(scene);
     const [next] = simulation.calls.pending;
-    const isMoment = turned === 'not yet' && next?.what.startsWith('install the files') && isReissuing(scene);
-    const stays = isMoment && story.while === 'the first new files are on their way';
+    const shouldReverse = reversal === 'not yet' && next?.what.startsWith('install the files') && isReissuing(scene);
+    const keepsCallPending = shouldReverse && scenario.while === 'the first new files are on their way';
     if (next === undefined) tick(simulation);
-    else if (!stays) finish(world, next, 'done');
+    else if (!keepsCallPending) finish(world, next, 'done');
     await settle(simulation);
-    if (!isMoment) continue;
-    turned = 'back';
-    if (!stays) crashAndDropCalls(scene);
-    await reverseRotationAndWait(scene, story.of);
+    if (!shouldReverse) continue;
+    reversal = 'back';
+    if (!keepsCallPending) crashAndDropCalls(scene);
+    await reverseRotationAndWait(scene, scenario.of);
   }
   return scene;
 }
@@ -66,14 +66,14 @@ function crashAndDropCalls({ simulation }: RotationScene): void {
 }
 
 /** Reverses the rotation, and gives the campaign time to notice and react before anything else happens. */
-async function reverseRotationAndWait({ simulation, truth }: RotationScene, of: Rotatable): Promise<void> {
-  const person = modelCampaignActivities(simulation, truth, { epoch: Infinity, state: 'alive' });
-  const said = person.directRotation({ cluster: 'model', of, by: 'ann', without: [], turn: 'back' });
-  for (let look = 0; look < 8; look += 1) {
+async function reverseRotationAndWait({ simulation, rotationState }: RotationScene, of: Rotatable): Promise<void> {
+  const activities = modelCampaignActivities(simulation, rotationState, { epoch: Infinity, state: 'alive' });
+  const reversal = activities.directRotation({ cluster: 'model', of, by: 'ann', without: [], turn: 'back' });
+  for (let iteration = 0; iteration < 8; iteration += 1) {
     await settle(simulation);
     for (const call of simulation.calls.pending.filter(({ run }) => run.epoch === Infinity))
       finish(simulation.world, call, 'done');
-    if (look > 0) tick(simulation);
+    if (iteration > 0) tick(simulation);
   }
-  await said;
+  await reversal;
 }

@@ -14,11 +14,11 @@ export interface RotationState {
   dataKeys: Map<string, DataKey>;
   /** The version of the encryption record in the management etcd. */
   recordVersion: number;
-  answers: ApprovalRecord[];
+  approvals: ApprovalRecord[];
   /** The time, in simulated seconds, up to which `tickClusterUse` has simulated cluster use. */
-  livedUntil: number;
+  simulatedUntil: number;
   /** Texts that people can read in a workflow history or in logs. */
-  told: string[];
+  visibleTexts: string[];
 }
 
 export interface VaultTruth {
@@ -35,9 +35,9 @@ export interface VaultTruth {
 export type StoredValue =
   { provider: 'identity' } | { provider: 'secretbox' | 'aescbc'; key: string } | ({ provider: 'kms' } & DataKey);
 
-/** An API server's data key. `named` is the key version that the plugin reported; `wrappedBy` is the version that really wrapped it. */
+/** An API server's data key. `reportedVersion` is the key version that the plugin reported; `wrappedBy` is the version that really wrapped it. */
 export interface DataKey {
-  named: number;
+  reportedVersion: number;
   wrappedBy: number;
 }
 
@@ -60,8 +60,8 @@ export function freshRotationState(now: number): RotationState {
     tokens: [],
     dataKeys: new Map(),
     recordVersion: 1,
-    answers: [],
-    livedUntil: now,
-    told: [],
+    approvals: [],
+    simulatedUntil: now,
+    visibleTexts: [],
   };
 }

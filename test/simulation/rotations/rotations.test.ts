@@ -10,15 +10,15 @@ const limitMilliseconds = 40_000;
 const length = 240;
 
 test('despite faults during CA and key rotations, credentials stay trusted, Secrets stay readable, and every rotation ends', async () => {
-  const memory = createSpecCache();
+  const specCache = createSpecCache();
   const end = performance.now() + limitMilliseconds;
-  let played = 0;
+  let scheduleCount = 0;
   for (let seed = firstSeed; seed < firstSeed + schedules && performance.now() < end; seed += 1) {
     const schedule = rotationScheduleOf(seed, length);
-    const { violations, trace } = await runRotationSchedule({ schedule, memory });
+    const { violations, trace } = await runRotationSchedule({ schedule, specCache });
     const replay = `npm run simulate -- --about rotations --replay ${schedule.join(',')}`;
     expect(violations[0], `seed ${seed}\n${replay}\n${trace.slice(-60).join('\n')}`).toBeUndefined();
-    played += 1;
+    scheduleCount += 1;
   }
-  expect(played).toBeGreaterThan(0);
+  expect(scheduleCount).toBeGreaterThan(0);
 });

@@ -35,14 +35,14 @@ export function rotationScheduleOf(seed: number, length: number): number[] {
 
 interface Play {
   schedule: readonly number[];
-  memory: SpecCache;
+  specCache: SpecCache;
 }
 
 /** Plays one schedule of faults and operator actions during CA and key rotations, then ends the faults and waits for convergence. */
-export async function runRotationSchedule({ schedule, memory }: Play): Promise<ScheduleResult> {
+export async function runRotationSchedule({ schedule, specCache }: Play): Promise<ScheduleResult> {
   const [first = 0, ...rest] = schedule;
   const shape = pick(shapes, first);
-  const scene = await createScene({ shape, seed: first, memory });
+  const scene = await createScene({ shape, seed: first, specCache });
   const { world } = scene.simulation;
   await new Promise((resolve) => setImmediate(resolve));
   scene.campaigns.start(pick([...rotatables, 'secrets', 'secrets', 'secrets'], first));
@@ -58,12 +58,12 @@ export async function runRotationSchedule({ schedule, memory }: Play): Promise<S
 
 async function converge(scene: RotationScene): Promise<void> {
   const { simulation, campaigns } = scene;
-  const { world, memory } = simulation;
+  const { world, specCache } = simulation;
   endFaults(simulation);
   // No operator restores a member's lost data here, so anything that waits for that member would wait forever.
   if (lostMembers(world).length > 0) return;
   const deadline = world.now + convergesWithin;
-  while (campaigns.open.size > 0 || whyNotConverged(world, memory) !== undefined || simulation.run !== undefined) {
+  while (campaigns.open.size > 0 || whyNotConverged(world, specCache) !== undefined || simulation.run !== undefined) {
     keepPlugin(world);
     if (simulation.run === undefined) {
       tick(simulation);
@@ -78,8 +78,8 @@ async function converge(scene: RotationScene): Promise<void> {
     if (world.now > deadline)
       return violate(world, 'P13', `not in order ${convergesWithin} s after the last fault: ${whyNot(scene)}`);
   }
-  const old = whyOldIssuersRemain(world) ?? whyOldKeysRemain(world, scene.truth);
-  if (old !== undefined) violate(world, 'C-01', `all campaigns have ended, but ${old}`);
+  const leftover = whyOldIssuersRemain(world) ?? whyOldKeysRemain(world, scene.rotationState);
+  if (leftover !== undefined) violate(world, 'C-01', `all campaigns have ended, but ${leftover}`);
 }
 
 /** Declares the KMS plugin again if it was removed while API servers still need it. The blocker tells operators to do the same. */
@@ -90,9 +90,9 @@ function keepPlugin(world: World): void {
   world.declarations.push({ ...latest(world), secrets_encryption: { provider: 'kms', vault: vaultForPlugins } });
 }
 
-function whyNot({ campaigns, simulation, truth }: RotationScene): string {
+function whyNot({ campaigns, simulation, rotationState }: RotationScene): string {
   const open = [...campaigns.open].map(({ of }) => of).join();
-  const { world, memory, lastReport } = simulation;
-  const told = [...(lastReport?.blockers ?? []), ...(lastReport?.waits ?? [])].map(({ because }) => because);
-  return `${open}: ${truth.told.at(-1)}; ${whyNotConverged(world, memory)}; ${told.join('; ')}`;
+  const { world, specCache, lastReport } = simulation;
+  const reasons = [...(lastReport?.blockers ?? []), ...(lastReport?.waits ?? [])].map(({ because }) => because);
+  return `${open}: ${rotationState.visibleTexts.at(-1)}; ${whyNotConverged(world, specCache)}; ${reasons.join('; ')}`;
 }

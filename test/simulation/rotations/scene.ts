@@ -21,10 +21,10 @@ import { modelVault } from './vault.ts';
 /** A simulation that also models the certificates and keys in files, and the campaigns that rotate them. */
 export interface RotationScene {
   simulation: Simulation;
-  truth: RotationState;
+  rotationState: RotationState;
   campaigns: Campaigns;
   /** Selects the mix of faults and edits. */
-  weather: number;
+  seed: number;
 }
 
 /** How long both the old and the new key verify tokens: 72 s. Tokens are in use for 60 s. */
@@ -33,27 +33,28 @@ const overlapHours = 0.02;
 export async function createScene(input: {
   shape: FleetShape;
   seed: number;
-  memory: SpecCache;
+  specCache: SpecCache;
 }): Promise<RotationScene> {
   const world = convergedWorld(input);
   world.declarations = [withShortTokenOverlap(latest(world))];
   world.records = { ...world.records, encryption: { generation: 1, settled: [`secretbox ${firstKey}`] } };
   world.files = 'looked into';
-  const simulation = createSimulation({ world, memory: input.memory });
-  const truth = freshRotationState(world.now);
-  await seedFileSets(simulation, truth);
-  simulation.more = {
-    activities: (run) => fileActivities(simulation, truth, run),
-    approvals: () => approvalFacts(truth.answers, world.declarations.length, new Date(world.now * 1000)),
-    asked: (activity) => truth.told.push(JSON.stringify(activity)),
-    planned: (plan) => truth.told.push(JSON.stringify(plan)),
+  const simulation = createSimulation({ world, specCache: input.specCache });
+  const rotationState = freshRotationState(world.now);
+  await seedFileSets(simulation, rotationState);
+  simulation.hooks = {
+    activities: (run) => fileActivities(simulation, rotationState, run),
+    approvals: () => approvalFacts(rotationState.approvals, world.declarations.length, new Date(world.now * 1000)),
+    onActivity: (activity) => rotationState.visibleTexts.push(JSON.stringify(activity)),
+    onPlan: (plan) => rotationState.visibleTexts.push(JSON.stringify(plan)),
     check: () => {
-      for (; truth.livedUntil < world.now; truth.livedUntil += 1) tickClusterUse(world, truth);
-      checkDecryption(world, truth);
-      checkTrust(world, truth);
+      for (; rotationState.simulatedUntil < world.now; rotationState.simulatedUntil += 1)
+        tickClusterUse(world, rotationState);
+      checkDecryption(world, rotationState);
+      checkTrust(world, rotationState);
     },
   };
-  return { simulation, truth, campaigns: createCampaigns(simulation, truth), weather: input.seed };
+  return { simulation, rotationState, campaigns: createCampaigns(simulation, rotationState), seed: input.seed };
 }
 
 const declared = new WeakMap<Declaration, Declaration>();
@@ -69,22 +70,22 @@ function withShortTokenOverlap(declaration: Declaration): Declaration {
 }
 
 /** Gives every container the files that it would have been started with, and the matching labels. */
-async function seedFileSets(simulation: Simulation, truth: RotationState): Promise<void> {
-  const { world, memory } = simulation;
-  const vault = modelVault(simulation, truth, { epoch: 1, state: 'alive' });
+async function seedFileSets(simulation: Simulation, rotationState: RotationState): Promise<void> {
+  const { world, specCache } = simulation;
+  const vault = modelVault(simulation, rotationState, { epoch: 1, state: 'alive' });
   const declaration = latest(world);
   for (const node of declaration.nodes)
     for (const component of componentsOf(declaration, node)) {
       const wanted = wantedSpec({ declaration, observation: world, node }, component);
       const container = hostOf(world, node.name).containers.get(component);
       if (wanted === undefined || container === undefined) continue;
-      const spec = memory.specOf(wanted);
+      const spec = specCache.specOf(wanted);
       const rendered = await renderFiles({ cluster: declaration.name, node: node.name, spec, vault, rotations: [] });
       const manifest = { digest: filesDigest(spec), certificates: rendered.certificates };
       const by = { cluster: declaration.name, epoch: 1 };
       const set = readSet({ component, root: spec.root, files: rendered.files, manifest, by });
       hostOf(world, node.name).fileSets.set(component, set);
       const labels = containerLabels({ mandate: { ...by, revision: 1 }, spec, certificates: rendered.certificates });
-      Object.assign(container, { loaded: set, spec: memory.textOf(wanted), labels });
+      Object.assign(container, { loaded: set, spec: specCache.textOf(wanted), labels });
     }
 }

@@ -7,14 +7,14 @@ import { secretMark } from './vault.ts';
  * P12: no secret from Vault appears anywhere that people, the history or logs can see it: plans, titles, reports, errors,
  * notifications, activity inputs and results, records, or container labels.
  */
-export function checkSecrecy({ simulation, truth }: RotationScene): void {
+export function checkSecrecy({ simulation, rotationState }: RotationScene): void {
   const { world, lastReport } = simulation;
   const labels = [...world.hosts.values()].flatMap(({ containers }) =>
     [...containers.values()].flatMap((container) => [...Object.values(container.labels), ...container.log]),
   );
   const report = lastReport && { ...lastReport, failed: [], revision: world.declarations.length, epoch: world.epoch };
-  const seen = {
-    'an input, an answer or a plan': truth.told,
+  const textsBySource = {
+    'an input, an answer or a plan': rotationState.visibleTexts,
     'the simulation trace': world.trace,
     'a label or a log of a container': labels,
     'a record': [JSON.stringify(world.records), ...world.declarations.map((one) => JSON.stringify(one))],
@@ -22,7 +22,7 @@ export function checkSecrecy({ simulation, truth }: RotationScene): void {
       ? [JSON.stringify(report), JSON.stringify(notificationsOf('model', report))]
       : [],
   };
-  for (const [where, texts] of Object.entries(seen)) {
+  for (const [where, texts] of Object.entries(textsBySource)) {
     const found = texts.find((text) => text.includes(secretMark));
     if (found !== undefined) return violate(world, 'P12', `${where} has a secret: ${found.slice(0, 200)}`);
   }

@@ -17,13 +17,13 @@ const registry = '/registry/secrets/';
 const pageSize = 3;
 
 /** The etcd query that a campaign uses to find Secrets not yet rewritten with the new key. */
-export function modelEtcdKeys({ calls }: Simulation, truth: RotationState): EtcdClusters {
+export function modelEtcdKeys({ calls }: Simulation, rotationState: RotationState): EtcdClusters {
   const page: EtcdClusters['page'] = ({ query: { mark, after } }) =>
     calls.read(undefined, () => {
-      const all = [...truth.secrets.keys()].map((key) => registry + key).toSorted();
+      const all = [...rotationState.secrets.keys()].map((key) => registry + key).toSorted();
       const left = all.filter((key) => after === undefined || key > after);
       const entries = left.slice(0, pageSize).map((key) => {
-        const stored = truth.secrets.get(key.slice(registry.length));
+        const stored = rotationState.secrets.get(key.slice(registry.length));
         return { key, mark: stored === undefined ? '' : mark(bytesOf(stored)) };
       });
       return { entries, left: left.length, more: left.length > entries.length ? ('yes' as const) : ('no' as const) };
@@ -32,7 +32,11 @@ export function modelEtcdKeys({ calls }: Simulation, truth: RotationState): Etcd
 }
 
 /** The Kubernetes calls that campaigns use. The model has no Pods, namespaces or webhooks. */
-export function modelKubernetesOfCampaigns({ world, calls }: Simulation, truth: RotationState, run: Run): Kubernetes {
+export function modelKubernetesOfCampaigns(
+  { world, calls }: Simulation,
+  rotationState: RotationState,
+  run: Run,
+): Kubernetes {
   const port: Partial<Kubernetes> = {
     namespacesWithout: async () => [],
     stalePods: async () => [],
@@ -40,9 +44,12 @@ export function modelKubernetesOfCampaigns({ world, calls }: Simulation, truth: 
     unpublishClientCa: async () => 'not there',
     kmsKeyId: async ({ address }) => {
       const host = servingApiServers(world).find((one) => one.address === address && isReachable(one));
-      const known = host && dataKeyOf(world, truth, host);
-      if (known === undefined) return { state: 'unknown', because: 'it does not answer' };
-      return { state: 'known', hash: `sha256:${createHash('sha256').update(String(known.named)).digest('hex')}` };
+      const dataKey = host && dataKeyOf(world, rotationState, host);
+      if (dataKey === undefined) return { state: 'unknown', because: 'it does not answer' };
+      return {
+        state: 'known',
+        hash: `sha256:${createHash('sha256').update(String(dataKey.reportedVersion)).digest('hex')}`,
+      };
     },
     rewriteSecret: ({ namespace, name }) =>
       calls.effect({
@@ -51,7 +58,7 @@ export function modelKubernetesOfCampaigns({ world, calls }: Simulation, truth: 
         act: () => {
           const servers = servingApiServers(world).filter(isReachable);
           if (servers.length === 0) throw unavailable();
-          write(world, truth, pick(servers, Math.floor(world.random() * 16)), `${namespace}/${name}`);
+          write(world, rotationState, pick(servers, Math.floor(world.random() * 16)), `${namespace}/${name}`);
         },
       }),
   };
@@ -63,10 +70,10 @@ function unavailable(): CkeError {
 }
 
 /** An API server encrypts a Secret with the first cipher in the configuration that it loaded at startup. */
-export function write(world: World, truth: RotationState, host: Host, key: string): void {
+export function write(world: World, rotationState: RotationState, host: Host, key: string): void {
   const [first] = host.containers.get('kube-apiserver')?.loaded?.ciphers ?? [];
-  const value = first === undefined ? undefined : encrypted(first, dataKeyOf(world, truth, host));
-  if (value !== undefined) truth.secrets.set(key, value);
+  const value = first === undefined ? undefined : encrypted(first, dataKeyOf(world, rotationState, host));
+  if (value !== undefined) rotationState.secrets.set(key, value);
 }
 
 function encrypted(cipher: string, dataKey: DataKey | undefined): StoredValue | undefined {
@@ -91,14 +98,19 @@ function dataKeyOf({ now }: World, { dataKeys, vault }: RotationState, host: Hos
 
 /** Just after a rotation, the plugin may report the new key version for a data key that the old version wrapped. */
 function newWrappedDataKey({ transit: { latest, oldest, since } }: RotationState['vault'], now: number): DataKey {
-  const torn = latest > oldest && now - since <= 1 && latest > 1;
-  return { named: latest, wrappedBy: torn ? latest - 1 : latest };
+  const isMismatched = latest > oldest && now - since <= 1 && latest > 1;
+  return { reportedVersion: latest, wrappedBy: isMismatched ? latest - 1 : latest };
 }
 
 /** An API server polls its plugin periodically, and has a new data key wrapped if the key version has changed. */
-export function pollKmsPlugin(world: World, truth: RotationState, host: Host): void {
+export function pollKmsPlugin(world: World, rotationState: RotationState, host: Host): void {
   const container = host.containers.get('kube-apiserver');
-  const known = dataKeyOf(world, truth, host);
-  if (container === undefined || known === undefined || known.named === truth.vault.transit.latest) return;
-  truth.dataKeys.set(processOf(container), newWrappedDataKey(truth.vault, world.now));
+  const dataKey = dataKeyOf(world, rotationState, host);
+  if (
+    container === undefined ||
+    dataKey === undefined ||
+    dataKey.reportedVersion === rotationState.vault.transit.latest
+  )
+    return;
+  rotationState.dataKeys.set(processOf(container), newWrappedDataKey(rotationState.vault, world.now));
 }

@@ -14,7 +14,7 @@ export function bytesOf(value: StoredValue): Uint8Array {
     case 'kms':
       return Uint8Array.from([
         ...ascii(`k8s:enc:kms:v2:${kmsPluginName}:`),
-        ...field(2, String(value.named)),
+        ...field(2, String(value.reportedVersion)),
         ...field(3, `vault:v${value.wrappedBy}:x`),
       ]);
     default:
@@ -30,5 +30,5 @@ export function cipherNeededFor(value: StoredValue): string {
 
 export function storedValueText(value: StoredValue): string {
   if (value.provider !== 'kms') return cipherNeededFor(value);
-  return `kms v${value.named}, wrapped by v${value.wrappedBy}`;
+  return `kms v${value.reportedVersion}, wrapped by v${value.wrappedBy}`;
 }

@@ -11,27 +11,27 @@ import type { RotationState } from './rotation-state.ts';
 interface RunningCredentials {
   host: Host;
   component: Component;
-  shows: InstalledSet[];
-  believes: InstalledSet[];
+  presents: InstalledSet[];
+  trusts: InstalledSet[];
 }
 
 /** Running processes on nodes that are declared or still on record. Nodes that an operator has excluded are ignored. */
 function runningCredentials(world: World): RunningCredentials[] {
-  const known = (name: string) =>
+  const isTracked = (name: string) =>
     !world.leftOut.has(name) && (nodeNamed(latest(world), name) ?? world.records.nodes?.[name]) !== undefined;
   return [...world.hosts.values()]
-    .filter(({ name, power }) => power === 'on' && known(name))
+    .filter(({ name, power }) => power === 'on' && isTracked(name))
     .flatMap((host) =>
       [...host.containers.values()].flatMap(({ component, state, loaded }): RunningCredentials[] => {
         if (state !== 'running' || loaded === undefined) return [];
-        const anew = [loaded, host.fileSets.get(component) ?? loaded];
+        const loadedAndCurrent = [loaded, host.fileSets.get(component) ?? loaded];
         return [
           {
             host,
             component,
-            shows: certificateReloadMethod(component) === 'reload' ? anew : [loaded],
+            presents: certificateReloadMethod(component) === 'reload' ? loadedAndCurrent : [loaded],
             // etcd reads its CAs once; an API server reloads them whenever they change.
-            believes: component === 'kube-apiserver' ? anew : [loaded],
+            trusts: component === 'kube-apiserver' ? loadedAndCurrent : [loaded],
           },
         ];
       }),
@@ -44,14 +44,14 @@ function runningCredentials(world: World): RunningCredentials[] {
  */
 export function checkTrust(world: World, { tokens, vault }: RotationState): void {
   const live = runningCredentials(world);
-  const shown = new Map<string, Map<string, RunningCredentials>>();
+  const presented = new Map<string, Map<string, RunningCredentials>>();
   const signing = new Map<string, RunningCredentials | undefined>(tokens.map(({ key }) => [key, undefined]));
-  for (const one of live)
-    for (const { leaves, tokens: own } of one.shows) {
-      for (const [authority, issuers] of leaves) recordPresentedIssuers(shown, { authority, issuers, one });
-      for (const key of own.signs) signing.set(key, one);
+  for (const presenter of live)
+    for (const { leaves, tokens: own } of presenter.presents) {
+      for (const [authority, issuers] of leaves) recordPresentedIssuers(presented, { authority, issuers, presenter });
+      for (const key of own.signs) signing.set(key, presenter);
     }
-  for (const [issuer, one] of shown.get(kmsPluginAuthority) ?? [])
+  for (const [issuer, one] of presented.get(kmsPluginAuthority) ?? [])
     if (!vault.login.includes(issuer))
       return violate(
         world,
@@ -59,9 +59,9 @@ export function checkTrust(world: World, { tokens, vault }: RotationState): void
         `Vault refuses the login of ${processLabel(one)}, which presents ${kmsPluginAuthority} ${issuer}`,
       );
   for (const verifier of live)
-    for (const set of verifier.believes) {
+    for (const set of verifier.trusts) {
       for (const [authority, issuers] of set.trusted)
-        for (const [issuer, one] of shown.get(authority) ?? [])
+        for (const [issuer, one] of presented.get(authority) ?? [])
           if (!issuers.includes(issuer))
             return violate(world, 'P9', untrustedMessage(verifier, `${authority} ${issuer}`, one));
       if (verifier.component !== 'kube-apiserver') continue;
@@ -72,26 +72,26 @@ export function checkTrust(world: World, { tokens, vault }: RotationState): void
 }
 
 function recordPresentedIssuers(
-  shown: Map<string, Map<string, RunningCredentials>>,
-  { authority, issuers, one }: PresentedIssuers,
+  presented: Map<string, Map<string, RunningCredentials>>,
+  { authority, issuers, presenter }: PresentedIssuers,
 ): void {
-  const known = shown.get(authority) ?? new Map<string, RunningCredentials>();
-  shown.set(authority, known);
-  for (const issuer of issuers) known.set(issuer, one);
+  const known = presented.get(authority) ?? new Map<string, RunningCredentials>();
+  presented.set(authority, known);
+  for (const issuer of issuers) known.set(issuer, presenter);
 }
 
 interface PresentedIssuers {
   authority: string;
   issuers: string[];
-  one: RunningCredentials;
+  presenter: RunningCredentials;
 }
 
 const untrustedMessage = (
   verifier: RunningCredentials,
   what: string,
-  shownBy: RunningCredentials | undefined,
+  presenter: RunningCredentials | undefined,
 ): string =>
-  `${processLabel(verifier)} does not trust ${what}, which ${shownBy ? processLabel(shownBy) : 'somebody'} presents`;
+  `${processLabel(verifier)} does not trust ${what}, which ${presenter ? processLabel(presenter) : 'somebody'} presents`;
 
 const processLabel = (one: RunningCredentials): string => `${one.component} on ${one.host.name}`;
 
@@ -102,12 +102,12 @@ export function whyOldIssuersRemain(world: World): string | undefined {
     for (const of of rotatables) {
       const wanted = [signingIssuer(trust, of), trustedIssuers(trust, of)?.join()];
       if (wanted[0] === undefined) continue;
-      for (const set of [...one.shows, ...one.believes]) {
-        const [shows, knows] =
+      for (const set of [...one.presents, ...one.trusts]) {
+        const [presented, trusted] =
           of === tokenSigner
             ? [set.tokens.signs, set.tokens.verifies]
             : [set.leaves.get(of) ?? [], set.trusted.get(of) ?? []];
-        const old = [...shows, ...knows].find((issuer) => issuer !== wanted[0]);
+        const old = [...presented, ...trusted].find((issuer) => issuer !== wanted[0]);
         if (old !== undefined)
           return `${processLabel(one)} still presents or trusts ${old} of ${of}, but the current issuer is ${wanted[0]}`;
       }

@@ -13,18 +13,21 @@ export const secretMark = 'TOP-SECRET';
 const secret = (what: string): string => `${secretMark} ${what}\n`;
 
 /** Vault as activities see it. Its certificates and keys are plain-text descriptions, which model/file-sets.ts parses. */
-export function modelVault({ world, calls }: Simulation, truth: RotationState, run: Run): Vault {
-  const { vault } = truth;
+export function modelVault({ world, calls }: Simulation, rotationState: RotationState, run: Run): Vault {
+  const { vault } = rotationState;
   const effect = <T>(what: string, act: () => T) => calls.effect({ what: `Vault: ${what}`, run, act });
   const issuersOf = (of: Rotatable | Authority) => vault.issuers.get(of) ?? [];
-  const named = (of: Rotatable | Authority, names: readonly string[] | undefined): string[] => {
-    const lacking = names?.find((name) => !issuersOf(of).includes(name));
-    if (lacking !== undefined) throw notThere(`${of} has no ${lacking}`);
+  const requireIssuers = (of: Rotatable | Authority, names: readonly string[] | undefined): string[] => {
+    const missing = names?.find((name) => !issuersOf(of).includes(name));
+    if (missing !== undefined) throw notThere(`${of} has no ${missing}`);
     return [...(names ?? issuersOf(of))];
   };
   const port: Partial<Vault> = {
     issue: async ({ request }) => {
-      const [issuer = ''] = named(request.authority, request.issuer === undefined ? undefined : [request.issuer]);
+      const [issuer = ''] = requireIssuers(
+        request.authority,
+        request.issuer === undefined ? undefined : [request.issuer],
+      );
       const serial = String((vault.serial += 1));
       const at = (seconds: number) => new Date((world.now + seconds) * 1000).toISOString();
       return {
@@ -34,18 +37,18 @@ export function modelVault({ world, calls }: Simulation, truth: RotationState, r
       };
     },
     authorityBundle: async ({ authority, issuers }) =>
-      named(authority, issuers)
+      requireIssuers(authority, issuers)
         .map((issuer) => `ca ${authority} ${issuer}\n`)
         .join(''),
     serviceAccountKeys: async ({ names }) =>
-      named(tokenSigner, names ?? issuersOf(tokenSigner).slice(0, 1)).map((name) => ({
+      requireIssuers(tokenSigner, names ?? issuersOf(tokenSigner).slice(0, 1)).map((name) => ({
         publicKey: `verifies ${name}\n`,
         privateKey: `signs ${name}\n${secret(`pair ${name}`)}`,
       })),
     encryptionConfiguration: async ({ ciphers = [] }) => {
       const keys = ciphers.map(splitCipher).flatMap((one) => ('key' in one && one.provider !== 'kms' ? [one.key] : []));
-      const lacking = keys.find((key) => !vault.keys.has(key));
-      if (lacking !== undefined) throw notThere(`no key ${lacking}`);
+      const missing = keys.find((key) => !vault.keys.has(key));
+      if (missing !== undefined) throw notThere(`no key ${missing}`);
       return `ciphers ${ciphers.join()}\n${secret(`keys ${keys.join()}`)}`;
     },
     registryLogin: async () => ({ username: 'robot', password: secret('password') }),
@@ -66,7 +69,7 @@ export function modelVault({ world, calls }: Simulation, truth: RotationState, r
         : `the login trusts ${vault.login.join()}`,
     ensureKmsLoginTrust: ({ issuers }) =>
       effect(`make the login trust ${issuers.join()}`, () => {
-        vault.login = named(kmsPluginAuthority, issuers);
+        vault.login = requireIssuers(kmsPluginAuthority, issuers);
       }),
     ensureEncryptionKey: ({ key }) => effect(`make ${key}`, () => void vault.keys.add(key)),
     transitKey: async () => vault.transit,

@@ -55,9 +55,9 @@ export async function receiverOf({ etcd, wantedSize, seconds }: EtcdState, call:
     gatewayOf: (_reach: unknown, { id }: EtcdMember) => gateway(id),
     syncedGateway: () => gateway('any'),
   };
-  const ask = createMembershipClient(ports as unknown as Parameters<typeof createMembershipClient>[0]);
+  const client = createMembershipClient(ports as unknown as Parameters<typeof createMembershipClient>[0]);
   try {
-    await sendMembershipCall(ask, { wantedSize, seconds }, call);
+    await sendMembershipCall(client, { wantedSize, seconds }, call);
   } catch (error) {
     if (!(error instanceof CkeError)) throw error;
   }
@@ -69,21 +69,21 @@ const membershipOf = (memberId: string): Membership => ({ directory: 'm-1', stat
 const reach = { cluster: 'model', nodes: [], credentials: {}, knownMembers: [] };
 
 function sendMembershipCall(
-  ask: MembershipClient,
+  client: MembershipClient,
   { wantedSize, seconds }: Omit<EtcdState, 'etcd'>,
   call: MembershipCall,
 ) {
-  const to = reach as unknown as Parameters<MembershipClient['removeLearner']>[0];
+  const target = reach as unknown as Parameters<MembershipClient['removeLearner']>[0];
   switch (call.kind) {
     case 'add':
-      return ask.addLearner({ ...to, ...call, wantedSize, stableSeconds: seconds });
+      return client.addLearner({ ...target, ...call, wantedSize, stableSeconds: seconds });
     case 'promote':
-      return ask.promote({ ...to, ...call });
+      return client.promote({ ...target, ...call });
     case 'remove healthy':
-      return ask.removeHealthyVoter({ ...to, ...call, wantedSize, stableSeconds: seconds });
+      return client.removeHealthyVoter({ ...target, ...call, wantedSize, stableSeconds: seconds });
     case 'remove failed':
-      return ask.removeFailedVoter({ ...to, ...call, failedSeconds: seconds, graceSeconds });
+      return client.removeFailedVoter({ ...target, ...call, failedSeconds: seconds, graceSeconds });
     case 'remove learner':
-      return ask.removeLearner({ ...to, memberId: call.memberId, recorded: membershipOf(call.recorded) });
+      return client.removeLearner({ ...target, memberId: call.memberId, recorded: membershipOf(call.recorded) });
   }
 }

@@ -65,13 +65,13 @@ function brokenByPromotion(
   return isDisturbed(members) ? 'I-15' : undefined;
 }
 
-function brokenByRemoval(leaver: EtcdMember, state: EtcdState, voters: EtcdMember[]) {
-  const left = voters.filter((voter) => voter !== leaver);
+function brokenByRemoval(member: EtcdMember, state: EtcdState, voters: EtcdMember[]) {
+  const remaining = voters.filter((voter) => voter !== member);
   const { wantedSize, seconds } = state;
   if (voters.length < 2) return 'I-10';
-  if (leaver.role === 'learner' || leaver.sync !== 'synced' || leaver.leader !== 'follower') return 'I-08';
-  if (inSync(left) < majority(left.length)) return 'I-02';
-  if (inSync(left) - 1 < majority(left.length) && !(wantedSize < 3 && left.length < 3)) return 'I-03';
+  if (member.role === 'learner' || member.sync !== 'synced' || member.leader !== 'follower') return 'I-08';
+  if (inSync(remaining) < majority(remaining.length)) return 'I-02';
+  if (inSync(remaining) - 1 < majority(remaining.length) && !(wantedSize < 3 && remaining.length < 3)) return 'I-03';
   if (voters.length <= wantedSize) return 'I-18';
   if (learnersIn(state) > 0 || seconds < 10) return 'I-04';
   return isDisturbed(state.etcd.members) ? 'I-15' : undefined;

@@ -23,21 +23,21 @@ export const mandate = { cluster: declaration.name, revision: 1, epoch: 7 };
  */
 export function sceneWith({ etcd, memberships, container, spec = '', directory = 'intact' }: Scene) {
   const happened: string[] = [];
-  const note = (name: string) => async (what?: unknown) => {
+  const recordCall = (name: string) => async (what?: unknown) => {
     happened.push(`${name} ${JSON.stringify(what)}`);
   };
   let record: EtcdRecord = { state: 'done', token: 't', memberships };
   const labels = { 'cke.cluster': declaration.name, 'cke.epoch': '1', 'cke.spec': spec };
   const docker = {
     inspect: async () => container && { id: 'etcd-id', name: 'etcd', state: container, labels },
-    start: note('start'),
-    stop: note('stop'),
-    remove: note('remove'),
+    start: recordCall('start'),
+    stop: recordCall('stop'),
+    remove: recordCall('remove'),
   };
   const files = {
     directoryState: async () => directory,
-    renamePath: note('rename'),
-    removeTree: note('remove tree'),
+    renamePath: recordCall('rename'),
+    removeTree: recordCall('remove tree'),
   };
   const at = async ({ node }: { node: string }) => {
     const declared = declaration.nodes.find(({ name }) => name === node);
@@ -61,9 +61,9 @@ export function sceneWith({ etcd, memberships, container, spec = '', directory =
     },
     etcd: {
       observe: async () => etcd,
-      removeLearner: note('remove learner'),
-      removeHealthyVoter: note('remove voter'),
-      removeFailedVoter: note('remove failed voter'),
+      removeLearner: recordCall('remove learner'),
+      removeHealthyVoter: recordCall('remove voter'),
+      removeFailedVoter: recordCall('remove failed voter'),
     },
     pause: async () => undefined,
   } as unknown as EtcdPorts;

@@ -20,12 +20,12 @@ export interface Catch {
 }
 
 /** The first violation caused by the missing guard, or undefined if none is found. */
-export async function firstCatch(hunt: MutantSearch): Promise<Catch | undefined> {
-  switch (hunt.in) {
+export async function firstCatch(search: MutantSearch): Promise<Catch | undefined> {
+  switch (search.in) {
     case 'schedules':
-      return searchSchedules(hunt);
+      return searchSchedules(search);
     case 'rotations':
-      return (await searchReversedRotations()) ?? searchRotationSchedules(hunt.most);
+      return (await searchReversedRotations()) ?? searchRotationSchedules(search.most);
     case 'small states':
       return (await searchSmallStates()) ?? searchDirectoryStates();
   }
@@ -45,32 +45,32 @@ function searchDirectoryStates(): Catch | undefined {
 
 /** Runs the regression seeds first, because random seeds rarely reach the same situations. */
 async function searchSchedules({ most, from }: Extract<MutantSearch, { in: 'schedules' }>): Promise<Catch | undefined> {
-  const memory = createSpecCache();
-  const known = regressions.map(([seed]) => seed).filter((seed) => isUpkeepSeed(seed) === isUpkeepSeed(from));
-  const seeds = [...known, ...Array.from({ length: most }, (_, index) => from + index)];
-  for (const [played, seed] of seeds.entries()) {
-    const { violations } = await runSchedule({ schedule: scheduleOf(seed, 120), memory });
+  const specCache = createSpecCache();
+  const regressionSeeds = regressions.map(([seed]) => seed).filter((seed) => isUpkeepSeed(seed) === isUpkeepSeed(from));
+  const seeds = [...regressionSeeds, ...Array.from({ length: most }, (_, index) => from + index)];
+  for (const [scheduleIndex, seed] of seeds.entries()) {
+    const { violations } = await runSchedule({ schedule: scheduleOf(seed, 120), specCache });
     const [found] = violations;
-    if (found) return { property: found.property, after: `${played + 1} schedules` };
+    if (found) return { property: found.property, after: `${scheduleIndex + 1} schedules` };
   }
   return undefined;
 }
 
 /** Runs scripted rotations that are reversed at the worst moment. Random schedules hit that moment too rarely. */
 async function searchReversedRotations(): Promise<Catch | undefined> {
-  const memory = createSpecCache();
-  for (const [played, story] of reversedRotations.entries()) {
-    const { violations } = (await playReversedRotation(story, memory)).simulation.world;
+  const specCache = createSpecCache();
+  for (const [index, scenario] of reversedRotations.entries()) {
+    const { violations } = (await playReversedRotation(scenario, specCache)).simulation.world;
     const [found] = violations;
-    if (found) return { property: found.property, after: `${played + 1} stories` };
+    if (found) return { property: found.property, after: `${index + 1} stories` };
   }
   return undefined;
 }
 
 async function searchRotationSchedules(most: number): Promise<Catch | undefined> {
-  const memory = createSpecCache();
+  const specCache = createSpecCache();
   for (let seed = 1; seed <= most; seed += 1) {
-    const { violations } = await runRotationSchedule({ schedule: rotationScheduleOf(seed, 240), memory });
+    const { violations } = await runRotationSchedule({ schedule: rotationScheduleOf(seed, 240), specCache });
     const [found] = violations;
     if (found) return { property: found.property, after: `${seed} schedules of rotations` };
   }
