@@ -124,7 +124,7 @@ interface ReplacementInput extends RolloutLimits {
 
 /**
  * Determines which running containers with an outdated spec are replaced now, and why the others wait. Failing containers come first, and
- * `blockReplacement` does not apply to them. They still count against `atOnce`, because they may recover at any moment.
+ * only `blockNewSpec` holds them back. They still count against `atOnce`, because they may recover at any moment.
  */
 function selectReplacements({
   placements,
@@ -132,6 +132,7 @@ function selectReplacements({
   unproven,
   atOnce,
   atLeast = 1,
+  blockNewSpec,
   blockReplacement,
 }: ReplacementInput): {
   now: Placement[];
@@ -141,7 +142,7 @@ function selectReplacements({
   const proven = placements.some(isHealthyWithWantedSpec);
   const [missingCanary] = proven ? [] : missing;
   const whyHeld = (one: Placement) =>
-    (one.condition === 'failing' ? undefined : blockReplacement?.(one)) ??
+    (one.condition === 'failing' ? blockNewSpec?.(one) : blockReplacement?.(one)) ??
     unproven ??
     (missingCanary && waitFor(missingCanary));
   const replaceable = outdated

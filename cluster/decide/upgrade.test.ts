@@ -12,6 +12,7 @@ import {
   missingContainer,
   outdated,
   stopped,
+  unhealthy,
   unreachable,
   type Change,
 } from './testing/situations.ts';
@@ -113,8 +114,9 @@ describe('a minor version upgrade of Kubernetes', () => {
       missingContainer('kubelet', 'worker-1'),
       /run kubelet/,
     ],
+    ['a kubelet runs but is unhealthy', unhealthy('kubelet', 'worker-1'), /run kubelet/],
     ['a scheduler is missing', missingContainer('kube-scheduler', 'cp-2'), /run kube-scheduler/],
-  ])('%s: it is created only after all API servers are upgraded (S-02)', (_question, change, awaited) => {
+  ])('%s: it gets the new version only after all API servers are upgraded (S-02)', (_question, change, awaited) => {
     const found = rounds(change(upgrading())).map((round) => round.join('\n'));
     const first = found.findIndex((round) => awaited.test(round));
     const last = found.findLastIndex((round) => round.includes('run kube-apiserver'));
