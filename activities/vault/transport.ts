@@ -83,12 +83,13 @@ function exchange(options: TransportRequest, { agent, deadline, connectDeadline 
   const headers = { ...options.headers, 'X-Vault-Request': 'true', ...bodyHeaders(payload) };
   return new Promise((resolve, reject) => {
     let phase: RequestPhase = 'connecting';
+    let hasResponse = false;
     const timers: NodeJS.Timeout[] = [];
     const request = httpsRequest(url, { method: options.method, headers, agent });
     const clearTimers = () => timers.forEach((timer) => clearTimeout(timer));
     const fail = (reason: string) => {
       clearTimers();
-      reject(failureOf(request, phase, reason));
+      reject(hasResponse ? new TransportFailure(phase, reason) : failureOf(request, phase, reason));
       request.destroy();
     };
     timers.push(setTimeout(() => fail('deadline'), deadline));
@@ -98,6 +99,7 @@ function exchange(options: TransportRequest, { agent, deadline, connectDeadline 
     });
     request.on('error', (error) => fail(codeOf(error)));
     request.on('response', (response) => {
+      hasResponse = true;
       readStreamWithLimit(response, { mostBytes: answerLimit, tooLong }).then(
         (bytes) => {
           clearTimers();
