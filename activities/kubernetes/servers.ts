@@ -64,13 +64,19 @@ export function createServerPool(): ServerPool {
       const query = async (address: string, progress: () => void) => {
         const server = serverAt(servers, address);
         const result = await read({ ...server, send: (request) => server.send(request).finally(progress) });
-        preferredAddresses.set(servers.cluster, address);
-        return result;
+        return { address, result };
       };
       if (servers.addresses.length === 0) throw kubernetesError(what, noServerKnown);
       const isFinalError = (error: unknown) => classifyKubernetesError(error).kind !== 'unavailable';
       try {
-        return await hedge({ servers: preferredFirst(servers), patience: hedgeDelayMilliseconds, query, isFinalError });
+        const first = await hedge({
+          servers: preferredFirst(servers),
+          patience: hedgeDelayMilliseconds,
+          query,
+          isFinalError,
+        });
+        preferredAddresses.set(servers.cluster, first.address);
+        return first.result;
       } catch (error) {
         throw kubernetesError(what, classifyKubernetesError(error));
       }
