@@ -1,5 +1,6 @@
+import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { readStat } from './archive.ts';
+import { readLargeFile, readStat } from './archive.ts';
 
 const header = (stat: object) =>
   Buffer.from(
@@ -23,4 +24,12 @@ test.each([
   { what: 'a device', stat: { mode: 2 ** 26 + 2 ** 21 + 0o660 }, state: { state: 'other' } },
 ])('parses Docker’s stat header for $what', ({ stat, state }) => {
   expect(readStat(header(stat))).toEqual(state);
+});
+
+test('a download fails as soon as its connection breaks', { timeout: 10_000 }, async () => {
+  const broken = new Readable({ read: () => void broken.destroy(new Error('aborted')) });
+  const docker = { getContainer: () => ({ getArchive: async () => broken }) };
+  const engine = { call: ({ use }: { use: (docker: unknown) => Promise<void> }) => use(docker) };
+  const download = { from: '/var/lib/etcd/db', to: '/dev/null', milliseconds: 60_000 };
+  await expect(readLargeFile(engine as never, download)).rejects.toThrow('aborted');
 });

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
-import { extract, pack } from 'tar-stream';
+import { extract, pack, type Extract } from 'tar-stream';
 import { z } from 'zod';
 import { dockerRefused, type Engine } from './engine.ts';
 import { asReadable } from './json-lines.ts';
@@ -78,7 +78,7 @@ export async function readLargeFile(engine: Engine, { from, to, milliseconds }: 
     use: async (docker, signal) => {
       const stream = asReadable(await fileContainer(docker).getArchive({ path: from, abortSignal: signal }));
       try {
-        for await (const entry of stream.pipe(extract()))
+        for await (const entry of entriesOf(stream))
           await pipeline(entry, createWriteStream(to, { mode: 0o600 }), { signal });
       } finally {
         stream.destroy();
@@ -90,7 +90,7 @@ export async function readLargeFile(engine: Engine, { from, to, milliseconds }: 
 /** Reads a file from the node. Returns undefined if the file or the file container does not exist. */
 export async function readArchive(engine: Engine, path: string): Promise<Buffer | undefined> {
   return withArchive(engine, path, async (stream) => {
-    const reader = stream.pipe(extract());
+    const reader = entriesOf(stream);
     for await (const entry of reader) {
       if (entry.header.type !== 'file') entry.resume();
       else if ((entry.header.size ?? 0) <= maxFileBytes) return buffer(entry);
@@ -107,13 +107,19 @@ export async function directoryHas(
   matches: (entry: string) => boolean,
 ): Promise<boolean> {
   const found = await withArchive(engine, path, async (stream) => {
-    for await (const entry of stream.pipe(extract())) {
+    for await (const entry of entriesOf(stream)) {
       if (matches(entry.header.name)) return true;
       entry.resume();
     }
     return false;
   });
   return found ?? false;
+}
+
+/** The entries of a tar stream. `pipe` does not pass on errors, so a reader would wait forever after the stream has failed. */
+function entriesOf(stream: Readable): Extract {
+  const entries = extract();
+  return stream.on('error', (error) => entries.destroy(error)).pipe(entries);
 }
 
 async function withArchive<T>(

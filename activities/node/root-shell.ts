@@ -36,7 +36,10 @@ export async function openRootShell(options: SshLoginOptions): Promise<RootShell
   const bastion = target.bastion && createConnection({ ...options, target: bastionTarget(target, target.bastion) });
   const { client } = await sshLogin(options, () =>
     bastion ? bastion.openPort(target.address, target.port) : openTcp(target, deadlines),
-  );
+  ).catch((error: unknown) => {
+    bastion?.close();
+    throw error;
+  });
   const broken = new Promise<never>((_resolve, reject) => {
     client.on('error', reject).on('close', () => reject(new Error('the connection broke')));
   });
