@@ -69,7 +69,8 @@ function sedForPluginList(names: string[]): string {
   const alternatives = names.map((name) => name.replaceAll('.', String.raw`\.`)).join('|');
   // Matches the entry in a single-line list, or on its own line in a multi-line list; \x27 is the single quote.
   const entry = String.raw`["\x27](${alternatives})["\x27],?\s*`;
-  return `-E -i.before-cke 's/^(\\s*disabled_plugins\\s*=.*)${entry}/\\1/; s/^\\s*${entry}$//'`;
+  // `ta` jumps back to the label `a` after each removal, because one line may list several of the names.
+  return `-E -i.before-cke ':a; s/^(\\s*disabled_plugins\\s*=.*)${entry}/\\1/; ta; s/^\\s*${entry}$//'`;
 }
 
 /**

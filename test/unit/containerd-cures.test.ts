@@ -30,6 +30,11 @@ test.each([
   ['as Docker ships it', 'disabled_plugins = ["cri"]', 'disabled_plugins = []'],
   ['first in the list', 'disabled_plugins = ["cri", "aufs"]', 'disabled_plugins = ["aufs"]'],
   ['last in the list', "  disabled_plugins=['aufs', 'cri']", "  disabled_plugins=['aufs', ]"],
+  [
+    'as the two plugins of containerd 2',
+    'disabled_plugins = ["io.containerd.cri.v1.images", "io.containerd.cri.v1.runtime"]',
+    'disabled_plugins = []',
+  ],
   ['on a line of its own', 'disabled_plugins = [\n  "cri",\n  "aufs",\n]', 'disabled_plugins = [\n\n  "aufs",\n]'],
 ])('the CRI plugin is removed from disabled_plugins: %s', (_which, before, after) => {
   const disabledPlugins = before.slice(before.indexOf('[')).replaceAll('\n', ' ');
