@@ -13,9 +13,9 @@ const MAX_VALUE_LENGTH = 60;
 /** Compares two declarations field by field. Nodes and pools are matched by name. */
 export function changesBetween(before: Declaration, after: Declaration): Changes {
   const [oldNodes, newNodes] = [byName(before.nodes), byName(after.nodes)];
-  const removed = Object.keys(oldNodes).filter((name) => !(name in newNodes));
-  const added = Object.keys(newNodes).filter((name) => !(name in oldNodes));
-  const kept = Object.keys(newNodes).filter((name) => name in oldNodes);
+  const removed = Object.keys(oldNodes).filter((name) => !Object.hasOwn(newNodes, name));
+  const added = Object.keys(newNodes).filter((name) => !Object.hasOwn(oldNodes, name));
+  const kept = Object.keys(newNodes).filter((name) => Object.hasOwn(oldNodes, name));
   const lines = [
     ...removed.map((name) => `- node ${name}`),
     ...added.map((name) => `+ node ${name}`),
