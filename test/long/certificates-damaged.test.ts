@@ -33,7 +33,7 @@ const cases: readonly Case[] = [
     damage: ({ address }) =>
       issueFromClusterCa({
         authority: 'kubernetes',
-        role: 'apiserver-cp-2',
+        role: 'apiserver',
         commonName: 'kubernetes',
         address,
         ttl: '1s',
@@ -62,7 +62,7 @@ const cases: readonly Case[] = [
     damage: () =>
       issueFromClusterCa({
         authority: 'server',
-        role: 'etcd-server-cp-2',
+        role: 'etcd-server',
         commonName: 'cp-2',
         address: lab.node('cp-2').address,
       }),

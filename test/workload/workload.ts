@@ -102,7 +102,7 @@ async function readEverywhere(object: string, { kind, stores }: Part, history: O
 
 async function retryOnAnyStore(stores: readonly Store[], call: (store: Store) => Promise<unknown>): Promise<void> {
   const deadline = Date.now() + patienceMilliseconds;
-  for (let failure: unknown; Date.now() < deadline; await sleep(500)) {
+  for (let failure: unknown; ; await sleep(500)) {
     for (const store of stores) {
       try {
         await call(store);

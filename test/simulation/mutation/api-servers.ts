@@ -83,8 +83,9 @@ export const apiServerGuards: Mutant[] = [
         'a departing control plane stops only after it has left the endpoints and all declared API servers serve',
         {
           file: 'cluster/decide/unexpected-components.ts',
-          find: 'seen.containers[component]) && mayRemoveApiServer(facts, node)',
-          put: 'seen.containers[component])',
+          after: 'function stopOnDepartingNodes',
+          find: 'mayRemoveApiServer(facts, node)',
+          put: 'true',
         },
       ],
     ],
