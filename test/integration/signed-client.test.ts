@@ -53,7 +53,7 @@ test('the API server authenticates a user by a signed certificate, and grants on
   const key = join(directory, 'alice.key');
   const request = Buffer.from(makeCsr('/O=viewers/O=dev/CN=alice', '-keyout', key)).toString('base64');
   const spec = { request, signerName: 'kubernetes.io/kube-apiserver-client', usages: ['client auth'] };
-  const csr = { apiVersion: 'certificates.k8s.io/v1', csr: 'CertificateSigningRequest', metadata: { name: 'alice' } };
+  const csr = { apiVersion: 'certificates.k8s.io/v1', kind: 'CertificateSigningRequest', metadata: { name: 'alice' } };
   await pool.call(servers, 'a request', ({ send }) =>
     send({ method: 'POST', path: requestsPath, body: { ...csr, spec } }),
   );
