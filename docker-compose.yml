@@ -145,8 +145,8 @@ services:
       # The Web UI has no login, so it is read-only by default.
       TEMPORAL_DISABLE_WRITE_ACTIONS: ${TEMPORAL_DISABLE_WRITE_ACTIONS:-true}
       TEMPORAL_DEFAULT_NAMESPACE: cke
-      # The browser calls this endpoint, not this container. The worker decrypts the data on the pages for browsers that have the
-      # worker's login cookie.
+      # This container never calls the codec endpoint; the browser does. The worker serves the endpoint, and decrypts payloads for
+      # browsers that have the worker's login cookie.
       TEMPORAL_CODEC_ENDPOINT: http://127.0.0.1:9465
       TEMPORAL_CODEC_INCLUDE_CREDENTIALS: 'true'
       # This text is inserted into a YAML file, so it must not contain colons or quotes.

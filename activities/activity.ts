@@ -10,7 +10,7 @@ const maxUnexpectedMessageLength = 200;
 
 type AnyActivity = (input: never) => Promise<unknown>;
 
-/** From this attempt on, an activity that throws is not retried. After a worker crash it is still retried, up to Temporal's limit. */
+/** An activity that throws gets at most this many attempts. An attempt whose worker crashed is still retried, up to Temporal's limit. */
 const defaultMaxAttempts = 4;
 
 interface Attempts {

@@ -48,7 +48,7 @@ describe('how soon an alarm wakes the cluster workflow', () => {
     expect(crashWakesWorkflow(tracker, 20)).toBe(true);
   });
 
-  test('after a crash loop, the alarm is still delayed if the start before the crash was not seen', () => {
+  test('after a crash loop, the next alarm is still delayed if the component’s last start was not reported', () => {
     const tracker = newAlarms();
     for (let crash = 0; crash < 10; crash += 1) crashWakesWorkflow(tracker, 1);
     vi.advanceTimersByTime(20_000);

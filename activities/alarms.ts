@@ -10,6 +10,7 @@ const forgetMilliseconds = 120_000;
 /** A container that ran for this long is not in a crash loop. Docker uses the same time to reset its restart delay. */
 const stableRunMilliseconds = 10_000;
 
+/** An event that wakes the cluster's workflow, such as a container's exit. It is unrelated to etcd's alarms. */
 export interface Alarm {
   /** Repeated alarms with the same key are delayed. */
   key: string;

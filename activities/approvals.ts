@@ -58,7 +58,7 @@ export function pendingApprovalOf(record: ApprovalRecord): PendingApproval {
   return pending;
 }
 
-/** A campaign (a long-running workflow, such as a CA rotation) continues after the cluster has converged, so its approvals are kept. */
+/** Approvals of these kinds are kept when the cluster converges, because their campaign (such as a CA rotation) continues. */
 const campaignApprovalKinds = [rotationKind, exclusionKind];
 
 /** Returns the fingerprints of granted approvals that are no longer needed because the cluster has converged. */

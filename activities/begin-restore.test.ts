@@ -185,7 +185,7 @@ describe('a restore onto new machines while the old machines don’t answer', ()
     });
   });
 
-  test('is followed by deleting the restored Node objects of the old machines', () => {
+  test('afterwards deletes the old machines’ Node objects, which the snapshot brought back', () => {
     const facts = converged(declare());
     const { kubernetes, records } = facts.observation;
     if (kubernetes.state !== 'observed' || records.etcd.state === 'never')
@@ -217,7 +217,7 @@ describe('a restore is refused', () => {
     return etcd;
   };
 
-  test('while the remaining members have a quorum: one machine that is off is no reason to restore', async () => {
+  test('while the remaining members have a quorum: a single powered-off machine does not justify a restore', async () => {
     const { order } = setUp({ etcd: observedWithout('cp-2'), running: ['cp-1', 'cp-3'], unreachable: ['cp-2'] });
     await expect(order()).rejects.toThrow('the cluster is healthy: 2 of 3 voters are in sync');
   });

@@ -115,6 +115,7 @@ function preRestoreDirectories({ state, memberships, restore }: ExistingEtcdReco
 
 interface QuorumCheck {
   order: Omit<RestoreOrder, 'place' | 'by'>;
+  /** The cluster's etcd record, as read from the store. */
   known: ExistingEtcdRecord;
 }
 
@@ -155,8 +156,8 @@ async function observeRestoreFacts(
 }
 
 /**
- * Counts the voters. A running member counts as in sync even if this worker can't reach it, unless it has a CORRUPT alarm. The
- * member list was just read through a quorum, so etcd works, and the other members may still reach that member.
+ * Counts all voters, and the voters that are in sync. A running voter without a CORRUPT alarm counts as in sync even if this worker
+ * can't reach it: its peers may still reach it, and etcd works, because the member list was just read through a quorum.
  */
 function countLiveVoters(
   members: readonly EtcdMember[],

@@ -12,6 +12,7 @@ export const issuedCertificateSchema = z.object({
   generation: z.number().exactOptional(),
 });
 
+/** A person's request to renew certificates (a `ReissueOrder`), not a CA rotation. */
 export const rotationSchema = z.object({
   generation: z.int().min(2),
   kind: kind.exactOptional(),

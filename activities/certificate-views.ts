@@ -47,7 +47,8 @@ export function certificateViewActivities({
 }
 
 /**
- * Checks a node's files, and returns `because` if the check could not run. The findings are stored on the node for every worker to read.
+ * Checks a node's files, and stores the findings on the node, where every worker can read them. If the check could not run, `because`
+ * holds the reason.
  */
 async function checkNodeFiles(
   { nodes }: ObservePorts,

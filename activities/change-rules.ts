@@ -18,7 +18,7 @@ import type { StoredDeclaration } from './store/declarations.ts';
 import type { Store } from './store/store.ts';
 
 export interface DeclarationChange {
-  /** Absent for the first declaration of a cluster. */
+  /** The current declaration; undefined if the cluster has none yet. */
   accepted: Declaration | undefined;
   /** The proposed declaration. */
   wished: Declaration;
@@ -66,8 +66,8 @@ function withRollingReplace(proposed: Declaration): Declaration {
 }
 
 /**
- * Drops a problem about a downgrade or a skipped version if the versions that are actually running disprove it. A downgrade stays
- * refused while an operation is running, because the operation may start the newer version.
+ * Allows a declared downgrade or version skip, by dropping its problem, if the versions that are actually running make it safe.
+ * A downgrade stays refused while an operation is running, because the operation may start the newer version.
  */
 async function dropDisprovedProblems(
   ports: ChangePorts,

@@ -1,5 +1,7 @@
 interface Limit {
+  /** Maximum size of the stream, in bytes. */
   mostBytes: number;
+  /** Creates the error for a stream that exceeds `mostBytes`. */
   tooLong: () => Error;
 }
 

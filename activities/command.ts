@@ -20,7 +20,7 @@ interface CommandOptions {
   intervalSeconds: number;
   /** Called before each retry. Returns true if the previous attempt did its work, although it seemed to fail. */
   isDone?: () => Promise<boolean>;
-  /** Longest accepted output; 1 MiB when absent. */
+  /** Maximum size of the command's output, in bytes. The default is 1 MiB. */
   mostBytes?: number;
 }
 

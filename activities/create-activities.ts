@@ -63,7 +63,9 @@ export interface Ports {
   seen?: (look: { declaration: Declaration; observation: Observation }) => void;
   /** Signals a cluster's workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
+  /** Makes this worker run a cluster's observations from that cluster's own task queue. */
   takeLooks: WatchPorts['takeLooks'];
+  /** Aborts when this worker shuts down. */
   stopping: WatchPorts['stopping'];
   /** Deletes the schedules of a destroyed cluster; succeeds if there are none. */
   endUpkeep: (cluster: string) => Promise<void>;

@@ -31,7 +31,7 @@ test('a new declaration is validated against today’s rules', async () => {
   expect(await codeOf((async () => previewAcceptance(next))())).toBe('DeclarationRefused');
 });
 
-test('when a node is replaced in a declaration that breaks a later rule, only the edit is validated', async () => {
+test('when a node is replaced in a declaration that breaks a newer rule, only problems that the edit introduces are refused', async () => {
   const edited = text.replace('10.0.0.11', '10.0.0.12');
   const declaration = judgeEdit({ cluster: 'demo', latest: stored, text: edited });
   expect(declaration.nodes[0]).toMatchObject({ address: '10.0.0.12' });

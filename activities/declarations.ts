@@ -80,7 +80,7 @@ export function parseNextRevision({ cluster, latest, text }: NextDeclaration): D
   return parseDeclaration(text, versionsInForce(cluster, latest));
 }
 
-/** Returns the current versions and defaults. The next revision inherits those that its text omits. */
+/** Returns the Kubernetes version, etcd version and `defaults` in force. The next revision inherits any of them that its text omits. */
 export function versionsInForce(cluster: string, latest: StoredDeclaration): VersionsAndDefaults {
   const { kubernetes_version: kubernetesVersion, defaults } = declarationOf(cluster, latest);
   return { kubernetesVersion, defaults, ...(latest.etcd !== undefined && { etcd: latest.etcd }) };

@@ -9,7 +9,7 @@ const mandate = { cluster: 'demo', epoch: 7 };
 interface Attempt {
   /** The age of the activity attempt, in seconds. */
   seconds: number;
-  /** The age of the attempt in seconds after the epoch has been read. */
+  /** The age of the attempt, in seconds, at the moment when the read of the epoch returns. */
   secondsAfterRead?: number;
   cancelled?: 'yes';
   /** The fencing epoch in the store. */

@@ -3,7 +3,10 @@ import { followNode, reconnectPause } from './follow-node.ts';
 import type { FollowEvents } from './node/container-events.ts';
 import { authenticationRefused } from './node/node-errors.ts';
 
-/** Follows a node whose connection attempts go as listed in `attempts`, then stops. Returns the reasons of the raised alarms. */
+/**
+ * Follows a node whose connection attempts go as listed in `attempts`, then stops. Returns the reasons of the raised alarms.
+ * `stands, then breaks` is a connection that opens and is then lost. `begun` is `again` if this worker takes over an earlier watch.
+ */
 async function reasonsOf(
   attempts: readonly ('stands, then breaks' | 'refused')[],
   begun: 'at first' | 'again' = 'at first',
@@ -51,7 +54,7 @@ test('a worker that takes over the watch reports the interruption', async () => 
   ]);
 });
 
-test('files that stay damaged (e.g. because the kubelet is not replaced) raise only one alarm', async () => {
+test('damaged files raise one alarm, and another only if they are repaired and then damaged again', async () => {
   const reasons: string[] = [];
   const controller = new AbortController();
   const events = async ({ onEvent }: FollowEvents) => {

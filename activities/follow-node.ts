@@ -11,9 +11,10 @@ export interface FollowNode {
   node: string;
   docker: Pick<NodeDocker, 'events'>;
   alarms: Alarms;
+  /** `again` if the watch was restarted. Events may have been missed, so an alarm is raised when the stream opens. */
   begun: WatchStartKind;
   signal: AbortSignal;
-  /** Resolves when the node answers any other caller, such as an observation or a step. */
+  /** Resolves at the next successful SSH login to the node by any caller, such as an observation or a step, or when the signal aborts. */
   nextLogin: (signal: AbortSignal) => Promise<void>;
   /** Called on each event, and when the event stream opens or breaks. It runs before the resulting alarm is raised. */
   onChange?: (stream: EventStream) => void;

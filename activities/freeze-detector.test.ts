@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createFreezeDetector, wasAttemptFrozen, runWithFreezeDetector } from './freeze-detector.ts';
 
-/** Whether an activity attempt has kept or lost its right to act after heartbeats or checks at these seconds. */
+/** Sends a heartbeat at each of these times. Returns `lost` if the activity attempt then counts as frozen, and `kept` otherwise. */
 async function verdictAfterBeats(...seconds: number[]): Promise<string> {
   const clock = { now: 0 };
   const detector = createFreezeDetector(() => clock.now);
@@ -14,12 +14,12 @@ async function verdictAfterBeats(...seconds: number[]): Promise<string> {
   });
 }
 
-describe('an activity attempt keeps its right to act (E-04)', () => {
+describe('an activity attempt may continue (E-04)', () => {
   test.each<[string, number[], string]>([
     ['while heartbeats are regular', [2, 4, 6, 8], 'kept'],
     ['when a heartbeat is slightly late', [2, 8], 'kept'],
-    ['not after the worker was frozen', [2, 30], 'lost'],
-    ['not after a freeze, even if a heartbeat runs before the check', [2, 30, 30.1], 'lost'],
+    ['but not after the worker was frozen', [2, 30], 'lost'],
+    ['but not after a freeze, even if a heartbeat runs before the check', [2, 30, 30.1], 'lost'],
   ])('%s', async (_, seconds, wanted) => expect(await verdictAfterBeats(...seconds)).toBe(wanted));
 
   test('code outside an activity never counts as frozen', () => expect(wasAttemptFrozen()).toBe(false));

@@ -8,7 +8,7 @@ const maxHeartbeatGapMs = 7_000;
 
 /** Detects, with a monotonic clock, that an activity attempt has frozen. An attempt that has frozen may no longer act. */
 export interface FreezeDetector {
-  /** Records a heartbeat. Returns whether the attempt may still act. After the first `lost`, every call returns `lost`. */
+  /** Records a heartbeat. Returns `kept` while the attempt may still act. Once it has frozen, every call returns `lost`. */
   beat(): 'kept' | 'lost';
 }
 

@@ -18,7 +18,7 @@ test('the error for a port that is in use names the setting and the address', as
   });
 });
 
-test('an address of another machine is refused', async () => {
+test('listening on an address that this machine does not have fails with an error that names the setting', async () => {
   const foreignAddress = { setting: 'temporal.codec_server', address: '192.0.2.1:0' };
   await expect(listenAt(createServer(), foreignAddress)).rejects.toThrow(
     'temporal.codec_server: cannot listen at 192.0.2.1:0',

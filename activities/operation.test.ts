@@ -56,7 +56,7 @@ test.each([
   ['an operation started by the timer', 'askAll', { requestedBy: 'timer' }],
   ['an operation started by an event', 'askChanged', { requestedBy: 'event' }],
   ['a later round', 'askChanged', { requestedBy: 'alice', epoch: 8 }],
-] as const)('%s observes the nodes with %s', async (_what, policy, round) => {
+] as const)('%s observes the nodes with the cache policy %s', async (_what, policy, round) => {
   await runRound(undefined, round);
   expect(vi.mocked(observeCluster).mock.lastCall?.[2]?.lookAtNode).toBe(quiet[policy]);
 });

@@ -27,6 +27,7 @@ interface OperationPorts {
   store: Pick<Store, 'epochs' | 'pauses' | 'history' | 'approvals' | 'declarations' | 'records'>;
   declarations: AcceptedDeclarations;
   observe: ObservePorts;
+  /** Cached observations of the worker nodes that have had no Docker event since they were observed. */
   quiet: QuietNodeCache;
   /** Called with each observation. */
   seen?: (look: { declaration: Declaration; observation: Observation }) => void;
@@ -103,8 +104,8 @@ export function operationActivities({
 }
 
 /**
- * Whether the approval policy in force must be stored. If no policy is stored yet, only a policy that requires approval by another person
- * is stored. Once a policy is stored, every change to it is stored.
+ * Whether the approval policy in force must be stored. The first policy is stored only if it requires approval by another person.
+ * After that, every change is stored.
  */
 function mustStorePolicy(inForce: ApprovalPolicy, stored: ApprovalPolicy | undefined): boolean {
   if (stored === undefined) return inForce.by_another_person === true;

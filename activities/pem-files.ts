@@ -39,7 +39,7 @@ export function readPemFile(field: string, path: string): string {
   if (hasPemBlock(text, wanted)) return text;
   throw new CkeError({
     code: 'SettingsInvalid',
-    message: `${path}: ${field} of the settings names a file without a ${wanted}`,
+    message: `${path}: the setting ${field} names a file without a ${wanted}`,
     got:
       text.trim() === ''
         ? 'an empty file'

@@ -5,7 +5,7 @@ import { declarationOf, judgeDeclaration, type AcceptedRevision, type NextDeclar
 import { identityOf } from './plan-identity.ts';
 import type { Store } from './store/store.ts';
 
-/** Returns the declaration and the revision that a text would get if it were accepted now. @throws CkeError DeclarationRefused */
+/** Parses a cluster.yaml and returns it with the revision it would get if accepted now. @throws CkeError DeclarationRefused */
 export function previewAcceptance({ cluster, latest, text }: NextDeclaration): AcceptedRevision {
   if (latest?.text === text) return { declaration: declarationOf(cluster, latest), revision: latest.revision };
   const declaration = judgeDeclaration({ cluster, latest, text });

@@ -36,7 +36,7 @@ interface Scenario {
   manner?: LoginBehaviour;
   /** The HTTP status. If it is omitted, nothing listens on the port. */
   status?: number;
-  /** Name of the certificate; kubelets have none. */
+  /** The certificate that the component serves: its node's or another node's. Omitted for a kubelet, whose health port uses HTTP. */
   certificate?: 'own' | 'other';
 }
 

@@ -32,7 +32,7 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
     const etcdRecord = requireBootstrappedEtcd(cluster, (await store.records.getEtcdRecord(cluster)).record);
     if (etcdRecord.state === 'started' && from !== undefined)
       throw restoreInProgress(cluster, etcdRecord.restore?.place ?? 'a snapshot');
-    // Skip the quorum check if a restore is already in progress, so that the request can be repeated even if members are running again.
+    // Require a lost quorum only if no restore is in progress. During a restore, a repeated request must pass even if members run again.
     if (etcdRecord.state === 'done')
       await requireLostQuorum(ports, declaration, { order: { ...query, loss: 'accepted' }, known: etcdRecord });
     if (place !== undefined) await requireSnapshot(ports, declaration, place);

@@ -9,8 +9,8 @@ import type { OwnCredentials } from './credentials.ts';
 import type { Vault } from './vault/vault.ts';
 
 /**
- * Dependencies for checking the copies of a CA that Kubernetes and its pods hold. The control plane publishes these copies; reconcile does
- * not install them.
+ * Dependencies for checking the copies of a CA in Kubernetes objects and in pods. Kubernetes distributes these copies itself; this
+ * program does not install them.
  */
 interface HolderPorts {
   vault: Vault;
@@ -75,8 +75,8 @@ const formatNames = (names: string[]): string =>
   names.length > 3 ? `${names.slice(0, 3).join(', ')} and ${names.length - 3} more` : names.join(', ');
 
 /**
- * Restarts each workload whose pods may trust only the old CA, once per rotation. `pendingTrustHolders` lists the pods that can't be
- * restarted.
+ * Restarts each workload whose pods may not trust the new CA yet. A workload is restarted at most once per rotation.
+ * `pendingTrustHolders` lists the pods that can't be restarted.
  */
 export async function restartPods(ports: HolderPorts, { declaration, of, rotation }: RotationInput): Promise<void> {
   if (of !== 'kubernetes' || rotation.pods !== 'restart') return;

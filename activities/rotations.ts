@@ -23,6 +23,7 @@ import type { Vault } from './vault/vault.ts';
 export interface RotationPorts {
   store: Pick<Store, 'pauses'> & { declarations: Pick<Declarations, 'putTrust'> };
   declarations: AcceptedDeclarations;
+  /** Observes the cluster. */
   look: ClusterObserver;
   now: () => Date;
   vault: Vault;
@@ -34,9 +35,10 @@ export interface RotationPorts {
 const maxReasons = 12;
 
 /**
- * Activities of the workflow that rotates a CA. They change which CAs are trusted, by compare-and-swap on the declaration's revision. They
- * also check whether the cluster has caught up; reconcile does the actual rollout. Finally, they update two things that reconcile does not
- * manage: the CAs that Kubernetes publishes, and the KMS plugin's login in Vault.
+ * Activities of the workflow that rotates a CA. They:
+ * - change which CAs are trusted, by compare-and-swap on the declaration's revision;
+ * - check whether reconcile has rolled out that change;
+ * - update the CAs that Kubernetes publishes and the KMS plugin's login in Vault, because reconcile manages neither.
  */
 export function rotationActivities(ports: RotationPorts): RotationActivities {
   const { store, vault } = ports;
@@ -116,6 +118,7 @@ function rotationOf({ declaration: { trust } }: AcceptedRevision, of: Rotatable)
 }
 
 interface TrustChange {
+  /** The revision that the change is based on. The write fails if a newer revision exists. */
   stored: AcceptedRevision;
   /** The CA or signing key whose trust entry changes. */
   of: Rotatable;

@@ -47,7 +47,7 @@ export async function runningMembers(
         return container?.state === 'running' ? [name] : [];
       } catch (error) {
         if (declaredControlPlanes.has(name)) unreachable.push({ name, error });
-        // An unreachable former control plane might still be part of a quorum, unless an operator has reported its machine as lost.
+        // An unreachable former control plane counts as running, since it may be part of a quorum, unless it was reported as lost.
         return declaredControlPlanes.has(name) || lost.includes(name) ? [] : [name];
       }
     }),

@@ -93,7 +93,7 @@ const vaultUrl = z
     'want the address of your own Vault server: link-local addresses belong to the cloud provider',
   );
 
-/** Port 0 is allowed: the worker then listens on any free port. */
+/** Whether the port is at most 65535. Port 0 is allowed: the worker then listens on any free port. */
 function hasPort(address: string): boolean {
   return Number(address.split(':').at(-1)) <= 65_535;
 }

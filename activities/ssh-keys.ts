@@ -70,7 +70,7 @@ interface SshServer {
   door: AuthorizedKeys;
 }
 
-/** The SSH targets of all nodes, and of the bastion, which accepts the same key. */
+/** The SSH targets of all nodes and of the bastion. The bastion accepts the same SSH key as the nodes. */
 function targetsOf(declaration: Declaration): NodeTarget[] {
   const targets = declaration.nodes.map((node) => nodeTarget(declaration, node));
   const [first] = targets;

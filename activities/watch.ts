@@ -86,6 +86,7 @@ interface FollowInput {
   quiet: QuietNodeCache;
   signal: AbortSignal;
   alarms: Alarms;
+  /** 'again' if this watch replaces an interrupted watch, so that events may have been missed. */
   begun: WatchStartKind;
 }
 

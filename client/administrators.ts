@@ -8,7 +8,7 @@ const timeoutMs = 2_000;
 const bindingPath = `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/${administratorsGroup}`;
 
 /**
- * Checks that a certificate of the group `cke:administrators` has rights, by using it to read the ClusterRoleBinding of that group.
+ * Tests the rights of a client certificate in the group `cke:administrators`: tries to read the group's ClusterRoleBinding with it.
  * Returns a warning if the request is forbidden. Returns undefined otherwise, including when no API server answers at `server`.
  */
 export function missingRightsWarning(server: string, credentials: ClientCredentials): Promise<string | undefined> {

@@ -20,8 +20,8 @@ const other = { ...upgrade, fingerprint: '3f9c2a71ffffffffffff' };
 describe('finding the pending approval that an operator means', () => {
   test.each([
     ['the whole fingerprint', upgrade.fingerprint, [upgrade, other]],
-    ['enough of its digits', '3f9c2a71d', [upgrade, other]],
-    ['in capitals', '3F9C2A71', [upgrade]],
+    ['a unique prefix of the fingerprint', '3f9c2a71d', [upgrade, other]],
+    ['a prefix in capitals', '3F9C2A71', [upgrade]],
   ])('%s', (_case, given, pending) => {
     expect(expandFingerprint(given, pending)).toBe(upgrade.fingerprint);
   });
@@ -40,7 +40,7 @@ test('a pending approval is shown with its requester, its expiry, and the comman
   expect(pendingText(upgrade, 'prod')).toBe(
     [
       'upgrade: kubernetes, v1.33.4 → v1.34.1 (version-upgrade; now on cp-1, cp-2): kubernetes goes from v1.33.4 to v1.34.1',
-      '    asked  for alice@bastion, until 2026-01-02T00:00:00.000Z',
+      '    asked  by alice@bastion, valid until 2026-01-02T00:00:00.000Z',
       '    yes    cke-client approve 3f9c2a71d04be85c6a10 --cluster prod',
       '    no     cke-client reject 3f9c2a71d04be85c6a10 --reason "…" --cluster prod',
     ].join('\n'),

@@ -46,7 +46,7 @@ async function pendingApprovals(client: Client, cluster: string): Promise<Pendin
 }
 
 /**
- * Expands the prefix `prefix` to the full fingerprint of a pending approval. Pure.
+ * Expands `prefix` to the full fingerprint of a pending approval. Pure.
  * @throws CkeError ApprovalRefused if the prefix is too short, or does not match exactly one pending approval
  */
 export function expandFingerprint(prefix: string, pending: PendingApproval[]): string {
@@ -82,7 +82,7 @@ export function pendingText(approval: PendingApproval, cluster?: string): string
   const { fingerprint, risk, because, nodes, requestedBy, expiresAt } = approval;
   const clusterFlag = cluster === undefined ? '' : ` --cluster ${cluster}`;
   const requesterLine =
-    requestedBy === undefined ? '' : `\n    asked  for ${requestedBy}, until ${expiresAt ?? 'it is done'}`;
+    requestedBy === undefined ? '' : `\n    asked  by ${requestedBy}, valid until ${expiresAt ?? 'it is done'}`;
   const nodesText =
     nodes.length === 0 ? '' : `; now on ${nodes.slice(0, 5).join(', ')}${nodes.length > 5 ? ', …' : ''}`;
   const what = `${describeSubject(approval)} (${risk}${nodesText})`;

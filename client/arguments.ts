@@ -19,7 +19,7 @@ export function networkArgument(text: string): string {
 export function apiAddressArgument(text: string): string {
   // kubectl also accepts HOST:PORT without a scheme.
   const isAddress = URL.canParse(text.includes('://') ? text : `https://${text}`) && !/\s/u.test(text);
-  return requireValidArgument(text, isAddress, 'want an address of the API, such as https://k8s.example.com:6443.');
+  return requireValidArgument(text, isAddress, 'want an API server address, such as https://k8s.example.com:6443.');
 }
 
 export function fingerprintArgument(text: string): string {

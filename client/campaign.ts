@@ -12,9 +12,9 @@ interface CampaignOrder<Input> {
   /** Explains this kind of campaign in the Web UI. */
   details?: Markdown;
   /**
-   * What to do if a campaign with this id is already running: `found` (the default) reuses it, and `replaced` terminates it. Use
-   * `replaced` for a campaign that records one request and then waits for its completion. Such a campaign may outlive its request, and
-   * would not record the new request if it were reused.
+   * What to do if a campaign with this id is already running: `found` (the default) reuses it, and `replaced` terminates it.
+   * Use `replaced` for a campaign that records its request only once, at its start. Such a campaign may still be running after its
+   * request has ended, and reusing it would leave the new request unrecorded.
    */
   earlier?: 'found' | 'replaced';
 }

@@ -25,7 +25,7 @@ test('an upgrade that no node runs yet can be reverted; during an operation the 
   ]);
 });
 
-test('a declared version older than the running version can be corrected, even if the correction skips a minor', async () => {
+test('a declared version that is older than the running one can be raised to the running one, even across several minors', async () => {
   state = 'idle';
   const accepted = { ...wished, kubernetes_version: '1.34.4' };
   expect(await changeProblems(session, { accepted, wished })).toEqual([]);

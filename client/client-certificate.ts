@@ -9,7 +9,7 @@ import { newLoginText } from '../activities/new-login-text.ts';
 import { placeholderPerson } from './login-file.ts';
 
 export interface ClientCertificate {
-  /** PEM texts. */
+  /** The CA certificate. All three fields are PEM texts. */
   authority: string;
   certificate: string;
   privateKey: string;

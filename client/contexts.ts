@@ -63,8 +63,8 @@ export function usesLogin(options: ConnectionOptions): boolean {
 }
 
 /**
- * The person whose login is in use; undefined if the manager's own settings are in use. The person's `role` comes from `login-file
- * --role`.
+ * The person whose login is in use; undefined if the manager's own settings are in use. The person's `role` is the one that was given to
+ * `cke-client login-file --role`.
  */
 export function loggedInPerson(options: ConnectionOptions, { etcd }: Settings): Person | undefined {
   if (!usesLogin(options)) return undefined;

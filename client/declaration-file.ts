@@ -34,7 +34,7 @@ export async function readDeclaration(file: string): Promise<string | Uint8Array
       message: `${file}: cannot be read`,
       got: describeFileError(error, 'read'),
       want: 'a file with the declaration of a cluster',
-      fix: 'name another file; cke-client new writes a first declaration',
+      fix: 'name another file, or create a declaration with cke-client new',
       remedy: 'never',
     });
   }

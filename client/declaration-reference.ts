@@ -105,7 +105,7 @@ function isKubernetesType({ properties = {} }: Schema): boolean {
 function serviceParams(root: Schema): string {
   const rivers = schemaAtPath(root, ['options', 'rivers']);
   const { items: mount } = schemaAtPath(rivers, ['extra_binds']);
-  if (!isSchema(mount)) throw new TypeError('extra_binds is no list');
+  if (!isSchema(mount)) throw new TypeError('extra_binds is not a list');
   const rows = commonFields.map((name) => row({ name, field: schemaAtPath(rivers, [name]), required: [] }));
   const about =
     'Every component has these fields. Flags that the program sets itself, and flags that put data or safety at risk, are refused.';

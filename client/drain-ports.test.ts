@@ -114,7 +114,7 @@ test('a drain is recorded before the node is cordoned, so that reconcile knows w
   ]);
 });
 
-test('a node that the same person has paused for other work is left alone', async () => {
+test('a drain refuses a node that the same person has already paused for other work', async () => {
   await expect(createDrainPorts(sessionWith('a new disk'), declare()).pauseNode('worker-1')).rejects.toMatchObject({
     complaint: { code: 'StoreConflict', got: 'a new disk' },
   });

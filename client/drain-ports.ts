@@ -73,8 +73,8 @@ export function createDrainPorts(session: Session, declaration: Declaration): Om
 const maxAttempts = 5;
 
 /**
- * Calls `write` with the newest fencing epoch, and retries if the write is fenced. Every operation takes a new epoch when it starts, which
- * fences our write. Retrying is safe, because operations do not touch a paused node.
+ * Calls `write` with the newest fencing epoch, and retries if the write is fenced. That happens when an operation starts meanwhile,
+ * because it takes a new epoch. Retrying is safe, because operations do not touch a paused node.
  */
 export async function underNewestEpoch<T>(
   currentEpoch: () => Promise<number>,

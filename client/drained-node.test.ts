@@ -55,7 +55,7 @@ test('a node is paused, drained, upgraded, Ready with the new runtime, uncordone
   expect(error).toBeUndefined();
   const check = 'may it stop?';
   expect(did).toEqual(['hold', check, check, 'evict', check, 'upgrade', 'uncordon', 'give back']);
-  expect(remainingObservations, 'it has waited for the new runtime').toEqual([upgraded]);
+  expect(remainingObservations, 'the node was observed until it was Ready with the new runtime').toEqual([upgraded]);
 });
 
 test('if a pod can’t be evicted, the runtime is not changed and the node is uncordoned', async () => {

@@ -36,10 +36,7 @@ export interface DrainPorts {
   pauseMilliseconds: number;
 }
 
-/**
- * Seconds to wait for the other etcd members and API servers to recover. The same timeout applies to the wait for the kubelet to become
- * Ready with the new runtime.
- */
+/** Seconds to wait for the other etcd members and API servers to recover, and for the kubelet to become Ready with the new runtime. */
 const recoverySeconds = 600;
 
 /**
@@ -76,7 +73,7 @@ export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>
   await pollUntilClear(() => whyNotUpgradedAndReady(node, ports), { ...recoveryLimits(ports, node), fix });
   await ports.uncordon(node);
   await ports.resumeNode(node);
-  ports.tell(`${node}: takes pods again`);
+  ports.tell(`${node}: is back in service`);
 }
 
 const recoveryLimits = ({ pauseMilliseconds }: DrainPorts, node: string) => ({

@@ -7,7 +7,7 @@ import { stderr } from './terminal.ts';
 
 const EVERY_MS = 500;
 
-/** A snapshot of the running operation; undefined when no operation is running. */
+/** The running operation's start time, round and running steps; undefined when no operation is running. */
 export type OperationSnapshot = { since: string; round: number; running: string[] } | undefined;
 
 /** `over`: all steps that were planned before the pause have finished. `unseen`: this was not checked, or the check failed. */

@@ -29,7 +29,7 @@ export async function issueAndPrintEtcdCertificate(
   ]);
   const { serial, notAfter } = issued;
   const { commonName: user } = request;
-  // The certificate is recorded before it is printed.
+  // Record the certificate before printing it, so that nobody holds an unrecorded certificate.
   const issuance = {
     at: new Date().toISOString(),
     by: operatorName(session),

@@ -72,13 +72,13 @@ describe('the error that a user sees when …', () => {
       'a workflow ran out of time',
       wrapped(new TimeoutFailure('t', undefined, 'START_TO_CLOSE')),
       'TemporalUnavailable',
-      /did not come in time/u,
+      /request to Temporal timed out/u,
     ],
     [
       'someone terminated the workflow',
       wrapped(new TerminatedFailure('by hand')),
       'TemporalUnavailable',
-      /terminated in Temporal/u,
+      /terminated the workflow in Temporal/u,
     ],
     ['Temporal is down', grpc(14, 'No connection established'), 'TemporalUnavailable', /cannot be reached/u],
     [

@@ -89,7 +89,7 @@ function versionMismatchComplaint(error: Error): Complaint {
 function timedOut(): Complaint {
   return {
     code: 'TemporalUnavailable',
-    message: 'the answer did not come in time',
+    message: 'the request to Temporal timed out',
     got: 'a worker started the request and did not finish it, or no worker is running',
     fix: 'cke-client doctor',
     remedy: 'retry',
@@ -99,7 +99,7 @@ function timedOut(): Complaint {
 function cancelledOrTerminated(error: Error): Complaint {
   return {
     code: 'TemporalUnavailable',
-    message: 'the work was cancelled or terminated in Temporal by someone',
+    message: 'someone cancelled or terminated the workflow in Temporal',
     got: firstLine(error.message),
     fix: 'cke-client reconcile --wait',
     remedy: 'retry',

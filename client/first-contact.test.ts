@@ -110,7 +110,7 @@ describe('ssh.require_host_keys', () => {
     expect(askPerson).not.toHaveBeenCalled();
   });
 
-  test('without this setting, --yes trusts the keys seen at first contact and does not wait to fetch them', async () => {
+  test('without this setting, --yes trusts host keys on first use, so they are not fetched in advance', async () => {
     await confirmWithYes(threeControlPlanes);
     expect(askPlan).not.toHaveBeenCalled();
   });

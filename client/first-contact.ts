@@ -11,7 +11,7 @@ interface HostKeyConfirmation {
   text: string;
   /** The proposed declaration. */
   wished: Declaration;
-  /** Undefined for a new cluster. */
+  /** The currently accepted declaration; undefined for a new cluster. */
   accepted: Declaration | undefined;
   /** `yes` means that `--yes` was given, so the user is not prompted. */
   answer?: 'yes' | 'ask';
@@ -19,9 +19,9 @@ interface HostKeyConfirmation {
 
 /**
  * Control planes receive the cluster's keys. So a person has to confirm the SSH host keys of new control planes that declare no key.
- * Without a terminal, or with `--yes`, the first key that each server shows is accepted.
- * With `ssh.require_host_keys`, the command fails instead. With that setting, the command also fails if a server does not answer, because
- * nobody can confirm a key that was not displayed.
+ * Without a terminal, or with `--yes`, nobody is asked, and the first key that each server presents is accepted.
+ * If `ssh.require_host_keys` is set, the command fails when nobody is asked. It also fails when a server does not answer, because nobody
+ * can confirm a key that was not displayed.
  * @throws CkeError InvalidRequest when the answer is not yes, or when a required host key is missing
  */
 export async function confirmHostKeys(
@@ -48,7 +48,7 @@ export async function confirmHostKeys(
   });
 }
 
-/** Host key fingerprints of new control planes, by node name. Only servers without a pinned key are contacted. */
+/** Pins the host keys of new control planes, and returns the fingerprints by node name. Contacts no server if all keys are pinned. */
 async function pinNewHostKeys(
   session: Session,
   { text, cluster, nodes }: { text: string; cluster: string; nodes: NodeDeclaration[] },

@@ -22,7 +22,7 @@ test.each<[string, Parameters<typeof recordFinishedOperation>[1][], string[]]>([
     ['new'],
   ],
   [
-    'an earlier operation that the new declaration triggered is included',
+    'an operation that the new declaration triggered just before the requested operation is included',
     [finishedStatus('t1', []), finishedStatus('t2', ['a']), finishedStatus('t3', ['b'])],
     ['a', 'b'],
   ],

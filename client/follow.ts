@@ -13,6 +13,7 @@ import { createNoResponseTimer, gaveUpWaitingText } from './no-response-timer.ts
 
 const EVERY_MS = 500;
 
+/** `detached`: the user pressed Ctrl-C. `lost`: Temporal or the worker stopped answering. `took`: how long this command watched. */
 export type FollowResult =
   { ended: 'done'; report: FollowedReport; took: number } | { ended: 'detached' } | { ended: 'lost' };
 
@@ -59,7 +60,7 @@ async function pollUntilDone({ client, cluster, ticket, view, signal }: FollowIn
     }
     await sleep(EVERY_MS, undefined, { signal }).catch(() => undefined);
   }
-  view.printLine(`Detached. The work goes on; look again with: cke-client status --watch --cluster ${cluster}`);
+  view.printLine(`Detached. The operation continues; to follow it again, run: cke-client status --watch --cluster ${cluster}`);
   return { ended: 'detached' };
 }
 
@@ -68,12 +69,12 @@ function durationOf({ lastStartedAt, lastFinishedAt }: ClusterStatus): Pick<Foll
   return { durationMs: Date.parse(lastFinishedAt) - Date.parse(lastStartedAt) };
 }
 
-/** Steps by the end time of their operation. `old` marks an operation that ended before this command began to watch. */
+/** Maps an operation's end time to its finished steps, or to `old` if the operation ended before this command began to watch. */
 type StepsByOperation = Record<string, 'old' | string[]>;
 
 /**
- * Records the steps of a newly finished operation. An event may trigger another operation just before the requested operation. That
- * earlier operation may do the work that the user asked for, so its steps are reported too. Pure.
+ * Returns `history` plus the steps of newly finished operations. All operations count, not only the user's: an operation that an event
+ * triggered just before the user's may already have done the requested work. Pure.
  */
 export function recordFinishedOperation(
   history: StepsByOperation,
@@ -96,6 +97,7 @@ export function withWatchedSteps(history: StepsByOperation, last: OperationRepor
 }
 
 interface Poll {
+  /** What this poll saw: a queued request, the progress of an operation, or no response. */
   sample: Sample;
   status?: ClusterStatus;
   /** Run id of the operation that was running at the time of this poll. */

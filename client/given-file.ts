@@ -41,7 +41,7 @@ export function withSources(command: Command): Command {
   return command.option('-f, --file <source...>', 'alternative to giving the sources as arguments');
 }
 
-/** @throws CkeError InvalidRequest when no source is given */
+/** Returns the manifest sources from the arguments and from `-f`. @throws CkeError InvalidRequest when no source is given */
 export function givenSources(sources: string[], { file = [] }: SourceOptions): string[] {
   const all = [...sources, ...file];
   return all.length > 0 ? all : missingFile('manifests/web.yaml');

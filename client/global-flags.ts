@@ -5,8 +5,8 @@ import { outputFormats } from './options.ts';
 export function withGlobalFlags(program: Command): Command {
   return program
     .option('--config <file>', 'settings of the manager')
-    .option('-c, --cluster <name>', 'which cluster')
-    .addOption(new Option('-o, --output <format>', 'how to print').choices(outputFormats))
+    .option('-c, --cluster <name>', 'name of the cluster')
+    .addOption(new Option('-o, --output <format>', 'output format').choices(outputFormats))
     .hook('preAction', (_, command) => inheritFlags(command));
 }
 

@@ -25,7 +25,7 @@ async function exitStatusOf(program: string, signals: NodeJS.Signals[]) {
 test.each<[NodeJS.Signals, number]>([
   ['SIGINT', 130],
   ['SIGTERM', 143],
-])('the program handles %s and exits, as PID 1 of a container must', async (signal, code) => {
+])('the program exits on %s through its own handler, because PID 1 of a container has no default handler', async (signal, code) => {
   expect(await exitStatusOf('', [signal])).toEqual([code, null]);
 });
 

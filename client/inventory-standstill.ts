@@ -6,6 +6,6 @@ import { stderr } from './terminal.ts';
 export async function warnIfInventorySyncStops(session: Session, cluster: string, text: string): Promise<void> {
   if (isGenerated(text) || (await session.store().inventory.template(cluster)) === undefined) return;
   stderr.write(
-    `warning: ${cluster} follows an inventory, and this declaration stops its updates. To resume them: put the change into the template, and run cke-client inventory set template.yaml\n`,
+    `warning: ${cluster} follows an inventory, and this declaration stops the updates from the inventory. To resume them: put the change into the template, and run cke-client inventory set template.yaml\n`,
   );
 }

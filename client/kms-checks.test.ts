@@ -60,7 +60,7 @@ describe('the checks of Vault for the encryption provider kms', () => {
   });
 
   test.each<[string, EncryptionRecord | undefined]>([
-    ['never recorded', undefined],
+    ['no encryption record', undefined],
     ['secretbox', { generation: 1, settled: ['secretbox key-1'] }],
   ])('Vault is not checked when another provider is declared and in use (%s)', async (_, record) => {
     expect(await runKmsChecks({ encryption: '{provider: secretbox}', record })).toEqual([]);

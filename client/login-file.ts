@@ -18,7 +18,7 @@ export interface LoginFile {
 /** Placeholders for a person whose name and role are unknown. */
 export const placeholderPerson = { name: 'YOUR-NAME', role: 'YOUR-ROLE' };
 
-/** No path segment may begin with a dot, so that nothing is written outside of the context's directory. */
+/** A path in `files`. No segment may begin with a dot, so that `login` writes nothing outside the directory for this manager. */
 const path = z.string().regex(/^[\w][\w.-]*(\/[\w][\w.-]*){0,2}$/u);
 const schema = z
   .strictObject({ context: z.string().refine(isDnsLabel), files: z.record(path, z.string()) })
@@ -45,7 +45,7 @@ function valueOf(text: string): unknown {
   }
 }
 
-/** Formats the login file as YAML that survives a terminal's CRLF line endings: every string is quoted and on one line. */
+/** Formats the login file as JSON, which is valid YAML. Each string is quoted and on one line, so a terminal's CRLF can't change it. */
 export function loginFileText(file: LoginFile, comment: string): string {
   return `# ${comment}\n${JSON.stringify(file, null, 2)}\n`;
 }

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 
 export interface LostOptions {
+  /** Former control planes whose machines are permanently out of service, from `--lost`. */
   lost?: string[];
 }
 

@@ -15,7 +15,7 @@ export async function checkManagerCertificates({ settings, person }: Session): P
   const client = 'cke-client';
   try {
     const found = await managerCertificates(settings, client);
-    // A person's certificate is skipped: it expires within 30 days by design.
+    // Skip the client certificate of a person's login: it is short-lived by design, so a warning about it would be noise.
     const toCheck = person === undefined ? found : found.filter(({ owner }) => owner !== client);
     return certificateExpiryCheck(toCheck, Date.now());
   } catch {
@@ -27,7 +27,7 @@ export async function checkManagerCertificates({ settings, person }: Session): P
   }
 }
 
-/** Warns if the earliest certificate expires within 30 days. `now` is in milliseconds since 1970. Pure. */
+/** Warns if any certificate expires within 30 days. `now` is in milliseconds since 1970. Pure. */
 export function certificateExpiryCheck(certificates: readonly ManagerCertificate[], now: number): CheckResult {
   const [first] = certificates.toSorted((a, b) => a.notAfter.getTime() - b.notAfter.getTime());
   if (first === undefined)

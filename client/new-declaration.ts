@@ -5,8 +5,9 @@ import { type DeclarationParseResult, parseDeclaration } from '../cluster/declar
 
 export interface NewCluster {
   name: string;
-  /** Addresses of the control planes. `workers` holds those of the worker nodes. */
+  /** Addresses of the control planes. */
   controlPlanes: string[];
+  /** Addresses of the worker nodes. */
   workers: string[];
   /** The SSH user for the nodes. */
   user: string;

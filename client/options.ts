@@ -68,8 +68,8 @@ export interface WaitOptions {
 }
 
 /**
- * Adds `--wait` and `--no-wait`. `habit` is the command's default, and the help shows only the flag that changes it. If the default is
- * not to wait, `-w` is short for `--wait`.
+ * Adds `--wait` and `--no-wait`. `habit` says whether the command waits by default. The help shows only the flag that overrides this
+ * default. If the command does not wait by default, `-w` is short for `--wait`.
  */
 export function withWait(command: Command, { habit, help }: { habit: 'waits' | 'returns'; help: string }): Command {
   const wait = new Option('--wait', help);

@@ -9,7 +9,7 @@ export type Paint = Readonly<Record<keyof typeof styles, (text: string) => strin
 
 const codes = [...new Set(Object.values(styles).flat())];
 
-/** The C1 control character with this index. C1 characters have no width in a column. */
+/** The C1 control character with this index. C1 characters take up no space on a terminal, so they do not affect column widths. */
 const c1 = (index: number): string => String.fromCharCode(0x80 + index);
 
 /**

@@ -2,7 +2,7 @@ import type { Blocker, Phase } from '../cluster/plan.ts';
 import type { Retry } from './retries.ts';
 import type { OperationProgress } from '../workflows/contracts.ts';
 
-/** Progress at one moment. */
+/** The result of one poll of an operation's progress. */
 export type Sample =
   | { seen: 'progress'; progress: OperationProgress; retries?: Retry[] }
   /** The operation was requested, but an earlier operation has to finish first. */
@@ -38,6 +38,7 @@ export type ProgressEvent =
   | { kind: 'blocked'; blocker: Blocker }
   | { kind: 'retrying'; retry: Retry }
   | { kind: 'silent'; because: string }
+  /** Temporal and the worker answer again, `after` milliseconds after they stopped. */
   | { kind: 'back'; after: number };
 
 export const initialPhaseTrack: PhaseTrack = {
@@ -139,7 +140,7 @@ function blockerIdentity({ gate, node, component }: Blocker): string {
   return [gate, node ?? '', component ?? ''].join(' ');
 }
 
-/** Estimated milliseconds until the running steps end, based on how many nodes are done. Undefined while any step has no node done. */
+/** Estimates the milliseconds until the running steps end, from their finished nodes. Undefined until each step has finished a node. */
 export function timeLeft({ running, stepSince }: PhaseTrack, at: number): number | undefined {
   const estimates = running.map(({ step, done, of }) => {
     const elapsed = at - (stepSince[step] ?? at);

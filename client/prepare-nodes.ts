@@ -48,6 +48,7 @@ interface NodeToFix {
   name: string;
   /** The fixes that were already tried, each as its commands joined by newlines. */
   tried: Set<string>;
+  /** The commands that have run on the node. */
   ran: string[];
   /** The fixes to run, each a list of commands. */
   cures: (readonly string[])[];

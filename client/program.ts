@@ -93,7 +93,7 @@ const commands = (): Record<string, Command[]> => ({
     doctorCommand(),
     versionsCommand(),
   ],
-  'Decide:': [approveCommand(), rejectCommand(), pauseCommand(), resumeCommand()],
+  'Approve or pause changes:': [approveCommand(), rejectCommand(), pauseCommand(), resumeCommand()],
   'Access and keys:': [
     kubeconfigCommand(),
     certificatesCommand(),

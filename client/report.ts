@@ -48,7 +48,7 @@ export function headline(
     case 'destroyed':
       return `${paint.red('destroyed')}: ${steps}${failed.length === 0 ? '' : `, ${count(failed.length, 'node')} not clean`} (${revisionText})`;
     case 'cancelled':
-      return `${paint.red('cancelled')}: ${steps}; it was stopped by a person in Temporal (${revisionText})`;
+      return `${paint.red('cancelled')}: ${steps}; a person cancelled the operation in Temporal (${revisionText})`;
   }
   return outcome satisfies never;
 }

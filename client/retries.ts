@@ -9,13 +9,13 @@ export interface Retry {
   because: string;
   code: string;
   fix?: string;
-  /** Number of attempts so far. */
+  /** Number of failed attempts so far; the highest number, if several steps failed. */
   attempts: number;
   /** Number of steps that failed for this reason. */
   steps: number;
 }
 
-/** Each batch of a large step has its own Temporal history. At most this many batches are read. */
+/** A large step runs each batch of nodes as a child workflow. The client reads at most this many child workflows. */
 const MOST_BATCHES = 5;
 const ASK_MS = 5000;
 

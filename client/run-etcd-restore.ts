@@ -10,7 +10,7 @@ import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 import { watchRun } from './watch-run.ts';
 
-/** The parameters in which a restore from a snapshot differs from a recovery from a member's data. */
+/** What differs between the two kinds of restore: from a snapshot, and from a member's data. */
 interface RestoreVariant {
   cluster: string;
   source: Source;

@@ -16,7 +16,7 @@ import { complaintOf } from './failure.ts';
 import type { PrerequisiteCheck, PreparePorts } from './prepare-nodes.ts';
 
 /**
- * Returns functions that check a declared server and run commands on it over SSH. `demands` overrides the server requirements that follow
+ * Returns functions that check a declared server and run commands on it over SSH. `demands` overrides the requirements derived
  * from the declaration. Each check logs in again, because a change to the user's groups takes effect only at the next login.
  */
 export function sshPreparePorts(

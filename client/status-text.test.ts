@@ -311,7 +311,7 @@ test.each([
   [0, true],
   [1, false],
 ])(
-  'when the running operation has made %i observations, are the previous operation’s blockers still shown? %s',
+  'after %i rounds of a new operation, status shows the previous operation’s blockers: %s',
   (round, isShown) => {
     const blockers = [{ gate: 'node-unreachable', code: 'NodeUnreachable' as const, because: 'w-9 is off', fix: '' }];
     const tickets = { requestedTicket: 1, completedTicket: 1, intervalSeconds: 60 };

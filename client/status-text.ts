@@ -216,7 +216,7 @@ function nextCommand({ status, view, paused, cluster, unknown, destruction }: Cl
   return (view && nextForFailedMachines(view)) ?? 'Next: cke-client history';
 }
 
-/** The command that continues after a failed reboot or repair, once a person has fixed the cause. */
+/** Suggests the command to run after a failed reboot or repair, once a person has fixed the cause. */
 function nextForFailedMachines({ cluster, reboots = [], repairs = [] }: ClusterView): string | undefined {
   const [repair, reboot] = [repairs.find(waitsForPerson), reboots.find(waitsForPerson)];
   if (repair) return `Next: ${nextForRepair(repair)} --cluster ${cluster} (once the cause is fixed)`;

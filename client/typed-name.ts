@@ -34,7 +34,7 @@ export async function requireTypedName(
 function unconfirmed(cluster: string, { only }: ConfirmationPrompt, because: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: `nothing was changed: ${cluster} is only ${only} when its name is typed, and ${because}`,
+    message: `nothing was changed: ${cluster} can be ${only} only if you confirm its name, but ${because}`,
     fix: `type ${cluster} when asked, or add --confirm ${cluster}`,
     remedy: 'never',
   });

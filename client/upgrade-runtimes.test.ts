@@ -55,7 +55,7 @@ async function runScenario({ answer = 'yes', failingNode }: Scenario) {
 const upgradeActions = (node: string) =>
   ['held', 'upgrade', 'switch on', 'docker start kubelet', 'uncordoned', 'given back'].map((one) => `${node} ${one}`);
 
-test('after one prompt, nodes are upgraded one at a time; problems that the new package causes are fixed before uncordoning', async () => {
+test('after one confirmation, nodes are upgraded one at a time, and CRI is re-enabled before each node is uncordoned', async () => {
   const { did, questions, states } = await runScenario({});
   expect(did).toEqual([...upgradeActions('w-1'), ...upgradeActions('w-2')]);
   expect(questions).toEqual(['Upgrade the container runtime of w-1, w-2? Each is drained first, one after the other.']);

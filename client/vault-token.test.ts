@@ -11,7 +11,7 @@ afterEach(() => {
 
 test.each([
   ['', 'VAULT_TOKEN is not set'],
-  ['…', 'VAULT_TOKEN contains the … that stands for your token in the documentation'],
+  ['…', 'VAULT_TOKEN contains the documentation’s placeholder … instead of your token'],
   ['hvs.planted\r', 'VAULT_TOKEN contains a line break'],
   ['hvs.plantéd', 'VAULT_TOKEN contains a character that is invalid in a token'],
 ])('the token %j is refused before Vault is contacted, and is not shown', (token, got) => {
@@ -43,7 +43,7 @@ test.each([
   ],
   ['standard input, which must not be empty', '{ vaultTokenStdin: true }', '', 'hvs.set', 'standard input is empty'],
   ['VAULT_TOKEN', '{}', 'hvs.piped\n', 'hvs.set', 'tes.svh'],
-  ['none, which is an error without a terminal to prompt on', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
+  ['none; without a terminal for the prompt, this is an error', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
 ])('token source: %s', async (_, options, input, token, expected) => {
   const { stdout } = await tryRun(execPath, program(options), { input, env: { ...env, VAULT_TOKEN: token } });
   expect(stdout).toBe(`${expected}\n`);

@@ -56,7 +56,7 @@ function requireValidToken(token: string, source: 'VAULT_TOKEN' | 'standard inpu
 }
 
 function strangeCharacter(token: string): string {
-  if (token.includes('…')) return 'the … that stands for your token in the documentation';
+  if (token.includes('…')) return 'the documentation’s placeholder … instead of your token';
   return /[\r\n]/.test(token) ? 'a line break' : 'a character that is invalid in a token';
 }
 

@@ -22,7 +22,7 @@ async function printedFor(...polls: PendingActivity[][]): Promise<string> {
   return printed;
 }
 
-test('nothing more is printed when a retry has succeeded', async () => {
+test('a failure is printed, but the success of its retry is not', async () => {
   expect(await printedFor([], [failing('Vault is sealed', 2)], [])).toBe(
     'retrying: Vault is sealed (NotHealthy; tried once)\n',
   );

@@ -97,7 +97,7 @@ describe.each(['apply', 'plan', 'images pull', 'nodes prepare'])('cke-client %s'
     expect(await runWithDeclaration(document({ x: 'colour: red' }))).toMatch(/\/colour: unknown-field/);
   });
 
-  test('prints a rule violation first, and only then asks the management etcd whether the declaration was already accepted', async () => {
+  test('prints a rule violation before it asks the management etcd whether the declaration was already accepted', async () => {
     expect(await runWithDeclaration(document({ service_subnet: 'service_subnet: 10.0.0.0/8' }))).toMatch(
       /file is configured in the settings/,
     );

@@ -20,15 +20,13 @@ export interface PendingApproval extends ApprovalSubject {
   fingerprint: string;
   risk: ApprovalReason;
   because: string;
-  /** Nodes on which the step waits. */
+  /** The nodes that the step will act on once it is approved. */
   nodes: string[];
   /** The user who requested the step with a command such as `cke-client reboot`. Absent if a change of the declaration caused the step. */
   askedBy?: string;
-  /**
-   * `requestedBy` is the user who started the operation that needs the approval. `expiresAt` is when the request expires (RFC 3339). Both
-   * fields are set when the request is recorded.
-   */
+  /** The user who started the operation that needs the approval. Set when the request is recorded. */
   requestedBy?: string;
+  /** When the request expires (RFC 3339). Set when the request is recorded. */
   expiresAt?: string;
 }
 
@@ -63,7 +61,7 @@ export const noApprovalAnswers: ApprovalFacts = {
 /** The `kind` of the approval request for a CA rotation. */
 export const rotationKind = 'rotate-ca';
 
-/** The `kind` of the approval request for excluding an unobservable control plane from a change of the Secrets encryption key. */
+/** The `kind` of the request to change the Secrets encryption key without waiting for a control plane that can't be observed. */
 export const exclusionKind = 'change-encryption-key-without';
 
 /** The text that is hashed to get a fingerprint. */

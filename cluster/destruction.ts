@@ -9,12 +9,11 @@ export interface Destruction {
   by: string;
   /** When the destruction was requested (RFC 3339). */
   at: string;
+  /** What happens to etcd's data on the nodes. */
   data: EtcdDataPolicy;
   /** Revision of the declaration that is used to connect to the nodes. */
   revision: number;
-  /**
-   * Fencing epoch (fencing token) of the destruction. Earlier operations have a lower epoch, and no operation can acquire a higher epoch.
-   */
+  /** The destruction's epoch, a fencing token. Earlier operations have a lower epoch, and no operation can acquire a higher one. */
   epoch: number;
   /** When the destruction ended (RFC 3339); absent while it is running. */
   finishedAt?: string;
@@ -27,7 +26,7 @@ export interface UncleanedNode {
   because: string;
 }
 
-/** Returns the cluster's state: `given up` while a destruction with this epoch is running, and `wanted` otherwise. Pure. */
+/** Returns `given up` while a destruction with this epoch is running. Otherwise returns `wanted`: the cluster must be kept. Pure. */
 export const destructionStateOf = (destruction: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
   destruction?.epoch === epoch && destruction.finishedAt === undefined ? 'given up' : 'wanted';
 

@@ -42,6 +42,7 @@ export type ErrorCode =
 /** `retry` means that trying again may help. `never` means that a person has to act, or the declaration has to change. */
 export type Remedy = 'retry' | 'never';
 
+/** The details of an error, as plain data. */
 export interface Complaint {
   code: ErrorCode;
   /** One line that names the affected node or component and the failure, e.g. `cp-2 (10.0.0.12): Docker refused the connection`. */
@@ -50,6 +51,7 @@ export interface Complaint {
   node?: string;
   /** The value or state that was found. It never contains a secret. */
   got?: string;
+  /** The value or state that was expected. */
   want?: string;
   /** The command or action that fixes the error. */
   fix?: string;

@@ -3,7 +3,7 @@ import type { ClusterView, ComponentView, EtcdView, NodeView } from './view.ts';
 
 /**
  * Whether all nodes, their components, etcd, Kubernetes and DNS are healthy. Anything that can't be observed counts as unhealthy. Drift
- * from the declaration is ignored: fixing drift is the job of reconciliation, which deliberately keeps an outdated kubelet while
+ * from the declaration is ignored. Reconciliation handles drift, and some drift is deliberate: a kubelet stays outdated while
  * `in_place_update` is off.
  */
 export function isClusterHealthy({ nodes, etcd, kubernetes, dns }: ClusterView): boolean {

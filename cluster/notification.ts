@@ -3,12 +3,12 @@ import type { Declaration } from './declaration/declaration.ts';
 import type { NotificationEvent, Webhook } from './declaration/maintenance.ts';
 import type { OperationReport } from './plan.ts';
 
-/** A webhook notification, sent only once. Some fields call it a `story`. */
+/** A webhook notification, sent only once. Fields named `story` or `stories` elsewhere hold this type. */
 export interface Notification {
   event: NotificationEvent;
   /**
-   * The keys identify what the notification is about. They contain no numbers that change over time. A notification whose keys were all
-   * sent before is not sent again.
+   * Identify the problems that are reported. A notification is not sent again if all its keys were sent before, so a key must not
+   * contain a number that changes over time.
    */
   keys: string[];
   /** The first line. */
@@ -73,8 +73,8 @@ export function notificationsOf(cluster: string, report: OperationReport): Notif
 }
 
 /**
- * Returns the notifications that have to be sent, and the keys to remember. A `converged` notification is sent only after a problem,
- * that is, if the keys sent so far include another event. Pure.
+ * Returns the notifications to send (`news`) and the keys to remember (`told`). A `converged` notification is sent only after a
+ * problem, that is, if `sentKeys` has keys of another event. Pure.
  */
 export function unsentNotifications(
   notifications: Notification[],

@@ -54,8 +54,8 @@ export interface ObservedNode {
   /** Our containers, by component. A missing key means that the component has no container. */
   containers: Partial<Record<Component, ContainerObservation>>;
   /**
-   * Result of the preflight check; a list names the unmet requirements. Our file container, the helper through which we access the node's
-   * files, is created only after the check has passed. Until that container exists, the value is `unknown`.
+   * Result of the preflight check: `passed`, a list of unmet requirements, or `unknown` while the node has no file container. That
+   * helper container, through which we access the node's files, is created only after the check has passed.
    */
   preflight: 'unknown' | 'passed' | string[];
   /** State of the node's etcd data directory. Only read if the node's etcd member is not in sync. */
@@ -108,6 +108,7 @@ export interface EtcdMember {
   /** The node whose address is in the member's peer URL. */
   node?: string;
   sync: 'synced' | 'unsynced' | 'unknown';
+  /** Why `sync` is not `synced`. */
   because?: string;
   leader: 'leader' | 'follower' | 'unknown';
   version?: string;
@@ -205,6 +206,7 @@ export type EnrolledNode = Pick<NodeDeclaration, 'address' | 'user' | 'control_p
 
 /** A node that is paused: by a person, or by a command that works on it. */
 export interface NodeLease {
+  /** Who paused the node. */
   holder: string;
   because: string;
   /** RFC 3339. */
@@ -212,12 +214,14 @@ export interface NodeLease {
 }
 
 /**
- * Record of abandoned attempts at a reboot or repair. `times` is their number, `because` is the reason why the last attempt was abandoned,
- * and `until` is the earliest time for the next attempt (RFC 3339).
+ * Record of abandoned attempts at a reboot or repair.
  */
 export interface Postponement {
+  /** Number of abandoned attempts. */
   times: number;
+  /** Why the last attempt was abandoned. */
   because: string;
+  /** Earliest time for the next attempt, RFC 3339. */
   until: string;
   /** Set when the next attempt is unlikely to succeed unless a person acts. */
   needs?: 'person';
@@ -233,8 +237,8 @@ export interface RebootRecord {
    */
   begun?: { at: string; bootId: string; askedAt?: string };
   /**
-   * Set when the reboot was postponed. If the machine received the reboot command but did not seem to reboot, `told` keeps the time and
-   * boot id from `begun`. If the boot id changes later, the machine has rebooted after all and is not rebooted again.
+   * Set when the reboot was postponed. `told` is set if the machine received the reboot command but did not seem to reboot; it holds the
+   * command's time and the boot id before it. If the boot id changes later, the machine did reboot and is not rebooted again.
    */
   postponed?: Postponement & { told?: { at: string; bootId: string } };
 }

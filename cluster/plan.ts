@@ -89,6 +89,7 @@ export interface OperationReport {
   notes?: string[];
   /** Steps that wait for approval; absent when there are none. */
   pending?: PendingApproval[];
+  /** Certificates that should have been renewed by now. */
   expiring?: ExpiringCertificate[];
   /** What a paused operation would have done next. */
   nextStep?: string;

@@ -45,8 +45,8 @@ export const currentRepairStep = (
 ): RepairStep | undefined => repairOperationOf(declaration, record)?.repair_steps[record.step];
 
 /**
- * Whether it is this repair's turn. The turn starts when a health check finds the machine unhealthy. It ends when the repair finishes, or
- * when the node's drain is abandoned.
+ * Whether this repair has its turn, instead of waiting in the queue. The turn starts when a health check finds the machine unhealthy. It
+ * ends when the repair finishes, or when the node's drain is abandoned.
  */
 export const hasTurn = ({ over, unhealthyAt }: RepairRecord): boolean =>
   over === undefined && unhealthyAt !== undefined;
@@ -149,7 +149,7 @@ export function viewRepairs(input: RepairInput): RepairView[] {
   });
 }
 
-/** Returns all repairs, oldest request first, except that repairs that have their turn come before all others. */
+/** Returns all repairs: first those that have their turn, then the others. Within each group, the oldest request comes first. */
 export function repairQueue({ repairs = {} }: Pick<ClusterRecords, 'repairs'>): RepairRecord[] {
   return Object.values(repairs).toSorted(
     (a, b) => Number(hasTurn(b)) - Number(hasTurn(a)) || Date.parse(a.at) - Date.parse(b.at),

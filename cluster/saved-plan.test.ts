@@ -16,7 +16,7 @@ const saved: SavedPlan = {
 };
 
 test.each<[string, number, Partial<PlanIdentity>, string[]]>([
-  ['nothing, so the plan may be applied', 4, {}, []],
+  ['nothing has changed, so the plan may be applied', 4, {}, []],
   [
     'somebody applied a declaration in the meantime',
     5,

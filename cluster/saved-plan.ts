@@ -13,6 +13,7 @@ export interface PlanPreview extends Plan {
   oldRuntimes?: OldRuntime[];
 }
 
+/** The digests and fingerprints that show whether a saved plan is still current. */
 export interface PlanIdentity {
   /** Digest of the declaration's text. */
   text: string;

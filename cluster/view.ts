@@ -85,7 +85,9 @@ interface EtcdMemberView {
   node: string;
   id: string;
   role: string;
+  /** `synced`, `unsynced` or `unknown`. */
   sync: string;
+  /** `leader`, `follower` or `unknown`. */
   leader: string;
   /** The oldest version of etcd that can read the member's data; absent when the member did not report it. */
   dataVersion?: string;

@@ -38,8 +38,8 @@ is_good() {
 }
 
 # issue DIRECTORY NAME OWNER EXTENDED-KEY-USAGES SUBJECT-ALTERNATIVE-NAMES [COMMON-NAME]
-# The CA $authority signs the certificate. Only clients get clientAuth, so the server certificates of etcd and Vault can't be used
-# to log in anywhere.
+# The CA $authority signs the certificate. OWNER is the UID that owns the private key. Only clients get clientAuth, so the server
+# certificates of etcd and Vault can't be used to log in anywhere.
 issue() {
   directory=$1 name=$2 owner=$3 purpose=$4 names=$5 common_name=${6:-$2}
   if ! is_good "$directory/$name.crt" "$purpose" "$common_name"; then
@@ -78,7 +78,7 @@ authority=programs
 # 1000 is the UID of the user temporal in the official images. Temporal's services are clients of one another, so they also need clientAuth.
 issue /out/temporal temporal 1000 serverAuth,clientAuth DNS:temporal,DNS:localhost,IP:127.0.0.1
 install -m 0644 "$ca/programs.crt" /out/temporal/
-# cke-client on the manager is the etcd user root, because it grants people their roles. The worker can't grant roles.
+# cke-client on the manager logs in to etcd as root, because it must grant roles to people. The worker can't grant roles.
 issue /out/manager client "$CKE_UID" clientAuth DNS:manager root
 issue /out/worker client "$CKE_UID" clientAuth DNS:worker worker
 

@@ -24,15 +24,15 @@ cd "$(dirname "$0")/.."
 settings=.env
 if [ $mode = check ]; then export COMPOSE_PROJECT_NAME=cke-check; fi
 if [ $mode = check ] && [ ! -e .env ]; then
-  # This machine is one of three managers.
+  # Without .env, this machine belongs to a three-machine installation (deploy/three).
   settings=deploy/three/.env
   CKE_UID=$(sed -n 's/^CKE_UID=//p' $settings)
   export CKE_UID POSTGRES_PASSWORD=unused
 fi
 project=$(docker compose config | sed -n 's/^name: //p')
 
-# Lists the project's volumes except cke_snapshots. That volume may be left from an earlier manager, and must be kept because no
-# backup contains the clusters' snapshots. The snapshot volume of --check has a different name, so it is listed.
+# Lists the project's volumes except cke_snapshots. An earlier manager may have left cke_snapshots behind, and it must be kept because
+# no backup contains the clusters' snapshots. With --check, the temporary copy's snapshot volume has another name, so it is listed.
 volumes() {
   docker volume ls --quiet --filter "label=com.docker.compose.project=$project" | grep -vx cke_snapshots || true
 }
@@ -56,7 +56,7 @@ compose() {
   docker compose "$@" </dev/null >"$work/log" 2>&1 || stop "docker compose $1 failed"
 }
 
-# Runs one program with the volumes of a service, and the backup at /backup.
+# Runs a program in a one-off container of a service, with the backup mounted at /backup: once PROGRAM SERVICE ARGUMENT...
 once() {
   compose run --rm -T --no-deps --volume "$work/backup:/backup:ro" --entrypoint "$@"
 }
@@ -66,6 +66,7 @@ serve() {
   compose run --detach --no-deps --name "$project-restored-$1" "$1"
 }
 
+# Runs a command in the temporary container of a service: ask SERVICE COMMAND...
 ask() {
   service=$1 && shift
   docker exec "$project-restored-$service" "$@"
@@ -137,7 +138,7 @@ The manager is running. Next steps:
   docker compose exec vault vault operator unseal    # with the keys of the old Vault
 TEXT
 echo "  alias cke-client='docker compose --file $PWD/docker-compose.yml run --rm client'"
-# A backup of three managers has no AppRole credentials, because three managers log in to Vault with certificates.
+# A three-machine installation logs in to Vault with certificates, so its backup has no AppRole credentials. `init` creates them.
 for cluster in $clusters; do
   [ -e "$work/backup/credentials/$cluster/role-id" ] || echo "  cke-client init $cluster"
 done

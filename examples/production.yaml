@@ -4,7 +4,7 @@
 # The name must be lower case. It becomes part of paths, certificates and ids, and cannot be changed later.
 name: production
 
-# Give an exact version, and upgrade one minor version at a time. The release of this program sets the etcd and CoreDNS versions.
+# Give an exact version, and upgrade one minor version at a time. This program chooses the etcd and CoreDNS versions.
 kubernetes_version: 1.37.3
 
 nodes:

@@ -28,7 +28,7 @@ test.each([
   ['10.88.7.0/16', undefined],
   ['10.88.300.0/24', undefined],
   ['10.88.7.1/24', undefined],
-])('is %s a subnet for a lab?', (subnet, network) => {
+])('the subnet %s gives a lab the network prefix %s', (subnet, network) => {
   expect(networkOf(subnet)).toBe(network);
 });
 

@@ -35,7 +35,7 @@ export interface Operation {
   readonly milliseconds: number;
 }
 
-/** A demo that was killed may leave things behind that make the first operation fail. The next operation adopts the leftovers. */
+/** Leftovers of a killed demo may make the first operation fail. The next operation adopts them, so the demo tries again. */
 const attempts = 3;
 
 /** Applies the declaration, showing cke-client's progress on the terminal. Throws LabError unless the cluster converges. */

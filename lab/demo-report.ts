@@ -10,7 +10,9 @@ export interface ReportInput {
   readonly lab: Lab;
   readonly progress: Progress;
   readonly bootstrap: Operation;
+  /** The responses that the nodes got from the `echo` Service. */
   readonly fromNodes: NodeAnswers;
+  /** The responses that one pod got from the `echo` pods and their Service. */
   readonly fromPod: PodAnswers;
   /** The second reconcile, which should find nothing to do. */
   readonly later: Operation;
@@ -64,7 +66,7 @@ function runningServicesTable({
       `${ready.length} of ${lines.length} Ready: ${ready.map(([name]) => name).join(', ')} (${version})`,
     ],
     ['Deployment and Service', `echo at http://${fromNodes.address}, answers on ${fromNodes.answers.length} nodes`],
-    ['a pod’s view', `from ${fromPod.node}: ${new Set(fromPod.answers).size} pods and the Service answer`],
+    ['a pod’s view', `from ${fromPod.node}: reached ${new Set(fromPod.answers).size} pods and the Service`],
     ['cke-client apply', `${bootstrap.report.outcome}, ${stepsIn(bootstrap)}`],
     ['cke-client reconcile', `${later.report.outcome}, ${stepsIn(later)}`],
   );

@@ -4,7 +4,6 @@ import { demoCommandError, runForOutput } from './demo-commands.ts';
 import type { Lab } from './lab.ts';
 
 const attempts = 40;
-/** In milliseconds. */
 const betweenAttempts = 500;
 
 export async function runWorkload(lab: Lab): Promise<void> {
@@ -37,7 +36,7 @@ async function ask(lab: Lab, node: string, url: string): Promise<string> {
   throw demoCommandError(lab, `asking ${url} from ${node}`, `no answer in ${attempts} tries`);
 }
 
-/** The responses that one pod got from each `echo` pod (each runs on a different node) and from the Service. */
+/** The responses that the `asker` pod got from the `echo` pods and from the Service. The `echo` pods run on different nodes. */
 export interface PodAnswers {
   readonly node: string;
   readonly answers: readonly string[];

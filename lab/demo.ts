@@ -26,8 +26,8 @@ async function demo(lab: Lab, progress: Progress): Promise<void> {
   await progress.phase('cke-client kubeconfig', () => saveKubeconfig(lab));
   await progress.phase('five Ready nodes, and routes between their pods', () => waitForNodes(lab));
   await progress.phase('a Deployment and its Service', () => runWorkload(lab));
-  const fromNodes = await progress.phase('asking the Service from each node', () => askFromNodes(lab));
-  const fromPod = await progress.phase('asking pods and the Service from a pod', () => askFromPod(lab));
+  const fromNodes = await progress.phase('sending requests to the Service from each node', () => askFromNodes(lab));
+  const fromPod = await progress.phase('sending requests to pods and the Service from a pod', () => askFromPod(lab));
   const later = await progress.phase('cke-client reconcile: is anything left to do?', () => reconcileAgain(lab));
   stdout.write(await reportText({ lab, progress, bootstrap, fromNodes, fromPod, later }));
 }

@@ -87,6 +87,7 @@ function keyOf({ roots, toolchain, recipes }: KeyOptions): string {
 
 interface BuildOptions {
   readonly store: string;
+  /** The root file systems on which images and nodes are based. */
   readonly roots: Roots;
   readonly toolchain: Toolchain<ToolName>;
   readonly recipes: readonly ImageRecipe[];
@@ -179,7 +180,7 @@ async function makeBusybox(pid: number, roots: Roots, directory: string): Promis
   for (const name of ['bin', 'tmp', 'etc']) mkdirSync(join(directory, name), { recursive: true });
   copyFileSync(join(roots.base, 'bin/busybox'), join(directory, 'bin/busybox'));
   chmodSync(join(directory, 'tmp'), 0o1777);
-  // Without this file the static C library looks for plug-ins that are not there, and wget and nslookup crash.
+  // Without nsswitch.conf, the static C library tries to load NSS plug-ins that are missing, and wget and nslookup crash.
   writeFileSync(
     join(directory, 'etc/nsswitch.conf'),
     'hosts: files dns\nservices: files\npasswd: files\ngroup: files\n',

@@ -6,8 +6,9 @@ import type { KubernetesProgram, ToolName } from './versions.ts';
 /** An image that the lab builds itself, under the name that a declaration uses by default. */
 export interface ImageRecipe {
   readonly name: string;
+  /** The image's base, main program, user, working directory and entrypoint. */
   readonly facts: ImageFacts;
-  /** Programs that the lab builds, by their absolute path in the image. */
+  /** Programs to put into the image. Key: absolute path in the image. Value: the lab's name for the tool. */
   readonly programs: Readonly<Record<string, ToolName>>;
   /** Directories to copy from a node's Debian root. Key: absolute path in the image. Value: path on the node. */
   readonly packaged?: Readonly<Record<string, string>>;
@@ -20,7 +21,7 @@ export interface ImageRecipe {
 export const debianImage = 'cke.lab/debian:12';
 export const busyboxImage = 'cke.lab/busybox:1';
 
-/** Recipe for a published image of which the lab builds only the main program. */
+/** Recipe that imitates a published image. The lab builds only the image's main program. */
 const publishedImageRecipe = (
   image: keyof typeof publishedImages,
   { name, tool, forPods = 'no' }: { name: string; tool: ToolName; forPods?: ImageRecipe['forPods'] },
@@ -126,7 +127,7 @@ export const moreImages = {
   /** The versions from which an upgrade starts. */
   'older too': olderImages([previousVersions.kubernetes]),
   'all older too': olderImages(olderKubernetes),
-  /** The versions that clusters built by release 0.1.0 run. */
+  /** The versions that release 0.1.0 of this program deployed. */
   'first release too': olderImages(['1.34.4']),
   'metrics-server too': [metricsServer],
   'kms too': [vaultKms],

@@ -32,7 +32,7 @@ echo "iptables-wrapper: the links to it can't be replaced" >&2
 exec "/usr/sbin/xtables-$variant-multi" "$0" "$@"
 `;
 
-/** Shell command that points every iptables command of a Debian root to the wrapper. */
+/** Shell command that points every iptables command of a Debian root file system to the wrapper. */
 export const installWithAlternatives = ['iptables', 'ip6tables']
   .map((name) =>
     [

@@ -16,6 +16,7 @@ import type { NodeContext } from './state.ts';
 export interface LabNode {
   readonly name: string;
   readonly address: string;
+  /** Name of the node's network interface on the host. */
   readonly link: string;
   /** Host path of the node's /var/lib. */
   readonly disk: string;

@@ -35,7 +35,7 @@ export interface OpenLabOptions {
 export interface Lab {
   readonly name: string;
   readonly paths: LabPaths;
-  /** Throws LabError when the lab is not up. */
+  /** Returns the stored description of the lab: its addresses, ports and nodes. Throws LabError when the lab is not up. */
   record(): LabRecord;
   up(options?: UpOptions): Promise<LabRecord>;
   down(): Promise<void>;
@@ -50,7 +50,7 @@ export interface Lab {
   restartServer(name: ServerName): Promise<void>;
   sealVault(): Promise<void>;
   unsealVault(): Promise<void>;
-  /** Starts workers 1 to `count` and returns their PIDs. */
+  /** Starts `options.count` Temporal worker processes and returns their PIDs. */
   startWorkers(options?: WorkerOptions): Promise<number[]>;
   endWorkers(how?: 'stop' | 'kill'): Promise<void>;
   /** Lets pods of different nodes reach each other; without an argument the pod CIDRs are read from Kubernetes. */

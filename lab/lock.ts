@@ -15,7 +15,7 @@ export async function withLock<T>(file: string, progress: Progress, work: () => 
   while (!tryAcquireLock(file, holderId)) {
     const holder = holderOf(file);
     if (holder !== undefined && !isAlive(holder)) {
-      // Another waiter may have taken the lock since `holder` was read. A second lock makes the check and the removal one step.
+      // Another waiter may have taken the lock since `holder` was read. A second lock makes the check and the removal atomic.
       await withLock(`${file}.takeover`, progress, async () => {
         if (holderOf(file) === holder) rmSync(file, { force: true });
       });

@@ -36,10 +36,10 @@ function setupOption(): Option {
 
 program
   .command('up')
-  .description('build what is missing, start what is off')
-  .option('--control-planes <n>', 'nodes cp-1 …', count, 3)
-  .option('--workers <n>', 'nodes worker-1 …', count, 2)
-  .option('--spares <n>', 'nodes spare-1 …', count, 0)
+  .description('create missing servers and nodes, and start stopped ones')
+  .option('--control-planes <n>', 'number of control planes (cp-1, …)', count, 3)
+  .option('--workers <n>', 'number of worker nodes (worker-1, …)', count, 2)
+  .option('--spares <n>', 'number of spare nodes (spare-1, …)', count, 0)
   .addOption(
     new Option('--images <which>', 'which images the nodes hold').choices(['present', ...Object.keys(moreImages)]),
   )
@@ -131,10 +131,10 @@ const vault = program.command('vault').description('seal or unseal Vault');
 vault.command('seal').action(() => lab().sealVault());
 vault.command('unseal').action(() => lab().unsealVault());
 
-const worker = program.command('worker').description('start, stop or kill workers');
+const worker = program.command('worker').description('start, stop or kill Temporal workers');
 worker
   .command('start')
-  .option('--count <n>', 'how many workers should run', count, 1)
+  .option('--count <n>', 'how many Temporal workers should run', count, 1)
   .action(async (options: { count: number }) => void (await lab().startWorkers(options)));
 worker.command('stop').action(() => lab().endWorkers('stop'));
 worker.command('kill').action(() => lab().endWorkers('kill'));

@@ -16,8 +16,8 @@ export async function networkInUse(network: string, except: string): Promise<boo
 }
 
 /**
- * A fixed MAC address for an IPv4 address, as real hardware has. By default a node would get a new MAC address at each boot, and the bridge
- * would take the lowest address of its ports. Peers would then send to the old address until their ARP entry expires, for up to 50 s.
+ * Derives a fixed MAC address from an IPv4 address. Otherwise a node would get a new MAC address at each boot, and the bridge would adopt
+ * the lowest MAC address of its ports. After such a change, peers use the old MAC address until their ARP entry expires, for up to 50 s.
  */
 function macAddressOf(address: string): string {
   return ['02', '00', ...address.split('.').map((octet) => Number(octet).toString(16).padStart(2, '0'))].join(':');

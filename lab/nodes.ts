@@ -14,7 +14,7 @@ import { applyRoutes, readRoutes } from './routes.ts';
 import { kindOf, writeAtomically } from './state.ts';
 import type { NodeContext } from './state.ts';
 
-/** Name of the host's end of a node's link: at most 15 characters, and different in each lab. */
+/** Name of the host's network interface that connects to a node: at most 15 characters, and different in each lab. */
 export function linkName(labId: string, nodeName: string): string {
   return `ckv${labId}${createHash('sha256').update(nodeName).digest('hex').slice(0, 6)}`;
 }

@@ -12,7 +12,7 @@ interface Pin {
   /** The name of the pinned module or image, as written in the file that pins it. */
   readonly name: string;
   readonly version: string;
-  /** The Go module with the same version numbers; undefined if no such module is published. */
+  /** The Go module whose releases tell which versions exist; undefined if no such module is published. */
   readonly module: string | undefined;
 }
 
@@ -72,7 +72,7 @@ try {
   const table = new Table({ head: ['pinned', 'version', 'newest patch', 'newest'], style: { head: [], border: [] } });
   table.push(...rows.filter(([, version, , newest]) => version !== newest));
   console.log(
-    `Go modules of lab/versions.ts and images of docker-compose.yml and of new clusters ("?": unknown, no Go module)\n${table.toString()}`,
+    `Pins in lab/versions.ts, in docker-compose.yml and for new clusters ("?": no Go module to look up)\n${table.toString()}`,
   );
 } catch (error) {
   console.error(explain(error));

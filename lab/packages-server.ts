@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import { tryRun } from './command.ts';
 import { mirror } from './roots.ts';
 
-/** `packages-server.ts ADDRESS PORT`: proxies the archives that this machine's own apt uses, for nodes without internet access. */
+/** `packages-server.ts ADDRESS PORT`: an apt proxy for nodes without internet access. It forwards to this machine's Debian mirrors. */
 const [, , address, port] = argv;
 
 /** URLs of the two Debian archives, by name. Read once, so that a node that boots later uses the same archives. */

@@ -7,7 +7,7 @@ import type { LabPaths, LabRecord } from './state.ts';
 /** The port on the gateway from which nodes download Debian packages. */
 export const packagePort = 3142;
 
-/** Starts the Debian package proxy for `as-installed` nodes, where packages may be installed. Does nothing if the lab has no such node. */
+/** Starts the Debian package proxy if the lab has an `as-installed` (unprepared) node. Only such nodes install packages. */
 export async function ensurePackageProxy(lab: LabRecord, paths: LabPaths): Promise<void> {
   if (lab.nodes.every((node) => kindOf(node).setup === 'prepared')) return;
   const argv = [execPath, join(import.meta.dirname, 'packages-server.ts'), lab.gateway, String(packagePort)];

@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError } from './errors.ts';
 
-/** Identifies a process in the state directory. The start time distinguishes it from a later process that reuses the PID. */
+/** Identifies a process; saved in the lab's state directory. The start time tells it apart from a later process with the same PID. */
 export interface ProcessRecord {
   readonly pid: number;
   /** Clock ticks after boot, field 22 of /proc/PID/stat. */

@@ -10,7 +10,7 @@ export interface ImageFacts {
   readonly program: string;
   /** File capabilities of the main program. The kernel refuses to execute the program in a container that is denied these capabilities. */
   readonly capabilities?: 'cap_net_bind_service=+ep';
-  /** `wrapper`: `iptables`, `iptables-save` etc. are links to a script that, on its first call, repoints them to nft or legacy. */
+  /** If set, `iptables`, `iptables-save` etc. link to a wrapper script. Its first call points these links at nft or legacy. */
   readonly iptables?: 'wrapper';
   /** The image's PATH. If omitted, the container runtime sets its default PATH. */
   readonly path?: string;

@@ -46,7 +46,7 @@ export async function ensureProgramsInstalled(progress: Progress): Promise<void>
     await progress.phase(`installing Debian packages ${missing.join(' ')}`, () => install(missing));
 }
 
-/** The absolute path of a program on PATH, with the system directories added, or undefined. */
+/** Returns the absolute path of a program that is on PATH, in /usr/sbin or in /sbin. Returns undefined if there is none. */
 export function onPath(name: string): string | undefined {
   return [...(process.env.PATH ?? '').split(':'), '/usr/sbin', '/sbin']
     .map((directory) => `${directory}/${name}`)

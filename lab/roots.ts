@@ -20,8 +20,8 @@ const sourcesOf = (system: System): string[] => [
 ];
 
 /**
- * Packages of the root file system on which the kubelet, kube-proxy, HAProxy and Unbound images are based: the dependencies of these
- * programs, and HAProxy and Unbound themselves.
+ * The kubelet, kube-proxy, HAProxy and Unbound images share one base root file system. It contains these packages: HAProxy, Unbound,
+ * and the dependencies of all four programs.
  */
 const basePackages = (
   'iptables nftables conntrack socat ethtool ipset ebtables iproute2 mount kmod ' +
@@ -34,7 +34,7 @@ const nodePackages = ['docker.io', 'containerd', 'runc', 'openssh-server', 'cont
 /** All packages of a node on Debian releases after bookworm. They include docker-cli, because docker.io no longer depends on it. */
 const laterNodePackages = [...basePackages, ...nodePackages, 'docker-cli'];
 
-/** Packages of a server on which only Docker was installed; tini is added for the lab. */
+/** Packages of an `as-installed` node: a plain server with Docker, plus tini for the lab. */
 const installedPackages =
   'openssh-server sudo systemd-resolved docker.io containerd runc ca-certificates iproute2 procps kmod nftables tini'.split(
     ' ',

@@ -37,7 +37,7 @@ export interface UpOptions {
   /** Debian releases, assigned to the nodes round-robin. If absent, all nodes run bookworm. */
   readonly systems?: readonly System[];
   readonly setup?: Setup;
-  /** A /24 such as "10.88.7.0/24" instead of the derived one. */
+  /** A /24 such as "10.88.7.0/24". If absent, the subnet is chosen automatically. */
   readonly subnet?: string;
   /** The first of the lab's 20 ports. If absent, it is chosen automatically. */
   readonly portBase?: number;
@@ -55,7 +55,7 @@ export async function bringUp(
   await ensureProgramsInstalled(progress);
   ensureKernelLimits(progress);
   const lab = readRecord(paths.directory) ?? (await planLab(name, paths, options));
-  // In parallel: compiling needs the CPU, while building the roots mostly waits for Debian's packages.
+  // In parallel: compiling needs the CPU, while building the root file systems mostly waits for Debian's packages.
   const [tools, { roots, lowers }] = await Promise.all([
     resolveTools([...serverTools, ...toolsOf(imageRecipes)], progress),
     ensureRootsOf(lab, progress),
@@ -155,7 +155,7 @@ async function ensureSshKey({ sshKey }: LabPaths): Promise<void> {
   await run('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', 'cke lab', '-f', sshKey]);
 }
 
-/** Puts the lab's programs, and a cke-client that uses the running Node.js binary, into the directory that `lab env` puts on PATH. */
+/** Fills the directory that `lab env` puts on PATH: links to the lab's programs, and a cke-client that uses this Node.js binary. */
 export function linkPrograms(paths: LabPaths, tools: ServerContext['tools']): void {
   for (const name of serverTools) {
     // Resolved first: in a shell with `lab env`, the program found on PATH is the very link that is replaced here.
@@ -174,8 +174,9 @@ async function startServers(context: ServerContext): Promise<void> {
 interface StartNodesOptions {
   readonly lab: LabRecord;
   readonly paths: LabPaths;
+  /** Path of the image store. */
   readonly store: string;
-  /** The root of each node, by its name. */
+  /** The root file system of each node, by node name. */
   readonly lowers: ReadonlyMap<string, string>;
   readonly progress: Progress;
 }

@@ -149,7 +149,7 @@ const presentTools = {
   'cke-lab-echo': { module: 'pods', package: './echo', askVersion: ['-version'] },
 } as const satisfies Record<string, Tool>;
 
-/** The name of an older program includes its version, both here and in the cache. */
+/** An older version of a program is named `<program>-<version>`, both in `tools` and in the lab's cache. */
 type OlderToolName = `${KubernetesProgram}-${OlderKubernetes}` | `${keyof typeof etcdPrograms}-${OlderEtcd}`;
 
 export type ToolName = keyof typeof presentTools | OlderToolName;

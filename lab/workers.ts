@@ -8,6 +8,7 @@ import { cacheDirectory, repository, writeAtomically } from './state.ts';
 import type { LabPaths, LabRecord } from './state.ts';
 
 export interface WorkerOptions {
+  /** Number of the last worker to start. Default: `from`. */
   readonly count?: number;
   /** Number of the first worker to start; workers with lower numbers are left alone. */
   readonly from?: number;

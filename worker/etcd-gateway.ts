@@ -38,7 +38,7 @@ export function serveEtcdGateway({ address, shown, etcd, rightsOf }: EtcdGateway
           if (isAllowed) callback(null, await forward(call.request));
           else callback({ code: status.PERMISSION_DENIED, details: 'etcdserver: permission denied' });
         })
-        // The management etcd does not answer.
+        // An error here means that the management etcd did not answer.
         .catch((error: unknown) => callback({ code: status.UNAVAILABLE, details: String(error) }));
     };
 

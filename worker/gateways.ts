@@ -12,8 +12,8 @@ import { serveTemporalGateway } from './temporal-gateway.ts';
 
 // deploy/three/docker-compose.yml runs this program on each machine. Users' certificates come from a separate CA, which etcd and Temporal
 // do not trust. So users can connect only to these gateways, which limit each user to the rights of a role. The roles are recorded in the
-// user accounts of the management etcd. etcd's own authentication stays off. Otherwise Patroni would lose its lease, and with it the
-// leadership of PostgreSQL, each time an etcd token expired.
+// user accounts of the management etcd. etcd's own authentication stays off. Otherwise Patroni, which elects the PostgreSQL leader through
+// this etcd, would lose its lease and the leadership each time an etcd token expired.
 
 async function main(): Promise<void> {
   const { etcd, temporal } = loadSettings();

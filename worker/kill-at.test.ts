@@ -27,7 +27,7 @@ describe('killing a worker before or after an activity, for tests', () => {
     expect(happened.includes('died')).toBe(wanted.includes('died'));
   });
 
-  test('a failed call does not trigger an "after" kill, because it leaves no unreported effect', async () => {
+  test('an "after" kill skips a failed call, which has no result that the kill could lose', async () => {
     const happened: string[] = [];
     const addLearner = async () => {
       happened.push('called');

@@ -11,7 +11,7 @@ import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './legacy-logins.ts'
 
 const caCreatedAt = new Date('2026-01-01T00:00:00Z');
 
-test('a new manager accepts no pre-upgrade logins, and an upgraded manager accepts them for 31 days', () => {
+test('login files of release 0.1.0 work for 31 days after an upgrade, and never on a new manager', () => {
   expect(legacyLoginsExpireAt({ begun: caCreatedAt, renewed: new Date('2026-01-01T00:00:30Z') })).toBe(0);
   const end = legacyLoginsExpireAt({ begun: caCreatedAt, renewed: new Date('2026-02-01T00:00:00Z') });
   expect(new Date(end).toISOString()).toBe('2026-03-04T00:00:00.000Z');

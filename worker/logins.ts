@@ -12,7 +12,7 @@ import { serveTemporalGateway } from './temporal-gateway.ts';
 
 // docker-compose.yml runs this program. The program creates the roles and users of the management etcd, and enables etcd's authentication.
 // It also runs the gateway that limits each user's Temporal requests to the user's role. If release 0.1.0 first set up this installation,
-// people may still have login files from that release. Those files have no etcd user, and use no TLS for Temporal. Until they have
+// people may still have login files from that release. Those files have no etcd user, and use no TLS for Temporal. Until the files have
 // expired, etcd's authentication stays off, and Temporal stays reachable without TLS.
 
 /** The port at which people's clients reach Temporal. */

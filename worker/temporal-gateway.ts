@@ -56,7 +56,7 @@ export async function serveTemporalGateway({ address, shown, temporal, roleOf }:
               callback,
             );
           })
-          // The management etcd does not answer, or the request can't be read.
+          // An error here means that the management etcd did not answer, or that the request could not be decoded.
           .catch((error: unknown) => callback({ code: status.UNAVAILABLE, details: String(error) }));
       };
     }

@@ -19,6 +19,7 @@ type TemporalAction =
 
 /** A decoded request: its actions (`acts`) are checked against the role, and `encode` returns the bytes to forward. */
 interface DecodedRequest {
+  /** What the request does in Temporal. Empty for a request that only reads. */
   acts: readonly TemporalAction[];
   encode: () => Buffer;
 }
@@ -34,8 +35,8 @@ const readOnlyWorkflows = [
 ];
 
 /**
- * Matches the ids of read-only workflows. The ids of all other workflows act as locks. If a user could start a read-only workflow under
- * such an id, the user could block the workflow that needs the id.
+ * Matches the ids of read-only workflows. Viewers and approvers may use only these ids. Temporal runs one workflow per id, so a read-only
+ * workflow under any other id could block the workflow that needs that id.
  */
 const readOnlyWorkflowId =
   /^cluster\/[^/]+\/(plan|observe|inventory\/plan|certificates\/list|certificates\/check|survivors)\/[0-9a-f]{8}$/u;

@@ -41,10 +41,11 @@ export interface ClusterInput {
 }
 
 interface ClusterState extends ClusterStatus {
+  /** Who or what requested the latest operation, such as a user, `event` or `timer`. */
   requestedBy: string;
   /** Number of successive operations that did not converge. */
   setbacks: number;
-  /** The latest wake event that no observation has covered yet. */
+  /** The latest wake event. Cleared once an operation has observed the cluster after the event, or if the operation throws. */
   woken?: WakeEvent;
   /** The saved plan that the next operation is to carry out. */
   planned?: PlannedChange;
@@ -121,7 +122,10 @@ const isDestroyed = ({ lastReport }: ClusterState): boolean =>
 const isReconcileWanted = (state: ClusterState): boolean =>
   state.requestedTicket > state.completedTicket || state.woken !== undefined;
 
-/** Why the next operation runs. A user's request takes precedence over an event, and an event takes precedence over the interval. */
+/**
+ * Why the next operation runs. A user's request takes precedence over an event, and an event takes precedence over the interval.
+ * Returns no fields for a user's request, because the update handler has already stored the reason.
+ */
 function causeOf({ requestedTicket, completedTicket, woken }: ClusterState): Partial<ClusterState> {
   if (requestedTicket > completedTicket) return {};
   if (woken) return { because: woken.because, requestedBy: woken.by };

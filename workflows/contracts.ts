@@ -13,7 +13,7 @@ import type { RepairStage } from '../cluster/repair.ts';
 import type { ResourceKey } from '../cluster/resources/user/resource-key.ts';
 import type { PlannedChange } from '../cluster/saved-plan.ts';
 
-/** The names in this file must not change, because workflow histories record them and people type them. */
+/** The queue names, ids and message names in this file must not change: workflow histories record them, and people type them. */
 export const taskQueue = 'cke';
 
 /** The task queue of the one Temporal worker that is watching a large cluster (see watch.workflow.ts). */
@@ -34,7 +34,7 @@ export const recoverWorkflowId = (cluster: string): string => `cluster/${cluster
 export const inventoryWorkflowId = (cluster: string): string => `cluster/${cluster}/inventory`;
 export const rotationWorkflowId = (cluster: string, of: string): string => `cluster/${cluster}/rotate/${of}`;
 export const destroyWorkflowId = (cluster: string): string => `cluster/${cluster}/destroy`;
-/** This id ensures that only one rotation runs at a time for the same certificate kind and node. */
+/** The id of a leaf certificate renewal. It ensures that only one renewal runs at a time for the same certificate kind and node. */
 export const rotateWorkflowId = (cluster: string, { kind, node }: CertificateScope): string =>
   `cluster/${cluster}/certificates/${kind ?? 'all'}${node === undefined ? '' : `@${node}`}`;
 export const imagesWorkflowId = (cluster: string, digest: string): string => `cluster/${cluster}/images/${digest}`;
@@ -64,7 +64,7 @@ export interface ReconcileRequest {
   /** Who asked, e.g. `alice@bastion`. */
   requestedBy: string;
   because: string;
-  /** A saved plan. The next operation accepts or refuses it after comparing it with a freshly computed plan. */
+  /** A saved plan. The next operation computes the plan again, and refuses the saved plan if the two differ. */
   planned?: PlannedChange;
 }
 
@@ -112,8 +112,8 @@ export interface ClusterStatus {
   lastStartedAt?: string;
   lastFinishedAt?: string;
   /**
-   * The last operation that did any work. It is kept separately, because a quick later operation may overwrite `lastReport` before a
-   * client has read the report.
+   * The last operation that ran any steps. It is kept apart from `lastReport`, which a later operation may overwrite before a client
+   * has read it.
    */
   lastWork?: { finishedAt: string; done: string[] };
   intervalSeconds: number;
@@ -150,6 +150,7 @@ export type WriteForPersonInput = { cluster: string; by: string } & (
 /** A request to replace a node with another machine. `text` is the changed declaration, which is based on revision `baseRevision`. */
 export interface ReplaceNode {
   cluster: string;
+  /** Name of the node that is replaced. */
   old: string;
   replacement: string;
   text: string;
@@ -216,8 +217,9 @@ export interface RotateAuthority {
 
 export interface RotationProgress {
   stage: RotationStage | 'beginning' | 'done';
-  /** The first few reasons why the rotation is waiting, as sentences. `more` is the number of omitted reasons. */
+  /** The first few reasons why the rotation is waiting, as sentences. */
   missing: string[];
+  /** Number of reasons that `missing` omits. */
   more: number;
   from?: string;
   to?: string;

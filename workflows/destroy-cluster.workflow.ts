@@ -21,10 +21,11 @@ const lanes = 20;
 /** Nodes are cleaned in groups of this size. After each group the workflow may continue as new, to keep its history short. */
 const nodesPerGroup = 50;
 
+/** `carried` is the progress that the previous run passed on when it continued as new. */
 export type DestroyClusterInput = DestroyCluster & { carried?: Pick<DestructionProgress, 'cleaned' | 'left'> };
 
 /**
- * Destroys a whole cluster: stops its reconciliation, then cleans the workers, then cleans the control planes. An unreachable node does
+ * Destroys a whole cluster: stops its reconciliation, then cleans the worker nodes, then the control planes. An unreachable node does
  * not delay the other nodes. Such a node is reported at the end, and its record is kept. `cke-client destroy` starts this workflow with
  * the id `cluster/<name>/destroy`. The request is recorded in the management etcd, so that another run can continue where this run was
  * stopped.

@@ -18,9 +18,9 @@ interface MachineRequest<P extends Progress> {
   cluster: string;
   /** Describes the request, such as `reboot of worker-1`. */
   what: string;
-  /** `run` records the request. The cluster's main workflow is then woken, with `because` as the reason. */
+  /** `run` records the request. The cluster's entity workflow is then woken, with `because` as the reason. */
   ask: { run: () => Promise<void>; because: string };
-  /** Reads the progress. `isNext` is true if the request may proceed, but the cluster's main workflow has not noticed yet. */
+  /** Reads the progress. `isNext` is true if the request may proceed, but the cluster's entity workflow has not noticed yet. */
   checkProgress: () => Promise<P & { isNext: boolean }>;
   isOver: (stage: P['stage']) => boolean;
   /** Withdraws the request when a person cancels the workflow. */

@@ -12,8 +12,9 @@ import { argsOfSender } from './sender.ts';
 export function interceptors(): WorkflowInterceptors {
   let unencryptedCount = 0;
   /**
-   * A run that is older than this check may have accepted unencrypted inputs, and must accept them again on replay. `patched` caches its
-   * result per id, so each unencrypted input gets its own id. With a shared id, such a run would also accept all later unencrypted inputs.
+   * A workflow run that started before this check existed may have accepted unencrypted inputs, and must accept them again on replay.
+   * Each unencrypted input gets its own patch id, because `patched` caches its result per id. With one shared id, that run would also
+   * accept all later unencrypted inputs.
    */
   const isRefused = (args: unknown[]): boolean => {
     if (args.length > 0 && args.every(isFromManager)) return false;

@@ -33,8 +33,8 @@ export async function applyInventory(input: InventoryOrder): Promise<InventoryRu
 }
 
 /**
- * Whether a person started this run. The workflow id decides: scheduled runs have a timestamp at the end of their id. The input can't
- * decide, because the input of a scheduled run also names a person, the creator of the schedule.
+ * Whether a person started this run. Checks the workflow id, which ends in a timestamp for scheduled runs. The input is no help: a
+ * scheduled run's input also names a person, the creator of the schedule.
  */
 const isStartedByPerson = (cluster: string): boolean => wf.workflowInfo().workflowId === inventoryWorkflowId(cluster);
 

@@ -21,7 +21,7 @@ export interface NotifyInput {
 }
 
 /**
- * Sends each notification to the webhooks that subscribe to its event. Each delivery is retried separately. The cluster's main workflow
+ * Sends each notification to the webhooks that subscribe to its event. Each delivery is retried separately. `sendNotifications`
  * starts this workflow as an abandoned child, because nothing waits for the result. The workflow id is `cluster/<name>/notify/…`.
  */
 export async function notify({ cluster, stories, webhooks, at }: NotifyInput): Promise<void> {

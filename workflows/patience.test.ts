@@ -10,10 +10,10 @@ test.each<[question: string, waits: Wait[], waited: number, pause: number | unde
   ['there is nothing to wait for', [], 0, undefined],
   ['only an approval is pending', [approval], 0, undefined],
   ['a wait for pods to leave has just begun', [eviction, approval], 3, 1],
-  ['a wait for pods to leave takes long', [eviction, approval], 25, undefined],
+  ['a wait for pods to leave has lasted 25 s', [eviction, approval], 25, undefined],
   ['an API server has just started', [starting], 3, 1],
   ['an API server needs minutes on a busy machine', [eviction, starting], 120, 5],
-  ['a component keeps restarting', [starting], 600, undefined],
+  ['a component is still starting after 600 s', [starting], 600, undefined],
 ])('the pause before an operation observes again: %s', (_, waits, waited, pause) => {
   expect(secondsUntilNextRound(waits, waited)).toBe(pause);
 });

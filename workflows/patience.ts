@@ -23,7 +23,8 @@ export function secondsUntilNextRound(waits: readonly Wait[], waited: number): n
 }
 
 /**
- * Returns the seconds (5 to 30) until a cluster-wide workflow, such as a CA rotation, checks its progress again. `milliseconds` is the
- * duration of the last check. Each check queries every node, so in a large cluster frequent checks would slow down the rollout.
+ * Returns the seconds (5 to 30) until a cluster-wide workflow, such as a CA rotation, checks its progress again. The pause is ten
+ * times the duration of the last check (`milliseconds`). Each check queries every node, so in a large cluster frequent checks would slow
+ * down the rollout.
  */
 export const pauseAfterCheck = (milliseconds: number): number => Math.min(30, Math.max(5, (10 * milliseconds) / 1000));

@@ -6,7 +6,7 @@ export const unencryptedMark = 'cke-unencrypted';
 const unencrypted = new WeakSet<object>();
 
 /**
- * Wraps the default converter, and remembers which values arrived unencrypted. Only the workflow bundle loads this module, by its path.
+ * Wraps the default converter, and remembers which values arrived unencrypted. Only workflows use it: see `worker/bundle.ts`.
  */
 export const payloadConverter: PayloadConverter = {
   toPayload: (value, context, hint) => defaultPayloadConverter.toPayload(value, context, hint),

@@ -117,7 +117,7 @@ function withSummaries<T extends object>(proxyFor: (name: string) => object, opt
 
 export const generalActivities = withSummaries<GeneralActivities>(() => observationProxy);
 
-/** Runs on the worker that watches a large cluster. Fails with a timeout of the type SCHEDULE_TO_START if no worker watches it. */
+/** Runs `observeAndDecide` on the worker that watches a large cluster. Times out (SCHEDULE_TO_START) if there is no such worker. */
 export const onWatchingWorker = (cluster: string): Pick<OperationActivities, 'observeAndDecide'> =>
   withSummaries(() => observationProxy, { taskQueue: watchQueue(cluster), scheduleToStartTimeout: '3 seconds' });
 

@@ -13,6 +13,7 @@ const parallelNodes = 10;
 /** Number of nodes that one run handles. The workflow then continues as new, which keeps its history short. */
 const nodesPerRun = 200;
 
+/** `carried` is the progress of earlier runs, passed on by continue-as-new. */
 export type PullImagesInput = PullImages & { carried?: ImagesProgress };
 
 /**

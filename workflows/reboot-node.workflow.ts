@@ -3,6 +3,7 @@ import { rebootProgress, type RebootOrder, type RebootProgress } from './contrac
 import { trackMachineRequest } from './follow-machine.ts';
 import { generalActivities } from './proxies.ts';
 
+/** `carried` is the progress that the previous run passed on when it continued as new. */
 export type RebootNodeInput = RebootOrder & { carried?: RebootProgress };
 
 /**

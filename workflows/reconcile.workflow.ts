@@ -82,7 +82,7 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     }
     waited = 0;
     wf.upsertSearchAttributes([{ key: searchAttributes.phase, value: plan.phase }]);
-    // `runRound` appends to `seen.done` as each step finishes. `state.done` is the same array.
+    // As each step finishes, `runRound` appends to `currentProgress.done`, which is the same array as `state.done`.
     const { done, failed } = await runRound({
       cluster,
       decision,
@@ -104,9 +104,9 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
 const maxRepeats = 3;
 
 /**
- * Whether the workflow should continue as new. Histories grow fast: a step on 50 nodes adds 900 events. Even if its history is long, a run
- * must last enough rounds to detect a unit that repeats without effect. The next run might miss the repetition, because it receives only
- * the titles of the last 100 finished units.
+ * Whether the workflow should continue as new. Histories grow fast: a step on 50 nodes adds 900 events. But a long history ends a run only
+ * after more than `maxRepeats` rounds, so that the run can detect a unit that repeats without effect. The next run might miss the
+ * repetition, because it receives only the titles of the last 100 finished units.
  */
 const shouldContinueAsNew = (rounds: number): boolean =>
   rounds >= roundsPerRun ||

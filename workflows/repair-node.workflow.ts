@@ -4,6 +4,7 @@ import { repairProgress, type RepairProgress } from './contracts.ts';
 import { trackMachineRequest } from './follow-machine.ts';
 import { generalActivities } from './proxies.ts';
 
+/** `carried` is the progress that the previous run passed on when it continued as new. */
 export type RepairNodeInput = RepairOrder & { carried?: RepairProgress };
 
 const finalStages: readonly RepairProgress['stage'][] = ['succeeded', 'failed', 'cancelled', 'deleted'];

@@ -29,7 +29,7 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
   const ref = { cluster, of };
   const wake = (because: string) => wakeEntity(cluster, because);
   const state: RotationProgress = carried?.progress ?? { stage: 'beginning', missing: [], more: 0 };
-  // Each rotation gives its issuer a new name, because specs refer to issuers by name and would not change if a name were reused.
+  // The new issuer needs a unique name. Container specs refer to issuers by name, so a reused name would leave the specs unchanged.
   const to = carried?.to ?? `${of === tokenSigner ? 'key' : 'root'}-${wf.uuid4().slice(0, 8)}`;
   let updateCount = 0;
   const reportProgress = (next: Partial<RotationProgress>) => {

@@ -9,6 +9,7 @@ import { showDetails } from './show-details.ts';
 /** Number of checks before the workflow continues as new, which keeps its history short. */
 const checksPerRun = 200;
 
+/** `carried` is the progress of the previous run, passed on by continue-as-new. */
 export type RotateCertificatesInput = RotateCertificates & { carried?: RenewalProgress };
 
 /**

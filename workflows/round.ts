@@ -75,7 +75,7 @@ export async function runRound({ cluster, decision, seen, showProgress }: RoundI
   return { done: results.flatMap(({ done }) => done), failed: results.flatMap(({ failed }) => failed) };
 }
 
-/** Steps that repeat on purpose are reported only once. */
+/** Whether to list a finished unit in the progress. A unit of a recurring step is listed only the first time. */
 function shouldReport({ title, aside }: UnitDone, reportedTitles: string[]): boolean {
   return !recurringStepKinds.has(aside.step) || !reportedTitles.includes(title);
 }
@@ -83,6 +83,7 @@ function shouldReport({ title, aside }: UnitDone, reportedTitles: string[]): boo
 interface StepInput {
   step: Step;
   mandate: Mandate;
+  /** How many units of the step may run at the same time. */
   lanes: number;
   round: number;
   index: number;

@@ -16,6 +16,7 @@ const [busySeconds, idleSeconds] = [2, 10];
 export interface ChangeSecretsKey {
   cluster: string;
   by: string;
+  /** The progress so far, passed on when the workflow continues as new. */
   carried?: KeyChangeProgress;
 }
 

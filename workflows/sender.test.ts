@@ -28,7 +28,7 @@ test('a sender header set by the client is overwritten', () => {
   expect(argsOfSender(headers, [{ by: 'bob' }])).toEqual([{ by: 'alice' }]);
 });
 
-test('without a gateway, the name that the client gives is trusted', () => {
+test('without a gateway in front of Temporal, the name that the client gives is trusted', () => {
   const input = { requestedBy: 'bob' };
   expect(argsOfSender({}, [input])[0]).toBe(input);
 });

@@ -15,9 +15,9 @@ export function headersWithSender(headers: Headers, person: string): Headers {
 }
 
 /**
- * Writes the sender's name into the `by` field of each input. Also overwrites any of the `nameFields` in the input and in the objects
- * directly inside it. Drops the `carried` field, which only a workflow may set when it continues as new. If Temporal has no gateway in
- * front of it, the sender header is missing, and the inputs are returned unchanged.
+ * Attributes each input to its sender: sets `by`, and overwrites any `nameFields` in the input and in the objects one level down.
+ * Drops the `carried` field, because only a workflow that continues as new may set it.
+ * Returns the inputs unchanged if the sender header is missing, which is the case if Temporal has no gateway.
  */
 export function argsOfSender(headers: Headers, args: unknown[]): unknown[] {
   const payload = headers[senderHeader];

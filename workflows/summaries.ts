@@ -16,6 +16,7 @@ export interface ActivitySummaryInput {
   /** `of` names the CA or signing key that is being rotated, and `stage` is the stage of that rotation. */
   readonly of?: string;
   readonly stage?: string;
+  /** The nodes are observed in `shares` groups. `share` is the index of one group, from 0. */
   readonly share?: number;
   readonly shares?: number;
 }
@@ -33,13 +34,13 @@ const phrases: Readonly<Record<string, Phrase>> = {
   directRotation: ({ of }) => `apply a person’s instructions to the rotation of ${of}`,
   lookAtRotation: ({ of }) => `check whether this stage of the ${of} rotation is complete everywhere`,
   advanceRotation: ({ of, stage }) => `${of}: ${stage} is complete, begin the next stage`,
-  settleHolders: ({ of }) => `update pods and extension servers to the current CAs of ${of}`,
+  settleHolders: ({ of }) => `update workloads, the published CA bundle or Vault’s KMS login for the rotation of ${of}`,
 
   view: () => 'observe the cluster for a client',
   certificates: () => 'list the certificates on the nodes',
   checkFiles: () => 'check whether the installed files on the nodes have changed',
   askForRenewal: ({ cluster }) => `record the request to renew certificates of ${cluster}`,
-  lookAtRenewal: () => 'check the progress of the rotation',
+  lookAtRenewal: () => 'check the progress of the certificate renewal',
   preview: () => 'preview the plan, without changing anything',
 
   tidyAuthority: ({ authority = 'every' }) => `have Vault drop expired certificates of the ${authority} CA`,
@@ -108,7 +109,7 @@ const phrases: Readonly<Record<string, Phrase>> = {
   updateEtcdEndpoints: () => 'set the endpoints of the Service kube-system/cke-etcd',
   updateNodeAttributes: ({ node }) => `set labels, annotations and taints of Node ${node}`,
 
-  taintBootedNode: ({ node }) => `put boot taints back on Node ${node}, if it has booted`,
+  taintBootedNode: ({ node }) => `restore the boot taints of Node ${node}, if it has rebooted`,
   askForReboot: ({ node }) => `record that ${node} is to be rebooted`,
   lookAtReboot: ({ node }) => `check the progress of the reboot of ${node}`,
   cancelReboot: ({ node }) => `cancel the reboot of ${node}`,

@@ -19,6 +19,7 @@ export async function watch({
   begun = 'at first',
 }: {
   cluster: string;
+  /** `again` if this run continues a previous run of the watch. */
   begun?: WatchStartKind;
 }): Promise<void> {
   showDetails(inMarkdown`Watches the records of **${cluster}** and the Docker events of all its nodes`);

@@ -9,7 +9,7 @@ import { startBucketService } from './testing/bucket-service.ts';
 const snapshots = mkdtempSync(join(tmpdir(), 'cke-download-'));
 afterAll(() => rmSync(snapshots, { recursive: true }));
 
-test('before a restore is planned, the snapshot is checked to exist in the bucket, but is not downloaded', async () => {
+test('planning a restore checks that the bucket has the snapshot, without downloading it', async () => {
   const service = await startBucketService();
   service.objects.set('test/a.db', Buffer.alloc(64));
   const s3 = { endpoint: service.endpoint, bucket: 'b', region: 'r', prefix: '', credentials_secret: 's' };

@@ -25,8 +25,8 @@ export function isInBucket(location: string): boolean {
 }
 
 /**
- * Returns the local path that `s3://bucket/key` is downloaded to. The file is in the snapshot directory, but its suffix excludes it from
- * the retention count.
+ * Returns the local path that `s3://bucket/key` is downloaded to. The file is in the snapshot directory, but because of its suffix it
+ * does not count as one of the backups to keep.
  */
 export function pathOfDownload({ snapshots }: DownloadPorts, declaration: Declaration, location: string): string {
   return join(snapshotDirectory(declaration, snapshots), `${basename(location)}${downloadSuffix}`);

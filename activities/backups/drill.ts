@@ -116,10 +116,10 @@ async function resourceShortage(path: string, { bytes }: Backup): Promise<string
   );
 }
 
-/** The address that the drill's etcd listens on. It is also the name in the server certificate, which therefore names no real node. */
+/** The address that the drill's etcd listens on. The server certificate names this address, so it is valid for no real node. */
 const serverAddress = '127.0.0.1';
 
-/** Builds the request for a server certificate like an etcd member's, but valid for two hours. */
+/** Builds the request for the drill's server certificate. It has the kind of an etcd member's certificate, but is valid for two hours. */
 export function drillCertificate(declaration: Declaration): CertificateRequest {
   const [node] = controlPlanes(declaration);
   if (node === undefined) throw new RangeError('the declaration has no control plane');

@@ -23,6 +23,7 @@ interface Access {
 interface S3Upload extends Access {
   target: S3Target;
   cluster: string;
+  /** The local snapshot file. */
   path: string;
   bytes: number;
   /** How many snapshots of this cluster the bucket keeps; at least one. */
@@ -30,6 +31,7 @@ interface S3Upload extends Access {
 }
 
 interface S3UploadResult {
+  /** The `s3://` URL of the uploaded snapshot. */
   place: string;
   /** The `s3://` URLs of the older snapshots that were deleted. */
   dropped: string[];

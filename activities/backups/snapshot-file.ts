@@ -63,7 +63,7 @@ export async function verifySnapshotFile(location: string, path: string): Promis
   return { path, bytes, digest: fileHash.digest('hex') };
 }
 
-/** Returns the local directory for a cluster's snapshots. `snapshots` is the base directory unless the declaration sets its own. */
+/** Returns the local directory for a cluster's snapshots: a subdirectory of `etcd_backup.directory`, or else of the default directory. */
 export function snapshotDirectory({ name, etcd_backup: backupSettings }: Declaration, snapshots: string): string {
   return join(backupSettings?.directory ?? snapshots, name);
 }

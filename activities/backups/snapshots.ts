@@ -22,8 +22,8 @@ export interface BackupPorts {
 const defaultSnapshotRetention = 10;
 
 /**
- * Time limits for taking a snapshot. The limit before a membership change is short, because steps wait for that snapshot. The limit for a
- * backup is long, because a backup may fetch gigabytes over a slow link.
+ * Time limits for taking a snapshot. The snapshot before an etcd membership change has a short limit, because it delays the plan's
+ * steps. A backup has a long limit, because it may fetch gigabytes over a slow link.
  */
 const preChangeSnapshotTimeoutMs = 100_000;
 const backupMs = 20 * 60_000;
@@ -40,7 +40,7 @@ export async function snapshotBeforeChange(ports: BackupPorts, declaration: Decl
 }
 
 /**
- * Takes a verified snapshot, keeps it on this machine, and records it. Its revision must not be below the previous snapshot's (W-10).
+ * Takes a verified snapshot, keeps it on this machine, and records it. Its etcd revision must be at least the last snapshot's (W-10).
  * @throws CkeError with the same codes as `snapshotBeforeChange`
  */
 export async function backUp(ports: BackupPorts, declaration: Declaration): Promise<Backup> {

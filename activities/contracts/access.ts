@@ -7,7 +7,7 @@ export interface EtcdUserActivities {
 
 /** Activities that change the servers during an SSH key rotation. They read the keys from Vault, so no key is passed. */
 export interface SshKeyActivities {
-  /** Lists the SSH servers (the nodes and the bastion). `servers` use the cluster's shared key; `own` have a key of their own. */
+  /** Lists the nodes and the bastion in two groups: `servers` (they use the cluster's shared key) and `own` (each has its own key). */
   serversOfSshKey(input: { cluster: string }): Promise<{ servers: string[]; own: string[] }>;
   /** Adds the new key, and checks that the server accepts it. */
   authoriseNextKey(input: { cluster: string; node: string }): Promise<void>;

@@ -24,7 +24,7 @@ export interface DestructionActivities {
   giveUpData(input: NodeMandate & { data: EtcdDataPolicy }): Promise<void>;
   /** Throws NotHealthy if any container that this program created is still on the node. */
   confirmClean(input: NodeMandate): Promise<void>;
-  /** Clears the cluster's records, and adds the result to its history. */
+  /** Clears the cluster's records, and adds the result to its history. `done` lists the finished steps, `left` the uncleaned nodes. */
   concludeDestruction(input: Mandate & { by: string; done: string[]; left: UncleanedNode[] }): Promise<void>;
 }
 
@@ -47,6 +47,7 @@ export interface CampaignActivities {
   /** Records that a person wants new certificates. Idempotent by `id`. */
   askForRenewal(input: { cluster: string; by: string; id: string } & CertificateScope): Promise<{ generation: number }>;
   lookAtRenewal(input: { cluster: string; generation: number } & CertificateScope): Promise<CampaignCheckResult>;
+  /** Reports the progress of replacing the node `old` with the node `replacement`. */
   lookAtReplacement(input: { cluster: string; old: string; replacement: string }): Promise<CampaignCheckResult>;
   /** Adds a node to the reboot queue. Throws InvalidRequest for an undeclared node. */
   askForReboot(input: { cluster: string; node: string; by: string }): Promise<void>;
@@ -71,6 +72,7 @@ export interface MachineRef {
 
 /** A request to repair a machine. */
 export interface RepairOrder extends MachineRef {
+  /** Name of a repair operation in the declaration, such as `reset`. Not a reconcile run. */
   operation: string;
   machineType: string;
   by: string;
@@ -128,7 +130,7 @@ export interface RotationCheckResult {
  * `settleHolders` updates the copies of a CA that reconciliation does not manage.
  */
 export interface RotationActivities {
-  /** Creates the new issuer and begins the rotation, or resumes a running rotation. Throws RotationRefused. */
+  /** Creates the new issuer, named `to`, and begins the rotation, or resumes a running rotation. Throws RotationRefused. */
   beginRotation(input: RotationRef & RotationInstructions & { to: string }): Promise<Rotation>;
   /** Applies a person's new instructions to a running rotation. */
   directRotation(input: RotationRef & RotationInstructions): Promise<Rotation>;
@@ -148,7 +150,7 @@ export interface KeyChangeCheckResult {
   state: 'moved' | 'waiting' | 'done';
   /** The current stage. Absent if no key change is in progress. */
   stage?: KeyChangeStage;
-  /** `complete` means that every API server has the keys of this stage, and that no node is excluded from the key change. */
+  /** `complete` if every API server has the keys of this stage and no node is excluded from the key change; otherwise `open`. */
   servers: 'complete' | 'open';
   because: string;
 }

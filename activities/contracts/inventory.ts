@@ -14,6 +14,7 @@ export interface InventoryOrder {
 export interface TemplateOrder {
   cluster: string;
   by: string;
+  /** The text of the template. */
   text: string;
 }
 

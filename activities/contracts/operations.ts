@@ -12,6 +12,7 @@ import type { OperationReport, Plan } from '../../cluster/plan.ts';
 import type { PlannedChange, PlanPreview } from '../../cluster/saved-plan.ts';
 import type { AnswerInput } from '../store/approvals.ts';
 
+/** The input of one round of an operation. */
 export interface Round {
   cluster: string;
   /**
@@ -19,14 +20,15 @@ export interface Round {
    * (E-03).
    */
   epoch?: number;
+  /** Steps that have failed in this operation. The rest of the operation skips them. */
   setAside: SetAside[];
   /** A saved plan, passed only in the first round. The plan's declaration is accepted only if this round plans the same steps. */
   planned?: PlannedChange;
   /** Who requested the operation. The name is shown to people who are asked for an approval. */
   requestedBy?: string;
-  /** Fingerprints of approvals whose steps were done since the last round. */
+  /** Fingerprints of the approvals that were used up: their steps have run since the last round. */
   spent?: string[];
-  /** Digests from `lookAtShare`, passed only in the first round. A node is not queried again if its cached digest is listed. */
+  /** Digests from `lookAtShare`, passed only in the first round. A node's cached observation is reused if its digest is listed. */
   nodeDigests?: string[];
 }
 
@@ -36,6 +38,7 @@ export interface Decision {
   /** Fencing epoch that all later activities of the operation carry. */
   epoch: number;
   revision: number;
+  /** Seconds until the next periodic reconcile. */
   intervalSeconds: number;
   /** How many nodes a batch may change at the same time. */
   lanes: number;
@@ -81,6 +84,7 @@ export interface WebhookNotification {
   cluster: string;
   /** Name of the webhook in the declaration. */
   webhook: string;
+  /** The notification to post. */
   story: Notification;
   /** When the event happened, in RFC 3339 format. */
   at: string;
@@ -116,7 +120,7 @@ export interface VaultUpkeepActivities {
   renewSecretId(input: { cluster: string }): Promise<{ secretId: 'kept' | 'renewed' }>;
 }
 
-/** `copy` is set while the snapshot still has to be copied to the declared bucket. */
+/** `kept`: a snapshot was taken and stored. `copy` is set while the snapshot still has to be copied to the declared bucket. */
 export type BackupOutcome = { outcome: 'kept'; backup: Backup; copy?: 'to come' } | { outcome: 'no etcd yet' };
 
 /** Backups of a cluster's etcd. Nothing in the cluster is changed. */

@@ -1,8 +1,8 @@
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 
 /**
- * Activities that write records to the management etcd on behalf of logged-in people. Approvals rely on the author names in these
- * records. A person could forge such a name, so people's own etcd users may not write the records.
+ * Activities that write records to the management etcd on behalf of logged-in people. People's own etcd users may not write these
+ * records: a person could then forge the author's name, on which approvals rely.
  */
 export interface PeopleActivities {
   setInventoryTemplate(input: { cluster: string; text: string; replaces: number; by: string }): Promise<void>;

@@ -23,8 +23,8 @@ export interface NodeActivities {
   /** Records how to connect to the node. Runs before anything is installed there. */
   enrolNode(input: NodeMandate): Promise<void>;
   /**
-   * Waits some seconds for the component to become healthy. Throws CrashLoop with the container's last log lines, or NotHealthy if the
-   * container is not running.
+   * Waits up to 45 s for the component to become healthy, and also returns if the component is still starting then. Throws CrashLoop
+   * with the container's last log lines, or NotHealthy if the container is not running.
    */
   awaitHealthy(input: ComponentMandate): Promise<void>;
   /** Waits until the container presents the installed certificates, then records them as loaded. Throws NotHealthy. */
@@ -42,6 +42,7 @@ export interface EtcdActivities {
   restoreDirectory(input: NodeMandate): Promise<void>;
   /** Waits until every member is in sync, and records the end of the bootstrap. */
   concludeBootstrap(input: Mandate): Promise<void>;
+  /** Transfers etcd's leadership from the node's member to another member. */
   moveLeaderAway(input: NodeMandate): Promise<void>;
   /** Restarts a voter. Pulls the image, checks again that the quorum survives the restart, then replaces or starts the container. */
   restartMember(input: NodeMandate & { containerId?: string }): Promise<void>;
@@ -72,7 +73,7 @@ export interface EtcdActivities {
   dropMembership(input: NodeMandate): Promise<void>;
 }
 
-/** Activities on nodes that were removed from the declaration. All except `evictPods` refuse to act on a declared node. */
+/** Activities on nodes that were removed from the declaration. Only `evictPods` may also act on a declared node; the others refuse. */
 export interface DepartureActivities {
   /**
    * Cordons the node and tries once to evict each of its pods through the Eviction API. Refused evictions are recorded with their reasons.
@@ -106,8 +107,8 @@ export interface RebootActivities {
 }
 
 /**
- * Activities for a requested repair. `node` is the machine's address when it is not a node of the cluster. Each does nothing when the
- * repair is over.
+ * Activities for a requested repair. If the machine is not a node of the cluster, `node` is the machine's address. The activities do
+ * nothing once the repair has ended.
  */
 export interface RepairActivities {
   /**
@@ -123,6 +124,7 @@ export interface RepairActivities {
 export interface KubernetesActivities {
   /** Ends a drain. Deletes the drain's record, and uncordons the node unless it was already cordoned before the drain. */
   uncordonNode(input: NodeMandate): Promise<void>;
+  /** Applies the built-in objects with these keys. User-defined objects are applied by `applyResources`. */
   applyObjects(input: Mandate & { keys: string[] }): Promise<void>;
   updateApiEndpoints(input: Mandate & Endpoints): Promise<void>;
   updateEtcdEndpoints(input: Mandate & Endpoints): Promise<void>;

@@ -39,7 +39,8 @@ async function initialLocalCiphers(
 }
 
 /**
- * Pairs the first key with the declared provider. Any provider is safe: `cke-client init` created the key, and nothing has used it yet.
+ * Returns a cipher with the same key and the declared provider.
+ * Any provider is safe: `cke-client init` created the key, and nothing has used it yet.
  */
 function withDeclaredProvider(cipher: Cipher, provider: LocalProvider | 'none' = 'none'): Cipher {
   const parts = splitCipher(cipher);

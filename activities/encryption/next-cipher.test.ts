@@ -63,7 +63,7 @@ test.each<
   expect(vault.asked).toEqual(expectedRequests);
 });
 
-test('the transit key is rotated again if the old version wrapped a data key that carries the new key id', async () => {
+test('rotating the transit key again during a key change restarts the change with the next key version', async () => {
   const change = { stage: 'rewriting', to: 'kms v2', by: 'ann', since: '2026-01-01T00:00:00Z' } as const;
   let stored: Stored<EncryptionRecord> = {
     value: { generation: 1, settled: ['kms v1'], change: { ...change, progress: { done: 3, of: 9 } } },

@@ -27,7 +27,7 @@ export async function ensureNextCipher(
   return { generation: generation + 1, to: `${provider} ${key}` };
 }
 
-/** When the cluster switches to kms from another provider, the transit key's newest version is used without a rotation. */
+/** Rotates the transit key and returns its new version. A cluster that is switching to kms gets the newest version, without a rotation. */
 async function ensureNextTransitVersion({
   declaration: { name: cluster },
   record,

@@ -56,7 +56,10 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
   }
 }
 
-/** `torn`: the old transit key version wrapped the value's data key, but the value has the new key id. See `rotateTransitKeyAgain`. */
+/**
+ * Classifies a stored Secret: `new` if `to` encrypted it, otherwise `old`. `torn` means that the Secret has the key id of the new transit
+ * key version, although the old version wrapped its data key. See `rotateTransitKeyAgain`.
+ */
 const encryptionClassifierFor = (to: Cipher) => (value: Uint8Array) =>
   hasStaleWrappedKey(to, value) ? 'torn' : isWrittenWith(to, value) ? 'new' : 'old';
 

@@ -8,9 +8,9 @@ interface VersionPorts {
 }
 
 /**
- * Rotates the transit key once more during a key change. This is needed if the first rotation came just after Vault had wrapped an API
- * server's data key: the old version wrapped that key, but the API server stored the new version's key id. Only another rotation repairs
- * this, because the API server replaces its data key only when the key id changes.
+ * Rotates the transit key a second time during a key change, to repair a race. Vault may wrap an API server's data key with the old
+ * transit key version just before the first rotation. The API server then stores that data key under the new version's key id. Only
+ * another rotation repairs this, because the API server replaces its data key only when the key id changes.
  * @throws CkeError StoreConflict, or an error from Vault
  */
 export async function rotateTransitKeyAgain({ store, vault }: VersionPorts, cluster: string): Promise<void> {

@@ -22,7 +22,7 @@ type Policy = NonNullable<FaultHandling['global']>;
 const noopListener = () => ({ dispose: () => undefined });
 
 /**
- * Sends each call once. The library's default policies repeat calls that must not be repeated, and its circuit breaker blocks unrelated
+ * Sends each call once. By default, the etcd3 library retries calls that must not be repeated, and its circuit breaker blocks unrelated
  * calls.
  */
 const noRetryPolicy: Policy = {

@@ -1,7 +1,7 @@
 import { CkeError } from '../../cluster/errors.ts';
 import { EtcdCallError } from './gateway.ts';
 
-/** Awaits a call to a cluster's etcd, and turns its error into a CkeError. @param act the action, e.g. `add a learner` */
+/** Awaits a call to a cluster's etcd, and turns its error into a CkeError. `action` completes "etcd did not …", e.g. `add a learner`. */
 export async function asCkeError<T>(cluster: string, action: string, call: Promise<T>): Promise<T> {
   try {
     return await call;

@@ -74,6 +74,7 @@ export interface PageQuery {
 }
 
 export interface Page {
+  /** Each key, with the string that `PageQuery.mark` returned for its value. */
   entries: { key: string; mark: string }[];
   /** Number of keys in this page and all later pages. */
   left: number;

@@ -14,6 +14,7 @@ export interface EtcdTarget {
 
 /** Connections to etcd members. They stay open, because a TLS handshake costs more than the rest of an observation. */
 export interface EtcdGateways {
+  /** Returns the cached connection to `endpoint`. Opens a new connection if none is cached or the credentials have changed. */
   at(target: Pick<EtcdTarget, 'cluster' | 'credentials'>, endpoint: string): EtcdGateway;
   /** Closes all connections to a cluster's members, except the connections to `endpoints`. */
   keepOnly(cluster: string, endpoints: readonly string[]): void;

@@ -2,6 +2,7 @@ import type { EtcdGateway } from './gateway.ts';
 
 /** A role's permission for all keys that begin with `prefix`. */
 export interface Grant {
+  /** etcd's permission type. */
   may: 'Read' | 'Readwrite';
   prefix: string;
 }
@@ -45,7 +46,7 @@ const isSameRange = (one: Range, other: Range): boolean =>
 /** Whether a range lies entirely within `outer`, which must have a `range_end`. */
 export function isWithin({ key, range_end }: Range, outer: Range): boolean {
   const startsInside = key.compare(outer.key) >= 0 && key.compare(outer.range_end) < 0;
-  // In etcd, a `range_end` of one zero byte means that the range has no upper limit.
+  // The comparison with `key` rejects a `range_end` of one zero byte, which in etcd means that the range has no upper limit.
   const endsInside = range_end.length === 0 || (range_end.compare(key) > 0 && range_end.compare(outer.range_end) <= 0);
   return startsInside && endsInside;
 }

@@ -9,7 +9,7 @@ const otherKeysLabel = 'all others';
 
 const everyKey = Buffer.from([0]);
 
-/** Counts a member's keys at a revision (decimal). Reads no values, and only one key per prefix. */
+/** Counts an etcd member's keys by prefix at `revision`, a decimal string. Reads only the first key of each prefix, and no values. */
 export async function countKeys({ kv }: Pick<Etcd3, 'kv'>, revision: string): Promise<KeyCounts> {
   const counts: KeyCounts = {};
   let key = everyKey;

@@ -17,7 +17,7 @@ import type { ObserveEtcd } from './observe.ts';
 /**
  * Changes the membership of an etcd cluster. Each method reads the current state, checks the safety rules, sends one irreversible call,
  * and verifies the result. A retry succeeds if an earlier attempt has already made the change.
- * @throws CkeError QuorumAtRisk if a safety rule refuses the change, EtcdRefused, EtcdUnavailable
+ * @throws CkeError EtcdRefused, EtcdUnavailable; QuorumAtRisk if a safety rule refuses the change
  */
 export interface MembershipClient {
   /** Adds a learner, never a voter (I-05), and returns its id. If an unstarted learner already has this peer URL, returns that id. */
@@ -70,7 +70,7 @@ function adoptUnstartedLearner(cluster: string, member: EtcdMember): string {
   if (member.role === 'learner' && member.name === '') return member.id;
   throw new CkeError({
     code: 'QuorumAtRisk',
-    message: `etcd of ${cluster} has a member with the peer URL ${member.peerUrls.join(', ')} already`,
+    message: `etcd of ${cluster} already has a member with the peer URL ${member.peerUrls.join(', ')}`,
     got: `member ${member.id}, a ${member.role} ${member.name ? `named ${member.name}` : 'that has no name yet'}`,
     want: 'no member, or a learner that was never started (W-04, W-05)',
     fix: 'if that member’s data are lost, remove the member first',

@@ -45,6 +45,7 @@ export async function observeMembers(observer: Observer, target: ObserveEtcd): P
 
 interface ObservationAttempt {
   etcd: EtcdObservation;
+  /** Whether the members reported the same member list. `none` if no list could be chosen. */
   lists: 'agree' | 'differ' | 'none';
 }
 

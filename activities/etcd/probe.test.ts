@@ -6,7 +6,7 @@ const endpoint = 'https://10.0.0.1:2379';
 const timeoutError = new EtcdCallError(endpoint, { kind: 'unknown', because: 'Deadline exceeded' });
 const refusal = new EtcdCallError(endpoint, { kind: 'unavailable', because: 'connect ECONNREFUSED' });
 
-/** Probes a member once for each entry of `moments`. Returns the state from each probe, and the total number of calls to the member. */
+/** Probes a member once for each entry of `moments`. Returns each probe's state (`said`) and the number of etcd calls (two per probe). */
 async function probeInSequence(...moments: { calls: Error | 'answers'; connects: boolean }[]) {
   let [current] = moments;
   let calls = 0;

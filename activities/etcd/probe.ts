@@ -16,8 +16,8 @@ export type Probe =
   | { state: 'silent'; because: string };
 
 /**
- * Timeout of a TCP connection test, in milliseconds. A machine that did not answer its last probe is tested before etcd is called.
- * If the machine is still down, the test fails much sooner than the call would.
+ * Timeout of a TCP connect, in milliseconds. If a member did not answer its last probe, the prober tries a TCP connect before it calls
+ * etcd. If the machine is still down, the connect fails much sooner than the call would.
  */
 const connectMs = 500;
 

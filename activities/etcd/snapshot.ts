@@ -29,7 +29,7 @@ export interface SnapshotOrder {
 export interface TakeSnapshot extends Pick<EtcdTarget, 'cluster' | 'credentials'>, SnapshotOrder {
   endpoint: string;
   clusterId: string;
-  /** Revision of the member before the snapshot, decimal. */
+  /** The member's revision just before the snapshot, as a decimal string. */
   revision: string;
   /** Key counts at this revision. Absent if counting failed. */
   keys?: KeyCounts;
@@ -39,7 +39,7 @@ export interface TakeSnapshot extends Pick<EtcdTarget, 'cluster' | 'credentials'
 /** A verified snapshot. */
 export interface Snapshot {
   path: string;
-  /** etcd's cluster id, decimal. A restore changes it. */
+  /** etcd's cluster id, as a decimal string. A restore changes the id. */
   clusterId: string;
   revision: string;
   keys?: KeyCounts;
@@ -48,7 +48,7 @@ export interface Snapshot {
   dropped: string[];
 }
 
-/** A partial snapshot or a downloaded copy that is older than this (one day) was left behind by a crashed attempt. */
+/** After one day, a partial snapshot or a downloaded copy counts as a leftover of a crashed attempt. */
 const leftoverFileAgeMs = 86_400_000;
 
 /**

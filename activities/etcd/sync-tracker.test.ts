@@ -47,7 +47,7 @@ describe('how long each member has been in its current state', () => {
   test('a change in the set of voters restarts the timer for all members (I-04)', () =>
     expect(sinceSecondsAfter([0, three], [20, etcd(member('a'), member('b'))])).toEqual([0, 0]));
 
-  test('adding or removing a learner restarts all timers, so that its peer URL is not reused at once (I-12)', () => {
+  test('adding or removing a learner restarts all timers, so that a removed learner’s peer URL is not reused at once (I-12)', () => {
     const withLearner = etcd(member('a'), member('b'), member('c'), member('d', 'synced', 'learner'));
     expect(sinceSecondsAfter([0, three], [20, withLearner])).toEqual([0, 0, 0, 0]);
     expect(sinceSecondsAfter([0, withLearner], [20, withLearner], [21, three])).toEqual([0, 0, 0]);

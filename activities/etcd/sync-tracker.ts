@@ -5,8 +5,9 @@ import type { EtcdObservation } from '../../cluster/observation.ts';
 const longestGapMilliseconds = 90_000;
 
 interface SyncHistory {
-  /** Ids and roles of the members. */
+  /** The cluster id and the members' ids and roles, as one string. It changes whenever the member list changes. */
   list: string;
+  /** Time of the last successful observation, in milliseconds since 1970. */
   at: number;
   /** For each member id: whether the member was in sync, and when it entered that state. */
   members: Map<string, { sync: 'synced' | 'not'; since: number }>;

@@ -5,8 +5,9 @@ import type { RepairOrder } from '../contracts/campaigns.ts';
 import type { Store } from '../store/store.ts';
 
 /**
- * Adds broken machines to the repair queue until the queue is full. `orders` has one repair order per added machine. An order uses the
- * machine's node name, or its address if it is not a node. Returns undefined if no machine needs to be added.
+ * Adds broken machines to the repair queue. If they don't all fit, adds none and returns the excess in `asked.tooMany`.
+ * `orders` has one repair order per added machine. An order uses the machine's node name, or its address if it is not a node.
+ * Returns undefined if no machine needs to be added.
  */
 export async function queueRepairs(
   store: Pick<Store, 'records' | 'repairs'>,

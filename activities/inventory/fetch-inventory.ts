@@ -32,7 +32,7 @@ export async function fetchInventory(url: string, request: { query?: object } = 
   }
 }
 
-/** `fetch` puts the reason, such as ECONNREFUSED, into the cause. */
+/** Why a `fetch` failed. `fetch` puts the error code, such as ECONNREFUSED, into `error.cause`. */
 function reasonOf(error: unknown): string {
   const { cause } = error as { cause?: { code?: string } };
   return cause?.code ?? 'the connection broke';

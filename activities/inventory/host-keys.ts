@@ -32,6 +32,7 @@ const sshOf = ({ ssh }: NodeEntry): Mapping => (isMapping(ssh) ? ssh : {});
 
 interface DeclarationChange {
   accepted: Declaration | undefined;
+  /** The proposed declaration, generated from the inventory. */
   wished: Declaration;
   inventory: InventorySettings;
 }

@@ -177,7 +177,7 @@ test('a template can be previewed before it is set', async () => {
   expect(revisions).toHaveLength(2);
 });
 
-test('a worker with a third-party taint is not promoted to control plane, nor is any worker while taints can’t be read', async () => {
+test('a worker with a third-party taint is not promoted to control plane; if taints can’t be read, no worker is promoted', async () => {
   const { activities, state } = setUp();
   await activities.applyInventory(manualRun);
   state.machines = machines(10).slice(1);
@@ -210,7 +210,7 @@ test('when host keys are required, only machines with a host key become control 
   expect((await activities.applyInventory(manualRun)).run).toMatchObject({ outcome: 'changed', revision: 1 });
   expect(revisions[0]?.text.match(/"host_key":"SHA256:/g)).toHaveLength(3);
   state.machines = machines(10);
-  expect((await activities.applyInventory({ cluster })).run, 'a known key stays').toMatchObject({
+  expect((await activities.applyInventory({ cluster })).run, 'a host key stays declared if the inventory drops it').toMatchObject({
     outcome: 'unchanged',
   });
 });

@@ -41,7 +41,7 @@ export interface Proposal {
   run: InventoryRun;
   /** The next declaration. Absent if nothing changes, or if the change is refused. */
   accept?: { text: string; judged: Required<Omit<PutDeclaration, 'by'>> };
-  /** The machines and the template's settings. Absent if the inventory was not queried. */
+  /** The inventory's machines, and the declaration part of the template. Absent if the inventory was not queried. */
   fleet?: { machines: Machine[]; declaration: Declaration };
 }
 
@@ -262,7 +262,7 @@ async function judgeCandidate(
   const ports = {
     store,
     view: async () => viewCluster(await look()),
-    // An operation may begin at any moment and deploy the newer version. With 'running', the change rules refuse every downgrade.
+    // Report 'running' so that the change rules refuse every downgrade: an operation may start deploying the newer version at any moment.
     operation: async () => 'running' as const,
   };
   const [problem] = await findChangeProblems(ports, { accepted, wished: declaration });

@@ -15,7 +15,7 @@ export interface RefusedEviction {
 /** Time limit for one pass over a node's pods. Pods that the pass does not reach are evicted in the next pass, which follows soon. */
 const evictionPassMilliseconds = 20_000;
 
-/** Time limit for the dry run. The dry run and the following pass must both fit into the activity's two-minute timeout (E-04). */
+/** Time limit for the dry-run evictions of protected pods. They and the real pass must fit into the activity's 2-minute timeout (E-04). */
 const dryRunMilliseconds = 60_000;
 
 export const podKey = ({ metadata }: Pod): string => `${metadata?.namespace}/${metadata?.name}`;
@@ -72,8 +72,8 @@ export async function evictPodsAt(
 }
 
 /**
- * Returns the running pods of protected Jobs, and all other pods in protected namespaces. An absent selector matches all Jobs or all
- * namespaces.
+ * Returns the protected pods. `jobs` are the running Job pods that match `protected_job_pods`. `others` are the remaining pods whose
+ * namespace matches `protected_namespaces`. An absent selector matches everything.
  */
 async function protectedPods(
   server: ApiServer,
@@ -102,7 +102,7 @@ async function evictEach(server: ApiServer, pods: Pod[], mode: 'now' | 'as a tri
   for (const pod of pods) {
     const isLate = Date.now() > deadline;
     if (isLate && mode === 'now') break;
-    // A protected pod that the dry run does not reach counts as refused, so that no eviction begins.
+    // If the dry run runs out of time, the untested pods count as refused, so that no real eviction begins.
     const because = isLate ? 'the API server was too slow to test its eviction' : await evict(server, pod, mode);
     if (because !== undefined) refused.push({ pod: podKey(pod), because });
   }

@@ -52,7 +52,7 @@ function statusOf(body: string): unknown {
   }
 }
 
-/** For a refused eviction, only `details.causes` has the name of the PodDisruptionBudget and the numbers of pods. */
+/** The PodDisruptionBudget's message in a refused eviction. Only `details.causes` names the budget and gives its pod counts. */
 function budgetMessage(status: unknown): unknown {
   const causes = fieldOf(fieldOf(status, 'details'), 'causes');
   if (!Array.isArray(causes)) return undefined;

@@ -6,7 +6,7 @@ type Behaviour = 'answers' | 'fails' | 'refuses' | 'silent';
 
 class Refusal extends Error {}
 
-/** Runs a hedged read. Returns its result, and the servers that were queried. */
+/** Runs a read that also queries the next server if one is slow or fails. Returns its result, and the servers that were queried. */
 async function runHedgedRead(servers: Behaviour[]): Promise<{ result: string; queried: string[] }> {
   const queried: string[] = [];
   const query = async (behaviour: Behaviour) => {

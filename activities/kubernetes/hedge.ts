@@ -5,7 +5,7 @@ interface HedgeInput<S, T> {
   patience: number;
   /** Reads from one server. A read with several requests calls `progress` after each response, to restart the `patience` timer. */
   query: (server: S, progress: () => void) => Promise<T>;
-  /** Whether a failure is a final answer, which every server would give. */
+  /** Whether every server would fail in the same way, so that querying another server is pointless. */
   isFinalError: (failure: unknown) => boolean;
 }
 

@@ -5,7 +5,7 @@ import { kmsPluginName } from '../../cluster/encryption/cipher.ts';
 import type { ClientCredentials } from '../credentials.ts';
 import { sendIdempotentRequest } from './keep-alive.ts';
 
-/** The hash of the KMS key id that an API server reports. `hash` is empty until the KMS plugin has answered the API server once. */
+/** The hash of the KMS key id that an API server reports. `hash` is empty until the API server gets the KMS plugin's first answer. */
 export type KmsKeyId = { state: 'known'; hash: string } | { state: 'unknown'; because: string };
 
 interface MetricsTarget {

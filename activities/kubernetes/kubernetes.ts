@@ -59,7 +59,7 @@ export interface Kubernetes {
   probe(input: { cluster: string; address: string; credentials: ClientCredentials }): Promise<Health>;
   /** Returns the hash of the KMS key id that the API server of one control plane reports. Never throws. */
   kmsKeyId(input: { address: string; credentials: ClientCredentials }): Promise<KmsKeyId>;
-  /** Observes nodes, endpoints, built-in objects, and the pods to evict from the nodes `podsOn`. Never throws if no API server answers. */
+  /** Observes nodes, endpoints, built-in objects, and the pods to evict from the nodes in `podsOn`. API errors yield `unobservable`. */
   observe(
     input: Omit<ApiServers, 'cluster'> & { declaration: Declaration; podsOn?: readonly string[] },
   ): Promise<KubernetesObservation>;
@@ -79,7 +79,7 @@ export interface Kubernetes {
   ): Promise<ResourceOutcome>;
   /** Reads an approved CertificateSigningRequest. Returns undefined if the request already has a certificate or no longer exists. */
   openRequest(input: ApiServers & { name: string }): Promise<OpenRequest | undefined>;
-  /** Completes a request with its certificate, or with the condition Failed and a reason. */
+  /** Completes a CertificateSigningRequest with its certificate, or with the condition Failed and a reason. */
   answerRequest(input: ApiServers & { open: OpenRequest; answer: SigningAnswer }): Promise<void>;
   /** Sets the addresses behind the Service default/kubernetes. */
   setApiEndpoints(input: ApiServers & Endpoints): Promise<void>;

@@ -113,7 +113,7 @@ function namesIn(attributes: Buffer): Names {
   };
 }
 
-/** Returns the value of each sequence that begins with `identifier`. The value is the last element, because a flag may precede it. */
+/** Returns the value of each sequence whose OID is `identifier`. The value comes last, after an optional `critical` flag. */
 function valuesIn(sequences: Element[], identifier: string): Element[] {
   return sequences.flatMap((sequence) => {
     const [type, ...rest] = elementsIn(sequence.content);

@@ -7,6 +7,7 @@ import type { Store } from '../store/store.ts';
 interface Drain {
   servers: ApiServers;
   node: string;
+  /** The operation's sequence number, which is passed along with each write of the drain record. */
   epoch: number;
   records: Store['records'];
 }

@@ -32,7 +32,7 @@ export class ApiRefusal extends Error {
 /** Timeout of one request, after which the caller tries another API server. Simple requests take a few milliseconds. */
 const deadlineMilliseconds = 5_000;
 
-/** Size limit of a response. Every list in a cluster of a thousand nodes is smaller. */
+/** Size limit of a response. It is large enough for any list response in a cluster of a thousand nodes. */
 const mostBytes = 256 * 1024 * 1024;
 const tooLong = () => new Error(`the answer exceeds ${mostBytes} bytes`);
 

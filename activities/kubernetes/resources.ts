@@ -12,7 +12,10 @@ import type { ApiServer } from './servers.ts';
 /** How long to wait for a new CRD to be established. */
 const establishedMilliseconds = 10_000;
 
-/** Result of applying or deleting one object. */
+/**
+ * Result of applying or deleting one object. A successful deletion also has the outcome `applied`. `fields` is a hash of the names of
+ * the fields that we manage. It is empty after a deletion.
+ */
 export type ResourceOutcome =
   { outcome: 'applied'; fields: string; namespace?: string } | { outcome: 'refused'; because: string };
 

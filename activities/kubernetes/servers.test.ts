@@ -3,7 +3,7 @@ import { createServerPool, type ApiServer } from './servers.ts';
 
 afterEach(() => void vi.useRealTimers());
 
-test('after a slow API server has lost a hedged read, the next read starts with the fast server', async () => {
+test('if a read falls back from a slow API server to a faster one, the next read starts with the faster server', async () => {
   vi.useFakeTimers();
   const credentials = { ca: '', certificate: '', privateKey: '' };
   const [slow, fast] = ['127.0.0.1', '127.0.0.2'];

@@ -37,7 +37,7 @@ export interface ServerPool {
 
 const noServerKnown: KubernetesFailure = { kind: 'unavailable', because: 'no API server is known', remedy: 'retry' };
 
-/** How long to wait before a read is also sent to the next API server. A healthy server answers each request faster. */
+/** How long to wait before a read is also sent to the next API server. A healthy server answers within this time. */
 const hedgeDelayMilliseconds = 700;
 
 /** Creates a pool that keeps one client per API server. A client is replaced when the client certificate changes. */

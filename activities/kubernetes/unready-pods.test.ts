@@ -100,7 +100,7 @@ describe('finding DNS cache pods that should be ready but are not', () => {
     expect(unreadyNames([readyPod, cachePod('next', 'cp-1', 'False')], ['cp-1'])).toBeUndefined());
   test('a pod that can’t be scheduled counts', () =>
     expect(unreadyNames([readyPod, cachePod('c', undefined, 'False')], ['cp-1', 'worker-1'])).toEqual(['c']));
-  test('a Ready node without a cache pod counts as a problem, with no pod to list', () =>
+  test('a Ready node without a cache pod yields an empty list; only undefined means healthy', () =>
     expect(unreadyNames([readyPod], ['cp-1', 'worker-1'])).toEqual([]));
 });
 

@@ -28,7 +28,8 @@ export async function explainDnsHealth(server: ApiServer, { health, readyNodes }
 }
 
 /**
- * Returns the pod that best explains why `app` is not ready. `selectUnready` selects the candidates, or returns undefined if there is no problem.
+ * Returns the pod that best explains why `app` is not ready. `selectUnready` picks the candidates from the app's pods. If it returns
+ * undefined, the app is healthy and no pod is returned.
  */
 async function findUnreadyPod(
   server: ApiServer,

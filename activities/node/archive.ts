@@ -116,7 +116,7 @@ export async function directoryHas(
   return found ?? false;
 }
 
-/** The entries of a tar stream. `pipe` does not pass on errors, so a reader would wait forever after the stream has failed. */
+/** The entries of a tar stream. Forwards the stream's errors, because `pipe` does not, and a reader would otherwise wait forever. */
 function entriesOf(stream: Readable): Extract {
   const entries = extract();
   return stream.on('error', (error) => entries.destroy(error)).pipe(entries);

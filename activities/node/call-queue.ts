@@ -3,7 +3,7 @@ export interface CallQueue {
   /** Runs the call after all earlier calls have finished. */
   enqueue: <T>(call: () => Promise<T>) => Promise<T>;
   /**
-   * Queues the call, unless a shared call is already waiting in the queue. In that case the caller gets the result of the waiting call.
+   * Queues the call, unless an earlier `enqueueShared` call has not started yet. Then the caller gets that call's result instead.
    */
   enqueueShared: (call: () => Promise<void>) => Promise<void>;
 }

@@ -47,7 +47,7 @@ export async function openChannel(
   }
 }
 
-/** Runs a command and returns its stdout. Used only by `diagnosis.ts`, `authorized-keys.ts` and `machine.ts`; the rest uses Docker. */
+/** Runs a command and returns its stdout. Used only by `diagnosis.ts`, `authorized-keys.ts` and `machine.ts`; other code uses Docker. */
 export function execute(client: Client, command: string, deadlines: Deadlines): Promise<string> {
   const answer = new Promise<string>((resolve, reject) => {
     client.exec(command, (error, channel) => {

@@ -63,7 +63,7 @@ const tryList = (node = target()): Promise<string> =>
       (error: unknown) => (error instanceof CkeError ? error.complaint.code : String(error)),
     );
 
-test('if a node keeps refusing the key, all callers together try one login per minute, and get the same error', async () => {
+test('if a node keeps refusing the key, all callers share one login attempt per minute, and get the same error', async () => {
   await setUp('refuses');
   const bastion = { address: '127.0.0.1', port: sshd.port, user: 'cke' };
   const outcomes = new Set<string>();
@@ -144,7 +144,7 @@ test('when sshd blocks our address after refused logins, the error is still the 
   sshd = await startSshd('accepts');
 });
 
-test('secrets are not reread while a machine is frozen; afterwards login works, even if the server waits for our banner', async () => {
+test('the SSH key is read once while a machine is frozen; later, login works even if sshd waits for the client’s banner', async () => {
   await setUp('accepts', { ...defaultDeadlines, handshake: 1_000 });
   const machine = { state: 'frozen', connections: 0 };
   const proxy = createServer((socket) => {

@@ -13,7 +13,7 @@ export interface ContainerEvent {
   id: string;
   /** Exit code of a container that ended. */
   exitCode?: number;
-  /** RFC 3339. */
+  /** Time of the event, in RFC 3339 format. */
   at: string;
 }
 

@@ -44,8 +44,8 @@ const ticks = 10;
 
 /**
  * Returns the result of `promise`, or throws DeadlineExceeded after `milliseconds`.
- * The deadline is counted as ten timer ticks. Node.js does not make up missed ticks, so a stall of this process, however long, uses up at
- * most one tick. A tick does not count if `isPaused` returns true.
+ * The deadline is counted as ten timer ticks. Node.js drops missed ticks, so a stall of this process, however long, costs at most one
+ * tick. A tick does not count if `isPaused` returns true.
  */
 export function awaitWithTimeout<T>(
   milliseconds: number,

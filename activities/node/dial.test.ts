@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { defaultDeadlines } from './deadlines.ts';
 import { openTcp } from './dial.ts';
 
-test('the pieces of an SSH packet are sent together', async () => {
+test('writes in the same tick are batched, so an SSH packet is sent in one piece', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');

@@ -30,6 +30,7 @@ export interface DialOptions {
    * shows the likely cause of the block.
    */
   lastRefusal?: CkeError | undefined;
+  /** This login's priority and state in the login queue. */
   ticket: LoginTicket;
 }
 
@@ -67,7 +68,7 @@ export async function dial(options: DialOptions): Promise<DialResult> {
 /** A successful login, or a host key mismatch. `other` is the fingerprint of the unexpected key, if the server presented one. */
 type Handshake = DialResult | { other: string | undefined };
 
-/** If a server sends nothing for this long, its login gives up its slot in the login queue, so that other logins are not delayed. */
+/** A login releases its queue slot if the server sends nothing for this long, so that other logins are not delayed. */
 const silentMilliseconds = 500;
 
 interface Attempt {

@@ -24,7 +24,7 @@ test.each([
   ],
   ['no components', undefined, undefined],
 ])(
-  'the containerd version is read, if present, from a Docker that reports %s',
+  'Docker reports %s: the containerd version is read only if it is listed',
   async (_what, Components, containerd) => {
     const docker = {
       version: async () => ({ Version: '26.1.5', ApiVersion: '1.45', Components }),

@@ -44,7 +44,7 @@ type Abortable = Docker & {
   info(options: { abortSignal: AbortSignal }): Promise<unknown>;
 };
 
-/** Returns what Docker reports about itself and its machine. Throws the CkeErrors listed at NodeDocker. */
+/** Returns what Docker reports about itself and its machine. Throws the same CkeErrors as the methods of `NodeDocker`. */
 export async function dockerFacts(engine: Engine): Promise<DockerFacts> {
   const retryOption = { repeat: 'when the channel broke' } as const;
   const version = await engine.call({

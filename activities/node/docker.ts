@@ -63,7 +63,7 @@ export interface CreateContainer {
  * or `already-stopped` instead of throwing.
  */
 export interface NodeDocker {
-  /** Lists all containers whose name is one that we use, including stopped containers and containers that somebody else created. */
+  /** Lists all containers that have one of this program's container names, even if they are stopped or somebody else created them. */
   list: () => Promise<ListedContainer[]>;
   inspect: (idOrName: string) => Promise<InspectedContainer | undefined>;
   /**
@@ -93,7 +93,7 @@ export function createNodeDocker(engine: Engine): NodeDocker {
   let lastList: ListedContainer[] = [];
   /**
    * Lists the containers, and reuses the label objects of the previous list. A container's labels take kilobytes and never change.
-   * Dropping the new copies at once makes them cheap to garbage-collect.
+   * The freshly parsed labels are then short-lived, which makes them cheap to garbage-collect.
    */
   const list = async () => {
     const found = await listContainers(engine);

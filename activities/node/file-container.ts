@@ -60,7 +60,7 @@ export function fileContainerRequest({
       NetworkMode: 'host',
       LogConfig: rotatedLog,
       RestartPolicy: { Name: 'no' },
-      // `z` makes a Docker with `selinux-enabled` relabel our directories, so that the components' containers can read them.
+      // If Docker runs with `selinux-enabled`, `z` relabels our directories, so that the components' containers can read them.
       Binds: [
         ...[...fileSetRoots, ...directories].map((path) => `${path}:${hostPrefix}${path}:rw,z`),
         `${cniProgramDirectory}:${hostPrefix}${cniProgramDirectory}:ro`,

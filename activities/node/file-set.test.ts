@@ -21,7 +21,7 @@ describe('a generation of a file set', () => {
     return found?.type === 'file' ? found.bytes.toString() : undefined;
   };
 
-  test('is named after its digest, with a new suffix each time', () => {
+  test('has a name that consists of its digest and a random suffix', () => {
     expect(name).toMatch(/^\.\.gen-abcdef01-[0-9a-f]{8}$/);
     expect(buildGeneration(set).name).not.toBe(name);
   });

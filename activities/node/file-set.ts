@@ -29,7 +29,7 @@ export interface FileSet {
   root: string;
   files: FileToInstall[];
   manifest: Manifest;
-  /** The operation that writes the set. Files that a newer operation of the same cluster has published are left alone (E-02). */
+  /** The operation that writes the set. It never replaces files that a newer operation of the cluster has published (E-02). */
   by: Writer;
 }
 

@@ -64,7 +64,7 @@ export interface NodeFiles {
   /** Renames a path within one of our roots, and creates the parent directories of `to`. Returns `absent` if neither path exists. */
   renamePath(paths: { from: string; to: string }): Promise<'renamed' | 'already-renamed' | 'absent'>;
   /**
-   * Removes all our file sets from the node, including their symbolic links. Keeps foreign files, and files written by a newer operation.
+   * Removes all our file sets from the node, including their symbolic links. Keeps other people's files, and those of a newer operation.
    */
   removeFileSets(by: Writer): Promise<void>;
   /** Removes everything at a path below one of our roots. */
@@ -170,7 +170,7 @@ async function install({ engine, options, turns }: Installation, set: FileSet): 
   const published = await statArchive(engine, `${setDirectory(set)}/..data`);
   if (published.state === 'link' && published.target.endsWith(name)) return { generation: name };
   await requireNotOutdated(engine, set);
-  // Report the script's failure only now, because the script may have failed on another set.
+  // One run of the script publishes several sets, and may have failed on another set. So its failure counts only if ours is unpublished.
   if (scriptFailure !== undefined) throw scriptFailure.error;
   throw dockerFailed(
     engine.target,

@@ -75,7 +75,7 @@ test('a known RSA key is requested with SHA-2 algorithms', () => {
   ]);
 });
 
-test('if the key behind a fingerprint was seen before, its type is requested first, then the other types', () => {
+test('if a key with the known fingerprint was seen before, that key’s type is requested first, then the other types', () => {
   const rsa = blobOf('ssh-rsa', 4);
   const offers = () => hostKeyAlgorithms(hostKeyPolicy(fingerprintOf(rsa)));
   expect(offers()[0]).toEqual(['ssh-ed25519']);

@@ -4,7 +4,7 @@ import { pullFailed } from './image-calls.ts';
 const target = { cluster: 'demo', name: 'cp-1', address: '10.0.0.11', port: 22, user: 'cke' };
 const loginFix = 'declare its login';
 
-/** The errors that an operator sees in Docker's log or on a terminal when a pull is refused, by registry. */
+/** Pairs of a registry and its error for a refused pull, as Docker's log or a terminal shows it. */
 const refusals: [string, string][] = [
   ['registry:2 with htpasswd', 'Head "https://10.0.0.1:5443/v2/echo/manifests/1": no basic auth credentials'],
   ['registry:2 with a wrong password', 'unauthorized: authentication required'],

@@ -18,8 +18,8 @@ const waiting: QueuedLogin[] = [];
 let running = 0;
 
 /**
- * Runs a login when a slot is free. Logins for Docker calls go first. The slots limit CPU use, and waiting for a silent server uses no
- * CPU, so a login can call `releaseSlot` to free its slot early.
+ * Runs a login when a slot is free. Logins for Docker calls go first. The slots exist to limit CPU use. A login that waits for a
+ * silent server uses no CPU, so it can call `releaseSlot` to free its slot early.
  */
 export async function runQueuedLogin<T>(
   ticket: LoginTicket,

@@ -41,6 +41,7 @@ export interface SshLoginOptions extends ConnectionPorts {
 /** An authenticated SSH session. */
 export interface Login {
   client: Client;
+  /** SHA-256 of the private key that was used to log in. */
   keyDigest: string;
   /** When the private key was last checked, in milliseconds since 1970. */
   checkedAt: number;

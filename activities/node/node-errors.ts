@@ -131,7 +131,7 @@ export function dockerFailed(target: NodeTarget, doing: string, got: string): Ck
   });
 }
 
-/** @param fix replaces the default fix, if Docker's message points to a different cause */
+/** The image could not be pulled. Pass `fix` to replace the default advice when Docker's message points to a different cause. */
 export function imageMissing(
   target: NodeTarget,
   { image, got, fix }: { image: string; got: string; fix?: string },

@@ -20,10 +20,11 @@ export interface Nodes {
   files(declaration: Declaration, node: NodeDeclaration): NodeFiles;
   /** Connects to a port that is reachable only from the node itself; see `NodeConnection`. */
   openLocalPort(target: NodeTarget, port: number): Promise<LocalPort>;
+  /** Access to the machine itself, outside of its containers. */
   machine(declaration: Declaration, node: NodeDeclaration): NodeHost;
   /** Manages the authorized_keys file of our SSH user on a node or on the bastion. */
   authorizedKeys(declaration: Declaration, target: NodeTarget): AuthorizedKeys;
-  /** Returns one sentence for each requirement that the node does not meet. Changes none of the user's files or settings. */
+  /** Returns one sentence for each requirement that the node does not meet. Changes none of the node's own files or settings. */
   preflight(declaration: Declaration, node: NodeDeclaration, pull: (image: string) => Promise<void>): Promise<string[]>;
   /** Resolves when any login at this node succeeds, or when the signal aborts the wait. */
   nextLogin(target: NodeTarget, signal: AbortSignal): Promise<void>;

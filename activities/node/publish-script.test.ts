@@ -69,7 +69,7 @@ describe('resolvConf in the kubelet’s configuration', () => {
       resolverDamage,
     ],
     [
-      'is accepted if it is unset, as before resolver detection, and /etc/resolv.conf lists the resolvers',
+      'is accepted if it is unset and the node does not use systemd-resolved',
       plainResolvConf,
       'kind: KubeletConfiguration\n',
       [],
@@ -82,7 +82,7 @@ describe('resolvConf in the kubelet’s configuration', () => {
       resolverDamage,
     ],
     ['is accepted if the user names a file', stubResolvConf, 'resolvConf: /etc/pods-resolv.conf\n', []],
-    ['is accepted if the user names the stub file with a flag', stubResolvConf, 'resolvConf: "/etc/resolv.conf"\n', []],
+    ['is accepted if the user’s --resolv-conf flag names the stub file', stubResolvConf, 'resolvConf: "/etc/resolv.conf"\n', []],
     ['is accepted if the user sets an empty value', stubResolvConf, 'resolvConf: ""\n', []],
   ])('%s', async (_, resolvConf, configuration, expected) => {
     expect((await runScript({ resolvConf, configuration })).damage).toEqual(expected);

@@ -44,8 +44,8 @@ export const operationsFile = '/cke/operations';
  * at which programs read the file, and the target of the symlink at that path.
  *
  * Once a generation is on disk, one rename of the symlink `..data` publishes it. The current and the previous generation are kept; older
- * generations are deleted. The script then touches the files of the previous generation. Programs that watch their certificates follow the
- * symlinks, so they still watch those old files, and without the touch would see no change.
+ * generations are deleted. The script then touches the previous generation's files, so that programs reload their certificates: a file
+ * watcher has followed the symlinks to those old files, and would otherwise see no change.
  *
  * `.epoch` holds the cluster name and the epoch (sequence number) of the operation that published a generation. An older operation of the
  * same cluster can neither replace nor remove that generation.

@@ -32,15 +32,16 @@ export interface RefusedLogins {
   /** Records the result of a login. */
   record: (attempt: Attempt, result: 'accepted' | CkeError) => void;
   /**
-   * Shortens the pause for this cluster's refused logins, because an operator may have fixed the cause. A retry then waits only until all
-   * but one of sshd's penalties have expired.
+   * Shortens the pause for this cluster's refused logins, because an operator may have fixed the cause. A retry is then allowed as soon as
+   * at most 5 s of sshd's penalty remain.
    */
   shortenBackoff: (cluster: string) => void;
 }
 
 interface Server {
-  /** When the server last refused a login, and when its penalties expire. Both are in milliseconds since 1970. */
+  /** When the server last refused a login, in milliseconds since 1970. */
   refusedAt: number;
+  /** When sshd's penalties for our address expire, in milliseconds since 1970. */
   penalisedUntil: number;
   /** Keyed by cluster and user. */
   refusals: Map<string, Refusal>;

@@ -12,7 +12,7 @@ const systemDirectories = new Set(
 
 /**
  * Adds the default SELinux label to a mount. If Docker runs with `selinux-enabled`, it relabels the mount's source; otherwise it ignores
- * the label. Only our own directories get a label by default. Privileged containers need no label, because SELinux does not confine them.
+ * the label. Only the KMS socket and audit log directories get a default label. Privileged containers are unconfined and need none.
  * Default labels are not part of the container spec, so adding one never causes a running container to be recreated.
  *
  * Only short-form mounts (`-v`) can have a label, and Docker creates the source of such a mount if it is missing. Docker must never create

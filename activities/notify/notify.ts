@@ -55,7 +55,7 @@ function addressOf(
   if (address !== undefined) return address;
   throw new CkeError({
     code: 'NotificationFailed',
-    message: `the webhook ${name} has no address: Vault has no entry ${entry} in the secret notifications`,
+    message: `the webhook ${name} has no address: Vault has no entry ${entry} in the secret "notifications"`,
     fix: `vault kv patch -mount=cke/${cluster}/secrets notifications ${entry}=https://…`,
     remedy: 'retry',
   });

@@ -83,7 +83,7 @@ test.each([
     /^names others than it should: common name: got system:masters, want system:kube-/,
   ],
   ['a foreign issuer that has the same name as our CA', 'stranger', /^was not issued by the kubernetes CA$/],
-  ['valid contents, but not the installed one', 'right', /^is not the certificate that was/],
+  ['valid contents that this program did not install', 'right', /^is not the certificate that was/],
 ])('the message for the operator describes a certificate with %s', async (_, name, expected) => {
   expect(await damageMessage(name)).toMatch(expected);
 });

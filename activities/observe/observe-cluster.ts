@@ -31,7 +31,7 @@ export interface ObserveOptions {
    * the check.
    */
   files?: 'as checked last' | 'check when due';
-  /** Whether to read the facts that only upgrades need: the version of etcd's data, and the cgroup version of each node. */
+  /** `judged`: also read the facts that only upgrade checks need: the version of etcd's data, and the cgroup version of each node. */
   upgrades?: 'not judged' | 'judged';
   /** Decides for each declared node whether to query it or to reuse an earlier observation. By default all nodes are queried. */
   lookAtNode?: NodeQueryPolicy;
@@ -54,8 +54,8 @@ export async function observeCluster(
   const podsOn = [...new Set([...departed.map(({ name }) => name), ...Object.keys(records.drains ?? {})])];
   const kubernetes = observeKubernetesOf({ ports, declaration, servers, podsOn, at });
   const health = healthSource({ ports, declaration, etcd, servers });
-  // The cgroup version matters only while the declared Kubernetes version accepts cgroup v1 by default. With a later version there is
-  // nothing left to check: a kubelet on a cgroup v1 node runs only if it is already configured to accept v1.
+  // Read the cgroup version only if the declared Kubernetes version accepts cgroup v1 by default, because an upgrade may change that
+  // default. Later versions need no check: a kubelet that runs on a cgroup v1 node is already configured to accept v1.
   const needsCgroupVersion =
     upgrades === 'judged' && kubernetesMinorFacts(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = needsCgroupVersion ? 'asked for' : 'not asked for';

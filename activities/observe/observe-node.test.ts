@@ -79,7 +79,7 @@ async function countCheckedAfter(endedSeconds: number): Promise<number> {
   return checked;
 }
 
-test('file checks of nodes installed together are spread over several observations, all within the declared interval', async () => {
+test('nodes installed together have their files checked at different times, but all within the declared interval', async () => {
   expect(await countCheckedAfter(390)).toBe(0);
   const soon = await countCheckedAfter(460);
   const later = await countCheckedAfter(530);

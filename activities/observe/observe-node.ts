@@ -37,6 +37,7 @@ export interface NodeToObserve {
   records: ClusterRecords;
   docker: NodeDocker;
   files: () => NodeFiles;
+  /** `as checked last` reports the result of the previous file check, and never starts a new check. */
   fileCheck: 'as checked last' | 'check when due';
   /** Whether to ask Docker for the version of the node's cgroups. */
   cgroups?: 'not asked for' | 'asked for';
@@ -60,8 +61,8 @@ export async function observeNode(input: NodeToObserve): Promise<NodeObservation
     return {
       state: 'observed',
       containers: Object.fromEntries(found.filter((one) => one !== undefined)),
-      // The file container (our helper for file access) proves that the preflight check passed. If that container belongs to another
-      // cluster, the check runs and rejects the node.
+      // If this cluster's file container exists, the preflight check has passed. Another cluster's file container does not count, so
+      // the check runs and rejects the node.
       preflight: listed.some((one) => one.name === fileContainerName && belongsToCluster(input.declaration, one))
         ? 'passed'
         : 'unknown',

@@ -42,7 +42,7 @@ test.each([
   ['a worker with a container that has just started', true, { seen: upFor(0) }],
   ['a control plane', true, { name: 'cp-1' }],
   ['a worker of a small cluster', true, { facts: converged(declareFleet(50)) }],
-] as const)('without an event, %s is queried again: %s', async (_what, wanted, options) => {
+] as const)('without an event, is %s queried again? %s', async (_what, wanted, options) => {
   expect(await (await watchedNode(options)).isAsked()).toBe(wanted);
 });
 
@@ -74,7 +74,7 @@ test('the uptime of a quiet worker’s containers keeps increasing', async () =>
   expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(90));
 });
 
-test('a worker whose Docker has failed twice is not queried again without an event', async () => {
+test('a worker node that was unreachable twice in a row is not queried again without an event', async () => {
   const node = await watchedNode({ seen: unreachable });
   expect([await node.isAsked(), await node.isAsked()]).toEqual([true, false]);
 });
@@ -84,7 +84,7 @@ test.each([
   ['a restarted container', true, upFor(20)],
   ['an unreachable node', true, unreachable],
 ])(
-  'if another worker process has observed %s, the quiet node is queried again: %s',
+  'another worker process has observed %s: is the quiet node queried again? %s',
   async (_what, wanted, otherObservation) => {
     const { quiet, about } = await watchedNode({});
     const ask = vi.fn(async () => otherObservation);
@@ -93,7 +93,7 @@ test.each([
   },
 );
 
-test('a cached observation is not confirmed by another node’s digest, nor by a digest from before an event', async () => {
+test('a node is queried again if only another node’s digest is given, or if an event arrived after its digest was computed', async () => {
   const { quiet, about, onChange } = await watchedNode({});
   const ask = vi.fn(async () => upFor(60));
   await quiet.askUnconfirmed([digestOfNode({ name: 'worker-2' }, upFor(60))])(about, ask);
@@ -102,7 +102,7 @@ test('a cached observation is not confirmed by another node’s digest, nor by a
   expect(ask).toHaveBeenCalledTimes(2);
 });
 
-test('a confirmed observation stays valid for another interval', async () => {
+test('a matching digest keeps the cached observation valid for another reconcile interval', async () => {
   const { quiet, about, clock } = await watchedNode({});
   clock.now = 59_000;
   await quiet.askUnconfirmed([digestOfNode(about.node, upFor(119))])(about, async () => unreachable);

@@ -39,8 +39,8 @@ export interface QuietNodeCache {
    */
   askChanged: NodeQueryPolicy;
   /**
-   * Queries a quiet node only if the digest of its cached observation is not in `digests`. Temporal workers have just computed these
-   * digests from fresh observations.
+   * Queries a quiet node only if the digest of its cached observation is not in `digests`. The digests come from observations
+   * that Temporal workers have just made, so a match shows that the cached observation is still accurate.
    */
   askUnconfirmed: (digests: readonly string[]) => NodeQueryPolicy;
 }
@@ -60,6 +60,7 @@ interface CachedObservation {
   seen: NodeObservation;
   /** The node's state in the observation before `seen`. Undefined if an event arrived between the two observations. */
   before: NodeObservation['state'] | undefined;
+  /** When the query for `seen` began. */
   at: number;
   /** When a Temporal worker last confirmed that `seen` is still accurate. */
   verifiedAt: number;
@@ -153,9 +154,9 @@ function mustAlwaysQuery({ declaration, node, records }: Parameters<NodeQueryPol
 }
 
 /**
- * Whether a cached observation can be reused until the next event, because the watch would notice any change. One exception applies: a
- * node that was unreachable twice in a row is cached even if its event stream is open. It is not retried until the cache entry expires or
- * all nodes are queried, so that a hanging Docker daemon does not delay repairs on other nodes.
+ * Whether a cached observation can be reused until the next event, because the watch would notice any change. "Unreachable" is reused
+ * while the event stream is broken. If the node was unreachable twice in a row, it is also reused while the stream is open, so that a
+ * hanging Docker daemon does not delay repairs on other nodes. That node is retried when the cache entry expires or all nodes are queried.
  */
 function isValidUntilEvent({ seen, before }: CachedObservation, stream: EventStream): boolean {
   if (seen.state === 'unreachable') return stream === 'broken' || before === 'unreachable';
@@ -170,8 +171,8 @@ const lastProbeSeconds = assumeHealthySeconds - 10;
 
 /**
  * Seconds for which an observation is reused. The health of a recently started container comes from probes, and a change in health causes
- * no Docker event. So the node is queried again whenever the uptime of such a container has tripled, and at `lastProbeSeconds`. A rollout
- * then queries each node about five times, instead of once per round.
+ * no Docker event. So the node is queried again each time the uptime of such a container has tripled, and when the uptime reaches
+ * `lastProbeSeconds`. A rollout then queries each node about five times, instead of once per round.
  */
 function validSeconds({ declaration, seen }: CachedObservation): number {
   const uptimes = seen.state === 'observed' ? Object.values(seen.containers).map(({ upSeconds }) => upSeconds) : [];

@@ -10,7 +10,7 @@ import { isValidPass, isSameSecret } from './pass.ts';
 export interface CodecCallers {
   /** The setting `codec_server`. The Host header of a request must be the host of this address, or a loopback host. */
   address: string;
-  /** The setting `ui`. Only pages of this website may call the codec server from a browser. */
+  /** The setting `ui`. The URL of the Web UI, which is the only origin that may call the codec server from a browser. */
   ui?: string | undefined;
   /** The token in `codec_token_file`. A caller can present it instead of a pass (an expiring signed token; see `pass.ts`). */
   token?: string | undefined;
@@ -23,7 +23,7 @@ export interface CodecCallers {
 
 export interface CodecRequest {
   path: string;
-  /** The pass or the token in the path or in `Authorization`. */
+  /** The caller's pass or token, taken from the URL path or else from the `Authorization` header. */
   token?: string | undefined;
 }
 

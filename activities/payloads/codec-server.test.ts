@@ -100,7 +100,7 @@ test.each([
   ['allows the Web UI under another name of this machine', { origin: 'http://localhost:8233' }, 204],
   ['refuses another site', { origin: 'https://evil.example.com' }, 403],
   ['refuses another program’s page on this machine', { origin: 'http://127.0.0.1:9999' }, 403],
-  ['refuses a page that has no origin', { origin: 'null' }, 403],
+  ['refuses a page whose Origin header is null', { origin: 'null' }, 403],
   ['refuses a DNS name that was rebound to this machine', { host: 'evil.example.com' }, 403],
 ])('the codec server %s', async (_who, headers, status) => {
   const preflight = await send('/decode', { method: 'OPTIONS', headers });

@@ -29,8 +29,8 @@ interface KeyFileLocation {
 }
 
 /**
- * The key file is stored next to the AppRole secret-ids. This exposes nothing new: anyone who has the secret-ids can read the same keys
- * from Vault. The file name cannot collide with a cluster's directory, because cluster names contain no dots.
+ * Returns the path of the key file, next to the AppRole secret-ids. Storing the keys there exposes nothing new: anyone who has the
+ * secret-ids can read the keys from Vault. The file name cannot collide with a cluster's directory, because cluster names contain no dots.
  */
 function pathOf({ directory, namespace }: KeyFileLocation): string {
   return join(directory, `payload-keys.${namespace}.json`);

@@ -17,7 +17,7 @@ export interface PayloadKeyring {
 export interface KeyringPorts {
   /** Reads this machine's copy of the keys. Returns undefined before the first `cke-client init`. */
   fromFile: () => Promise<PayloadKeys | undefined>;
-  /** Reads Vault's keys, which are authoritative; undefined when this machine may not read them. */
+  /** Reads the authoritative keys from Vault. Returns undefined if this machine has no permission to read them. */
   fromVault: () => Promise<PayloadKeys | undefined>;
   toFile: (keys: PayloadKeys) => Promise<void>;
   now?: () => number;

@@ -3,8 +3,8 @@ import type { PayloadKeyring } from './keyring.ts';
 import type { PayloadKey } from './sealed.ts';
 
 /**
- * A pass is a signed token that gives access to the codec server for a limited time. Creating a pass requires the payload key, and anyone
- * who has that key can already read payloads. Passes are not stored: every worker can verify a pass with the payload key. Rotating the key
+ * A pass is a signed token that gives access to the codec server for a limited time. Only a holder of the payload key can create a pass,
+ * and such a holder can read payloads anyway. Passes are not stored: every worker can verify a pass with the payload key. Rotating the key
  * invalidates all passes.
  */
 interface Pass {

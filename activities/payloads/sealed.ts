@@ -49,7 +49,7 @@ function packed({ metadata, data }: Payload): Buffer {
   const head = Buffer.from(JSON.stringify(Object.fromEntries(entries)));
   const length = Buffer.alloc(4);
   length.writeUInt32BE(head.length);
-  // The workflow sandbox represents missing data as an empty array.
+  // Missing data is stored as empty data, which is also how the workflow sandbox represents it.
   return Buffer.concat([length, head, Buffer.from(data ?? [])]);
 }
 

@@ -19,8 +19,8 @@ interface HealthPorts {
   credentials: OwnCredentials;
   kubernetes: Pick<Kubernetes, 'probe'>;
   /**
-   * How long the activity waits. If the component is still starting by then, the operation continues, and waits for the component in its
-   * next rounds.
+   * How long the activity waits. If the component is still starting after this time, the activity succeeds, and the operation waits for
+   * the component in its next rounds.
    */
   patienceMilliseconds?: number;
 }

@@ -60,7 +60,7 @@ describe('installing CNI programs on a node', () => {
       [],
     ],
     [
-      'an unreachable registry is no error if a network plug-in will be installed later',
+      'an unreachable registry is ignored if no program is declared, because a network plug-in brings its own',
       { programs: [], registry: 'out of reach' },
       [],
     ],

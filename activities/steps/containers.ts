@@ -20,8 +20,8 @@ interface ContainerPorts {
 type ContainerActivities = Pick<NodeActivities, 'replaceContainer' | 'startContainer' | 'stopContainer'>;
 
 /**
- * Activities that replace, start and stop containers. A delayed call from an earlier attempt has no effect (E-05): a removal names the old
- * container's id, and a creation fails because the container's fixed name is taken.
+ * Activities that replace, start and stop containers. A Docker request that arrives late from an earlier attempt has no effect (E-05).
+ * A late removal names the old container's id, which is gone. A late creation fails because the container's fixed name is taken.
  */
 export function containerActivities({ places, fence }: ContainerPorts): ContainerActivities {
   return {

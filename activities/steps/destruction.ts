@@ -26,8 +26,8 @@ interface DestructionPorts {
 const stopSeconds = 30;
 
 /**
- * Maximum number of attempts to update the etcd record. Control planes are cleaned up concurrently, and each of the others can cause one
- * conflict. So the limit must exceed the number of control planes.
+ * Maximum number of attempts to update the etcd record. Control planes are cleaned up concurrently, so an update can conflict once with
+ * each other control plane. The limit must therefore exceed the number of control planes.
  */
 const maxAttempts = 10;
 
@@ -113,7 +113,7 @@ async function disposeOfData(ports: DestructionPorts, { mandate, place, membersh
   const state = container === undefined ? 'absent' : container.state === 'running' ? 'running' : 'stopped';
   requireAllowed(
     mayWipeForDestruction({ cluster: await clusterFate(ports, mandate), container: state }),
-    `give up the etcd data of ${node}`,
+    `discard the etcd data of ${node}`,
   );
   const from = etcdDataDirectory(declaration, membership.directory);
   await ports.fence.mayAct(mandate);
@@ -166,7 +166,7 @@ async function clusterFate(
 function notClean({ node }: NodeMandate, names: string[]): CkeError {
   return new CkeError({
     code: 'NotHealthy',
-    message: `${node} is not clean: it runs ${names.join(', ')} again`,
+    message: `${node} is not clean: it has containers of this cluster again: ${names.join(', ')}`,
     node,
     fix: 'repeat the command: cke-client destroy',
     remedy: 'never',

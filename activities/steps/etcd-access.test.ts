@@ -21,7 +21,7 @@ const mayRemove = (etcd: ObservedEtcd) =>
     graceSeconds: 10,
   });
 
-/** Simulates a worker that starts at second 0 and checks the rule `may` at once. Returns the seconds waited and the verdict. */
+/** Simulates a worker that starts at second 0 and checks `rule` at once. Returns the seconds waited and the verdict. */
 async function simulatePolling(rule: (etcd: ObservedEtcd) => Verdict, etcdAt: (second: number) => ObservedEtcd) {
   let now = 0;
   const syncTracker = createSyncTracker(() => now * 1000);

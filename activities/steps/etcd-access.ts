@@ -63,8 +63,8 @@ interface WaitInput {
 }
 
 /**
- * Observes etcd until the rule `may` allows the change, or refuses it permanently, or about 20 s have passed. Returns the last
- * observation.
+ * Observes etcd until the safety rule (`may`) allows the change or refuses it permanently, for about 20 s at most. Returns the last
+ * observation, even if the change is still not allowed.
  * The plan allowed the change a moment ago, but waiting may still be necessary. A member may have been slow since then. Or this worker may
  * have just started, and not know yet how long the members have been stable (I-04, I-07, I-09).
  */

@@ -22,7 +22,7 @@ test.each<[question: string, runs: string, data: string | undefined, says: strin
   ['its data is newer', 'v3.7.4', '3.7.0', 'data of etcd 3.7'],
   ['it does not report its data version', 'v3.7.4', undefined, 'the member does not report its data version'],
   ['this is an upgrade, which needs no check', 'v3.6.15', undefined, undefined],
-])('may a member be replaced by etcd 3.6 when %s?', async (_question, runningTag, dataVersion, expectedError) => {
+])('may a member be restarted with etcd 3.6 when %s?', async (_question, runningTag, dataVersion, expectedError) => {
   const result = requireReadableData(portsOf(dataVersion), declaration, { node: 'cp-1', image: etcdImage(runningTag) });
   if (expectedError === undefined) await expect(result).resolves.toBeUndefined();
   else await expect(result).rejects.toMatchObject({ complaint: { code: 'QuorumAtRisk', got: expectedError } });

@@ -113,7 +113,7 @@ async function activeMembership({ store }: EtcdPorts, { cluster, node }: NodeMan
 }
 
 /**
- * Waits until the other members can keep the quorum without this member. If this member has become the leader again by then, transfers
+ * Waits until the other members can keep the quorum without this member. If this member is the leader at that point, transfers
  * leadership and repeats the check.
  */
 async function requireRestartable(ports: EtcdPorts, mandate: NodeMandate, declaration: Declaration): Promise<void> {

@@ -23,7 +23,7 @@ interface Scene {
   digest?: string;
   directory?: ObservedNode['etcdDirectory'];
   exitCode?: number;
-  /** Whether a restore is under way. */
+  /** `no`: the etcd record contains no restore request. By default it contains one. */
   restoreRequested?: 'no';
 }
 

@@ -29,7 +29,7 @@ type FileActivities = Pick<
 >;
 
 /**
- * Activities that prepare a node for its components. They check the node, pull images, create the helper container for file access, and
+ * Activities that prepare a node for its components. They check the node, pull images, create the file container, and
  * install the components' files.
  */
 export function nodeFileActivities({ places, fence, vault, store }: FilePorts): FileActivities {

@@ -7,8 +7,8 @@ import type { InspectedContainer, ListedContainer, NodeDocker } from '../node/do
 type ReplacedContainer = Pick<InspectedContainer, 'image' | 'labels'>;
 
 /**
- * Returns the previous image to record in the new container's label. If the image does not change, returns the value from the old
- * container's label.
+ * Returns the value for the new container's previous-image label: the replaced container's image. If both containers have the same image,
+ * the replaced container's previous-image label is carried over.
  */
 export function previousImage(replaced: ReplacedContainer | undefined, image: string): string | undefined {
   if (replaced === undefined) return undefined;
@@ -17,7 +17,7 @@ export function previousImage(replaced: ReplacedContainer | undefined, image: st
 
 /**
  * Returns the image that can be removed after a container was replaced. The current and the previous image are kept, so the candidate is
- * the third newest. The old container's label names that image, which proves that this program used the image and may remove it.
+ * the image before those two: the one in the replaced container's previous-image label. That label proves that this program used it.
  * Returns undefined if any of our containers on the node still uses the image, or names it as its previous image.
  */
 export function obsoleteImage(

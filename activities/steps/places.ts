@@ -41,7 +41,7 @@ export interface NodePlace {
   wanted: (component: Component) => Promise<ComponentSpec>;
 }
 
-/** Limited access to a node. It is enough to clean up a node that should no longer run this cluster's containers. */
+/** Limited access to a node: enough to remove this cluster's containers and files from the node. */
 export type BarePlace = Pick<NodePlace, 'declaration' | 'node' | 'docker' | 'files'>;
 
 export interface Places {

@@ -19,7 +19,7 @@ interface RebootPorts {
   store: Pick<Store, 'reboots'>;
   kubernetes: Pick<Kubernetes, 'deleteOnDeletePods'>;
   credentials: OwnCredentials;
-  /** Waits for some seconds. */
+  /** Sleeps. Unrelated to pausing a cluster or a node. */
   pause: (seconds: number) => Promise<unknown>;
 }
 

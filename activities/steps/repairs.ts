@@ -108,7 +108,7 @@ function requeuedRepairRecord(record: RepairRecord, postponed: Postponement): Re
 
 /**
  * Postpones a repair whose health check can't be run, because the machine's health is then unknown. If a repair command has already run,
- * the repair keeps its turn (see `hasTurn`); otherwise it is requeued, and other repairs may go first.
+ * the repair stays in progress (see `hasTurn`); otherwise it is requeued, and other repairs may go first.
  */
 function postponeUncheckedRepair(record: RepairRecord, because: string): RepairRecord {
   const postponed = { ...nextPostponement(record.postponed, because), needs: 'person' as const };

@@ -85,8 +85,8 @@ test('a sealed Vault fails the whole activity, instead of being recorded as one 
 
 test.each([
   ['is gone', undefined],
-  ['is older than what was stored', { data: {}, version: 1 }],
-])('a Secret whose content in Vault %s is not emptied', async (_, content) => {
+  ['is older than the recorded version', { data: {}, version: 1 }],
+])('if a Secret’s content in Vault %s, the Secret in the cluster is left unchanged', async (_, content) => {
   const key = define('Secret', 'one');
   mocks.resourceSecret.mockResolvedValue(content);
   await apply();
@@ -103,7 +103,7 @@ test('an object with pruning disabled is not deleted, even if the API server nev
   expect(records.has(key)).toBe(false);
 });
 
-test('a timeout is reported for the object if API servers still answer; if none answers, the attempt fails', async () => {
+test('a timed-out apply is recorded as that object’s refusal if listing still works; otherwise the activity fails', async () => {
   const key = define('ConfigMap', 'one');
   mocks.applyResource.mockRejectedValue(errorOf('KubernetesUnavailable', 'timed out'));
   await apply();
@@ -112,7 +112,7 @@ test('a timeout is reported for the object if API servers still answer; if none 
   await expect(apply()).rejects.toMatchObject({ complaint: { code: 'KubernetesUnavailable' } });
 });
 
-test('reapplying an unchanged definition counts as reverting somebody’s change (`contested`); the first apply does not', async () => {
+test('each repeated apply of an unchanged definition is counted in `contested`, as somebody has changed the object', async () => {
   const key = define('ConfigMap', 'one');
   await apply();
   expect(records.get(key)).not.toHaveProperty('contested');

@@ -35,8 +35,8 @@ export interface Access {
   /** Returns the etcd permissions of the user with this common name. The list is empty if the login does not exist or was revoked. */
   rightsOf(user: string): Promise<IPermission[]>;
   /**
-   * Permanently revokes the access of all of a person's certificates. Returns `unknown` if there is no such person. Returns `open` if
-   * etcd's authentication is off: the certificates then still work.
+   * Deletes a person's etcd users, which permanently locks out all of the person's certificates, and returns `ended`. Returns `unknown`
+   * if there is no such person. Returns `open` if etcd's authentication is off: the certificates then still work.
    */
   revoke(person: string): Promise<'ended' | 'unknown' | 'open'>;
 }
@@ -60,14 +60,14 @@ const legacyManagerUser = 'client';
  */
 const workerGrants: Grant[] = [{ may: 'Readwrite', prefix: rootPrefix }];
 
-/** Whether these roles belong to one of the manager's own users. */
+/** Whether a user with these roles is the manager itself or its worker, and not a person. */
 const isManagerUser = (roles: readonly string[]): boolean =>
   roles.includes('root') || roles.includes(etcdRole('worker'));
 
 /**
  * The management etcd holds no secrets, so every role may read all keys; `status`, `plan` and `history` rely on that. Only the worker may
- * write the records that approvals depend on, such as declarations and approval answers. The worker takes the author's name from a
- * certificate, whereas a person with write access could record any name.
+ * write the records that approvals depend on, such as declarations and approval answers. The worker takes the author's name from the
+ * author's certificate. A person with write access could forge that name.
  */
 function grantsOf(role: PersonRole, clusters: readonly string[]): Grant[] {
   switch (role) {
@@ -93,7 +93,7 @@ const loginKeysGrant = (cluster: string): Grant => ({ may: 'Readwrite', prefix: 
 
 export function storeAccess(connection: StoreConnection): Access {
   const auth: EtcdGateway['auth'] = (call) => connection.write((client) => call(client.auth));
-  /** Like `auth`, but tries the next etcd member if a member does not answer. */
+  /** Sends a read-only call to etcd's auth API. Unlike `auth`, tries the next etcd member if a member does not answer. */
   const read: EtcdGateway['auth'] = (call) => connection.read((client) => call(client.auth));
   const users = async () => (await read((client) => client.userList())).users;
   const usersOf = async (person: string) => (await users()).filter((user) => personOf(user) === person);

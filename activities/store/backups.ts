@@ -7,7 +7,7 @@ import { readValue } from './value.ts';
 
 /** Records of a cluster's etcd snapshots, and of the latest backup attempt. */
 export interface BackupRecords {
-  /** Returns the record. Its `kept` list is empty if no snapshot was ever taken. */
+  /** Returns the cluster's backup record. Its list of retained snapshots (`kept`) is empty if no snapshot was ever taken. */
   get(cluster: string): Promise<BackupRecord>;
   /** Updates the record. @throws CkeError StoreConflict if every attempt conflicts with a concurrent update */
   change(cluster: string, change: (record: BackupRecord) => BackupRecord): Promise<void>;

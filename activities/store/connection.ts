@@ -142,12 +142,12 @@ function adviceForRole(name: string, role: string): { want: string; fix: string 
   switch (role) {
     case 'administrator':
       return {
-        want: 'the manager itself, or a new login if the cluster was created after this login',
+        want: 'the access that only the manager has; or a new login, if your login is older than the cluster',
         fix: 'run the same command on the manager',
       };
     case 'operator':
       return {
-        want: 'a login for the role administrator, or a new login if the cluster was created after this login',
+        want: 'a login for the role administrator; or a new login, if your login is older than the cluster',
         fix: newLoginText({ name, role: 'administrator' }),
       };
     default:

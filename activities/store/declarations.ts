@@ -23,8 +23,8 @@ export interface StoredDeclaration {
   /** Tag of the etcd image for `kubernetesVersion`, e.g. `v3.7.4`. Absent in revisions stored by release 0.1.0. */
   etcd?: string;
   /**
-   * Generation (version number) of the default values with which the text was accepted. Used if the text specifies no generation. If this
-   * field is absent too, the first generation is used.
+   * Generation (version number) of the default values with which the text was accepted. Used if the text specifies no generation.
+   * If neither the text nor this field gives a generation, the first generation is used.
    */
   defaults?: number;
   /** Who created this revision, by applying a text or by rotating a CA, e.g. `alice@bastion`. */
@@ -81,6 +81,7 @@ const maxRevisions = 50;
 /** Maximum size of a value in bytes. etcd refuses requests above 1.5 MiB. */
 const maxValueBytes = 1_400_000;
 
+/** The value of the key `latestDeclaration`: the number of the latest revision, and whether the cluster was destroyed. */
 const pointerSchema = z.object({ revision: z.int().positive(), destroyed: z.literal(true).exactOptional() });
 /** A text that is too long for one etcd value is stored as `{ gzip }`, in base64. Older releases refused texts of that length. */
 const textSchema = z.union([

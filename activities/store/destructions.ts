@@ -112,8 +112,8 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
 }
 
 /**
- * Returns the keys of the unanswered approval requests. Answered requests are kept for the history. A recreated cluster can't use
- * them: an answer is valid for only one revision of the declaration, and revision numbers are not reused.
+ * Returns the keys of the unanswered approval requests. Answered requests stay for the history. A recreated cluster can't reuse their
+ * answers, because an answer is valid for only one revision of the declaration, and revision numbers are not reused.
  */
 async function unansweredApprovalKeys(connection: StoreConnection, cluster: string): Promise<string[]> {
   const { kvs } = await connection.read((client) => client.getAll().prefix(clusterKeys(cluster).approvals).exec());

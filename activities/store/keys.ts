@@ -3,7 +3,7 @@ import { CkeError } from '../../cluster/errors.ts';
 /** Prefix of all keys in the management etcd. */
 export const rootPrefix = 'cke/';
 
-/** The etcd keys of one cluster. The keys below `intent/` record what people request, and the worker watches these keys. */
+/** The etcd keys of one cluster. The worker watches the keys below `intent/`, which record what people request. */
 export function clusterKeys(cluster: string) {
   const prefix = `${rootPrefix}${segment(cluster)}/`;
   return {
@@ -13,9 +13,12 @@ export function clusterKeys(cluster: string) {
     pause: `${prefix}intent/pause`,
     destruction: `${prefix}intent/destruction`,
     inventoryTemplate: `${prefix}intent/inventory`,
+    /** Rewritten whenever a user-defined object is defined, changed or deleted. */
     resourcesChanged: `${prefix}intent/resources`,
     resources: `${prefix}resources/`,
+    /** Prefix of the records of user-defined objects that we have applied, or tried to apply. */
     applied: `${prefix}applied/`,
+    /** Prefix of the records of who deleted the definition of a user-defined object. */
     deletions: `${prefix}deletions/`,
     declarations: `${prefix}declarations/`,
     declaration: (revision: number) => `${prefix}declarations/${padded(revision)}`,
@@ -28,9 +31,11 @@ export function clusterKeys(cluster: string) {
     ownedAttributes: (node: string) => `${prefix}records/owned-attributes/${segment(node)}`,
     cniConfiguration: (node: string) => `${prefix}records/cni-configuration/${segment(node)}`,
     enrolledNode: (node: string) => `${prefix}records/nodes/${segment(node)}`,
+    /** Requests to reissue certificates. These are not CA rotations. */
     rotations: `${prefix}records/rotations`,
     reloadedCertificates: (component: string, node: string) =>
       `${prefix}records/certificates/${segment(component)}/${segment(node)}`,
+    /** Prefix of the records of paused nodes. These are not etcd leases. */
     leases: `${prefix}records/leases/`,
     lease: (node: string) => `${prefix}records/leases/${segment(node)}`,
     reboot: (node: string) => `${prefix}records/reboots/${segment(node)}`,
@@ -42,6 +47,7 @@ export function clusterKeys(cluster: string) {
     hostKeys: `${prefix}host-keys/`,
     hostKey: (address: string) => `${prefix}host-keys/${segment(address)}`,
     history: `${prefix}history/`,
+    /** Prefix of all `issued` keys. */
     issuedAll: `${prefix}issued/`,
     issued: (at: string, serial: string) => `${prefix}issued/${segment(at)}-${segment(serial)}`,
     loginKeys: `${prefix}login-keys/`,

@@ -9,7 +9,7 @@ export interface Pause {
   at: string;
 }
 
-/** Stores pauses. With a pause, a person stops all changes to a cluster, or only new reboots or new repairs (E-07). */
+/** Stores the pauses that people set. A pause stops all changes to a cluster, or only new reboots, or only new repairs (E-07). */
 export interface Pauses {
   get(cluster: string): Promise<Pause | undefined>;
   /** Records a pause, unless one exists. Returns the pause that is in force. */

@@ -10,7 +10,7 @@ import { readValue } from './value.ts';
 /** The reboot queue. Steps only update existing entries, so that a cancelled reboot stays cancelled. */
 export interface Reboots {
   get(cluster: string, node: string): Promise<RebootRecord | undefined>;
-  /** Adds an entry. If the node already has an entry, only ends its postponement. Returns the stored entry. */
+  /** Queues a reboot, and returns the stored entry. If the node's reboot is already queued, only ends any postponement. */
   ask(cluster: string, node: string, by: string): Promise<RebootRecord>;
   /** Removes an entry, and returns it; undefined if there was none. */
   cancel(cluster: string, node: string): Promise<RebootRecord | undefined>;

@@ -22,7 +22,7 @@ import { storedRebootSchema } from './reboots.ts';
 import { storedRepairSchema } from './repairs.ts';
 import { parseValue, readValue } from './value.ts';
 
-/** A record and its version, which the next write must pass for compare-and-swap. */
+/** An etcd record and its version. The next write must supply this version, for compare-and-swap. */
 export interface VersionedEtcdRecord {
   record: EtcdRecord;
   version: string;

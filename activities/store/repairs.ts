@@ -12,8 +12,8 @@ import { readValue, readValues } from './value.ts';
 export interface Repairs {
   get(cluster: string, address: string): Promise<RepairRecord | undefined>;
   /**
-   * Adds an entry. If the machine already has an unfinished entry, keeps that entry instead. If that entry is for the same repair, ends
-   * its postponement. Returns the stored entry.
+   * Queues a repair, unless the machine has an unfinished entry. If the unfinished entry is for the same repair and is postponed, the
+   * postponement ends. Returns the stored entry.
    */
   ask(cluster: string, request: RepairRequest): Promise<RepairRecord>;
   /**

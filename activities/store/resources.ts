@@ -18,7 +18,7 @@ export interface StoredResource {
   secretVersion?: number;
   /** Who defined the object, e.g. `alice@bastion`. */
   by: string;
-  /** RFC 3339. */
+  /** When the object was defined (RFC 3339). */
   at: string;
 }
 
@@ -44,6 +44,7 @@ export interface Resources {
    * @throws CkeError ClusterDestroyed for a cluster that is being destroyed or was destroyed
    */
   change(cluster: string, change: ResourceChange): Promise<void>;
+  /** Returns the recorded result of applying each object and, if its definition was deleted since, who deleted it. */
   applied(cluster: string): Promise<Map<ResourceKey, AppliedResource>>;
   /** Records results of applying objects; `forget` deletes a record. @throws CkeError Fenced when the epoch is not the current one */
   putApplied(

@@ -11,6 +11,7 @@ const rotation = z.object({
   direction: z.enum(['forward', 'back']),
   without: z.array(z.string()),
   pods: z.enum(['ask', 'restart', 'leave']),
+  /** After a rollback: the name of the issuer that was dropped. */
   insteadOf: z.string().exactOptional(),
 });
 

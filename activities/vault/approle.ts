@@ -74,8 +74,8 @@ function appRoleCidrSettings({ boundCidrs }: LoginNetworks) {
 const methods = z.object({ data: z.object({ 'approle/': z.object({ accessor: z.string() }) }) });
 
 /**
- * Unlocks the AppRole, which Vault locks after repeated failed logins. If the token lacks this right, the operator has to wait
- * 15 minutes for the lock to expire.
+ * Unlocks the AppRole, which Vault locks after repeated failed logins. Does nothing if the token may not unlock it; the operator
+ * then has to wait 15 minutes for the lock to expire.
  */
 export async function unlockAppRole({ client, token }: OperatorCall, roleId: string): Promise<void> {
   const accessor = (await client.read({ path: 'sys/auth', token, shape: methods }))?.data['approle/'].accessor ?? '';

@@ -133,7 +133,7 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
   };
 }
 
-/** The data in a 404 answer, such as the metadata of a deleted version. */
+/** A 404 answer. `rest` holds any data that came with it, such as the metadata of a deleted version. */
 class NotFoundAnswer {
   readonly rest: { data?: unknown };
   constructor(rest: { data?: unknown }) {

@@ -12,7 +12,7 @@ export interface AppRoleCredentials {
 }
 
 interface CredentialsLocation {
-  /** `credentials_directory` of the settings. */
+  /** The setting `credentials_directory`. */
   directory: string;
   cluster: string;
 }

@@ -60,8 +60,8 @@ export interface VaultRequestTarget {
 }
 
 /**
- * Builds the error that is shown to users. It never contains the token or the request. It quotes Vault's message only for requests that
- * involve PKI roles, because those messages contain no secrets.
+ * Builds the error that is shown to users. It never contains the token or the request. It quotes Vault's message only for the PKI
+ * endpoints `issue`, `sign`, `roles` and `root`, because their messages contain no secrets.
  */
 export function vaultError(failure: Failure, where: VaultRequestTarget): CkeError {
   return new CkeError(failure.failed === 'connection' ? unreachable(failure.reason, where) : refused(failure, where));

@@ -17,7 +17,7 @@ const ignoredAnswer = z.unknown();
 /** Seconds to wait for Vault to move a mount. */
 const moveTimeoutSeconds = 60;
 
-/** Name given to an imported CA and to its key. It matches the name of the first CA in clusters that were not imported. */
+/** Vault name for an imported CA's issuer and key. A cluster that was not imported uses the same name for its first issuer. */
 const issuerName = 'root-1';
 
 const ckeMount = (authority: Authority): string => `cke/ca-${authority}`;

@@ -61,7 +61,7 @@ async function encryptionKeysOfCke({ client, token }: OperatorCall): Promise<z.i
   });
 }
 
-/** CKE stores the default SSH key under an empty address. We store it under `default`. */
+/** Reads CKE's SSH keys, by node address. CKE stores the default key under the empty string; we store it under `default`. */
 async function sshKeysOfCke({ client, token }: OperatorCall): Promise<Record<string, string>> {
   const stored = await client.read({ path: `${ckeSecrets}/ssh`, token, shape: texts });
   const entries = Object.entries(stored?.data ?? {});

@@ -54,9 +54,9 @@ export interface VaultSetupResult {
 export interface AppRoleSetupResult extends VaultSetupResult, AppRoleAccess {}
 
 /**
- * Prepares Vault for one cluster: the AppRole method, six PKI mounts with roots and roles, KV version 2, policy and AppRole
- * `cke-<cluster>`, SSH keys, the key pair for service accounts, the first encryption key for Secrets, and the encryption key for Temporal
- * payloads. Can be interrupted and repeated.
+ * Prepares Vault for one cluster: the AppRole auth method, six PKI mounts with root CAs and roles, a KV version 2 mount, the policy and
+ * the AppRole `cke-<cluster>`, SSH keys, the key pair for service accounts, the first encryption key for Secrets, and the encryption key
+ * for Temporal payloads. Can be interrupted and repeated.
  * @throws CkeError VaultDenied when the token lacks the rights, InvalidRequest for an SSH key that ssh2 cannot use, other Vault… codes
  */
 export async function initialiseCluster(options: InitialiseOptions): Promise<AppRoleSetupResult> {
@@ -112,7 +112,7 @@ async function prepareCluster(options: InitialiseOptions): Promise<VaultSetupRes
     const secretChanges = [...(await storeSshKeys(call, keys)), ...(await ensureGeneratedSecrets(call))];
     const payloads = await ensurePayloadKeys({ client: call.client, token, namespace });
     const kms = kmsFrom.length === 0 ? [] : await ensureKmsAccess(call, { from: kmsFrom, lifetimeHours });
-    // The PKI roles are written before the policy, because the new policy no longer lets the worker write them itself.
+    // The PKI roles are written before the policy, because the new policy takes away the worker's right to write the roles.
     const roles = await ensureRoles(call);
     const policyChanges = [
       ...(await ensureAppRole(call, { namespace, boundCidrs })),

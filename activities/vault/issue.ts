@@ -83,7 +83,7 @@ function warnOfOldPolicy({ cluster, warned }: IssueContext): void {
 
 type Outcome = { state: 'right'; pair: IssuedPair } | { state: 'wrong'; error: CkeError };
 
-/** `path` is the role's path below the mount. */
+/** Requests a certificate once. `path` is the issue endpoint below the mount. Returns `wrong` if Vault refuses or the result differs. */
 async function tryOnce(context: IssueContext, path: string): Promise<Outcome> {
   const { client, token, cluster, request } = context;
   try {

@@ -35,7 +35,8 @@ type RequestedContent = Pick<
 };
 
 /**
- * Compares a certificate with the request, and with the private key if one is given (C-02, C-04). Returns the differences as sentences.
+ * Compares a certificate with the request (C-02, C-04). If a private key is given, also checks that the key matches and that at least 90%
+ * of the requested lifetime remains. Returns the differences as sentences.
  */
 export function differencesFromRequest(
   { certificate, privateKey }: { certificate: string; privateKey?: string },

@@ -14,9 +14,9 @@ const dataAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
 
 /**
  * Prepares Vault for the encryption provider `kms`. Needs an operator's token. Creates the transit key, a CA for the KMS plugin
- * (vault-kms), and a login that accepts certificates from that CA. The worker issues these certificates and could use one to log in as
- * the plugin, so the login is restricted to the networks in `from`. The worker can't lift this restriction: it may change only which
- * CAs the login trusts. Returns what was done. Idempotent.
+ * (vault-kms), and a `cert` auth role that trusts that CA. The worker issues the plugin's certificates and could use one to log in as
+ * the plugin, so the role is restricted to the networks in `from`. The worker can't lift this restriction: it may change only which
+ * CAs the role trusts. Returns a description of each change. Idempotent.
  */
 export async function ensureKmsAccess(
   call: OperatorCall,
@@ -75,7 +75,7 @@ async function ensureLogin(call: OperatorCall, cidrs: readonly string[]): Promis
   return [...enabled, ...written, ...role];
 }
 
-/** Enables login by certificate at a mount, unless it is enabled. Returns what was done. */
+/** Enables Vault's `cert` auth method at `mount`, if that mount is missing. Returns a description of each change. */
 export async function ensureCertificateMethod(
   { client, token }: OperatorCall,
   mount: string,
@@ -104,6 +104,7 @@ function pluginPolicy(cluster: string): string {
 interface DesiredEntry {
   path: string;
   body: Record<string, unknown>;
+  /** Describes the change for the operator, such as `wrote the policy NAME`. */
   what: string;
 }
 

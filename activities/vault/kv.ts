@@ -39,7 +39,7 @@ async function readLatest<T>({
 export interface ValueChange<T> {
   /** Computes the new value from the present one. */
   next: (present: T | undefined) => Promise<T>;
-  /** Set this if nothing depends on the old value. A deleted value is then written again, and need not be restored. */
+  /** Allows a deleted value to be written anew instead of failing. Set this only if nothing depends on the old value. */
   whenDeleted?: 'write again';
 }
 

@@ -29,7 +29,7 @@ interface Session {
   expiresAt: number;
 }
 
-/** Pass this as the cluster name to log in by client certificate to the first cluster whose Vault login accepts the certificate. */
+/** A wildcard cluster name for logins by client certificate. Vault picks the first cluster whose login accepts the certificate. */
 export const anyCluster = '';
 
 /** The person for whom a login file was created. */
@@ -183,7 +183,7 @@ function loginsLocked(cluster: string) {
     code: 'VaultDenied',
     message: `Vault has temporarily locked the AppRole of cluster ${cluster}`,
     got: 'HTTP 403; five refused logins lock an AppRole for 15 minutes',
-    want: 'all machines log in with a valid secret-id, not an old one',
+    want: 'a valid secret-id on every machine, not an old one',
     fix: `cke-client init ${cluster}, which unlocks it at once`,
     remedy: 'retry',
   } as const;

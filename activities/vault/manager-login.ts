@@ -13,8 +13,8 @@ interface CertificateLogin extends LoginNetworks {
 }
 
 /**
- * Lets workers log in to Vault for a cluster with their client certificates. This is used when the manager (the installation that runs the
- * workers) spans several machines. Returns what was done. Idempotent.
+ * Lets workers use their client certificates to log in to Vault with a cluster's policy. Used when the manager spans several machines.
+ * Returns one line per change made. Idempotent.
  */
 export async function ensureManagerLogin(
   call: OperatorCall,

@@ -90,8 +90,8 @@ export async function ensureAuthority(
 const mountTuneAnswer = z.object({ data: z.object({ max_lease_ttl: z.number() }) });
 
 /**
- * Sets the mount's limit on certificate lifetime to `longest` hours. A higher limit that an operator has set is kept. The exception is a
- * limit equal to the root's lifetime: older releases set that limit, which restricts nothing, so it is replaced.
+ * Sets the mount's limit on certificate lifetime to `longest` hours. Keeps a higher limit, unless it equals the root's lifetime.
+ * An operator may have chosen a higher limit, but the root's lifetime is the default of older releases and restricts nothing.
  */
 async function limitLifetime(
   { client, token }: OperatorCall,

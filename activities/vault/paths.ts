@@ -54,8 +54,8 @@ export function payloadKeysPath(namespace: string): string {
 }
 
 /**
- * The API path of an encryption key for Secrets. In a policy, pass `+` to match all keys. Throws CkeError InvalidRequest for an invalid
- * cluster name.
+ * The API path of a key that encrypts Kubernetes Secrets. For a policy path that matches all keys, pass `+` as `key`. Throws CkeError
+ * InvalidRequest for an invalid cluster name.
  */
 export function encryptionKeyPath(cluster: string, key: string): string {
   return `${secretsMount(cluster)}/data/encryption-keys/${key}`;

@@ -18,6 +18,7 @@ export async function readPayloadKeys({ namespace, ...call }: NamespaceCall): Pr
 
 interface KeyUpdate {
   keys: PayloadKeys;
+  /** Whether the keys in Vault were left unchanged or written. */
   done: 'kept' | 'written';
 }
 

@@ -97,7 +97,7 @@ const newSecretId = z.object({ data: z.object({ secret_id: z.string() }) });
 const roleIdAnswer = z.object({ data: z.object({ role_id: z.string() }) });
 
 /**
- * Creates a login to Vault for one person, with an operator's token. A person has one role per cluster: the new role also applies to the
+ * Uses an operator's token to create a Vault login for one person. A person has one role per cluster: the new role also applies to the
  * person's earlier logins.
  */
 export async function makePersonLogin(call: OperatorCall, login: PersonLogin): Promise<AppRoleCredentials> {
@@ -131,7 +131,7 @@ export async function clustersOfPerson(
 const mayNotList: Complaint = {
   code: 'VaultDenied',
   message: 'this token may not list the AppRoles of Vault; nothing was changed',
-  want: 'the capability list for auth/approle/role',
+  want: 'a token with the "list" capability on auth/approle/role',
   fix: 'repeat the command with such a token, or with --cluster NAME for each cluster',
   remedy: 'never',
 };

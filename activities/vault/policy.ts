@@ -16,8 +16,8 @@ import {
 import { administratorGroups, kubeconfigSeconds } from './roles.ts';
 
 /**
- * Allowed values per field of a request; an empty list allows any. The field `*` means all others. A `*` at the beginning or the end of a
- * value matches any text.
+ * Maps request parameters to the values that a rule allows or refuses. An empty list matches any value. The key `*` stands for all other
+ * parameters. A `*` at the beginning or the end of a value matches any text.
  */
 type Fields = Readonly<Record<string, readonly string[]>>;
 
@@ -178,8 +178,8 @@ export const tokenRules: readonly Rule[] = [
 ];
 
 /**
- * Allows issuing certificates with the single PKI role of vault-kms, and setting the CAs its login trusts. The login's networks, names and
- * policies can't be changed. Also allows reading and rotating the transit key, and disabling its old versions.
+ * Allows issuing certificates with the single PKI role of vault-kms, and setting the CAs that the plugin's cert auth role trusts. That
+ * role's networks, names and policies can't be changed. Also allows reading and rotating the transit key, and disabling its old versions.
  */
 function kmsRules(cluster: string): Rule[] {
   const mount = authorityMount(cluster, kmsPluginAuthority);

@@ -36,7 +36,7 @@ test.each([
   [['ops'], /^admin-groups-[0-9a-f]{12}$/],
   [['system:masters', 'ops'], /^admin-groups-[0-9a-f]{12}$/],
   [[], /^admin-groups-[0-9a-f]{12}$/],
-])('the role for kubeconfigs of the groups %j', (organizations, name) => {
+])('a kubeconfig for the groups %j uses the PKI role %s', (organizations, name) => {
   expect(roleName({ kind: 'admin', organizations })).toMatch(name);
 });
 

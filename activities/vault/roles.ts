@@ -109,8 +109,8 @@ export function roleName({ kind, organizations }: Pick<CertificateRequest, 'kind
 }
 
 /**
- * A role is named after its kind, except that `etcd-user` gets a suffix to match `etcd-user-*`. Personal logins created by an older
- * release may use only roles that match `etcd-user-*` or `admin-*`.
+ * A role is named after its certificate kind. The exception is `etcd-user`, whose role is `etcd-user-any`: personal logins that an older
+ * release created may use only roles that match `etcd-user-*` or `admin-*`.
  */
 function nameOfKind(kind: string): string {
   return kind === 'etcd-user' ? 'etcd-user-any' : kind;
@@ -123,7 +123,7 @@ function nameForGroups(groups: readonly string[]): string {
   return `${kubeconfigRolePrefix}${digest.slice(0, 12)}`;
 }
 
-/** Explicitly sets every parameter that could make a role more permissive, so that a comparison detects changes to the stored role. */
+/** A role's parameters. Sets every parameter that could make the role more permissive, so that a comparison detects tampering. */
 function parametersOf({ commonName, organizations = [], usages, longestHours }: RoleLimits) {
   return {
     allowed_domains: commonName === undefined ? [] : [commonName],

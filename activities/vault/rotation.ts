@@ -13,6 +13,7 @@ export interface RotationCall {
   client: VaultClient;
   token: string;
   cluster: string;
+  /** The CA or the token signing key that is rotated. */
   of: Rotatable;
 }
 
@@ -32,7 +33,7 @@ export async function currentIssuer({ of, ...call }: RotationCall): Promise<stri
   return defaultIssuer;
 }
 
-/** Creates a second issuer, whose key never leaves Vault (C-07). If an issuer of this name exists, it is used instead. */
+/** Creates a second issuer, whose key never leaves Vault (C-07). Does nothing if an issuer of this name exists. */
 export async function prepareIssuer({ of, ...call }: RotationCall, name: string): Promise<void> {
   if (of === tokenSigner) return addTokenKey(call, name);
   if ((await listIssuers({ ...call, authority: of })).includes(name)) return;
@@ -83,7 +84,7 @@ async function addTokenKey(call: SecretCall, name: string): Promise<void> {
   });
 }
 
-/** The first key pair is stored unnamed at the top level of the secret. That pair is dropped by overwriting it with its successor. */
+/** Deletes a key pair. The first pair is stored unnamed at the top level of the secret, so it is overwritten with its successor. */
 async function dropTokenKey(call: SecretCall, { name, successor }: Retirement): Promise<void> {
   await updateSecret(call, {
     name: 'service-account',

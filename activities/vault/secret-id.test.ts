@@ -10,7 +10,7 @@ test.each([
   ['in the last third of its lifetime', { creation_time: daysFromNow(-21), expiration_time: daysFromNow(9) }, true],
   ['expired', { creation_time: daysFromNow(-31), expiration_time: daysFromNow(-1) }, true],
   [
-    'fresh, with its lifetime capped at 32 days instead of 90',
+    'three days old, with its lifetime capped at 32 days',
     { creation_time: daysFromNow(-3), expiration_time: daysFromNow(29) },
     false,
   ],

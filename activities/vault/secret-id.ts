@@ -11,7 +11,7 @@ export const secretIdSeconds = 30 * day;
 
 export interface RenewSecretId {
   client: VaultClient;
-  /** Token of the cluster's own AppRole; no operator is needed. */
+  /** Token of the cluster's own AppRole. The renewal needs no operator token. */
   token: string;
   cluster: string;
   credentials: AppRoleCredentials;

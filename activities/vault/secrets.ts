@@ -73,7 +73,7 @@ export function sshKeyFor(cluster: string, keys: Record<string, string>, address
   return key;
 }
 
-/** Reads the secret `notifications`. Returns an empty object if nothing was stored. Webhooks are then not signed. */
+/** Reads the secret `notifications`. If nothing was stored, returns an empty object, and webhooks are sent unsigned. */
 export async function readNotificationSecrets(call: SecretCall): Promise<Record<string, string>> {
   return (await readSecret(call, { name: 'notifications', shape: notificationSecret }))?.value ?? {};
 }

@@ -16,6 +16,7 @@ export interface SignRequest {
   /** PEM of the PKCS #10 request, and its public key. */
   csr: string;
   publicKey: KeyObject;
+  /** The certificate's lifetime. */
   seconds: number;
   /** Name of the issuer that has to sign. If absent, the default issuer signs. */
   issuer?: string;
@@ -26,8 +27,8 @@ const answer = z.object({ data: z.object({ certificate: z.string() }) });
 /**
  * Signs a CertificateSigningRequest with the cluster's Kubernetes CA, and returns the certificate as PEM. Only the names are taken from
  * the request; everything else comes from a PKI role. A request therefore can't add other extensions or obtain a CA certificate.
- * @throws CkeError VaultFailed (not retried) when Vault refuses to sign this request, VaultDenied when the policy does not allow it yet,
- * other Vault… codes
+ * @throws CkeError VaultFailed (not retried) when Vault refuses to sign this request, VaultDenied when an older release wrote the
+ * worker's policy, or another Vault error code
  */
 export function createSign({ client, withToken }: { client: VaultClient; withToken: WithToken }) {
   return async (signRequest: SignRequest): Promise<string> => {

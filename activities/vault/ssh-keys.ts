@@ -15,7 +15,10 @@ type Keys = Record<string, string>;
 
 export type SshKeyStage = 'settled' | 'authorising' | 'withdrawing';
 
-/** Stage of the rotation, derived from which entries exist. This function and the rotation steps below need an operator's token. */
+/**
+ * Returns the rotation's stage: `withdrawing` if the secret has the entry `previous`, `authorising` if it has `next`, otherwise `settled`.
+ * This function and the rotation steps below need an operator's Vault token.
+ */
 export async function sshKeyStage(call: SecretCall): Promise<SshKeyStage> {
   return stageOf(await requireSecret(call, { name: 'ssh', shape: sshSecret }));
 }

@@ -55,7 +55,7 @@ export async function ensureVersionAfter(call: SecretCall, version: number): Pro
   return (await readTransitKey(call)).latest;
 }
 
-/** Disables all versions older than `version`. Vault keeps them, and an operator can enable them again. */
+/** Disables decryption with transit key versions older than `version`. Vault keeps them, and an operator can enable them again. */
 export async function dropVersionsBefore(call: SecretCall, version: number): Promise<void> {
   const { client, token, cluster } = call;
   if ((await readTransitKey(call)).oldest >= version) return;

@@ -65,7 +65,7 @@ export interface Vault {
   currentIssuer(request: { cluster: string; of: Rotatable }): Promise<string>;
   /** Creates an issuer of this name, unless it exists. Nothing trusts the new issuer yet. */
   prepareIssuer(request: { cluster: string; of: Rotatable; name: string }): Promise<void>;
-  /** Deletes an issuer and its key, if they exist. */
+  /** Makes `successor` the default issuer, then deletes the issuer `name` and its key, if they exist. */
   retireIssuer(request: { cluster: string; of: Rotatable; name: string; successor: string }): Promise<void>;
   /**
    * YAML for the API server's `--encryption-provider-config` with these ciphers. Defaults to the ciphers that existed when the cluster was
@@ -85,7 +85,7 @@ export interface Vault {
   kmsLoginDrift(request: { cluster: string; issuers?: readonly string[] }): Promise<string | undefined>;
   /** Makes the login of vault-kms trust exactly these issuers. */
   ensureKmsLoginTrust(request: { cluster: string; issuers: readonly string[] }): Promise<void>;
-  /** Creates a version of the transit key, unless a version newer than `than` exists. Returns the newest version. */
+  /** Adds a version to the transit key, unless the key already has a version above `than`. Returns the newest version. */
   ensureTransitVersionAfter(request: { cluster: string; than: number }): Promise<number>;
   /** Disables all versions of the transit key that are older than `version`. */
   dropTransitVersionsBefore(request: { cluster: string; version: number }): Promise<void>;
@@ -110,7 +110,7 @@ export interface Vault {
   payloadKeys(request: { cluster: string; namespace: string }): Promise<PayloadKeys | undefined>;
   /** Makes Vault delete expired certificates of an authority. */
   tidy(request: { cluster: string; authority: Authority }): Promise<void>;
-  /** Replaces the secret-id of this machine. */
+  /** Replaces the AppRole secret-id with which this machine logs in for the cluster. */
   renewSecretId(request: { cluster: string; when: RenewSecretId['when'] }): Promise<'kept' | 'renewed'>;
 }
 

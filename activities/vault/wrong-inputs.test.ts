@@ -32,7 +32,7 @@ function complaintOf(call: () => unknown): CkeError['complaint'] {
     if (error instanceof CkeError) return error.complaint;
     throw error;
   }
-  throw new Error('it was accepted');
+  throw new Error('expected a CkeError, but the call succeeded');
 }
 
 function settingsWith(vault: string): string {

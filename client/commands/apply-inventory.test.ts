@@ -34,7 +34,7 @@ async function stderrOfApply(text: string, template: object | undefined): Promis
 }
 
 test('before changing anything, apply warns that a hand-written declaration stops the updates from the inventory', async () => {
-  const warning = 'warning: demo follows an inventory, and this declaration stops its updates';
+  const warning = 'warning: demo follows an inventory, and this declaration stops the updates from the inventory';
   expect(await stderrOfApply(after, {})).toContain(warning);
   expect(await stderrOfApply(after, undefined)).not.toContain('inventory');
   const nodes = [{ address: '10.0.0.1', user: 'cke', control_plane: true }];

@@ -85,8 +85,9 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
       lost: options.lost,
       answer: options.yes ? 'yes' : 'ask',
     });
-  // With a saved plan, the operation checks that the plan is still valid, then stores the declaration. `acceptPlannedDeclaration` waits
-  // for the new revision. An unchanged declaration gets no new revision, so only the operation's result shows whether the plan was valid.
+  // With a saved plan, the operation (not this command) checks that the plan is still valid, and then stores the declaration.
+  // If the declaration has changed, wait for its new revision. If it is unchanged, there will be no new revision to wait for, and only
+  // the operation's result shows whether the plan was valid.
   const submitSavedPlan = before?.text === text ? requestSavedPlan : acceptPlannedDeclaration;
   const ticket = saved && (await submitSavedPlan(session, { saved, by, because }));
   if (saved === undefined) await storeDeclaration(session, { declaration, text, by, before });
@@ -125,6 +126,7 @@ interface ProposedChange {
   before: StoredDeclaration | undefined;
   declaration: Declaration;
   lost: LostOptions['lost'];
+  /** `yes` if `--yes` was given, which skips the confirmation prompts. */
   answer: 'yes' | 'ask';
 }
 

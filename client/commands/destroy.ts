@@ -30,7 +30,7 @@ const pollMilliseconds = 500;
 
 /**
  * `cke-client destroy`: destroys a whole cluster. The exit code is 0 if all nodes were cleaned, and 3 if some were not. It is 4 if
- * Temporal stopped answering, and 130 after Ctrl-C. In these two cases the destruction continues in the background.
+ * Temporal stopped answering, and 130 after Ctrl-C. After exit code 4 or 130, the destruction continues in the background.
  */
 export async function destroy(session: Session, options: DestroyOptions): Promise<ExitCode> {
   const { cluster, destruction } = await chosenClusterEvenIfDestroyed(session, options);

@@ -45,7 +45,7 @@ test('if no API server is observed, support is not checked and the verdict is st
   expect(verdict([result])).toBe('All is well.');
 });
 
-test('the verdict reports failures rather than warnings', () => {
+test('if there are both failures and warnings, the verdict reports only the failures', () => {
   const bad: CheckResult = {
     check: 'vault',
     state: 'bad',

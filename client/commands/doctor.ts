@@ -50,6 +50,7 @@ export function verdict(results: CheckResult[]): string {
   return warnings === 0 ? 'All is well.' : `All is well, except for ${count(warnings, 'warning')}.`;
 }
 
+/** Records and prints a check's result. Returns whether the check passed. */
 type Report = (result: CheckResult) => boolean;
 
 async function examineServers(session: Session, options: DoctorOptions, report: Report): Promise<void> {
@@ -90,7 +91,7 @@ async function checkSearchAttributes(session: Session): Promise<string> {
   if (missing.length === 0) return 'registered';
   throw new CkeError({
     code: 'NotInitialised',
-    message: `Temporal lacks ${missing.join(', ')}`,
+    message: `Temporal lacks these search attributes: ${missing.join(', ')}`,
     fix: 'cke-client init NAME (it registers them)',
     remedy: 'never',
   });

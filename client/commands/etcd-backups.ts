@@ -20,7 +20,7 @@ function backupsText({ kept, failed, undeleted, drill }: BackupRecord, now: numb
     failed && `the latest backup failed ${ago(failed.at, now)}: ${failed.because}`,
     drill && `${describeDrill(drill)}, ${ago(drill.at, now)}`,
     passedAt && `the last drill that passed was ${ago(passedAt, now)}`,
-    undeleted && `copies in excess of etcd_backup.retention could not be deleted from the bucket: ${undeleted}`,
+    undeleted && `old backups beyond etcd_backup.retention could not be deleted from the bucket: ${undeleted}`,
   ];
   return [backupTable, ...notes.filter((note) => note !== undefined)].join('\n\n');
 }

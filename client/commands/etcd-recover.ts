@@ -30,7 +30,7 @@ export async function recoverEtcd(session: Session, options: RecoverOptions): Pr
     },
     workflow: { type: 'recoverEtcdWorkflow', id: recoverWorkflowId(cluster), input: { from } },
     summary: `etcd starts again from the data of ${from}`,
-    later: 'the data are still being copied. For the result: cke-client status',
+    later: 'the member’s data is still being copied. To see the result, run: cke-client status',
     deed: `recovers etcd from the data of ${from}`,
   } as const;
   return runEtcdRestore(session, variant, options);

@@ -64,8 +64,8 @@ export function withLoginKeys(entries: HistoryEntryWithEvents[], keys: LoginKeyR
 const toTimedEvent = <T extends { at: string }>(one: T) => ({ at: one.at, one });
 
 /**
- * Adds to each operation the events between the end of the previous operation and its own end. The last operation also gets all later
- * events.
+ * Attaches each event to the first operation that ended at or after the event. Events after the last operation are attached to the last
+ * operation.
  */
 function attachEvents(
   entries: HistoryEntryWithEvents[],

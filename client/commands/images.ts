@@ -24,7 +24,10 @@ type ImagesOptions = ClusterOptions & OutputOptions & FileOptions & WaitOptions 
 
 const pollMilliseconds = 500;
 
-/** `cke-client images pull [FILE]`: pulls images on the nodes before an upgrade needs them. Exit code 1 if a node still lacks an image. */
+/**
+ * `cke-client images pull [FILE]`: pulls images on the nodes before an upgrade needs them. Exits with code 1 if a node still lacks an
+ * image. With `--digests`, prints the images with their digests instead.
+ */
 export async function pullOrPrintImages(file: string | undefined, options: ImagesOptions): Promise<ExitCode> {
   const path = givenFile(file, options);
   const given = path === undefined ? undefined : await readGivenDeclaration(path);

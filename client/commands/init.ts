@@ -33,6 +33,7 @@ type InitOptions = ConnectionOptions &
     sshKey?: string;
     sshKeyFor: Record<string, string>;
     importCke?: string;
+    /** The networks (CIDRs) from which the KMS plugins may log in to Vault. */
     kmsFrom: string[];
     boundCidr: string[];
   };

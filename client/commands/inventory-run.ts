@@ -30,7 +30,7 @@ export async function runInventory(session: Session, options: Options & { approv
     cluster,
     workflowId: inventoryWorkflowId(cluster),
     input: { cluster, by, ...(options.approve !== undefined && { approved: options.approve }) },
-    summary: `${cluster}: follow the inventory`,
+    summary: `${cluster}: update the declaration from the inventory`,
     details: workflowDescriptions.inventory,
   });
   const result = await handle.result();

@@ -86,7 +86,7 @@ interface Kubeconfig {
   cluster: string;
   server: string;
   user: string;
-  /** PEM texts. */
+  /** The CA bundle that verifies the API server. In PEM, like `certificate` and `privateKey`. */
   authority: string;
   certificate: string;
   privateKey: string;

@@ -24,7 +24,7 @@ type LoginFileOptions = ConnectionOptions &
     name?: string;
     ttl: number;
     role?: PersonRole;
-    /** Path of a settings file that lists the ports through which people connect. */
+    /** Path of the settings file to use for the login file. It lists the ports through which people reach the manager. */
     people?: string;
   };
 
@@ -148,7 +148,7 @@ const longestName = 55;
 function invalidPersonName(person: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: 'a person needs a name that Vault and a certificate can use',
+    message: 'the person’s name is not valid in Vault or in a certificate',
     got: JSON.stringify(person.slice(0, 80)),
     want: `up to ${longestName} lower-case letters, digits and hyphens`,
     remedy: 'never',

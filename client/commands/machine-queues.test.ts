@@ -88,7 +88,7 @@ test('--wait stops waiting for a reboot that someone cancels, reports the cancel
 });
 
 test.each([
-  ['reboot list', 'no node is to be rebooted\n'],
+  ['reboot list', 'no node is queued for a reboot\n'],
   ['reboot worker-1', 'demo: to be rebooted: worker-1\n'],
   ['repair list', 'no machine is to be repaired\n'],
   ['repair add worker-1 --operation fails', 'demo: to be repaired: worker-1\n'],

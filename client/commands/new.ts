@@ -70,7 +70,7 @@ async function scanHostKeys({ controlPlanes, workers }: NewCluster): Promise<Map
   const keys = await Promise.all(addresses.map((address) => scanHostKey({ address, port: 22 })));
   const unreachable = addresses.filter((_, index) => keys[index] === undefined);
   if (unreachable.length > 0)
-    stderr.write(`no SSH host key in the file for ${unreachable.join(', ')}: no answer on port 22\n`);
+    stderr.write(`the file gets no SSH host key for ${unreachable.join(', ')}: no answer on port 22\n`);
   return new Map(
     addresses.flatMap((address, index) => {
       const key = keys[index];

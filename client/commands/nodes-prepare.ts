@@ -109,7 +109,7 @@ export type NodeWithHostKey = PreparedNode & { hostKey?: string };
 const withHostKey = (one: PreparedNode, hostKey: string | undefined): NodeWithHostKey =>
   hostKey === undefined ? one : { ...one, hostKey };
 
-/** Returns lines to add to `cluster.yaml` that declare the host keys, so that no other server can impersonate these nodes. */
+/** Returns the host key lines that the user should add to `cluster.yaml`, so that no other server can impersonate these nodes. */
 function missingHostKeys(nodes: NodeWithHostKey[], file: string): string[] {
   const keys = nodes.flatMap(({ node, hostKey }): [string, string][] =>
     hostKey === undefined ? [] : [[node, hostKey]],

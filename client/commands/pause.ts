@@ -30,7 +30,8 @@ async function pause(session: Session, options: PauseOptions): Promise<void> {
 }
 
 /**
- * Pauses one node by taking its lease in the management etcd. While a control plane is paused, no other control plane is changed either.
+ * Pauses one node: records in the management etcd that the operator holds the node's lease. While a control plane is paused, no other
+ * control plane is changed either.
  */
 async function pauseNode(session: Session, options: PauseOptions & { node: string }): Promise<void> {
   const cluster = await chosenCluster(session, options);

@@ -37,7 +37,7 @@ test('a plan with nothing to do says so: exit code 0', () => {
   expect(planExitCode(emptyPlan)).toBe(0);
 });
 
-test('changed add-ons are changes, too: exit code 2', () => {
+test('a plan that changes only add-ons lists them: exit code 2', () => {
   const addons = [
     { name: 'metrics-server', added: 8, changed: 0, removed: 0 },
     { name: 'flannel', added: 0, changed: 1, removed: 2 },

@@ -57,7 +57,7 @@ async function rebootsOf(session: Session, cluster: string): Promise<RebootView[
 }
 
 function rebootsText(reboots: RebootView[], now: number): string {
-  if (reboots.length === 0) return 'no node is to be rebooted';
+  if (reboots.length === 0) return 'no node is queued for a reboot';
   const rows = reboots.map(({ node, stage, by, at, because }) => [node, stage, by, ago(at, now), because]);
   return table({ columns: ['node', 'stage', 'by', 'asked', 'because'], rows });
 }

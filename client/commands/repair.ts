@@ -49,7 +49,7 @@ export const startRepair = (client: Client, request: RepairOrder) =>
     earlier: 'replaced',
   });
 
-/** Accepts any IP address, but only declared node names, so that a mistyped name is refused. */
+/** Resolves a node name or IP address to a machine name. Any IP address is accepted; a name must be declared, to catch typos. */
 function machineOf(declaration: Declaration, name: string): string {
   return isIP(name) === 0 ? declaredNode(declaration, name).name : machineName(declaration, name);
 }

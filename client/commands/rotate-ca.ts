@@ -77,6 +77,7 @@ async function sendOptionsToRotation(session: Session, handle: Handle, options: 
 
 interface FollowedRotation {
   cluster: string;
+  /** The CA or signing key that is rotated. */
   of: Rotatable;
   options: RotateOptions;
 }
@@ -118,10 +119,10 @@ async function pollRotation(handle: Handle): Promise<{ state: 'running' | 'ended
   }
 }
 
-/** Whether the rotation has begun, or has reported why it can't begin yet. In the second case it begins automatically later. */
+/** Whether the rotation has begun, or has reported why it must wait. A waiting rotation begins automatically later. */
 const isUnderWay = ({ stage, missing }: RotationProgress) => stage !== 'beginning' || missing.length > 0;
 
-/** Suggests `status` for following the rotation. If the rotation has ended by then, `rotate-ca` would start a new rotation. */
+/** Suggests `status`, not `rotate-ca`, to follow the rotation: `rotate-ca` would start a new rotation if this one has ended. */
 const begunText = (cluster: string, ca: Rotatable) =>
   `${ca} is being rotated.\nNext: cke-client status --watch --cluster ${cluster}`;
 

@@ -35,7 +35,8 @@ export async function rotateLoginKey(session: Session, options: RotateOptions): 
     const record = { at: new Date().toISOString(), by: operatorName(session), change, fingerprint };
     await session.store().loginKeys.append(cluster, record);
   };
-  // `switchToNextKey` and `deletePreviousKey` are recorded before they run. After an interruption they may be recorded twice, but they never run unrecorded.
+  // `switchToNextKey` and `deletePreviousKey` write their audit record first, so no key change goes unrecorded. After an interruption, a
+  // record may appear twice.
   const rotation = await rotateSshKey({
     stage: () => sshKeyStage(vaultAccess),
     createNextKey: () => makeNextSshKey(vaultAccess),

@@ -28,10 +28,11 @@ export async function validate(
 
 interface Validated {
   file: string;
+  /** Whether the file sets `kubernetes_version`. */
   version: ReturnType<typeof peekNameAndVersion>['version'];
 }
 
-const noDeclaration = (file: string) => `${file} is not the declaration of a cluster; cke-client new writes one.`;
+const noDeclaration = (file: string) => `${file} is not the declaration of a cluster. To create one, run: cke-client new`;
 
 /** The text output: warnings, problems, and what to do next. */
 function validationText(parsing: DeclarationParseResult, { file, version }: Validated): string {

@@ -22,7 +22,7 @@ type RevokeOptions = ClusterOptions & VaultTokenOptions & YesOptions & { login?:
 export async function revokeAccess(session: Session, options: RevokeOptions): Promise<void> {
   const { vault, credentials_directory: directory } = session.settings;
   if (options.login !== undefined) return revokePersonLogins(session, options.login, options);
-  // With 'now', this call throws: a manager that logs in by certificate has no secret-id.
+  // A manager that logs in by certificate has no secret-id to revoke. Given 'now', this call throws the error that says so.
   if (vault.cert_file !== undefined) skipSecretIdRenewal('now');
   if (usesLogin(options)) throw notOnTheManager();
   const token = await vaultToken(options);
@@ -65,7 +65,7 @@ function noOwnLogin(person: string, prefix: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${prefix}${person} has no login to Vault of their own`,
-    got: 'a login file uses the worker’s AppRole if it was created without --role, by an earlier release',
+    got: 'login files that an earlier release created without --role use the worker’s AppRole',
     fix: 'to revoke all logins with the worker’s AppRole: cke-client vault revoke-access',
     remedy: 'never',
   });

@@ -35,7 +35,7 @@ export function supportedVersions(now: number): SupportedVersion[] {
 }
 
 function needsOf({ cgroup1, oldRuntime }: Minor): string[] {
-  const runtime = `${newRuntimes}; older ones still work, and ${minorRefusingOldRuntimes} refuses them`;
+  const runtime = `${newRuntimes}; older runtimes still work, but Kubernetes ${minorRefusingOldRuntimes} refuses them`;
   return [
     ...(cgroup1 === 'if told so' ? ['cgroup version 2, unless kubelet has failCgroupV1: false'] : []),
     ...(oldRuntime === 'refused' ? [newRuntimes] : []),

@@ -40,7 +40,7 @@ beforeAll(async () => {
 afterEach(() => vi.restoreAllMocks());
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test('the link is valid for the codec server even while Vault is unavailable; nothing else is on standard output', async () => {
+test('web-ui prints only the login link, which the codec server accepts even while Vault is unavailable', async () => {
   let printed = '';
   vi.spyOn(process.stdout, 'write').mockImplementation((text) => (printed += String(text)) !== '');
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);

@@ -24,7 +24,7 @@ export async function printLink(session: Session): Promise<void> {
 /** URL of the codec server for a browser or the temporal CLI. Uses 127.0.0.1 if the server listens on all addresses. */
 export const codecAddress = (codec: string): string => `http://${codec.replace(/^0\.0\.0\.0:/u, '127.0.0.1:')}`;
 
-/** The ssh command that forwards the manager's ports, so that a browser on this machine can use the same addresses. */
+/** The ssh command that forwards the manager's loopback ports to this machine, so that a local browser can open `addresses`. */
 export function sshForwardCommand(machine: string | undefined, addresses: string[]): string | undefined {
   const ports = addresses.flatMap((address) => {
     const { hostname, port } = new URL(address);

@@ -49,10 +49,10 @@ test('a crashing component is shown with its log and drift, and with the blocker
 test('problems of w-1 are not attributed to w-10, whose name has the same prefix', () => {
   const explanation = explanationOf('w-10', view, report);
   expect(explanation).toMatchObject({ blockers: [], failed: [] });
-  expect(explanationText(explanation)).toContain('Everything on it is as declared.');
+  expect(explanationText(explanation)).toContain('Everything on the node is as declared.');
 });
 
-test('a blocker for many nodes is also shown for an unnamed node on which the blocker’s component is unhealthy', () => {
+test('a grouped blocker is also shown for a node that it does not name, if the blocked component is unhealthy there', () => {
   const because =
     'kube-proxy on w-3 is held back: kube-proxy on w-2 keeps crashing; the same on 40 others, such as w-4';
   const blocker = { gate: 'rollout', code: 'NotHealthy' as const, node: 'w-3', because, others: 40 };
@@ -72,6 +72,6 @@ test('a node can also be given by its address', () => {
 test('a node that is no longer declared, but not cleaned yet, is also explained', () => {
   const gone = { ...view.nodes[1]!, name: 'cp-9', address: '10.0.0.19', role: 'control-plane' as const };
   const explanation = explanationOf('cp-9', { ...view, leaving: [gone] }, undefined);
-  expect(explanationText(explanation)).toContain('It is not declared any more, and not cleaned yet.');
+  expect(explanationText(explanation)).toContain('The node was removed from the declaration, but is not cleaned up yet.');
   expect(explanationText(explanation)).not.toContain('as declared.');
 });

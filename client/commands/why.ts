@@ -83,7 +83,7 @@ function unknownNode(name: string, { nodes, cluster }: ClusterView): never {
   throw new CkeError({
     code: 'InvalidRequest',
     message: `cluster ${cluster} declares no node ${name}${suggestion === undefined ? '' : `; did you mean ${suggestion}?`}`,
-    fix: 'cke-client nodes lists them',
+    fix: 'cke-client nodes lists the declared nodes',
     remedy: 'never',
   });
 }
@@ -112,9 +112,9 @@ export function explanationText(explanation: NodeExplanation, paint: Paint = pla
       failed.map(({ step, message }) => `${step}\n    ${message}`),
     ),
     section('\nBlockers', blockers.map(blockerText)),
-    leaving ? '\nIt is not declared any more, and not cleaned yet.' : '',
+    leaving ? '\nThe node was removed from the declaration, but is not cleaned up yet.' : '',
     hasNoProblems(explanation) && !leaving
-      ? '\nEverything on it is as declared.'
+      ? '\nEverything on the node is as declared.'
       : '\nNext: cke-client reconcile --wait',
   ]
     .filter((part) => part !== '')

@@ -12,7 +12,7 @@ export interface CommandWords {
   /** The command's subcommands, or the allowed values of its argument. */
   words: Word[];
   flags: Word[];
-  /** Whether the command's other arguments are file names. */
+  /** `file` if the command takes a file name as a positional argument. */
   argument: 'file' | 'other';
 }
 

@@ -94,7 +94,7 @@ function refused(problems: string[]): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: ['these resources are refused', ...problems.slice(0, maxProblemsShown), ...omittedNote].join('\n  '),
-    fix: 'correct them; nothing was changed',
+    fix: 'correct the listed problems; nothing was changed',
     remedy: 'never',
   });
 }

@@ -8,9 +8,11 @@ interface StoreDefinitionsInput {
   cluster: string;
   /** The desired objects. Only those that `changes` lists are stored. */
   wishes: ReadonlyMap<ResourceKey, KubernetesObject>;
+  /** The definitions in the management etcd before this change. */
   stored: Definitions;
   changes: Pick<ResourceChanges, 'created' | 'changed'>;
   remove: ResourceKey[];
+  /** The person who is recorded as the author of the change. */
   by: string;
 }
 

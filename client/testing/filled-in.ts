@@ -5,7 +5,7 @@ const values: [placeholder: RegExp, value: string][] = [
   [/\$\{here\}|\bPLACE\b/gu, 'bastion:/x.db'],
   [/\$\{shown\}|SHA256:(?:Jd0yQ)?…|\bKEY\b/gu, `SHA256:${'A'.repeat(43)}`],
   [/"…"/gu, 'TEXT'],
-  // An interpolation that directly follows a word appends a flag or another sentence, so it needs no sample value.
+  // A `${…}` directly after a letter only appends a flag or another sentence, so a space replaces it.
   [/(?<=[a-z])\$\{[^}]*\}/gu, ' '],
   [/\$\{[^}]*\}/gu, 'abcdef12'],
   [/\b(?:ADDRESS|NEW)\b|(?<=--with )…/gu, '10.0.0.17'],

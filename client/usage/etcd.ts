@@ -56,7 +56,7 @@ function etcdRestoreCommand(): Command {
     .description('restore etcd from a snapshot; only if its quorum is permanently lost')
     .argument(
       '<snapshot>',
-      "a location that the command etcd backups lists: machine:/path on the worker's machine, or s3://bucket/key",
+      "a location listed by cke-client etcd backups: machine:/path on a Temporal worker, or s3://bucket/key",
       snapshotArgument,
     )
     .option('--accept-loss', 'accept that everything written after the snapshot is lost')

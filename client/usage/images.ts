@@ -9,7 +9,7 @@ export function imagesCommand(): Command {
     .description('pull a declaration’s images on every node before you apply the declaration; nothing is stopped')
     .argument('[file]', 'cluster.yaml, or - for standard input (default: the accepted declaration)')
     .action(lazyAction(async () => (await import('../commands/images.ts')).pullOrPrintImages))
-    .option('--digests', 'do not pull; print each image with its digest, in the form that pins it in cluster.yaml');
+    .option('--digests', 'do not pull; print each image with its digest, ready to pin in cluster.yaml');
   withWait(pull, { habit: 'waits', help: 'return as soon as the pull has begun' });
   withExamples(withOutput(withCluster(withFile(pull))), [
     'cke-client images pull cluster-1.34.yaml && cke-client apply cluster-1.34.yaml',

@@ -13,7 +13,7 @@ export function initCommand(): Command {
     .argument('<name>', 'name of the cluster, as in its declaration')
     .option('--ssh-key <file>', "private key for the nodes' SSH login (default: the stored key, or a new one)")
     .addOption(
-      new Option('--ssh-key-for <address=file>', 'private key of a single node; may be repeated')
+      new Option('--ssh-key-for <address=file>', 'private key for the SSH login to one node; may be repeated')
         .argParser(collectKeys)
         .default({}, 'none'),
     )

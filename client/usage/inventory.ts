@@ -6,7 +6,7 @@ import { lazySessionAction } from './action.ts';
 
 /** `cke-client inventory …`: keeps a cluster's nodes in sync with an inventory of machines. */
 export function inventoryCommand(): Command {
-  const command = new Command('inventory').description('take the nodes of a cluster from an inventory of machines');
+  const command = new Command('inventory').description('keep a cluster’s nodes in sync with an inventory of machines');
   const commands = [
     setInventoryCommand(),
     planInventoryCommand(),

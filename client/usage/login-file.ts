@@ -35,7 +35,7 @@ permissions of its role. Without --role, the file grants all permissions. ${toke
     .option('--ca <directory>', "directory with ca.crt and ca.key of the manager's own CA", '/ca')
     .option(
       '--people <settings>',
-      'settings file that lists the ports through which people connect; those ports accept only logins that have a role',
+      'settings file with the ports that the person connects to; those ports accept only logins that have a role',
     )
     .action(lazyAction(async () => (await import('../commands/login-file.ts')).printLoginFile));
   return withExamples(withVaultToken(withConfig(command)), [

@@ -24,7 +24,7 @@ The command logs in as the declared user, who must be root or have passwordless 
 
 It supports Debian, Ubuntu and the RHEL family. On other systems it only lists the missing prerequisites.
 
-Finally, it shows the SSH host keys that are missing from the file, and adds them if you confirm.`,
+Finally, it shows the SSH host keys that are missing from cluster.yaml, and adds them if you confirm.`,
     )
     .usage('[options] <file> [nodes...]')
     .argument('[file]', 'cluster.yaml, or - for standard input')

@@ -25,7 +25,7 @@ function addCommand(): Command {
   const command = new Command('add')
     .description('repair machines; healthy ones are left alone')
     .argument('<machines...>', 'names of nodes, or addresses of machines outside of the cluster')
-    .requiredOption('--operation <name>', 'operation in repair.repair_procedures')
+    .requiredOption('--operation <name>', 'name of a repair operation declared in repair.repair_procedures')
     .option('--machine-type <type>', 'type of the machines; needed when several procedures have this operation')
     .action(lazySessionAction(async () => (await import('../commands/repair.ts')).askForRepairs));
   withWait(command, { habit: 'returns', help: 'wait until all repairs are over' });
@@ -52,7 +52,7 @@ function waitForRepairsCommand(): Command {
 
 function cancelRepairsCommand(): Command {
   const command = new Command('cancel')
-    .description('cancel unfinished repairs; a running command continues')
+    .description('cancel unfinished repairs; a running repair command is not interrupted')
     .argument('<machines...>', 'names of nodes, or addresses')
     .action(lazySessionAction(async () => (await import('../commands/repairs.ts')).cancelRepairs));
   return withExamples(withOutput(withCluster(command)), ['cke-client repair cancel worker-1']);

@@ -6,7 +6,7 @@ export function webUiCommand(): Command {
   const command = new Command('web-ui')
     .summary("print a link that shows Temporal's Web UI with decrypted data")
     .description(
-      "print a link to Temporal's Web UI. Temporal's data is encrypted; a browser that opens the link shows it decrypted for 12 hours",
+      "print a link to Temporal's Web UI. Temporal's data is encrypted; the link lets your browser show the data decrypted for 12 hours",
     )
     .action(lazySessionAction(async () => (await import('../commands/web-ui.ts')).printLink));
   return withExamples(withConfig(command), [

@@ -202,7 +202,7 @@ function requireSubjectName(name: string): void {
 function invalidSubjectNameError(name: string, want: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: 'a user or group cannot be put into a certificate',
+    message: 'this user or group name is not allowed in a certificate',
     got: JSON.stringify(name.slice(0, 80)),
     want,
     remedy: 'never',

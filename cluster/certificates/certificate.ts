@@ -52,7 +52,7 @@ export interface CertificateRequest {
   renewBeforeHours: number;
   /** Vault's name for the issuer that has to sign the certificate. If absent, the CA's default issuer signs. */
   issuer?: string;
-  /** Set after a CA rotation was rolled back: the issuer that the rollback dropped in favour of `issuer`. */
+  /** The issuer that was dropped when a CA rotation was rolled back; `issuer` replaces it. Set only after a rollback. */
   insteadOf?: string;
 }
 

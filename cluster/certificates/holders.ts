@@ -11,6 +11,7 @@ export interface CertificateLocation {
    * description in words.
    */
   places: string[];
+  /** `declared` is `certificates.lifetime_hours`; `as asked` is chosen by the person who requests the certificate. */
   lifetime: 'declared' | '2 hours' | 'as asked';
 }
 

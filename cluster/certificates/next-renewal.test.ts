@@ -23,7 +23,7 @@ test.each<[string, number[], number]>([
   ['without certificates, no renewal is scheduled', [], Infinity],
   ['the earliest of several renewals is scheduled', [5, 2, 9], 7200],
   [
-    'an already due certificate is ignored, to avoid waking up every second: it is being renewed, or can’t be renewed',
+    'a certificate that is already due is ignored; otherwise a pending or failing renewal would cause a wake-up every second',
     [-1, 3],
     10_800,
   ],

@@ -75,7 +75,7 @@ describe('rolling back a rotation', () => {
     expect(rolledBackRotation({ ...newRotation, stage: 'drop-old' }, at)).toBeUndefined();
   });
 
-  test('after a rollback, new certificates are marked with the abandoned CA, until the CA of a later rotation takes over signing', () => {
+  test('after a rollback, new certificates record the abandoned CA in insteadOf, until the CA of a later rotation signs them', () => {
     const rolledBack = rolledBackRotation({ ...newRotation, stage: 'reissue' }, at);
     if (rolledBack === undefined) throw new Error('the rollback was refused');
     const issuerFields = { issuer: 'root-1', insteadOf: 'root-2' };
@@ -116,6 +116,7 @@ const wantedPeer = (trust: AuthorityTrust): Peer => {
 const isUpToDate = (peer: Peer, wanted: Peer): boolean =>
   peer.issuer === wanted.issuer && peer.trusts.join(' ') === wanted.trusts.join(' ');
 
+/** `bring` updates one node, `advance` enters the next stage, and `turn back` rolls the rotation back. */
 type Event = { kind: 'bring'; node: number } | { kind: 'advance' } | { kind: 'turn back' };
 
 /** A random event: a node is updated, the stage advances if all nodes are up to date, or a person rolls the rotation back. */

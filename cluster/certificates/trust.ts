@@ -32,12 +32,15 @@ export type PodPolicy = 'ask' | 'restart' | 'leave';
 
 export interface Rotation {
   stage: RotationStage;
-  /** `from` and `to` are the names of the old and the new issuer in Vault. Issuer names are never reused. */
+  /** Name of the old issuer in Vault. Issuer names are never reused. */
   from: string;
+  /** Name of the new issuer in Vault. */
   to: string;
-  /** `by` is the user who started the rotation, at `startedAt`. The current stage began at `since`. Times are RFC 3339. */
+  /** The user who started the rotation. */
   by: string;
+  /** When the rotation started (RFC 3339). */
   startedAt: string;
+  /** When the current stage began (RFC 3339). */
   since: string;
   /** `back` means that an operator has rolled the rotation back. In that case `to` is the original issuer. */
   direction: 'forward' | 'back';
@@ -45,8 +48,8 @@ export interface Rotation {
   without: string[];
   pods: PodPolicy;
   /**
-   * Set after a rollback: the name of the issuer that was dropped. Certificates that the original issuer signs from then on are marked
-   * with this name, to distinguish them from certificates that were issued before the rotation.
+   * Set after a rollback: the name of the issuer that was dropped. Later certificate requests include this name, so that their
+   * certificates can be told apart from those that the original issuer signed before the rotation.
    */
   insteadOf?: string;
 }

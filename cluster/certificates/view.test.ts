@@ -12,7 +12,7 @@ function viewWith(notAfter: string): CertificatesView {
   return viewCertificates(facts);
 }
 
-test('a certificate, here the KMS plugin’s, is listed with its node, subject, renewal time and generation', () => {
+test('the KMS plugin’s certificate is listed with its node, subject, renewal time and generation', () => {
   expect(viewWith('2026-12-01T00:00:00Z').certificates).toMatchObject([
     {
       node: 'cp-2',

@@ -19,6 +19,7 @@ export interface CertificateView {
   serial: string;
   notBefore: string;
   notAfter: string;
+  /** Starts at 1, and increases when an operator orders the certificate to be reissued. */
   generation: number;
   /** When the certificate will be renewed automatically. */
   renewsAt: string;

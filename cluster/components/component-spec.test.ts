@@ -174,7 +174,7 @@ describe('what the user adds', () => {
     expect(files.some(({ path }) => path.endsWith('authentication.yml'))).toBe(usesOurFile);
   });
 
-  test('flags of CKE’s rivers become settings of HAProxy', () => {
+  test('flags of the original CKE’s rivers program are translated into HAProxy settings', () => {
     const args = '["--check-interval=20s", "--dial-timeout=10s", "--dial-keep-alive=30s", "--shutdown-timeout=3s"]';
     const { container, ...rest } = spec(declare(options('rivers', `extra_args: ${args}`)), 'rivers');
     expect(container.command).toEqual(['haproxy', '-db', '-f', '/etc/rivers/rivers/haproxy.cfg']);
@@ -227,9 +227,9 @@ describe('etcd', () => {
 describe('configuration files', () => {
   test('the user’s values replace defaults', () =>
     expect(kubeletConfig(', runtimeRequestTimeout: 5m')).toContain('runtimeRequestTimeout: "5m"'));
-  test('forced values replace the user’s', () =>
+  test('values that this program enforces override the user’s', () =>
     expect(kubeletConfig(', authorization: {mode: AlwaysAllow}')).toContain('mode: Webhook'));
-  test('the user can still set the other fields of an object that has forced values', () =>
+  test('the user can still set a field next to an enforced field', () =>
     expect(kubeletConfig(', authorization: {webhook: {cacheAuthorizedTTL: 3m}}')).toContain(
       'cacheAuthorizedTTL: "3m"',
     ));
@@ -247,7 +247,7 @@ describe('configuration files', () => {
       expect(sources).not.toContain('/var/lib/containerd');
     },
   );
-  test('a boot taint replaces a registered taint with the same key', () => {
+  test('a taint in boot_taints replaces the taint with the same key in registerWithTaints', () => {
     const text = kubeletConfig(
       ', registerWithTaints: [{key: a, value: x, effect: NoSchedule}, {key: b, value: x, effect: NoSchedule}]',
       'boot_taints: [{key: a, value: boot, effect: NoExecute}], ',

@@ -3,7 +3,7 @@ import type { Images } from '../declaration/images.ts';
 import type { Options } from '../declaration/service-options.ts';
 
 interface ComponentInfo {
-  /** Where the component runs, unless `runs` in its definition chooses other nodes. */
+  /** The nodes on which the component runs by default. The field `runs` of its `ComponentDefinition` can override this. */
   runsOn: 'every node' | 'control planes';
   /** The component's field of `options` in cluster.yaml. */
   options: keyof Options;

@@ -16,8 +16,8 @@ export interface ComponentDefinition {
   /** @throws RangeError if `membership` is missing for etcd, or if Vault's address is missing for vault-kms */
   parts(context: ComponentContext): Pick<ComponentSpec, 'root' | 'files'> & { container: ContainerParts };
   /**
-   * A component without a health port counts as healthy while its container runs. etcd and API servers are exceptions: they have their own
-   * health checks.
+   * Where the component reports its health. With `none`, the component counts as healthy while its container runs, except for etcd and
+   * API servers, which have their own health checks.
    */
   healthPort: 'none' | ((context: Pick<ComponentContext, 'declaration' | 'node'>) => HealthPort);
 }

@@ -20,7 +20,7 @@ const cp = (index: number) => `address: 10.0.0.1${index}, hostname: cp-${index},
 const rows: [string, Component, Record<string, string>, Record<string, string>, string | undefined][] = [
   ['nothing', 'kubelet', {}, {}, undefined],
   [
-    'the workers, which does not affect rivers',
+    'the worker nodes (rivers is not affected)',
     'rivers',
     nodes(cp(1)),
     nodes(cp(1), 'address: 10.0.0.30, user: cke'),

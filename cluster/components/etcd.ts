@@ -14,7 +14,9 @@ export type EtcdMembershipSpec =
   | {
       start: 'first';
       directory: string;
+      /** The value of `--initial-cluster-token`. */
       token: string;
+      /** The value of `--initial-cluster-state`. */
       cluster: 'new' | 'existing';
       /** All members of the initial cluster, this one included. */
       members: { name: string; address: string }[];

@@ -7,7 +7,7 @@ import { endpoint } from './endpoint.ts';
 interface ProxyConfiguration {
   /** Name of the proxy in HAProxy's log. */
   name: string;
-  /** Port on 127.0.0.1. */
+  /** The port on 127.0.0.1 on which the proxy listens. */
   listen: number;
   upstreams: NodeDeclaration[];
   upstreamPort: number;
@@ -19,7 +19,7 @@ interface ProxyConfiguration {
   params: ServiceParams;
 }
 
-/** Returns an HAProxy container that reads all its settings from the file `configuration`. */
+/** Returns an HAProxy container that reads all its settings from the given file. */
 export const proxyContainer = (configuration: string): ContainerParts => ({
   binary: 'haproxy',
   args: ['-db', '-f', configuration],

@@ -24,9 +24,8 @@ export function hardenedSpec(spec: ComponentSpec, generation: number): Component
 }
 
 /**
- * Mounts the directory that stores the component's files (`.sets/<component>`), and the folders that contain the symlinks to those files.
- * Both mounts are needed for the container to see renewed certificates. Other components' symlinks in these folders dangle inside the
- * container.
+ * A component's files are stored in `.sets/<component>`, and reached through symlinks in shared folders. The container needs mounts of
+ * both to see renewed certificates. The shared folders also hold other components' symlinks, which dangle inside the container.
  */
 function ownFileMounts({ root, component, files }: ComponentSpec): BindMount[] {
   const folders = files.map(({ path }) => path.slice(0, path.indexOf('/', root.length + 1)));

@@ -23,7 +23,7 @@ test('the resolv.conf of systemd-resolved is added, with a comment that it was f
 });
 
 test.each(['/etc/resolv.conf', systemdResolvConf])(
-  'when the node uses %s, --resolv-conf is copied into the configuration file, where the resolver check reads it',
+  'when the node uses %s, the value of --resolv-conf is copied into the configuration file, because the resolver check reads that file',
   (found) => {
     expect(installedConfig(found, { flags: ['--resolv-conf=/etc/pods.conf'] })).toBe(
       'kind: x\nresolvConf: "/etc/pods.conf"\n',

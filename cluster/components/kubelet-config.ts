@@ -5,8 +5,8 @@ import { configText } from './component-config.ts';
 import type { ComponentSpec, FileSpec } from './spec.ts';
 
 /**
- * Paths of the kubelet's files. CKE kept the kubelet's CA in /etc/kubernetes/pki/ca.crt. In this program that file belongs to the API
- * server, and components don't share files.
+ * Paths of the kubelet's files. Unlike in CKE, the kubelet's CA is not /etc/kubernetes/pki/ca.crt: that file belongs to the API server,
+ * and components don't share files.
  */
 export const kubeletPaths = {
   configuration: '/etc/kubernetes/kubelet/config.yml',
@@ -66,8 +66,8 @@ export const detectedResolvConfComment = '# found on the node';
  * A path that the user declared takes precedence. A path declared as a flag is also written into the configuration file, because
  * `check_resolvers` (publish-script.ts) reads only that file and would otherwise report the path as wrong.
  *
- * The detected path is not part of the spec, because a spec never depends on the state of a node. The default, /etc/resolv.conf, is
- * never added: on such a node the configuration stays unchanged, so the kubelet need not be recreated.
+ * The detected path is not part of the spec, because a spec never depends on the state of a node. If the detected path is the default,
+ * /etc/resolv.conf, it is not added: the configuration stays unchanged, so the kubelet need not be recreated.
  */
 export function withResolvConf(
   { container, files }: Pick<ComponentSpec, 'container' | 'files'>,

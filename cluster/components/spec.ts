@@ -29,8 +29,8 @@ export interface ContainerSpec {
   mounts: BindMount[];
   tmpfs: string[];
   /**
-   * Set for programs that write to their root filesystem. A read-only root filesystem is expressed by omitting the field. The labels of
-   * existing containers lack the field, and they must still match the spec.
+   * Set for programs that write to their root filesystem. Absent means read-only. There is no value for read-only, because the specs in
+   * the labels of existing containers lack this field and must still match.
    */
   root_filesystem?: 'writable';
   privilege: 'none' | 'privileged';

@@ -257,7 +257,7 @@ describe('a single control plane', () => {
   });
 });
 
-test('a control plane is lost for good: no upgrade continues, but missing containers elsewhere are created', () => {
+test('a control plane is lost for good: missing containers on other nodes are still created', () => {
   const facts = all(missingContainer('kubelet', 'worker-1'), unreachable('cp-3'))(converged());
   const { kubernetes, records } = facts.observation;
   if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');

@@ -61,14 +61,14 @@ export const apiServers =
   };
 
 /**
- * Updates the endpoints, and replaces one API server after it has been withdrawn from the endpoints. `unblocked` lists the outdated API servers
- * whose replacement is not blocked.
+ * Updates the endpoints, and replaces one API server after it has been withdrawn from them.
+ * `unblocked` lists the outdated API servers whose replacement is not blocked.
  */
 function replaceNext(facts: Facts, all: Placement[], unblocked: Placement[]): Contribution {
   const next = unblocked.find((one) => !isReadyEndpoint(facts, one)) ?? unblocked[0];
   if (next === undefined) return { ...nothing, steps: endpointSteps(facts, all, undefined) };
   const replacement = replace(facts, next);
-  // The API server stays in the endpoints while its replacement waits for approval or for a paused node.
+  // The API server stays in the endpoints while its replacement awaits approval, or a control plane is paused, rebooted or repaired.
   const isDeferred = isControlPlaneHeld(facts) || lacksApproval(facts, replacement);
   const steps = endpointSteps(facts, all, isDeferred || hasSingleControlPlane(facts) ? undefined : next);
   if (isDeferred || mayBeStopped(facts, next)) return { ...nothing, steps: [...steps, replacement] };
@@ -151,9 +151,9 @@ function mayBeOlder({ observation }: Facts, name: string, wanted: Version | unde
 }
 
 /**
- * Whether it is safe to assume that all API servers run the wanted minor version. This holds if a component that is upgraded after the API
- * servers already runs that version. Such a component could start only after every API server was upgraded, and API servers are never
- * downgraded (S-03, S-04). Also returns true if no such component was ever started.
+ * Whether all API servers must already run the wanted minor version. The proof is a kubelet, kube-proxy, scheduler or controller manager
+ * with that version: it could start only after every API server was upgraded, and API servers are never downgraded (S-03, S-04).
+ * Also returns true if none of these components was ever started.
  */
 function areApiServersKnownUpgraded({ observation, readImage }: Facts, wanted: Version | undefined): boolean {
   const { kubernetes } = observation;
@@ -191,8 +191,8 @@ export function someApiServerServes(facts: Facts): boolean {
 }
 
 /**
- * Returns why a component that is updated after the API servers must keep its old spec for now (S-02, S-03). A control plane that can't be
- * observed blocks only changes of the image, because its API server may still run the oldest version.
+ * Returns why a component must keep its old spec until the API servers are updated and healthy (S-02, S-03). A control plane that can't
+ * be observed blocks only image changes, because its API server may still run the old version.
  */
 export function untilApiServersAreDone(facts: Facts): (one: Placement) => string | undefined {
   const unfinished = apiServerPlacements(facts).find((one) => !hasWantedSpec(one) || one.condition !== 'healthy');

@@ -32,7 +32,7 @@ export function declarationPartsBehind({ kind, target, from }: ApprovalSubject):
       return onNode((_, { address, control_plane }) => [address, control_plane]);
     case 'upgrade':
       return [({ images }) => Object.entries(images).filter(([image]) => productOf(image) === target)];
-    // These two steps need approval only when they cause an outage: with a single API server, or with too few etcd members.
+    // The next two kinds need approval only if they cause an outage: restarting the only API server, or a member that etcd's quorum needs.
     case 'run-component':
       return specOf('kube-apiserver');
     case 'restart-etcd-member':

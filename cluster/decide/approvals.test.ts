@@ -149,7 +149,7 @@ describe('an upgrade that a person has to approve', () => {
     expect(kinds(plan.steps)).toContain('update-node-attributes');
   });
 
-  test('also needs approval to recreate a missing container, because the other containers show that its version would change', () => {
+  test('also needs approval to recreate a missing API server with a newer version than the other API servers run', () => {
     const withoutApiServer = facts(desired, answered({ state: 'open' }));
     const seen = withoutApiServer.observation.nodes['n-2'];
     if (seen?.state === 'observed') delete seen.containers['kube-apiserver'];
@@ -209,7 +209,7 @@ describe('an upgrade that a person has to approve', () => {
     );
   });
 
-  test('a policy that requires a second person can’t be relaxed by one person: it applies until the change is approved', () => {
+  test('one person can’t relax a two-person policy: the old policy applies until the change is approved', () => {
     const relaxed = declare(newVersion, []);
     const policy = { required_for: ['version-upgrade' as const], expire_after_hours: 24, by_another_person: true };
     const planWithPolicyChange = (state: ApprovalState) => {

@@ -74,8 +74,8 @@ function answerFor(facts: Facts, step: Step, target: Target): Answer {
 }
 
 /**
- * The approval policy in force. If the old policy requires another person's approval, nobody can weaken the policy alone. Until another
- * person has approved the weaker policy, the old requirements apply, together with any that the new policy adds.
+ * The approval policy in force. If the old policy sets `by_another_person`, a weaker policy needs another person's approval, too.
+ * Until that approval, the old requirements apply, together with any that the new policy adds.
  */
 export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): ApprovalPolicy {
   const { approvals: declared } = facts.declaration;

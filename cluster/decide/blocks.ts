@@ -14,7 +14,7 @@ export interface Blocks {
   replacement: Block[];
 }
 
-/** Returns the first reason that any block reports. Blocks are evaluated lazily, because most decisions never need them. */
+/** Combines blocks into one check that returns the first reason to wait. Blocks are evaluated lazily: most decisions never need them. */
 export function firstReason(facts: Facts, blocks: Block[]): ReturnType<Block> {
   let checks: ReturnType<Block>[] | undefined;
   return (one) => {

@@ -6,8 +6,8 @@ import type { Contribution, Facts } from './facts.ts';
 import { conditionOf, isRunning } from './placement.ts';
 
 /**
- * A stopped kubelet is started only after its node has its `boot_taints`: the machine may have booted, and no pod may start before the
- * taints are set.
+ * Marks the steps that start a stopped kubelet, so that they first set the node's `boot_taints`. The machine may have just booted, and no
+ * pod may start before the taints are set.
  */
 export function afterBootTaints(facts: Facts, contribution: Contribution): Contribution {
   const withBootTaints = (target: ContainerTarget): ContainerTarget => {

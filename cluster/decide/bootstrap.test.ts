@@ -112,7 +112,7 @@ describe('an existing etcd cluster', () => {
     },
   );
 
-  test('the bootstrap stops if the declared control planes change meanwhile, and the plan names the original ones', () => {
+  test('the bootstrap stops if the declared control planes change meanwhile, and the blocker names the original control planes', () => {
     const facts = prepared(declare({ controlPlanes: 5 }));
     const memberships = Object.fromEntries(
       ['cp-1', 'cp-2', 'cp-3'].map((name) => [name, { directory: 'm-1', state: 'first-start' as const }]),

@@ -6,7 +6,7 @@ import { quorum } from '../etcd/quorum.ts';
 import type { ClusterView, EtcdView } from '../view.ts';
 
 interface ObservedChange {
-  /** The declaration in force. */
+  /** The current declaration. */
   accepted: Declaration;
   /** The new declaration that is being applied. */
   wished: Declaration;
@@ -71,8 +71,8 @@ export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines
 }
 
 /**
- * Checks that a majority of the current etcd members stays (D-04). Earlier changes may be accepted but not carried out yet, and together
- * with this change they could replace all members. `majorityProblems` reports violations that the two declarations alone reveal.
+ * Checks that a majority of the current etcd members stays (D-04). An earlier change may be accepted but unfinished, and the two changes
+ * together could replace all members. Returns nothing if `majorityProblems`, which compares only the declarations, already refuses.
  */
 function currentMajorityProblems({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
   if (wished.update_strategy.rolling_replace || majorityProblems(accepted, wished).length > 0) return [];

@@ -58,7 +58,7 @@ const oneAtATime: Blocks = { ...afterApiServers, replacement: [untilApiServersAr
 const beforeEtcd: Rules<BeforeEtcd> = {
   // 1. Report nodes that can't be reached, so that the cluster is not reported as converged.
   reachability,
-  // 2. Check new nodes, pull their images, and create the helper container that writes files. No other step touches a node before that.
+  // 2. Check new nodes, pull their images, and create the helper container that writes files. Other steps on a node wait for this.
   prepare,
   // 3. Run rivers: all other components reach the API servers through it.
   rivers: rollOutRivers,
@@ -134,7 +134,7 @@ export function decide(input: Facts): Plan {
   // 21. Drop steps that still need approval, and request that approval.
   const approvalCheck = askForApproval(facts, unpaused.steps);
   return planOf(facts, {
-    // 22. Keep only one of the steps that disrupt the control plane.
+    // 22. Of the steps that disrupt the control plane or change etcd's members, keep only one.
     steps: withoutClashes(facts, approvalCheck.steps),
     found: all,
     blockers: approvalCheck.blockers,

@@ -123,7 +123,7 @@ describe('a node that was removed from the declaration', () => {
     ]);
   });
 
-  test('a machine that stays off delays nothing, and is reported', () => {
+  test('a removed machine that stays off is only noted, and the cluster converges', () => {
     const plan = decide(switchedOff('worker-2')(nodeObjectDeleted(departingWorker())));
     expect({ blockers: plan.blockers, waits: plan.waits, phase: plan.phase }).toEqual({
       blockers: [],

@@ -113,7 +113,7 @@ function whyEtcdBlocksRemoval({ records }: Observation, name: string): string | 
   return membership && `waiting for its etcd member ${membership.memberId ?? ''} to be removed`;
 }
 
-/** The next step of a drain; undefined when the node is empty. */
+/** The next step of a drain; undefined when the node is cordoned and has no pods left to evict. */
 export function nextDrainStage(
   facts: Facts,
   name: string,
@@ -152,7 +152,9 @@ interface OverdueDrain {
   name: string;
   pods: string[];
   record: DrainRecord;
+  /** Seconds since the drain began. */
   spent: number;
+  /** Seconds that the drain may take. */
   limit: number;
 }
 

@@ -89,7 +89,7 @@ test.each<[string, Partial<UnreadyPod>, RegExp]>([
   expect(blockers[0]?.fix).toMatch(fix);
 });
 
-test('a changed Deployment may fix DNS: it is applied before a blocker is reported, and the forecast ends converged', () => {
+test('an outdated DNS Deployment is updated before a blocker is reported, and the forecast ends converged', () => {
   const { facts, kubernetes } = factsWith({ cluster: { ready: 0, wanted: 2, idle: pod() } });
   kubernetes.outdatedObjects = [{ key: 'Deployment/kube-system/cluster-dns', because: 'capabilities' }];
   expect(decide(facts)).toMatchObject({ steps: [{ kind: 'apply-objects' }], blockers: [] });

@@ -14,6 +14,7 @@ interface DnsWorkload {
   /** The first words of the blocker's message. */
   trouble: string;
   image: 'coredns' | 'unbound';
+  /** The workload's kind as kubectl spells it: `deployment` or `daemonset`. */
   workload: string;
 }
 
@@ -34,8 +35,8 @@ const dnsWorkloads: Record<keyof DnsHealth, DnsWorkload> = {
 
 /**
  * A cluster is converged only while its DNS works. One ready CoreDNS pod is enough. The node-local DNS cache has to be ready on every
- * node, since pods query only the cache of their own node. Nodes that are not Ready don't count: `readiness` and `reachability` report
- * them.
+ * node, since pods query only the cache of their own node. Nodes that are not Ready don't count, because the rules `readiness` and
+ * `reachability` already report them.
  */
 export const reportDnsHealth: PhaseRule = ({ declaration, observation }) => {
   const { kubernetes, at } = observation;

@@ -8,7 +8,7 @@ import { secondsBetween } from './seconds-between.ts';
 interface DrainOptions {
   /** The declaration's `reboot` or `repair` section. */
   limits: EvictionLimits | undefined;
-  /** Why the machine has to wait even when no pods or volumes are left on it. */
+  /** Why the reboot or repair must wait even after all pods and volumes have left the node. */
   whyNot: string | undefined;
 }
 

@@ -53,7 +53,7 @@ describe('reconciliation follows the encryption record', () => {
     expect(decide(cluster(recordAt()))).toMatchObject({ steps: [], blockers: [], waits: [] });
   });
 
-  test('a new key is added: one API server is withdrawn, then replaced, and the step says why', () => {
+  test('a new key is added: one API server is marked not ready, then replaced, and the step names the keys', () => {
     const facts = cluster(recordAt('adding'), [recordAt(), recordAt(), recordAt()]);
     expect(summarizeSteps(decide(facts), facts)).toEqual(['endpoints ready cp-2 cp-3 | not ready cp-1']);
     const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1'])(facts);
@@ -120,7 +120,7 @@ describe('a stage of a key change', () => {
     expect(rolloutState(facts())).toEqual({ state: 'open', because });
   });
 
-  test('a worker that is off delays nothing', () => {
+  test('is complete even if a worker node is off', () => {
     expect(rolloutState(unreachable('worker-2')(cluster(recordAt('leading'))))).toEqual({ state: 'complete' });
   });
 });

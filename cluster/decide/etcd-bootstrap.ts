@@ -12,8 +12,8 @@ import {
 } from './facts.ts';
 
 /**
- * Plans the first start of etcd. Every control plane must be available, since a new cluster must not begin with a missing member (CKE:
- * etcd-boot-aborted). In addition, etcd must not have run on any control plane before (W-04).
+ * Plans the first start of etcd. Every control plane must be available, since a new cluster must not begin with a missing member
+ * (CKE calls this case etcd-boot-aborted). In addition, etcd must not have run on any control plane before (W-04).
  */
 export function bootstrapEtcd(facts: Facts): Contribution {
   const nodes = controlPlanes(facts.declaration);

@@ -20,7 +20,7 @@ export const etcdEndpoints: PhaseRule = (facts) => {
   });
   const serving = members.filter(isSyncedVoter);
   const leaving = serving.filter(({ member }) => isUndeclaredMember(facts, member));
-  // If half or more of the synced voters will be removed, they stay ready: clients need them until their replacements are ready.
+  // If half or more of the synced voters are leaving, the leaving voters stay ready: clients need them until their replacements are ready.
   const draining = leaving.length * 2 < serving.length ? leaving : [];
   const readyMembers = serving.filter((one) => !draining.includes(one));
   const ready = addressesOf(readyMembers);

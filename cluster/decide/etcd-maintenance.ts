@@ -14,9 +14,9 @@ import { componentVersionsIn, whySkewTooLarge } from './version-skew.ts';
 type Observed = Extract<EtcdObservation, { state: 'observed' }>;
 
 /**
- * Whether the member on a node may be restarted (I-03, A-06). With one or two control planes, a restart causes an outage, and
- * declaring so few counts as accepting it. decide() still waits for an approval if the policy requires one for outages. Both decide() and
- * the activity that restarts the member call this function.
+ * Whether the member on a node may be restarted (I-03, A-06). With one or two control planes, a restart causes an outage. A user who
+ * declares so few control planes accepts that outage, but decide() still waits for an approval if the policy requires one for outages.
+ * Both decide() and the activity that restarts the member call this function.
  */
 export function mayRestartMember(declaration: Declaration, etcd: EtcdObservation, node: string): Verdict {
   if (etcd.state === 'unobservable')

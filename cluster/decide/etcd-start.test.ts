@@ -96,7 +96,7 @@ test('a stopped member keeps its old spec if the new spec crashes on another nod
 
 test.each([
   ['that Docker is about to restart is left to Docker', 1, []],
-  ['that keeps crashing with the old spec gets the new spec, which may work there', 3, ['restart-etcd-member cp-2']],
+  ['that keeps crashing with the old spec still gets the new spec', 3, ['restart-etcd-member cp-2']],
 ])('the new spec crashes on another node: a member %s', (_, restarts, expected) => {
   const facts = crashingCanary(withoutQuorum(upgrading([]), ['cp-2']));
   Object.assign(containerOf(facts, 'cp-2'), { state: 'restarting', restarts });

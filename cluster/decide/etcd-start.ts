@@ -122,7 +122,7 @@ function recoveryAdvice(facts: Facts, failed: string, members: Placement[]): str
 }
 
 /**
- * Starts stopped members that are no longer declared. This is needed when etcd has no quorum: their votes count until they are removed. A
+ * Starts stopped members that are no longer declared. They count as voters until they are removed, so the quorum may need them. A
  * container that was created for the member's first start is recreated with the settled spec (W-06).
  */
 export function startUndeclaredMembers({ declaration, observation, setAside }: Facts): Contribution {

@@ -46,7 +46,7 @@ describe('members that have stopped', () => {
       ['restart-etcd-member cp-1', 'restart-etcd-member cp-2', 'restart-etcd-member cp-3'],
     ],
     [
-      'if two members were killed and one is unreachable, the reachable one is started',
+      'if two members were killed and one of their nodes is unreachable, only the member on the reachable node is started',
       all(quorumLost, stopped('etcd', 'cp-1', 'cp-2'), etcdDirectory('intact', 'cp-1'), unreachable('cp-2')),
       ['restart-etcd-member cp-1'],
     ],
@@ -106,7 +106,7 @@ describe('members that have stopped', () => {
 });
 
 describe('a lost quorum', () => {
-  test('nothing else is changed, and the plan says what would help', () => {
+  test('the plan has no steps, and reports the lost quorum as a blocker', () => {
     const facts = quorumLost(converged());
     expect(decide(facts).steps).toEqual([]);
     expect(gates(facts)).toContain('I-01');

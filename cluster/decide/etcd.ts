@@ -34,7 +34,7 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   const maintenance = start.steps.length > 0 || serves === 'no' ? nothing : maintainEtcd(facts, settled);
   const membership = start.steps.length > 0 || serves === 'no' ? nothing : changeMembership(facts, etcd, members);
   const staying = voters.filter((member) => !isUndeclaredMember(facts, member));
-  // Without a quorum, members that are no longer declared also cause waits and blockers, because their votes are needed.
+  // Unsynced voters that are no longer declared are reported only while etcd has no quorum, because then their votes are needed.
   const unsynced = reportUnsyncedVoters(serves === 'yes' ? staying : voters, members);
   const alreadyBlocked = new Set(start.blockers.map(({ node }) => node));
   return {

@@ -124,7 +124,7 @@ export interface Placement {
    * the component can reload them while it runs.
    */
   renewal?: string;
-  /** The step that has failed for this component in this operation. */
+  /** The step that was set aside: it has failed for this component in this operation. */
   aside: SetAside | undefined;
 }
 

@@ -67,7 +67,7 @@ describe('the forecast', () => {
     expect(forecast(facts).ends).toBe('then the operation is blocked: worker-1 is silent');
   });
 
-  test('the forecast of a large cluster has fewer rounds, and says so', () => {
+  test('the forecast of a large cluster is cut off after a few rounds, and says so', () => {
     const facts = bareNodes(declare({ workers: 200 }));
     const [worker] = facts.declaration.nodes.slice(-1);
     if (worker === undefined) throw new Error('no worker');

@@ -50,7 +50,7 @@ const problemsOf = (from: DeclarationOptions, to: DeclarationOptions, view = clu
     ({ code, path, got, want, hint }) => `${code} ${path}: ${got}, want ${want}; ${hint}`,
   );
 
-describe('changing a frozen field while kubelets run', () => {
+describe('changing a frozen field, which must not change under a running kubelet', () => {
   test.each([
     ['kubeletCgroups', '/a', 'nothing'],
     ['systemCgroups', '/a', 'nothing'],
@@ -62,7 +62,7 @@ describe('changing a frozen field while kubelets run', () => {
     ['qosReserved', '{memory: 50%}', 'nothing'],
     ['systemReservedCgroup', '/a', 'nothing'],
     ['kubeReservedCgroup', '/a', 'nothing'],
-  ])('a change of %s is refused with the path, the old and new value, and the nodes', (field, value, before) => {
+  ])('a change of %s is refused; the problem names the path, the old and new value, and the nodes', (field, value, before) => {
     const [problem, ...rest] = problemsOf({}, { options: config(`${field}: ${value}`) });
     expect(rest).toEqual([]);
     expect(problem).toMatch(new RegExp(`^frozen-field /options/kubelet/config/${field}: `));

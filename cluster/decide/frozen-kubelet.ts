@@ -17,8 +17,8 @@ interface FrozenField {
 }
 
 /**
- * Frozen fields: kubelet settings that can't change while the kubelet runs, because its pods were started with the old values. (CKE keeps
- * the old values of these fields.)
+ * Frozen fields: kubelet settings that can't change while the kubelet runs, because its pods were started with the old values. (The
+ * original Cybozu CKE keeps the old values of these fields instead of refusing the change.)
  */
 const frozen: FrozenField[] = [
   { field: 'kubeletCgroups', flag: 'kubelet-cgroups', kubeletDefault: 'nothing' },

@@ -26,7 +26,10 @@ const before: EncryptionRecord = { generation: 1, settled: ['secretbox key-1'] }
 const adding: EncryptionRecord = { ...before, change: change('kms v1', 'adding') };
 const droppingKms: EncryptionRecord = { ...settled, change: change('secretbox key-2', 'dropping') };
 
-/** A cluster with this encryption record. Its API servers run with the ciphers of the record `given`; `encryption` is declared. */
+/**
+ * The facts of a cluster whose stored encryption record is `record`. `given` is the record whose ciphers the API servers run with.
+ * `encryption` is the declared encryption setting, as YAML.
+ */
 function cluster(record: EncryptionRecord, { given = record, encryption = vaultKmsEncryption } = {}): Facts {
   const facts = converged(declare({ encryption: vaultKmsEncryption }));
   facts.observation.records.encryption = record;
@@ -144,7 +147,7 @@ describe('switching away from the kms provider', () => {
     expect(steps(facts)).toEqual(['stop vault-kms on cp-1 cp-2 cp-3 (restart)']);
   });
 
-  test('the plugin is left alone even if its container has an outdated spec', () => {
+  test('a plugin that is no longer declared is not recreated, even if its spec is outdated', () => {
     const facts = patchContainers('vault-kms', ['cp-1'], { spec: '{}' })(
       cluster(settled, { encryption: secretboxEncryption }),
     );

@@ -8,9 +8,9 @@ import { secondsBetween } from './seconds-between.ts';
 const registrationSeconds = 60;
 
 /**
- * Seconds of uptime after which a kubelet that registered its node too late counts as stuck. Between attempts to initialize its CSINode,
- * the kubelet waits 0.03, 0.24, 1.9, 15 and 123 seconds. The first four waits total about 17 seconds, so after 25 seconds it is in the
- * longest backoff. The node is not Ready during that backoff.
+ * Seconds of uptime after which a kubelet that has not initialized its CSINode counts as stuck. The initialization fails until the Node
+ * object exists, and the kubelet waits 0.03, 0.24, 1.9, 15 and 123 seconds between attempts. The first four waits total about 17 seconds,
+ * so after 25 seconds a kubelet that registered its node too late is in the longest backoff. The node is not Ready during that backoff.
  */
 const csiNodeBackoffSeconds = 25;
 
@@ -22,8 +22,8 @@ const csiNodeBackoffSeconds = 25;
 const restartWindowSeconds = 30;
 
 /**
- * Restarts kubelets without a Node object (CKE: KubeletUnrecognized), and kubelets that registered too late and are now in a two-minute
- * backoff. A restart is needed because a kubelet registers its node and prepares its CSINode only when it starts.
+ * Restarts kubelets without a Node object (KubeletUnrecognized in the original CKE), and kubelets that registered too late and are now
+ * in a two-minute backoff. A restart is needed because a kubelet registers its node and prepares its CSINode only when it starts.
  */
 export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contribution {
   if (facts.observation.kubernetes.state !== 'observed') return nothing;

@@ -43,7 +43,7 @@ export const rollOutLeaderElected = (
     rollOut(placements(facts, component, controlPlanes(facts.declaration)), { atOnce: 1, ...limitsOf(facts, blocks) }),
   );
 
-/** a running instance is replaced only while all others run, so that one of them can take over the leader lease. */
+/** a running instance is replaced only while all others are healthy, so that one of them can take over the leader lease. */
 export const untilOthersRun: Block =
   (facts) =>
   ({ component, node: { name } }) => {

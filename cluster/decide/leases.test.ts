@@ -13,7 +13,7 @@ const paused =
   };
 
 describe('a node that an operator has paused', () => {
-  test('is left alone, and the plan names the person; the other nodes are maintained', () => {
+  test('is left alone, and the plan says who paused it; the other nodes are maintained', () => {
     const facts = all(stopped('kubelet', 'worker-1', 'worker-2'), paused('worker-1'))(converged());
     const { waits } = decide(facts);
     expect(summarizeSteps(decide(facts), facts)).toEqual(['start kubelet on worker-2']);
@@ -39,7 +39,7 @@ describe('a node that an operator has paused', () => {
     expect(summarizeSteps(decide(withPause), withPause).join()).not.toContain('etcd-member');
   });
 
-  test('no other API server is withdrawn while a control plane is paused, because the paused one may stop at any time', () => {
+  test('no other API server is taken out of the endpoints while a control plane is paused, because that node may stop at any time', () => {
     const upgrade = outdated('kube-apiserver', 'cp-1', 'cp-2', 'cp-3');
     const withoutPause = upgrade(converged());
     expect(summarizeSteps(decide(withoutPause), withoutPause).join()).toMatch(/^endpoints ready/);

@@ -18,7 +18,7 @@ export interface MembershipContext {
   members: Placement[];
 }
 
-/** Removes a member, unless a change of this member has failed in this operation. */
+/** Plans the removal of a member, unless a membership step for this member has already failed in this operation. */
 export function planMemberRemoval(
   { etcd, facts, record }: MembershipContext,
   member: EtcdMember,
@@ -59,7 +59,7 @@ export const wait = (node: string, because: string): Contribution => ({
   waits: [{ on: `etcd on ${node}`, because }],
 });
 
-/** Holds the change back until other steps of the plan are done. */
+/** Returns a result that postpones the membership change until other steps of the plan are done. */
 export const held = (node: string, because: string): Contribution => ({
   ...nothing,
   held: [{ gate: 'etcd-membership', node, component: 'etcd', because }],

@@ -12,8 +12,8 @@ import {
 import { conditionOf, isRunning } from './placement.ts';
 
 /**
- * Seconds that an undeclared member must be down before it is removed as failed. The delay keeps a slow member from counting as failed
- * (I-09).
+ * Seconds that a voter must be down before it is removed as failed, whether it is undeclared or has lost its data. The delay keeps a slow
+ * member from counting as failed (I-09).
  */
 export const departedGraceSeconds = 10;
 

@@ -14,9 +14,8 @@ export function cleanUpRemovedMembers({ facts, etcd, record }: MembershipContext
 }
 
 /**
- * Whether the node's membership has ended. That is the case if its member was removed, or if the member was never added and the node is no
- * longer a control plane. Returns false while etcd lists any member on the node, even with a different id: the recorded id may belong to a
- * former member.
+ * Whether the node's membership has ended: its member was removed, or the node stopped being a control plane before its member was added.
+ * Returns false while etcd lists any member on the node, even with a different id: the recorded id may belong to a former member.
  */
 export function hasMembershipEnded(
   { facts, etcd }: Pick<MembershipContext, 'facts' | 'etcd'>,

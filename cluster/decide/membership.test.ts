@@ -67,7 +67,7 @@ describe('which member is added or removed next', () => {
       { from: 3, to: 5, change: unsynced('cp-3'), steps: [], reason: /I-06: .*2 of 3 voters.*3 are needed/ },
     ],
     [
-      'a member changed 4 s ago: the next membership change waits (I-04)',
+      'a member has been in sync for only 4 s: the next membership change waits (I-04)',
       {
         from: 3,
         to: 5,
@@ -172,7 +172,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'an unresponsive member is not removed for 10 s, because it may only be slow (I-09)',
+      'an unresponsive member is not removed during its first 10 s down, because it may only be slow (I-09)',
       {
         from: 3,
         to: 3,

@@ -65,8 +65,8 @@ export function nextReboots(facts: Facts, requests: WantedReboot[]): { names: st
 }
 
 /**
- * Why a control plane must not be rebooted now: another control plane is out of service already, and with both down, etcd or the
- * Kubernetes API might become unavailable (A-07).
+ * Why a control plane must not be rebooted now. Either another control plane is already out of service, so that etcd or the Kubernetes
+ * API might become unavailable (A-07), or clients are still sent to this node's API server.
  */
 export function whyNotReboot(facts: Facts, name: string): string | undefined {
   const { etcd } = facts.observation;

@@ -2,7 +2,7 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { nothing, placements, type PhaseRule } from './facts.ts';
 import { startUpSeconds } from './placement.ts';
 
-/** Reports when API servers are healthy but Kubernetes still can't be observed: an unknown state must not count as healthy (P10). */
+/** Reports a wait or a blocker if an API server is healthy but Kubernetes can't be observed. Unknown must not count as healthy (P10). */
 export const kubernetesObservability: PhaseRule = (facts) => {
   const { kubernetes } = facts.observation;
   if (kubernetes.state === 'observed') return nothing;

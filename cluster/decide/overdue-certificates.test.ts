@@ -6,7 +6,7 @@ const days = (count: number): string => new Date(Date.parse('2026-01-01T00:00:00
 
 /** `renew_before_hours` is 720 by default: thirty days. */
 test.each([
-  ['not while there is still time for the automatic renewal', 20, []],
+  ['no, while there is still time for the automatic renewal', 20, []],
   ['yes, once half of the renewal window has passed', 14, ['cp-1 etcd']],
 ])('is an expiring certificate reported as overdue? %s', (_, daysLeft, expected) => {
   const facts = converged();

@@ -55,7 +55,7 @@ export const hasWantedSpec = ({ container, drift }: Placement): boolean =>
 
 export const keepsCrashing = ({ restarts = 0 }: ContainerObservation): boolean => restarts >= crashLoopRestarts;
 
-/** Whether a person has to investigate the component: it keeps crashing, or has been unhealthy for longer than any start takes. */
+/** Whether a person has to investigate an unhealthy component: it keeps crashing, or has run for longer than `startUpSeconds`. */
 export const isCrashLoop = ({ container, condition }: Placement): boolean =>
   container !== undefined &&
   (keepsCrashing(container) ||

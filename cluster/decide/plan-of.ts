@@ -6,7 +6,7 @@ import { blockersByReason, waitsByReason } from './same-reason.ts';
 
 /** The steps that may begin now. `blockers` and `waits` say why the other steps were removed from the plan. */
 interface Decision extends Required<Pick<Plan, 'steps' | 'blockers' | 'waits' | 'pending' | 'notes'>> {
-  /** The blockers, waits and held work that the rules have reported. */
+  /** The blockers, waits and held-back container changes that the planning rules have reported. */
   found: Omit<Contribution, 'steps'>;
 }
 
@@ -43,7 +43,7 @@ export function planOf(facts: Facts, decision: Decision): Plan {
   return needsApproval ? { ...plan, phase: steps.length > 0 ? plan.phase : 'waiting', pending } : plan;
 }
 
-/** The blocker for held work that nothing else in the plan can unblock. */
+/** The blocker for a change that is held back, when nothing else in the plan can unblock it. */
 function heldBlocker({ gate, node, component, because }: Held): Blocker {
   const fix = `cke-client why ${node}`;
   return {

@@ -22,8 +22,8 @@ export interface Draft extends PredictionInput {
 const effects = { ...nodes, ...etcd, ...kubernetes };
 
 /**
- * Functions that apply the predicted result of a step to a draft. Step definitions receive these functions as an argument instead of
- * importing them. Workflows import the step definitions, and would otherwise load all of these functions too.
+ * Functions that apply the predicted result of a step to a draft. They are passed to step definitions as an argument, because
+ * workflows import the step definitions and would otherwise load all of these functions too.
  */
 export type Effects = typeof effects;
 

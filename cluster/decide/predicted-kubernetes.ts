@@ -9,7 +9,7 @@ import { machineAddress } from '../repair.ts';
 import type { Draft } from './predict.ts';
 import { predictContainerRunning } from './predicted-nodes.ts';
 
-/** Predicts that all built-in objects are up to date. Any DNS failure is assumed to end, since new DNS pods may fix it. */
+/** Predicts that all built-in objects are up to date. Also clears any DNS failure, because new DNS pods may fix it. */
 export function predictObjectsApplied({ observation }: Draft): void {
   if (observation.kubernetes.state !== 'observed') return;
   const { dns: _, ...kubernetes } = observation.kubernetes;

@@ -25,7 +25,7 @@ describe('etcd-rivers, the proxy between an API server and etcd', () => {
     expect(steps(facts).filter((line) => line.includes('('))).toEqual(['run etcd-rivers on cp-1 (restart)']);
   });
 
-  test('a killed etcd-rivers is started, and its outdated API server is not stopped merely for being unhealthy meanwhile', () => {
+  test('a killed etcd-rivers is started; its outdated API server, unhealthy without the proxy, is not replaced meanwhile', () => {
     const facts = all(
       outdated('kube-apiserver', 'cp-2', 'cp-3'),
       missingContainer('kube-apiserver', 'cp-1'),

@@ -41,8 +41,8 @@ export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
   const servers = apiServerPlacements(facts);
   const unobserved = missingControlPlanes(facts);
   const { etcd, records } = facts.observation;
-  // Before etcd is bootstrapped, no API server works, so replacing etcd-rivers does no harm. After the bootstrap, the replacement waits if
-  // etcd can't be observed. An API server may then look unhealthy only because etcd is slow, and still need etcd-rivers.
+  // Before etcd is bootstrapped, no API server works, so replacing etcd-rivers does no harm. After the bootstrap, the replacement waits
+  // while etcd can't be observed: an API server that looks unhealthy only because etcd is slow still needs its etcd-rivers.
   const etcdUnobservedReason =
     etcd.state === 'unobservable' && records.etcd.state === 'done'
       ? `can't determine whether API servers need etcd-rivers now: ${etcd.because}`

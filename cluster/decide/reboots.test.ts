@@ -147,7 +147,7 @@ test.each<[purpose: DrainPurpose | undefined, expected: string[]]>([
   },
 );
 
-describe('work that can’t continue now delays no reboot', () => {
+describe('a reboot does not wait for work that can’t continue now', () => {
   const withRebootRequests = (...names: string[]) =>
     facts({ reboots: Object.fromEntries(names.map((name) => [name, request])) });
   const lease = { holder: 'bob', because: 'a new disk', at };
@@ -174,7 +174,7 @@ describe('work that can’t continue now delays no reboot', () => {
     expect(drainSteps(paused)).toEqual(['drain-node worker-1 (drain)']);
   });
 
-  test('an upgrade that awaits approval', () => {
+  test('an upgrade that awaits approval does not delay a reboot', () => {
     const base = withRebootRequests('worker-1');
     const images = { ...base.declaration.images, rivers: 'example.com/rivers:99' };
     const upgrade = requiringApproval({ ...base, declaration: { ...base.declaration, images } }, 'version-upgrade');
@@ -182,7 +182,7 @@ describe('work that can’t continue now delays no reboot', () => {
     expect(drainSteps(upgrade)).toEqual(['drain-node worker-1 (drain)']);
   });
 
-  test('a repair that awaits approval', () => {
+  test('a repair that awaits approval does not delay a reboot', () => {
     const base = requiringApproval(withRebootRequests('worker-1'), 'repair');
     const command = { command_timeout_seconds: 30, command_retries: 0, command_interval: 0 };
     const step = { ...command, repair_command: ['/reset'], need_drain: false, watch_seconds: 0 };
@@ -203,7 +203,7 @@ describe('work that can’t continue now delays no reboot', () => {
     expect(drainSteps(waiting)).toEqual(['drain-node worker-1 (drain)']);
   });
 
-  test('the reboot of another node that is paused, or awaits approval', () => {
+  test('a node that is paused, or whose reboot awaits approval, does not delay the reboot of another node', () => {
     const paused = withRebootRequests('worker-1', 'worker-2');
     paused.observation.records.leases = { 'worker-1': lease };
     expect(drainSteps(paused)).toEqual(['drain-node worker-2 (drain)']);

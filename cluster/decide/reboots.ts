@@ -36,8 +36,8 @@ export function reboots(facts: Facts, otherSteps: Step[]): Contribution & { note
   });
   if (requests.length === 0) return { ...nothing, notes: [] };
   const blockedReason = whyNoRebootMayBegin(facts, runnableSteps(facts, otherSteps));
-  // Nodes whose drain can't begin now still get a drain step: decide() drops that step, but first requests any missing approval for it.
-  // Reboots later in the queue don't wait for these nodes.
+  // A queued node can't be drained while it is paused, its drain is set aside, or an approval is missing. Later reboots skip ahead of it.
+  // The node still gets a drain step, so that decide() requests any missing approval. decide() then drops the step.
   const undrainable = new Set(blockedReason === undefined ? undrainableNodes(facts, requests) : []);
   const eligible = requests.filter(({ name }) => !undrainable.has(name));
   const next = blockedReason === undefined ? nextReboots(facts, eligible) : { names: [], because: blockedReason };

@@ -6,8 +6,8 @@ import { holdBack } from './rollout.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
 
 /**
- * A-02: blocks the replacement of an API server while its etcd-rivers is unhealthy. The API server recovers as soon as etcd-rivers does,
- * and that could happen in the middle of the replacement.
+ * A-02: blocks the replacement of an API server while its etcd-rivers is unhealthy. Otherwise etcd-rivers could recover during the
+ * replacement, and the API server would be stopped just as it serves again.
  */
 export const untilEtcdRiversServes: Block =
   (facts) =>
@@ -69,7 +69,7 @@ function delayOf(facts: Facts, { one, first, all }: Turn): { as: 'wait' | 'hold'
       as,
       because: `the API server on ${first.node.name} is replaced first; the API server on ${name} may still recover`,
     };
-  // No API server is healthy, so this one can't be withdrawn from the endpoints. It will probably be the first to recover, so it is kept.
+  // No API server is healthy, so the endpoints can't be updated. Keep this API server, because it will probably recover first.
   if (as === 'wait') return { as, because: `Docker is restarting the API server on ${name}, and no other is healthy` };
   return { as, because: isAnyHealthy ? whyNotWithdrawn(facts, name) : undefined };
 }

@@ -103,7 +103,7 @@ test('an operator requests new certificates for one node: only that node is touc
   ]);
 });
 
-test('a SAN is added for the API servers: one is withdrawn and then replaced, and the others are left alone', () => {
+test('after a SAN is added, only one API server is taken out of the endpoints and then replaced', () => {
   const facts = converged();
   const { certificates } = facts.declaration;
   facts.declaration = { ...facts.declaration, certificates: { ...certificates, sans: ['k8s.example.com'] } };

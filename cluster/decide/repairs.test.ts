@@ -215,7 +215,7 @@ describe('a machine that is not healthy', () => {
     expect(steps(situation)).toEqual(expected);
   });
 
-  test('ordinary reconciliation comes first; the machine is repaired once that has failed', () => {
+  test('is repaired only after the ordinary reconcile step for its node has failed', () => {
     const clusterFacts = facts({ repairs: { 'worker-1': unhealthy } });
     declared(clusterFacts, 'worker-1').labels = { rack: 'a' };
     expect(summarizeSteps(decide(clusterFacts), clusterFacts)).toEqual(['update-node-attributes worker-1']);

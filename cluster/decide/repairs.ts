@@ -14,8 +14,8 @@ import { secondsBetween } from './seconds-between.ts';
 
 /**
  * Seconds between two health checks of a machine. `watched` applies during the watch period that follows a repair command, and `waiting`
- * otherwise. A cluster operation ends after 25 s without a step. Both intervals are longer, so the operation ends between checks, and
- * an hour of health checks does not block other work on the cluster.
+ * otherwise. Both intervals exceed the 25 s after which a reconcile operation without steps ends. So the operation ends between two
+ * checks, and an hour of health checks does not block other work on the cluster.
  */
 const checkIntervalSeconds = { watched: 30, waiting: 60 };
 

@@ -167,7 +167,7 @@ describe('nodes in Kubernetes', () => {
     [20, ['run kubelet on worker-1 (restart)']],
     [45, []],
   ])(
-    'a kubelet that failed to prepare its CSINode is restarted only once, then given time (node not Ready for %i s)',
+    'a kubelet that failed to prepare its CSINode is restarted only once, soon after its node turns not Ready (%i s ago)',
     (seconds, wanted) => {
       const facts = patchContainers('kubelet', ['worker-1'], { upSeconds: 40 })(converged());
       const readySince = new Date(Date.parse(facts.observation.at) - seconds * 1000).toISOString();

@@ -48,7 +48,7 @@ describe('user-defined Kubernetes objects', () => {
     expect(waits.map(({ on }) => on)).toContain('Deployment web/a');
   });
 
-  test('the DaemonSet that provides the pod network is applied while nodes are not Ready for lack of that network', () => {
+  test('nodes are not Ready only because the pod network is missing: the network’s DaemonSet is still applied', () => {
     const facts = cluster({ outdated: [{ key: 'apps/DaemonSet/kube-flannel/kube-flannel-ds', because }] });
     const { kubernetes } = facts.observation;
     if (kubernetes.state !== 'observed') throw new Error('unobservable');
@@ -58,7 +58,7 @@ describe('user-defined Kubernetes objects', () => {
     expect(steps).toMatchObject([{ kind: 'apply-resources', keys: ['apps/DaemonSet/kube-flannel/kube-flannel-ds'] }]);
   });
 
-  test('a refused object is reported, and delays no other', () => {
+  test('a refused object is reported, and the other objects are still applied', () => {
     const { steps, blockers } = decide(
       cluster({ refused: [{ key: deployment, because: 'no' }], outdated: [{ key: configMap, because }] }),
     );

@@ -8,7 +8,7 @@ import { inRankOrder, isWorkload, hasCascadingDeletion } from '../resources/user
 import { describeResource, type ResourceKey } from '../resources/user/resource-key.ts';
 import { nothing, type Facts, type PhaseRule } from './facts.ts';
 
-/** Maximum number of objects per round; the others follow in later rounds, so that payloads stay small. */
+/** Maximum number of objects in one step, which keeps Temporal's payloads small. The other objects follow in later rounds. */
 const maxObjectsPerStep = 1000;
 
 /** Maximum number of refused objects that are reported one by one. */

@@ -53,8 +53,8 @@ function repairRisks(step: Step, { node }: Target, { declaration, observation }:
 }
 
 /**
- * D-05: the warning shown when the cluster shrinks to one control plane. The warning is omitted if the removed node has no etcd voter
- * any more, as after a restore of etcd without the other members.
+ * D-05: the warning shown when the cluster shrinks to one control plane. The warning is omitted if the removed node is no longer an
+ * etcd voter, e.g. because etcd was restored without that node.
  */
 const singleControlPlaneWarning =
   'one control plane tolerates no failure, and neither does etcd with two members while it shrinks';

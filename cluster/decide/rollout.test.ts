@@ -53,7 +53,7 @@ describe('kubelets', () => {
       ['run kubelet on cp-2 (restart)'],
     ],
     [
-      'a worker’s kubelet was already crashing: a healthy node is the canary, and the broken node delays no other',
+      'a worker’s kubelet was already crashing: a healthy node is the canary, and the broken node does not delay the rollout',
       all(outdated('kubelet', ...allNodes), crashLooping('kubelet', 'worker-1')),
       ['run kubelet on cp-1 (restart)'],
     ],
@@ -103,7 +103,7 @@ describe('kubelets', () => {
     expect(steps(change(converged()))).toEqual(expected);
   });
 
-  test('twelve workers with a limit of ten: after the canary, ten kubelets are updated at once', () => {
+  test('twelve worker nodes: after the canary, only ten kubelets are updated at once', () => {
     const facts = converged(declare({ workers: 12 }));
     const names = Object.keys(facts.observation.nodes).filter((name) => name !== 'cp-1');
     const [line] = steps(outdated('kubelet', ...names)(facts));

@@ -15,7 +15,7 @@ import {
 export interface RolloutLimits {
   /** How many running containers may be replaced at the same time, once the new spec is healthy on one node. */
   atOnce: number;
-  /** How many containers may be replaced even while others are down. The default is 1, so that a broken node does not stop the rollout. */
+  /** Containers that are down use up `atOnce`, but this many may be replaced anyway. Default 1, so a broken node can't stop a rollout. */
   atLeast?: 0 | 1;
   /** Why a running container may not be replaced now. Does not apply to missing or stopped containers. */
   blockReplacement?: (one: Placement) => string | undefined;
@@ -123,8 +123,8 @@ interface ReplacementInput extends RolloutLimits {
 }
 
 /**
- * Determines which running containers with an outdated spec are replaced now, and why the others wait. Failing containers come first, and
- * only `blockNewSpec` holds them back. They still count against `atOnce`, because they may recover at any moment.
+ * Determines which running containers with an outdated spec are replaced now, and why the others wait. Failing containers come first.
+ * `blockNewSpec` applies to them instead of `blockReplacement`. They still count against `atOnce`, because they may recover at any moment.
  */
 function selectReplacements({
   placements,

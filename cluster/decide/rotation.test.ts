@@ -89,7 +89,7 @@ describe('which components does a stage change?', () => {
     expect(componentsToChange(of, inStage(of, 'reissue'), 'drop-old')).toEqual(wanted['drop-old']);
   });
 
-  test('in the first rotation, components that hold a certificate are also pinned to the old CA', () => {
+  test('the first rotation also changes components that hold a certificate, because their spec now names the old CA as issuer', () => {
     expect(componentsToChange('server', declare(), 'trust-both')).toEqual(['etcd', 'etcd-rivers', 'kube-apiserver']);
   });
 
@@ -114,7 +114,7 @@ describe('ordinary reconcile rounds carry out a stage', () => {
 });
 
 test.each(rotatables.filter((of) => of !== 'kubernetes-webhook'))(
-  'the rotation of %s is reversed: a component that looks unchanged does not count as done, because it may hold new files',
+  'rolling back %s: a component with the previous stage’s spec is not done, because it may already hold the new files',
   (of) => {
     const before = inStage(of, 'trust-both');
     const rolledBack = rolledBackRotation({ ...begun, stage: 'reissue' }, begun.since) ?? begun;

@@ -115,7 +115,7 @@ function obstaclesInResources({ observation: { kubernetes }, of }: RotationFacts
   ];
 }
 
-/** C-06: the old key is trusted for as long as a token that it signed may be in use. */
+/** The old signing key must stay trusted while its tokens may still be in use (C-06). */
 function tokenOverlapObstacles({ declaration, observation, rotation }: RotationFacts): RotationObstacle[] {
   if (rotation.stage !== 'overlap') return [];
   const end = Date.parse(rotation.since) + declaration.ca_rotation.token_overlap_hours * 3_600_000;

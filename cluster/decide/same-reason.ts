@@ -29,7 +29,7 @@ export function blockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
   return [...groups.slice(0, maxReasons).flat(), overflow];
 }
 
-/** Merges waits that have the same reason. The merged wait names the first one and counts the others. */
+/** Merges waits that have the same reason. The merged wait names what the first wait is for, and gives the number of the others. */
 export function waitsByReason(facts: Facts, waits: Wait[]): Wait[] {
   if (waits.length <= maxListedIndividually) return waits;
   const mask = nodeAndNumberMasker(facts);

@@ -5,8 +5,8 @@ import { nothing, type PhaseRule } from './facts.ts';
 const maxRequestsPerStep = 100;
 
 /**
- * Signs approved CertificateSigningRequests. kube-controller-manager can't sign them, because the CA's key is in Vault. The exception is a
- * signer for which the declaration gives kube-controller-manager another CA: kube-controller-manager signs those requests itself.
+ * Signs approved CertificateSigningRequests. kube-controller-manager can't sign them, because the CA's key is in Vault. If the declaration
+ * gives kube-controller-manager a separate CA for a signer, this rule leaves that signer's requests to kube-controller-manager.
  */
 export const signingRequests: PhaseRule = ({ declaration, observation: { kubernetes } }) => {
   if (kubernetes.state !== 'observed') return nothing;

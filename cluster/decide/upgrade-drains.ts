@@ -7,7 +7,7 @@ import { nextDrainStage } from './departing.ts';
 import { combine, imageOf, nothing, type Contribution, type Facts, type Placement } from './facts.ts';
 import { isRunning } from './placement.ts';
 
-/** Why a kubelet keeps its old version for now: its node has to be drained first. */
+/** Returns a check that blocks the upgrade of a kubelet until its node is drained. The check returns the reason to wait, if any. */
 export function untilDrained(facts: Facts): (one: Placement) => string | undefined {
   return (one) => {
     if (!wantsDrain(facts, one)) return undefined;
@@ -19,7 +19,7 @@ export function untilDrained(facts: Facts): (one: Placement) => string | undefin
 
 interface Upgrading {
   kubelets: Placement[];
-  /** Why the kubelet of a node may not be replaced now, whether the node is drained or not. */
+  /** Returns a reason, other than a pending drain, why a kubelet must not be replaced now. */
   blockReplacement: (one: Placement) => string | undefined;
 }
 

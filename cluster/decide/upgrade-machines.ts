@@ -53,8 +53,8 @@ function hasKubelet(components: NodeView['components']): boolean {
 }
 
 /**
- * Refuses the upgrade if a node has cgroup version 1 and its new kubelet needs version 2. `cgroupVersion` is observed only while the
- * running Kubernetes release accepts version 1 by default. On later releases, this check finds nothing.
+ * Refuses the upgrade if a node has cgroup version 1 and its new kubelet needs version 2. This check finds nothing if the
+ * running Kubernetes release already refuses version 1 by default, because `cgroupVersion` is then no longer observed.
  */
 function judgeCgroups({ wished, view }: Upgrade): Problem[] {
   const refused = view.nodes.filter(({ name, cgroupVersion }) => {

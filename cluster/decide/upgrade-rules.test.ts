@@ -121,7 +121,7 @@ test.each<[question: string, to: string, nodes: NodeView[], says: RegExp | undef
     undefined,
   ],
   ['a patch upgrade is accepted without a skew check', '1.34.9', [node('cp-2', {}, unreachable)], undefined],
-  ['an image without a version is not checked', '1.35.0', [node('cp-1', { 'kube-apiserver': 'latest' })], undefined],
+  ['an image whose tag is not a version number is not checked', '1.35.0', [node('cp-1', { 'kube-apiserver': 'latest' })], undefined],
 ])('%s', (_question, to, nodes, says) => {
   const problems = judgeObservedUpgrade({
     accepted: declareVersion('1.34.4'),
@@ -141,7 +141,7 @@ const debian = { runtime: 'containerd://1.7.24', system: 'Debian GNU/Linux 13 (t
 test.each<[question: string, change: [from: string, to: string], nodes: NodeView[], says: RegExp | undefined]>([
   ['Kubernetes 1.37 is accepted with containerd 1.7', ['1.36.8', '1.37.3'], [worker('worker-1', debian)], undefined],
   [
-    'Kubernetes 1.38 is refused, with the nodes, their runtime and the command to upgrade it',
+    'Kubernetes 1.38 is refused with containerd 1.7; the hint names the nodes, their runtime and the upgrade command',
     ['1.37.3', '1.38.0'],
     [worker('worker-1', debian), worker('worker-2', debian)],
     /^\/kubernetes_version 2 nodes have containerd 1\.7\.24 on Debian.*: worker-1, worker-2\n.*apt-get.* containerd\.io\n.*--upgrade-runtime$/s,

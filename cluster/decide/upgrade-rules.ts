@@ -82,8 +82,8 @@ function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'et
 /**
  * Removes the downgrade error from `problems` if no component runs the newer version yet. For example, that version may not exist,
  * or the upgrade may never have been approved. Every control plane must be observable, because an upgrade starts with the API servers and
- * etcd: an unreachable control plane may already run the newer version. No component may be newer than the version in `wished`, the new
- * declaration.
+ * etcd: an unreachable control plane may already run the newer version. The error stays if any component is newer than the version in
+ * the new declaration.
  */
 export function allowRevertOfUnusedVersion(
   problems: Problem[],
@@ -105,9 +105,9 @@ export function allowRevertOfUnusedVersion(
 }
 
 /**
- * Allows `wished`, the new declaration, to skip a Kubernetes minor if no API server is more than one minor behind `wished`. The cluster
- * then runs a newer version than the accepted declaration names, and `wished` corrects that (see `api-server-downgrade.ts`). Returns
- * `problems` without the error about the skipped minor.
+ * Removes the error about a skipped Kubernetes minor from `problems` if every API server is at most one minor behind the new declaration.
+ * In that case the cluster skips nothing: the accepted declaration is older than the running cluster, and the new declaration corrects
+ * that (see `api-server-downgrade.ts`).
  */
 export function allowSkipIfAlreadyUpgraded(
   problems: Problem[],

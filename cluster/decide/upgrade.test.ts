@@ -77,7 +77,7 @@ test('a declaration restored from a backup names an older version: no API server
 });
 
 describe('a minor version upgrade of Kubernetes', () => {
-  test('API servers are withdrawn and upgraded one by one; the other components follow, kubelets two at a time after a canary', () => {
+  test('API servers are upgraded first, each after leaving the endpoints; kubelets follow, a canary and then two at a time', () => {
     expect(rounds(upgrading())).toEqual([
       ['endpoints ready cp-2 cp-3 | not ready cp-1'],
       ['run kube-apiserver on cp-1 (restart)'],

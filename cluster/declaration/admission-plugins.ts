@@ -45,7 +45,7 @@ export const admissionPluginsIn1_35 = [...admissionPluginsIn1_33, 'NodeDeclaredF
 
 export const admissionPluginsIn1_37 = [...admissionPluginsIn1_35, 'PodGroupProtection', 'PodResizeValidator'];
 
-/** Builds on the list of 1.37, which no longer has these two plug-ins. */
+/** 1.36 has all plug-ins of 1.37, plus two that 1.37 removed. */
 export const admissionPluginsIn1_36 = [...admissionPluginsIn1_37, 'JobValidation', 'PodGroupWorkloadExists'];
 
 /** Admission plug-ins that Kubernetes has removed. An API server does not start if a flag names one of them. */

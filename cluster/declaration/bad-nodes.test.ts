@@ -51,6 +51,6 @@ const cases = [
   bad('tens of thousands of labels', { source: document(worker(`address: 10.0.0.2, user: cke, labels: {${manyLabels}}`)), code: 'too-many', says: /count limit/, }),
 ];
 
-describe('a node is bad', () => {
+describe('an invalid node declaration is refused', () => {
   testBadInputs(cases);
 });

@@ -14,7 +14,7 @@ const cases = [
   bad('--strict-reconfig-check=false', { source: document(options('etcd', 'extra_args: [--strict-reconfig-check=false]')), code: 'forbidden-flag', }),
   bad('an experimental flag that etcd 3.7 has removed', { source: document({ ...options('etcd', 'extra_args: [--experimental-compaction-batch-limit=9]'), x: 'kubernetes_version: 1.37.3' }), code: 'removed-flag', path: '/options/etcd/extra_args/0', says: /--compaction-batch-limit/, }),
   bad('a flag of etcd 3.6 that 3.7 has removed', { source: document({ ...options('etcd', 'extra_args: [--discovery-proxy=http://10.0.0.1]'), x: 'kubernetes_version: 1.37.3' }), code: 'removed-flag', path: '/options/etcd/extra_args/0', says: /etcd 3\.7 has removed --discovery-proxy/, }),
-  bad('a flag of old etcd that 3.6 has removed', { source: document({ ...options('etcd', 'extra_args: [--debug]'), x: 'kubernetes_version: 1.33.13' }), code: 'removed-flag', path: '/options/etcd/extra_args/0', says: /--log-level=debug etcd 3\.6 has removed --debug/, }),
+  bad('a flag that etcd 3.6 has removed', { source: document({ ...options('etcd', 'extra_args: [--debug]'), x: 'kubernetes_version: 1.33.13' }), code: 'removed-flag', path: '/options/etcd/extra_args/0', says: /--log-level=debug etcd 3\.6 has removed --debug/, }),
   bad('admission plug-ins set with the old flag --admission-control', { source: document(options('kube-api', 'extra_args: [--admission-control=AlwaysPullImages]')), code: 'managed-flag', path: '/options/kube-api/extra_args/0', }),
   bad('a mistyped admission plug-in', { source: document(options('kube-api', 'extra_args: ["--enable-admission-plugins=AlwaysPullImage"]')), code: 'unknown-admission-plugin', path: '/options/kube-api/extra_args/0', says: /AlwaysPullImages Kubernetes 1\.37 has no admission plug-in AlwaysPullImage:/, }),
   bad('disabling an admission plug-in that every API server needs', { source: document(options('kube-api', 'extra_args: ["--disable-admission-plugins=NodeRestriction"]')), code: 'required-admission-plugin', path: '/options/kube-api/extra_args/0', says: /this program always enables NodeRestriction/, }),
@@ -50,6 +50,6 @@ const cases = [
   bad('certificates renewed almost as soon as they are issued', { source: document({ x: 'certificates: {lifetime_hours: 100, renew_before_hours: 99}' }), code: 'invalid-duration', path: '/certificates/renew_before_hours', says: /two thirds/, }),
 ];
 
-describe('an option of a component is bad', () => {
+describe('invalid component, encryption and certificate options are refused', () => {
   testBadInputs(cases);
 });

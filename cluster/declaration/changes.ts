@@ -137,8 +137,8 @@ function upgradeProblems(accepted: Declaration, desired: Declaration): Problem[]
 }
 
 /**
- * Returns the hint for a refused etcd downgrade. The default etcd version depends on the Kubernetes version. An operator who reverts a
- * Kubernetes upgrade before it has started may therefore downgrade etcd by accident, so the hint explains how to keep the running etcd.
+ * Returns the hint for a refused etcd downgrade. The hint explains how to keep the running etcd, because the downgrade may be an
+ * accident: the default etcd version follows the Kubernetes version, so reverting an unstarted Kubernetes upgrade can lower it.
  *
  * For a downgrade by one minor version, the hint also gives the procedure. Since etcd 3.6, members can convert their data to the previous
  * minor version, provided that the downgrade is enabled before the first member is replaced (S-04).
@@ -185,6 +185,7 @@ export function majorityProblems(accepted: Declaration, desired: Declaration): P
 interface ControlPlaneChange {
   /** Number of control planes before the change. */
   present: number;
+  /** The noun that the message uses for what is counted. */
   what: 'control planes' | 'members of etcd';
   leaving: string[];
   /** Advice for the operator, offered as the alternative to setting `rolling_replace`. */

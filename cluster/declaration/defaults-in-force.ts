@@ -3,8 +3,8 @@ import { flagOf } from './extra-args.ts';
 import { isMapping, type Mapping } from './mapping.ts';
 
 /**
- * Fills in the default `options`. The document's field `defaults` selects a generation, which is a numbered set of defaults. If that field
- * is absent, the generation `currentGeneration` is used and written into the field.
+ * Fills in the default `options`. Defaults come in numbered sets, called generations. The document's `defaults` field selects the
+ * generation. If the field is absent, this function sets it to `currentGeneration`.
  */
 export function withDefaults(document: Mapping, currentGeneration = firstDefaultsGeneration): Mapping {
   const generation = document['defaults'] ?? currentGeneration;

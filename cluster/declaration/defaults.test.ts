@@ -45,7 +45,7 @@ describe('what the second generation fills in', () => {
     });
   });
 
-  test('a flag in the file replaces the default flag, and keeps its index', () => {
+  test('a declared flag replaces the default flag, and keeps its position in extra_args', () => {
     const { extra_args } = optionsWith('kube-api', 'extra_args: ["--v=2", "--tls_cipher_suites=A"]')['kube-api'];
     expect(extra_args).toEqual(['--v=2', '--tls_cipher_suites=A', '--service-account-extend-token-expiration=false']);
   });

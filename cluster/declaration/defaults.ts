@@ -103,7 +103,7 @@ const generations: readonly [Defaults, ...Defaults[]] = [
       'etcd-rivers': ['SETGID', 'SETUID'],
       etcd: [],
       'vault-kms': [],
-      // The upstream binary has this file capability. The kernel refuses to execute the binary in a container that lacks the capability.
+      // The upstream binary is marked with this capability (setcap), so the kernel refuses to execute it in a container without it.
       'kube-apiserver': ['NET_BIND_SERVICE'],
       'kube-controller-manager': [],
       'kube-scheduler': [],

@@ -74,7 +74,7 @@ function riversFinding({ name, value }: { name: string; value: string }): Findin
     return {
       code: 'unknown-flag',
       want: riversFlags.map((flag) => `--${flag}`).join(', '),
-      hint: 'rivers is implemented with HAProxy, and supports only these flags of CKE’s rivers',
+      hint: 'rivers is implemented with HAProxy, and supports only these flags of the original CKE’s rivers',
     };
   if (/^\d+(ms|s|m)$/.test(value) && Number.parseInt(value, 10) > 0) return undefined;
   return {

@@ -7,7 +7,7 @@ export interface PathFinding {
   finding: Finding;
 }
 
-/** An object schema that refuses unknown keys. Its error message lists the known keys, from which `schemaProblems` suggests one. */
+/** An object schema that refuses unknown keys. Its error message lists the known keys, so `schemaProblems` can suggest one. */
 export function strict<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
   return z.strictObject(shape, {
     error: (issue) => (issue.code === 'unrecognized_keys' ? Object.keys(shape).join(' ') : undefined),
@@ -36,7 +36,7 @@ export function withPathRule<Schema extends z.ZodType>(
   });
 }
 
-/** Bounds of a number. */
+/** Inclusive bounds of a number: `least` is the minimum and `most` is the maximum. */
 export interface Bounds {
   least: number;
   most: number;
@@ -66,7 +66,7 @@ export function duplicateFindings<K extends string>(
   );
 }
 
-/** Name of an entry in the cluster's Vault KV. */
+/** Schema for the name of an entry in the cluster's Vault KV store. */
 export function vaultEntry() {
   return patternSchema(/^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/, {
     want: 'the name of an entry',

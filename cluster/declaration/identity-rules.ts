@@ -41,7 +41,7 @@ function hostnameCollisionProblems(nodes: RawNode[]): Problem[] {
     const owner = hostnameAsAddress === undefined ? undefined : owners.get(hostnameAsAddress);
     if (owner === undefined || owner === index) return [];
     const hint = `this hostname is the address of nodes/${owner}, so this node’s certificates would also be valid for nodes/${owner}`;
-    const want = 'a name of its own';
+    const want = 'a hostname that is not another node’s address';
     return [problemAt(['nodes', index, 'hostname'], hostname, { code: 'duplicate-hostname', want, hint })];
   });
 }
@@ -84,7 +84,7 @@ function controlPlaneProblems(nodes: RawNode[], wanted: number | undefined): Pro
     code: 'control-plane-count',
     got,
     want: String(wanted),
-    hint: 'constraints.control_plane_count pins the number',
+    hint: 'the number of control planes must equal constraints.control_plane_count',
   };
   return [problemAt(['nodes'], undefined, finding)];
 }

@@ -3,7 +3,7 @@ import { argv, withRule, withPathRule, strict, intBetween } from './field.ts';
 import { nodeSchema, sshPort } from './node-schema.ts';
 import type { Finding } from './problem.ts';
 
-/** Schema of `inventory`: the source that lists the machines, how often it is read, and how many workers may be removed at once. */
+/** Schema of `inventory`: the source that lists the machines, how often it is read, and how many worker nodes may be removed at once. */
 export const inventorySchema = withPathRule(
   strict({
     sabakan: strict({

@@ -52,6 +52,7 @@ const kubelet = (fields: string) => options('kubelet', fields).options;
 const gates = (text: string) =>
   kubelet(`config: {apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, featureGates: {${text}}}`);
 
+// `last` is the last version that accepts the setting, `first` is the first version that refuses it, and `says` matches the hint.
 // prettier-ignore
 const withdrawn = [
   { what: 'a flag', last: '1.34.4', first: '1.35.0', fields: kubelet('extra_args: [--pod-infra-container-image=pause]'), path: '/options/kubelet/extra_args/0', says: /1\.35 has removed it/ },

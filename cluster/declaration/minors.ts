@@ -20,9 +20,9 @@ export interface Minor {
   /** Last day of upstream support, such as `2027-02-28`. */
   supportedUntil: string;
   /**
-   * Default image tags of etcd and CoreDNS for this minor version. A later release of the manager must keep the minor versions in these
-   * tags and change only the patch versions. Otherwise, upgrading the manager would move existing clusters that use these defaults to
-   * another minor version. For example, release 0.1.0 stored no etcd tag for its clusters, so they use this default.
+   * Default image tags of etcd and CoreDNS. Later releases of the manager may change only the patch versions of these tags.
+   * Otherwise a manager upgrade would move existing clusters that use the defaults to another minor version of etcd or CoreDNS.
+   * For example, clusters built by release 0.1.0 have no stored etcd tag, so they use the default.
    */
   etcd: string;
   coredns: string;

@@ -56,7 +56,7 @@ export function pathFinding(text: string): Finding | undefined {
     return {
       code: 'path-not-clean',
       want: text.replaceAll(/\/+/g, '/').replace(/\/$/, ''),
-      hint: 'single slashes, none at the end',
+      hint: 'remove repeated slashes and the trailing slash',
     };
   return undefined;
 }

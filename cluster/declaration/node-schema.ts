@@ -12,7 +12,7 @@ export const addressSchema = withRule(z.string(), nodeAddressFinding);
 export const sshPort = intBetween({ least: 1, most: 65_535 });
 export const sshUser = patternSchema(/^[A-Za-z_][A-Za-z0-9_.-]{0,31}$/, {
   want: 'a user name: letters, digits, _, . and -, not beginning with a dash',
-  hint: 'invalid user: the login name on the node, at most 32 characters',
+  hint: 'invalid user: give the login name on the node, with at most 32 characters',
 });
 export const hostKeySchema = withRule(z.string(), hostKeyFinding);
 
@@ -61,7 +61,7 @@ function sizeFinding(entries: Record<string, string>): Finding | undefined {
       code: 'too-many',
       got: `${count} entries`,
       want: `at most ${MAX_ATTRIBUTES}`,
-      hint: 'count limit: this is more than any scheduler rule needs',
+      hint: 'remove some entries to stay within the count limit; no scheduling rule needs this many',
     };
   const size = Object.entries(entries).reduce((sum, [key, text]) => sum + key.length + text.length, 0);
   if (size <= MAX_ANNOTATION_BYTES) return undefined;

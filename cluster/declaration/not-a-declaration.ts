@@ -7,7 +7,7 @@ export const notADeclarationCode = 'no-declaration';
 const notADeclaration: Problem = {
   code: notADeclarationCode,
   path: '',
-  got: 'something else, without nodes and service_subnet',
+  got: 'a file that has neither nodes nor service_subnet',
   want: 'the declaration of a cluster',
   hint: 'pass a different file, or create a declaration with cke-client new',
 };

@@ -59,7 +59,7 @@ describe('syntax from older releases of CKE', () => {
     ['source: /var/lib/other, destination: /var/lib/etcd, selinux_label: Z', 'refused'],
     ['source: /var/lib/etcd-cke, destination: /var/lib/etcd, selinux_label: Z, read_only: true', 'refused'],
     ['source: /var/lib/etcd-cke, destination: /var/lib/etcd', 'refused'],
-  ])('a bind that gives etcd’s own directory an SELinux label, {%s}: %s', (bind, outcome) => {
+  ])('a bind onto etcd’s data directory may only add an SELinux label: {%s} is %s', (bind, outcome) => {
     const result = parseDeclaration(document(options('etcd', `extra_binds: [{${bind}}]`)));
     expect(result.outcome).toBe(outcome);
     if (result.outcome === 'accepted') expect(result.declaration.options.etcd.extra_binds).toEqual([]);

@@ -34,7 +34,7 @@ export const sshSchema = strict({
     .boolean()
     .default(false)
     .describe(
-      'Whether to refuse a new control plane without `host_key` if no operator can verify its key. That is the case if ' +
+      'Whether a new control plane needs `host_key` when no operator can verify its key. No operator can verify it if ' +
         '`apply` runs with `--yes` or without a terminal, if the node comes from an inventory, or if its SSH server is unreachable.',
     ),
 });
@@ -81,7 +81,7 @@ const renewsTooEarly: Finding = {
 };
 
 export const caRotationSchema = strict({
-  /** Counted from the time when the new key begins to sign tokens. */
+  /** The overlap starts when the new key begins to sign tokens. */
   token_overlap_hours: intBetween({ least: 0, most: 87_600 })
     .default(25)
     .describe(
@@ -188,8 +188,8 @@ export const constraintsSchema = strict({
   minimum_workers_rate: intBetween({ least: 0, most: 100 })
     .default(80)
     .describe(
-      'Minimum percentage of the inventory’s machines that must remain worker nodes. If an inventory update would remove ' +
-        'workers and fall below this percentage, the update waits for approval.',
+      'Minimum percentage of the inventory’s machines that must remain worker nodes. An inventory update that removes ' +
+        'workers waits for approval if it would leave a smaller percentage.',
     ),
   maximum_unreachable_nodes_for_reboot: intBetween({ least: 0, most: 5000 })
     .default(0)

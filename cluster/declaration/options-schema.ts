@@ -21,7 +21,7 @@ const etcd = strict({
 const etcdRivers = strict({
   ...serviceParams('etcd-rivers'),
   /** The default matches CKE, which runs etcd-rivers on control planes only. */
-  on_workers: z.boolean().default(false).describe('Whether workers run etcd-rivers, too.'),
+  on_workers: z.boolean().default(false).describe('Whether worker nodes run etcd-rivers, too.'),
 });
 
 const kubeApi = withPathRule(

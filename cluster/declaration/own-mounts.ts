@@ -15,7 +15,7 @@ export function dropEtcdDataBind(options: Mapping, report: ReportOldSyntax): voi
     report(
       ['options', 'etcd', 'extra_binds', index],
       bind,
-      'nothing here: etcd’s data directory is labelled automatically',
+      'extra_binds without this entry: etcd’s data directory gets its SELinux label automatically',
     );
     return false;
   });

@@ -23,7 +23,7 @@ describe('the examples', () => {
 describe('default values', () => {
   const declaration = accepted(document());
 
-  test('names, ports and addresses follow from other fields', () => {
+  test('default names, ports and addresses are derived from other fields', () => {
     const plain = accepted(
       document({ ...nodes('address: 10.0.0.5, user: a, control_plane: true'), x: 'ssh: {port: 2222}' }),
     );
@@ -69,7 +69,7 @@ describe('input that is accepted without a warning', () => {
     { words: 'null in place of a list, which Cybozu’s CKE accepts too', source: document({ x: 'dns_servers:\noptions:\n  kubelet:\n    extra_args:\n' }) },
     { words: 'kube-proxy with nftables', source: document(options('kube-proxy', 'config: {apiVersion: kubeproxy.config.k8s.io/v1alpha1, kind: KubeProxyConfiguration, mode: nftables}')) },
     { words: 'a boolean flag without value', source: document(options('kube-api', 'extra_args: [--profiling, -v=2]')) },
-    { words: 'CKE’s settings of rivers', source: document(options('rivers', 'extra_args: [--check-interval=5s]')) },
+    { words: 'CKE’s flags for rivers', source: document(options('rivers', 'extra_args: [--check-interval=5s]')) },
     { words: 'CKE’s role labels', source: document(worker("address: 10.0.0.2, user: cke, labels: {cke.cybozu.com/role: worker, node-role.kubernetes.io/worker: ''}")) },
     { words: 'JSON', source: JSON.stringify({ name: 'j', service_subnet: '10.96.0.0/16', nodes: [{ address: '10.0.0.1', user: 'a', control_plane: true }] }) },
     { words: 'a public host key line', source: document(worker('address: 10.0.0.2, user: cke, ssh: {host_key: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGZjZ2hqa2xtbm9wcXJzdHV2d3h5ejAxMjM0NTY3ODk}')) },

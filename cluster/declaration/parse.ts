@@ -31,7 +31,7 @@ export type DeclarationParseResult =
  */
 const MAX_NORMALISED_BYTES = 3 * 1024 * 1024;
 
-/** The cluster's current versions and defaults. They apply if a declaration's text does not specify its own. */
+/** The cluster's current versions and generation of defaults. Each applies where cluster.yaml does not specify one. */
 export interface VersionsAndDefaults extends VersionsInForce {
   /** Generation (numbered set) of defaults. Absent if an older release stored none; the first generation then applies. */
   defaults?: number;
@@ -42,7 +42,7 @@ export interface AcceptedText extends Partial<VersionsAndDefaults> {
   text: string;
 }
 
-/** `opened` means that the text was parsed, without applying the validation rules. */
+/** Result of `parseAcceptedDeclaration`. The outcome `opened` means parsed but not validated. */
 export type AcceptedParseResult =
   { outcome: 'opened'; declaration: Declaration } | { outcome: 'refused'; problems: Problem[] };
 

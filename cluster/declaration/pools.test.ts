@@ -25,7 +25,7 @@ function nodeOptions(options: string, pool: string) {
 describe.each(['kubelet', 'kube-proxy'] as const)('a pool’s %s settings override the cluster’s', (name) => {
   const optionsWith = (options: string, pool: string) => nodeOptions(`${name}: {${options}}`, `, ${name}: {${pool}}`);
 
-  test('extra_args: a flag replaces the cluster’s flag of the same name, however it is written', () => {
+  test('extra_args: a flag replaces the cluster’s flag of the same name, and - equals _ in that name', () => {
     const { plain, member } = optionsWith(
       'extra_args: [--v=1, --feature-gates=A=true]',
       'extra_args: [--feature_gates=B=true]',
@@ -121,7 +121,7 @@ describe('warnings', () => {
   test.each([
     ['a pool without a node', '{name: gpu}, {name: other}', ['idle-pool /pools/1/name']],
     [
-      'a field that we set ourselves',
+      'a pool sets a field that the manager controls',
       `{name: gpu, kubelet: {config: {${kubeletConfig}, tlsCertFile: /a}}}`,
       ['managed-field /pools/0/kubelet/config/tlsCertFile'],
     ],

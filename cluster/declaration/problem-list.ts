@@ -29,8 +29,8 @@ export function truncateProblems(problems: Problem[]): Problem[] {
 }
 
 /**
- * Drops each problem that repeats an earlier problem at the same path. Also drops a `secret-literal` problem if `secrets` already has a
- * problem at its path.
+ * Drops each problem that repeats an earlier problem at the same path. `secrets` lists the literal secrets that are reported separately;
+ * `secret-literal` problems at their paths are dropped too.
  */
 export function deduplicateProblems(problems: Problem[], secrets: Problem[]): Problem[] {
   const secretPaths = new Set(secrets.map(({ path }) => path));

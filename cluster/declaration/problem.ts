@@ -8,6 +8,7 @@ export interface Problem {
   path: string;
   /** The value found, redacted, at most 80 characters. */
   got: string;
+  /** Describes a valid value. */
   want: string;
   hint: string;
   /** Line number in the file, starting at 1; absent if unknown. */

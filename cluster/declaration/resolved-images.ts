@@ -18,6 +18,7 @@ export function resolveImages(kubernetesVersion: string, settings: ImageSettings
     if (override !== undefined) images[name] = override;
     else if (registry_mirror !== undefined) images[name] = mirrored(images[name], registry_mirror);
   }
+  // The default `cni-plugins` image has no digest, so it is left out if digests are required.
   if (!settings.require_digests || settings['cni-plugins'] !== undefined) return images;
   const { 'cni-plugins': _, ...pinned } = images;
   return pinned;

@@ -16,7 +16,7 @@ const fields: [rke: string, equivalent: string][] = [
   ['nodes.port', 'nodes[].ssh.port'],
   [
     'nodes.role',
-    'nodes[].control_plane: true for the roles controlplane and etcd (a single role here); omit it for workers',
+    'nodes[].control_plane: true for the roles controlplane and etcd, which always go together here; omit it for workers',
   ],
   ['services.kube-api.service_cluster_ip_range', 'service_subnet'],
   ['services.kube-controller.cluster_cidr', 'pod_subnet'],

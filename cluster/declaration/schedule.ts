@@ -4,9 +4,11 @@ import type { Finding } from './problem.ts';
 interface ScheduleField {
   /** Name of the field, for messages. */
   what: string;
+  /** Smallest allowed value. */
   least: number;
+  /** Largest allowed value. */
   most: number;
-  /** Names that may replace numbers. The first name stands for `least`. A name may be shortened to `letters` characters. */
+  /** Names that may replace numbers. The first name stands for `least`. Any prefix of at least `letters` characters is accepted. */
   names?: { words: readonly string[]; letters: number };
 }
 

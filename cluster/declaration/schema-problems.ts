@@ -54,7 +54,7 @@ function findingOf(issue: Issue, steps: readonly PathStep[], value: unknown): Fi
 function ruleFinding(params: Record<string, unknown> | undefined): Finding {
   const finding: unknown = params?.['finding'];
   if (isFinding(finding)) return finding;
-  throw new TypeError('a rule of the schema has reported no finding');
+  throw new TypeError('a custom schema rule failed without a finding in its params');
 }
 
 function isFinding(value: unknown): value is Finding {
@@ -138,7 +138,7 @@ function sizeFinding(issue: Extract<Issue, { code: 'too_small' | 'too_big' }>): 
     return {
       code: tooSmall ? 'too-few' : 'too-many',
       want: `${bound} ${Number(limit) === 1 ? 'entry' : 'entries'}`,
-      hint: tooSmall ? 'the list is too short' : 'the list exceeds its count limit',
+      hint: tooSmall ? 'the list is too short' : 'the list is too long',
     };
   if (issue.origin === 'string')
     return {

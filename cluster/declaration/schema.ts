@@ -48,7 +48,7 @@ export const declarationSchema = strict({
       'Whether `kubernetes_version` may have a minor version that is newer than this release supports. ' +
         `Such a version is treated like ${newestMinor}.`,
     ),
-  /** See `defaultsOf`. */
+  /** `defaultsOf` in defaults.ts gives the settings of each generation. */
   defaults: intBetween({ least: 1, most: newestDefaultsGeneration })
     .default(newestDefaultsGeneration)
     .describe(

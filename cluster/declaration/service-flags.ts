@@ -157,7 +157,7 @@ const repeatable = new Set([
   'disable-admission-plugins',
 ]);
 
-/** The flags that CKE's rivers accepts. This program runs HAProxy as rivers, and translates these flags into HAProxy settings. */
+/** Flags of the original CKE's rivers. This program runs HAProxy as rivers, and translates these flags into HAProxy settings. */
 export const riversFlags = ['check-interval', 'dial-timeout', 'dial-keep-alive', 'shutdown-timeout'];
 
 export type FlagRestriction = 'free' | 'managed' | 'forbidden';

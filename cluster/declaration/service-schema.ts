@@ -7,7 +7,7 @@ import { mountDestinationFinding, mountSourceFinding } from './mounts.ts';
 import type { ServiceName } from './service-flags.ts';
 import type { Mount } from './service-options.ts';
 
-/** Schemas of the three fields that every component has. They are validated with the rules of the given component. */
+/** Schemas of `extra_args`, `extra_binds` and `extra_env`, which every component has. Each schema applies the rules of `component`. */
 export function serviceParams(component: ServiceName) {
   return {
     extra_args: withPathRule(

@@ -20,8 +20,8 @@ function etcdImageOf(text: string, versions: VersionsInForce = { kubernetesVersi
   return stored.declaration.images.etcd;
 }
 
-describe('after a new release changes the default etcd minor for a cluster’s Kubernetes version, the cluster’s etcd version', () => {
-  test('stays the same', () => {
+describe('when a new release pairs a cluster’s Kubernetes version with another etcd minor', () => {
+  test('the cluster keeps its etcd version', () => {
     expect(etcdImageOf(document())).toBe(`quay.io/coreos/etcd:${storedEtcdTag}`);
     expect(etcdImageOf(document({ x: `kubernetes_version: ${kubernetesVersion}` }))).toBe(
       `quay.io/coreos/etcd:${storedEtcdTag}`,
@@ -31,13 +31,13 @@ describe('after a new release changes the default etcd minor for a cluster’s K
     );
   });
 
-  test('changes with an etcd patch release, an image set in the file, or another Kubernetes version', () => {
+  test('the etcd version still changes for a patch release, an image set in the file, or another Kubernetes version', () => {
     expect(etcdImageOf(document(), { kubernetesVersion, etcd: 'v3.7.0' })).toBe(etcd);
     expect(etcdImageOf(document({ x: 'images: {etcd: "example.com/etcd:v3.7.1"}' }))).toBe('example.com/etcd:v3.7.1');
     expect(etcdImageOf(document({ x: 'kubernetes_version: 1.36.8' }))).toBe(defaultImages('1.36.8').etcd);
   });
 
-  test('is the current default if no etcd version was stored', () => {
+  test('a cluster without a stored etcd version gets the current default', () => {
     expect(etcdImageOf(document(), { kubernetesVersion: legacyKubernetesVersion })).toBe(
       defaultImages(legacyKubernetesVersion).etcd,
     );

@@ -8,8 +8,8 @@ export interface VersionsInForce {
   /** Exact version of Kubernetes. */
   kubernetesVersion: string;
   /**
-   * Tag of the etcd image that belongs to this Kubernetes version, e.g. `v3.7.4`. Older releases stored no tag. Without a tag, this
-   * release's default applies.
+   * Tag of the etcd image that was paired with this Kubernetes version, e.g. `v3.7.4`. Older releases of this program stored no tag;
+   * the current default tag then applies.
    */
   etcd?: string;
 }

@@ -130,7 +130,7 @@ function hasMasterLabelOrTaint(pool: Pool | undefined): boolean {
   return pool !== undefined && (MASTER in pool.labels || pool.taints.some(({ key }) => key === MASTER));
 }
 
-/** If these settings are any lower, certificates can expire while the manager is down for a night or a weekend. */
+/** With lower values for these settings, certificates can expire while the manager is down for a night or a weekend. */
 const minRecommendedHours = { lifetime_hours: 24, renew_before_hours: 8 };
 
 function shortLivedCertificates({ certificates }: Declaration): Problem[] {

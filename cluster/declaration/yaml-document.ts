@@ -59,7 +59,7 @@ function parseDocuments(text: string, lineCounter: LineCounter): Document.Parsed
   }
 }
 
-/** The keys of a document that was not validated yet. */
+/** Returns a mapping with the top-level keys of an unvalidated document. All its values are undefined. */
 function keysOf({ contents }: Document.Parsed): Mapping {
   const items = isMap(contents) ? contents.items : [];
   return Object.fromEntries(items.map(({ key }) => [isScalar(key) ? String(key.value) : '', undefined]));

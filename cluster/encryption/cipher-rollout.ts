@@ -9,7 +9,7 @@ interface CipherRolloutInput {
   observation: Observation;
   /** The ciphers that every API server should have. */
   ciphers: Cipher[];
-  /** Nodes that need not be observed, because a person has excluded them. */
+  /** Nodes that a person has excluded from the key change. They never keep the stage incomplete. */
   without: readonly string[];
 }
 

@@ -5,6 +5,7 @@ export const encryptionProviders = ['secretbox', 'aescbc', 'kms', 'none'] as con
 
 export type EncryptionProvider = (typeof encryptionProviders)[number];
 
+/** Providers that encrypt, and therefore have a key. */
 export type KeyedProvider = Exclude<EncryptionProvider, 'none'>;
 
 /** Providers whose key is given to the API servers. */

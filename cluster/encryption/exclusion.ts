@@ -34,8 +34,8 @@ export function excludedNodes(facts: ExclusionFacts): string[] {
 }
 
 /**
- * Whether the stage must wait for every control plane. After `rewriting` and `dropping`, an API server that has only the old key can no
- * longer read or write Secrets.
+ * Whether the stage must wait for every declared control plane. `rewriting` and `dropping` must, because after these stages an API server
+ * that has only the old key can no longer read or write Secrets.
  */
 const waitsForAll = ({ stage }: KeyChange): boolean => stage === 'rewriting' || stage === 'dropping';
 

@@ -65,7 +65,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
   [
-    'to Vault (API servers read with the KMS plugin before they write with it)',
+    'a switch to kms (API servers read with the KMS plugin before they write with it)',
     ['secretbox key-1'],
     'kms v1',
     [
@@ -84,7 +84,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     Array.from({ length: 6 }, () => 'kms vault, identity'),
   ],
   [
-    'away from Vault',
+    'a switch from kms to secretbox',
     ['kms v2'],
     'secretbox key-2',
     [
@@ -133,9 +133,9 @@ const noneAtAnyStage = Array.from({ length: 6 }, () => none);
 
 test.each<[question: string, from: Cipher[], to: Cipher, notice: (number | undefined)[], keep: (number | undefined)[]]>(
   [
-    ['another version', ['kms v1'], 'kms v2', [none, none, 2, 2, none, none], [none, none, none, none, 2, none]],
-    ['to Vault', ['secretbox key-1'], 'kms v3', [none, none, 3, 3, none, none], noneAtAnyStage],
-    ['away from Vault', ['kms v1'], 'secretbox key-2', noneAtAnyStage, noneAtAnyStage],
+    ['a new transit key version', ['kms v1'], 'kms v2', [none, none, 2, 2, none, none], [none, none, none, none, 2, none]],
+    ['a switch to kms', ['secretbox key-1'], 'kms v3', [none, none, 3, 3, none, none], noneAtAnyStage],
+    ['a switch from kms to secretbox', ['kms v1'], 'secretbox key-2', noneAtAnyStage, noneAtAnyStage],
   ],
 )(
   '%s: at each stage, which transit key version must API servers know, and which is the oldest version kept?',

@@ -33,8 +33,8 @@ export interface EncryptionRecord {
 
 /**
  * The ciphers that every API server should have now. The first cipher encrypts. API servers in consecutive stages can read each other's
- * Secrets (C-05). `identity` is appended if it is missing, so that unencrypted Secrets are always readable. With `kms`, a new key version
- * does not change an API server's configuration.
+ * Secrets (C-05). `identity` is appended if it is missing, so that unencrypted Secrets are always readable. With `kms`, all versions of
+ * the transit key map to one cipher, so a new version does not change an API server's configuration.
  */
 export function ciphersOf(record: EncryptionRecord): Cipher[] {
   return withIdentity(
@@ -72,7 +72,7 @@ export function versionsInUse(record: EncryptionRecord): number[] {
     .toSorted((a, b) => a - b);
 }
 
-/** The version of the transit key that every API server must know before the stage is complete; undefined without `kms`. */
+/** The version of the transit key that every API server must know before the stage is complete; undefined if none is required. */
 export function requiredKeyVersion({ change }: EncryptionRecord): number | undefined {
   if (change?.stage !== 'leading' && change?.stage !== 'rewriting') return undefined;
   return kmsVersion(change.to);

@@ -2,7 +2,7 @@ import { readFields, type Field } from './protobuf.ts';
 
 /** The two versions of Vault's transit key that an encrypted value in etcd refers to. */
 export interface KmsVersions {
-  /** The version in the key id: the transit key's newest version, as read just after the data key was wrapped. */
+  /** The version in the value's key id. The plugin read it as the transit key's newest version, just after the data key was wrapped. */
   named: number;
   /** The version that wrapped the data key, read from the wrapped key itself. */
   wrappedBy: number;

@@ -47,7 +47,7 @@ export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSecond
 }
 
 /**
- * I-18, when adding: while a member is being replaced, there may be one voter more than declared, but never two more.
+ * I-18: refuses a new member if etcd already has more voters than declared. Replacing a member may add one extra voter, but never two.
  *
  * The limit does not apply when all voters are leaving, because it would cause a deadlock. A voter is removed only after its API server is
  * withdrawn from the endpoints. The withdrawal needs a healthy API server on a declared control plane, which needs a new member.
@@ -104,6 +104,8 @@ const largestLag = 1_000n;
  * a young cluster, 1 % of the leader's index would be too small a tolerance (see `isCaughtUp`).
  */
 const alwaysAcceptedLag = 10n;
+
+/** How long a learner must stay caught up before it is promoted. */
 const caughtUpPauseSeconds = 2;
 
 /**

@@ -27,7 +27,7 @@ export function compareMemberLists(views: readonly MemberListView[]): Agreement 
   return { kind: 'agreed' };
 }
 
-/** Ignores names and states, because they change without a membership change. For example, a learner publishes its name when it starts. */
+/** Returns a string for comparing member lists. It omits names, which change without a membership change, e.g. when a learner starts. */
 function membershipKey({ members }: MemberListView): string {
   const lines = members.map(({ id, peerUrls, role }) => `${id} ${role} ${[...peerUrls].toSorted().join(',')}`);
   return lines.toSorted().join('\n');

@@ -34,8 +34,8 @@ export interface CountedKeys {
 
 /**
  * Result of a restore drill, which is a trial restore of the latest snapshot. Times are RFC 3339. `uncompared` is the reason why the
- * restored keys were not compared with the cluster's keys. `passedAt` is the time when a drill last passed; it is set only in the stored
- * record.
+ * restored keys were not compared with the cluster's keys. `passedAt` is when an earlier drill last passed; `withDrill` adds it when it
+ * stores a failed or skipped drill.
  */
 export type Drill =
   | { outcome: 'passed'; at: string; place: string; keys: number; uncompared?: string }
@@ -47,7 +47,9 @@ export interface TakenBackup {
   dropped: readonly string[];
   /** Set for a snapshot that still has to be copied to a bucket. Until it is copied, an earlier failure stays on record. */
   copy?: 'to come';
+  /** Why copies beyond `retention` could not be deleted from the bucket. */
   undeleted?: string;
+  /** The cluster's key counts at this snapshot's revision. */
   counted?: CountedKeys;
 }
 
@@ -97,11 +99,11 @@ export function describeBackup({ revision, bytes, place }: Backup): string {
   return `revision ${revision}, ${megabytes(bytes)}, ${place}`;
 }
 
-/** Describes a drill, e.g. `the restore drill passed: 4711 keys of bastion:/var/lib/cke/snapshots/prod/….db`. */
+/** Describes a drill, e.g. `the restore drill passed: 4711 keys restored from bastion:/var/lib/cke/snapshots/prod/….db`. */
 export function describeDrill(drill: Drill): string {
   if (drill.outcome === 'passed') {
     const uncompared = drill.uncompared === undefined ? '' : `, not compared with the cluster's: ${drill.uncompared}`;
-    return `the restore drill passed: ${drill.keys} keys of ${drill.place}${uncompared}`;
+    return `the restore drill passed: ${drill.keys} keys restored from ${drill.place}${uncompared}`;
   }
   return `the restore drill ${drill.outcome === 'failed' ? 'failed' : 'was skipped'}: ${drill.because}`;
 }

@@ -83,7 +83,7 @@ describe('may etcd start on an empty directory', () => {
 });
 
 test.each([
-  ['on its data, with the settled spec (used after the first start)', 'intact', 'settled', 'allowed'],
+  ['on its data, with the spec for every start after the first', 'intact', 'settled', 'allowed'],
   ['on its data, with the spec for a first start', 'intact', 'first', 'refused W-06'],
   ['on an empty directory', 'empty', 'settled', 'refused W-05'],
   ['without its directory', 'absent', 'settled', 'refused W-05'],

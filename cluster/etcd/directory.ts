@@ -4,7 +4,7 @@ import type { ObservedEtcd } from './quorum.ts';
 import { allOf, allowed, refused, unknown } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Facts about a data directory, read after its container had stopped. */
+/** Facts about a data directory, read after the etcd container that uses it had stopped. */
 export interface DirectoryFacts {
   state: ObservedNode['etcdDirectory'];
   memberId?: string;
@@ -61,7 +61,7 @@ export function mayWipeForDestruction({
   cluster,
   container = 'absent',
 }: {
-  /** `given up`: a person has ordered the destruction of the cluster. */
+  /** `given up`: a person has ordered the destruction of the cluster. `wanted`: nobody has. */
   cluster: 'given up' | 'wanted';
   /** State of the container that uses the directory. Omit it when the container itself is about to be removed. */
   container?: WipeDirectory['container'];

@@ -7,12 +7,13 @@ export interface Survivor {
   data: 'there' | 'gone' | 'unknown';
   /** Path of the data on the node. */
   directory?: string;
-  /** Why the state is unknown. */
+  /** Why `data` is `unknown`. */
   because?: string;
   /** Whether etcd runs. The database of a stopped member may lack committed writes, until etcd starts again and replays its log. */
   process?: 'runs' | 'stopped';
   /** The member's raft index, decimal. Absent if etcd does not answer clients, for example after a restart without a quorum. */
   raftIndex?: string;
+  /** The revision of the member's etcd data (not of the declaration), decimal. */
   revision?: string;
 }
 

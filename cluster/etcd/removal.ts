@@ -69,8 +69,8 @@ export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
 }
 
 /**
- * I-18, when removing: there must be more voters than declared. A member that is being replaced is therefore removed only after its
- * successor was added.
+ * A voter may be removed only if there are more voters than declared control planes (I-18). A member that is being replaced is therefore
+ * removed only after its successor was added.
  */
 function isSizeSurplus(voters: number, wanted: number): Verdict {
   if (voters > wanted) return allowed;
@@ -89,8 +89,8 @@ function doesNotLead(etcd: ObservedEtcd, memberId: string): Verdict {
 export type FailureCause = 'not-declared' | 'directory-lost' | 'corrupt' | 'approved';
 
 /**
- * Returns `corrupt` for a member with corrupt data, even if another cause applies. With any other cause, the member's own alarm would
- * block its removal (I-15).
+ * Returns `corrupt` if the member has a CORRUPT alarm, otherwise `defaultCause`. `corrupt` takes precedence, because with any other cause
+ * the member's own alarm would block its removal (I-15).
  */
 export function failureCause(
   member: Pick<EtcdMember, 'alarms'> | undefined,
@@ -111,7 +111,7 @@ export interface RemoveFailedVoter {
 
 /**
  * Whether a failed voter may be removed (I-09). The other voters must form a quorum that can commit the removal (I-01), and the grace
- * period must be over. There must also be a cause other than the voter being down. The stability rule (I-04) does not apply, because the
+ * period must be over. Being down is not enough: there must also be a `cause`. The stability rule (I-04) does not apply, because the
  * cluster becomes stable only after the removal.
  */
 export function mayRemoveFailedVoter({

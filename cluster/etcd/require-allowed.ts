@@ -3,7 +3,7 @@ import type { Verdict } from './verdict.ts';
 
 /**
  * Throws unless the verdict allows the action. Called right before each irreversible call.
- * @param act the action, e.g. `remove the etcd member of cp-2`
+ * @param action what is about to be done, e.g. `remove the etcd member of cp-2`
  */
 export function requireAllowed(verdict: Verdict, action: string): void {
   if (verdict.kind === 'allowed') return;

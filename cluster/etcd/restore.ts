@@ -7,8 +7,9 @@ export interface RestoreFacts {
   voters: { synced: number; total: number } | undefined;
   /** Nodes on which etcd runs; only used while the cluster can't be observed. */
   running?: readonly string[];
-  /** The snapshot's revision and the cluster's newest known revision, both decimal. */
+  /** The snapshot's etcd revision, as a decimal string. */
   snapshotRevision: string | undefined;
+  /** The cluster's newest known etcd revision, as a decimal string. */
   currentRevision: string | undefined;
   /** Whether a person has accepted the loss of all writes after the snapshot. */
   loss: 'accepted' | 'not accepted';

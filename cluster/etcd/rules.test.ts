@@ -68,7 +68,7 @@ describe('is a snapshot reliable', () => {
   };
   test.each<[string, Partial<SnapshotFacts>, string]>([
     ['when every check passes?', {}, 'allowed'],
-    ['when it is a copied database file?', { size: 512 * 40 }, 'refused'],
+    ['when it is a plain copy of the database file, without a checksum?', { size: 512 * 40 }, 'refused'],
     ['when a byte was flipped?', { checksum: 'differs' }, 'refused'],
     ['when its checksum was not verified?', { checksum: 'unknown' }, 'unknown'],
     ['when its status cannot be read?', { revision: undefined }, 'unknown'],

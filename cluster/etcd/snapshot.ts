@@ -14,7 +14,7 @@ export interface SnapshotFacts {
   restoredSince: 'yes' | 'no';
   /** Alarms at the time of the snapshot. */
   alarms: readonly string[];
-  /** Whether there is a copy on another machine. */
+  /** Whether a copy of the snapshot exists outside the node on which it was taken. */
   copy: 'elsewhere' | 'on-the-node';
 }
 
@@ -24,7 +24,7 @@ const page = 512;
 /** Size of the SHA-256 at the end of a snapshot, in bytes. */
 export const checksumBytes = 32;
 
-/** W-10: whether a file is a reliable snapshot. A copied database file has no checksum, and may lack writes. */
+/** W-10: whether a file is a reliable snapshot. A plain copy of etcd's database file is not: it has no checksum, and may lack writes. */
 export function isReliableSnapshot(facts: SnapshotFacts): Verdict {
   return allOf(
     endsInChecksum(facts.size),

@@ -13,6 +13,7 @@ interface Row {
   n: number;
   /** The quorum of `n` voters. */
   q: number;
+  /** Limit for committing a write, which needs only a quorum. */
   commit: DownLimit;
   restart: DownLimit;
   /** The first limit applies if three or more members are declared, the second if fewer than three are declared. */
@@ -20,8 +21,9 @@ interface Row {
   removeDead: DownLimit;
   add: DownLimit;
   promote: DownLimit;
-  /** etcd's own limits. Adding is limited by newer etcd's strict check. Promotion needs a quorum and 90 % of the leader's index. */
+  /** etcd's own limit for adding a member, enforced by the strict reconfiguration check of newer etcd versions. */
   etcdAdd: DownLimit;
+  /** etcd's own limit for promoting a learner: etcd needs a quorum, and the learner must have reached 90 % of the leader's index. */
   etcdPromote: DownLimit;
 }
 

@@ -3,8 +3,8 @@ import { isSettledSpec } from '../components/etcd.ts';
 import type { EtcdMember, Membership, Observation } from '../observation.ts';
 
 /**
- * Adds the missing records of members that run on our nodes. The records are stored in the management etcd. If the management etcd is
- * restored from a backup, it lacks the records of members that were added after the backup.
+ * Returns the observation with a membership record added for each of our etcd members that has none. Records go missing when the
+ * management etcd is restored from a backup that is older than the member.
  *
  * An unrecorded member counts as ours if it is a voter in sync and its container was started from a settled spec. The settled spec is the
  * container spec for every start after a member's first start.

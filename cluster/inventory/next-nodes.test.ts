@@ -113,7 +113,7 @@ describe('control planes', () => {
     expect(refusal({ nodes: five.nodes, controlPlaneCount: 1 }).got).toBe('1 of 5 control planes would stay');
   });
 
-  test('a taint set by others disqualifies a machine unless it is tolerated, and spare machines are preferred', () => {
+  test('a foreign taint disqualifies a machine unless the taint is tolerated; a machine with the spare taint is preferred', () => {
     const nodeTaints = {
       [machine(3).address]: ['team.example/reserved'],
       [machine(4).address]: ['node.kubernetes.io/unschedulable', 'team.example/tolerated'],

@@ -77,7 +77,8 @@ export function nextNodes(facts: FleetFacts, approved: readonly string[] = []): 
 }
 
 /**
- * An inventory that is empty or lists fewer than half of the cluster's nodes is considered broken. The omitted nodes must not be removed.
+ * Refuses an inventory that is empty or lists fewer than half of the cluster's nodes. Such an inventory is considered broken, so the
+ * nodes that it omits must not be removed.
  */
 function incompleteInventoryRefusal({ machines, nodes }: FleetFacts): InventoryRefusal | undefined {
   const listed = new Set(machines.map(({ address }) => address));
@@ -213,7 +214,7 @@ function workerOf(machine: Machine | undefined, fleet: FleetTemplate): NodeEntry
 }
 
 /**
- * Returns the workers to remove, as a map from address to reason. Workers whose machines are retired are removed one per run.
+ * Returns the workers to remove, as a map from address to reason. Each inventory run removes at most one worker for being `retired`.
  */
 function leavingWorkers(
   workers: readonly NodeEntry[],

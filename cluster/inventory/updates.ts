@@ -4,7 +4,7 @@ import { settingDifferences } from '../declaration/differences.ts';
 
 type Fields = Readonly<Record<string, string>>;
 
-/** For each kind of field, a function that returns a node's fields of that kind. The inventory and its template set these fields. */
+/** The node fields that the inventory and its template set. For each kind of field, a function reads them from a node. */
 const kinds: Readonly<Record<string, (node: NodeDeclaration) => Fields>> = {
   label: ({ labels }) => labels,
   annotation: ({ annotations }) => annotations,

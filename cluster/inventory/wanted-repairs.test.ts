@@ -41,7 +41,7 @@ test('the repair of an unreachable machine is delayed while the machine may stil
   expect(repairsFor({ state: 'unhealthy' }, [node])).toHaveLength(1);
 });
 
-test('a boot may take 900 s unless the declaration sets another limit', () => {
+test('by default, the repair of an unreachable machine that is rebooting is delayed for 900 s', () => {
   const repairsAfter = (secondsInState: number) =>
     wantedRepairs({
       machines: [machine(1, { type: 'r640', state: 'unreachable', secondsInState })],

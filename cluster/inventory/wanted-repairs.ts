@@ -14,8 +14,8 @@ interface RepairFacts {
 
 /**
  * Returns repair requests for the machines that the inventory reports as unhealthy or unreachable, if `repair.repair_procedures` has a
- * matching procedure. If an unreachable machine is being rebooted or is not a node yet, it may just be booting, so its repair is
- * requested only after the boot timeout.
+ * matching procedure. If an unreachable machine is being rebooted or is not a node yet, it may just be booting. The repair of such a
+ * machine is requested only after the boot timeout.
  */
 export function wantedRepairs({
   machines,

@@ -6,8 +6,8 @@ import { installDocker } from './packages.ts';
 const oldestDocker = '20.10.0';
 
 /**
- * The reasons why Docker can't run our containers on a node. User namespaces and SELinux are no obstacle, since our containers set their
- * options explicitly.
+ * The reasons why Docker can't run our containers on a node. User namespaces and SELinux are not checked, because our containers set
+ * their own options for both.
  */
 export function dockerLacks({ docker, system, programs }: NodeFacts): Lack[] {
   switch (docker.state) {

@@ -14,6 +14,7 @@ export interface NodeFacts {
   listening: number[];
   /** Components of this cluster that already run on the node. Their ports are expected to be in use. */
   running: string[];
+  /** File system types that the kernel supports. Only `overlay` is checked. */
   filesystems: string[];
   /** Kernel settings by their path below /proc/sys. */
   settings: Record<string, string>;
@@ -48,7 +49,9 @@ export type DockerState =
     }
   // Docker does not answer: it is not installed or not running.
   | { state: 'silent' }
+  // The SSH user may not use Docker's socket.
   | { state: 'denied'; user: string }
+  // sshd does not forward the SSH user's connection to Docker's socket.
   | { state: 'not forwarded'; user: string };
 
 /** Settings of containerd that matter to pods. */

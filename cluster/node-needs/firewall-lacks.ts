@@ -5,7 +5,7 @@ import { commands, shellWord, type Lack } from './lack.ts';
 
 /**
  * Reports cluster traffic that firewalld blocks. RHEL and its derivatives enable firewalld, which by default admits only SSH, so etcd
- * members could not reach each other. Nothing is reported if only health check ports are closed, because that merely causes delays.
+ * members could not reach each other. Closed health check ports only cause delays, so they alone are not reported.
  */
 export function firewallLacks({ firewalld }: NodeFacts, { peers, publicPorts, healthPorts }: NodeRequirements): Lack[] {
   if (firewalld === 'off') return [];

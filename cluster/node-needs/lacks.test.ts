@@ -6,11 +6,13 @@ import { lacksOf } from './lacks.ts';
 import { ordinaryRequirements, readyNode } from './testing/ready-node.ts';
 
 interface Case {
+  /** Describes the node: completes the title "a node that …". */
   node: string;
   facts?: Partial<NodeFacts>;
   docker?: Partial<typeof readyNode.docker>;
   containerd?: Partial<NodeFacts['containerd']>;
   requirements?: Partial<NodeRequirements>;
+  /** The expected unmet requirements, each with its fix. */
   lacks: string[];
 }
 
@@ -85,7 +87,7 @@ test.each<Case>([
     ],
   },
   {
-    node: 'has Podman on Docker’s socket',
+    node: 'has Podman listening on Docker’s socket',
     docker: { engine: 'Podman', version: '5.4.2' },
     lacks: [
       'Podman answers on /var/run/docker.sock, and can’t stand in for Docker: remove the package podman-docker, then: apt-get update && apt-get install --yes --option DPkg::Lock::Timeout=600 docker.io',
@@ -224,7 +226,7 @@ test.each<Case>([
     ],
   },
 
-  // Other nodes
+  // The firewall
   {
     node: 'is a fresh RHEL with its firewall',
     facts: { firewalld: { trusted: [], open: [] } },

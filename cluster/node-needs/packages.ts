@@ -115,7 +115,7 @@ export function installChrony(system: System): Cure {
   }
 }
 
-/** Makes the machine boot with cgroup version 2. */
+/** Returns advice on how to make the machine boot with cgroup version 2. */
 export function bootWithCgroup2(system: System): Cure {
   const parameter = 'systemd.unified_cgroup_hierarchy=1';
   switch (familyOf(system)) {
@@ -126,6 +126,6 @@ export function bootWithCgroup2(system: System): Cure {
     case 'dnf':
       return advice(`grubby --update-kernel=ALL --args=${parameter} && reboot`);
     case 'unknown':
-      return advice(`boot it with the kernel parameter ${parameter}`);
+      return advice(`boot the node with the kernel parameter ${parameter}`);
   }
 }

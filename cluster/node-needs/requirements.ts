@@ -10,8 +10,10 @@ import type { KubeletOptions } from '../declaration/service-options.ts';
 
 /** What Kubernetes requires of a node. */
 export interface NodeRequirements {
+  /** The required kernel settings (sysctls). */
   settings: KernelSetting[];
   cgroup: 'any version' | 'only version 2';
+  /** Ports that the node's components listen on. */
   ports: { port: number; component: Component }[];
   swap: 'refused' | 'tolerated';
   /** Path of the container runtime's socket. */
@@ -22,13 +24,13 @@ export interface NodeRequirements {
   cni: { file: string; programs: string[] } | undefined;
   /** Paths whose mounts the kubelet shares with the host. */
   sharedPaths: string[];
-  /** Addresses that must be able to reach every port: the addresses of all nodes, and the pod subnet. */
+  /** Addresses that must be able to reach every port of this node: the addresses of all nodes, and the pod subnet. */
   peers: string[];
   /** Ports that this program and users of the cluster connect to. */
   publicPorts: number[];
   /**
-   * Ports on which this program checks the health of components that have just started. A port that does not answer delays the check by
-   * a minute.
+   * Ports that this program connects to when it checks the health of a newly started component. If such a port is unreachable, the check
+   * takes a minute longer.
    */
   healthPorts: number[];
 }
@@ -82,8 +84,8 @@ export function requirementsOf(declaration: Declaration, node: NodeDeclaration):
 }
 
 /**
- * The requirements that `nodes prepare` uses. If no CNI configuration is declared, they include the br_netfilter module, because a network
- * add-on may put pods on a bridge. For example, Flannel does not start without the module, and Docker 27.3 and later don't load it.
+ * The requirements for `nodes prepare`. They add the br_netfilter module if no CNI configuration is declared, because a network add-on
+ * may put pods on a bridge. For example, Flannel needs the module to start, and Docker 27.3 and later don't load the module.
  * `apply` does not require the module, because other add-ons work without it.
  */
 export function requirementsWithAddons(declaration: Declaration, node: NodeDeclaration): NodeRequirements {

@@ -21,7 +21,7 @@ export function runtimeLacks(facts: NodeFacts, requirements: NodeRequirements): 
     : [];
 }
 
-/** Reports a containerd that is too old. A node in use must be drained, because the upgrade restarts all its containers, even etcd. */
+/** Reports an outdated containerd. The upgrade restarts all containers, even etcd, so a node that is in use must be drained first. */
 function versionLacks({ docker, system, running }: NodeFacts, { oldRuntime }: NodeRequirements): Lack[] {
   const version = docker.state === 'answers' ? docker.containerd : undefined;
   if (oldRuntime !== 'refused' || version === undefined || !isOldRuntime(`containerd://${version}`)) return [];
@@ -62,7 +62,7 @@ function pluginLacks(disabled: string): Lack[] {
   ];
 }
 
-/** Arguments for sed that enable the CRI plugin in the default config.toml of Docker's package containerd.io, which disables it. */
+/** Docker's package containerd.io ships a config.toml that disables the CRI plugin. These arguments for sed enable the plugin. */
 const sedForDefaultConfig = String.raw`-i.before-cke 's/^disabled_plugins = \["cri"]/disabled_plugins = []/'`;
 
 function sedForPluginList(names: string[]): string {

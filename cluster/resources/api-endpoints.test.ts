@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { apiEndpointsObject, apiEndpointSlice } from './api-endpoints.ts';
 
-test('endpoints that are not ready are listed as such, in order of address', () => {
+test('both objects mark the addresses that are not ready, and the EndpointSlice is sorted by address', () => {
   const endpoints = { ready: ['10.0.0.13', '10.0.0.11'], notReady: ['10.0.0.12'] };
   expect(apiEndpointsObject(endpoints)['subsets']).toEqual([
     {
@@ -17,7 +17,7 @@ test('endpoints that are not ready are listed as such, in order of address', () 
   ]);
 });
 
-test('an address that will soon be removed is terminating but still serving, for clients that find no other address', () => {
+test('a draining address is marked terminating and serving, so that clients without another address can still use it', () => {
   const slice = apiEndpointSlice({ ready: ['10.0.0.11'], notReady: ['10.0.0.12'], draining: ['10.0.0.12'] });
   expect(slice['endpoints']).toEqual([
     { addresses: ['10.0.0.11'], conditions: { ready: true } },

@@ -76,12 +76,12 @@ test.each<[string, unknown, string | undefined]>([
     'atomic has 2 entries instead of 1',
   ],
   [
-    'a field that only an older release set is reported as unwanted',
+    'a field left over from an older release is reported as unwanted',
     live({ owned: { ...ours, 'f:data': { 'f:key': {}, 'f:old': {} } } }),
     'data.old is not wanted any more',
   ],
   [
-    'a list entry that only an older release set is reported as unwanted',
+    'a list entry left over from an older release is reported as unwanted',
     live({ owned: { ...ours, 'f:containers': { 'k:{"name":"x"}': {}, 'k:{"name":"y"}': {} } } }),
     'containers[{"name":"y"}] is not wanted any more',
   ],

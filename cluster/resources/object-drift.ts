@@ -9,7 +9,7 @@ export const fieldManager = 'cke';
 export const isOurApplyEntry = ({ manager, operation }: Pick<ManagedFields, 'manager' | 'operation'>): boolean =>
   manager === fieldManager && operation === 'Apply';
 
-/** The path of a field in an object, both as readable text and as `managedFields` tokens. */
+/** The path of a field in an object, both as text (`spec.replicas`) and as `managedFields` keys, or tokens (`f:spec`, `f:replicas`). */
 interface ObjectField {
   text: string;
   tokens: readonly string[];
@@ -44,7 +44,7 @@ export function objectDrift(wanted: KubernetesObject, live: unknown): string | u
 
 interface LiveValue {
   live: unknown;
-  /** The part of our field set that describes this value. */
+  /** The part of our `managedFields` entry that lists the fields we own within this value. */
   ours: FieldSet | undefined;
 }
 

@@ -11,7 +11,7 @@ export interface Target {
 
 /** A container that is to be replaced or started. The id prevents a delayed call from touching a newer container. */
 export interface ContainerTarget extends Target {
-  /** Id of the present container; absent when there is none. */
+  /** Id of the existing container, if there is one. */
   containerId?: string;
   /** Set when the boot taints (taints for a freshly booted node) must be added to the Node object before the container starts. */
   first?: 'boot taints';

@@ -154,14 +154,14 @@ describe('the input of every activity call', () => {
     for (const input of inputs) expect(input).toMatchObject(mandate);
   });
 
-  test('includes, when a container is replaced, the container id that the plan observed, if any', async () => {
+  test('includes the observed container id, if there is one, when the call replaces a container', async () => {
     const { calls, inputs, activities } = recorder();
     for (const unit of unitsOf(step, mandate)) await unit.run(activities);
     const replacements = inputs.filter((_input, index) => calls[index]?.startsWith('replaceContainer'));
     expect(replacements.map((input) => input['containerId'])).toEqual(['c1', undefined]);
   });
 
-  test('covers one node: each node has its own unit of work, titled with the reason, and fails independently', async () => {
+  test('names one node: each node has its own unit, which has the reason in its title and fails independently', async () => {
     const units = unitsOf(step, mandate);
     expect(units.map(({ title }) => title)).toEqual([
       'run kube-proxy on cp-1: args',

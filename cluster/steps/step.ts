@@ -31,7 +31,7 @@ export type Step = { [K in keyof Definitions]: StepOf<Definitions[K]> }[keyof De
 /** The definition of a step's kind. A definition accepts only steps of its own kind; looking it up by `step.kind` guarantees that. */
 export const stepDefinitionOf = (step: Step): StepDefinition<Step> => definitions[step.kind];
 
-/** One line per step for people, e.g. `run kube-scheduler on cp-2: extra_args changed`. */
+/** Describes a step in one line, e.g. `run kube-scheduler on cp-2: extra_args changed`. */
 export const describeStep = (step: Step): string => stepDefinitionOf(step).title(step);
 
 /**

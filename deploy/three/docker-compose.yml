@@ -29,7 +29,7 @@ x-postgres:
   port: &postgres-port ${POSTGRES_PORT:-5432}
   user: &postgres-user ${POSTGRES_USER:-temporal}
   password: &postgres-password ${POSTGRES_PASSWORD:-}
-  # The client certificate is sent only with the profile patroni. An external server that trusts another CA would reject it.
+  # The client certificate is sent only if COMPOSE_PROFILES is set (to patroni). An external server with another CA would reject it.
   certificate: &postgres-certificate ${COMPOSE_PROFILES:+/tls/tls.crt}
   key: &postgres-key ${COMPOSE_PROFILES:+/tls/tls.key}
 
@@ -218,8 +218,8 @@ services:
       # The Web UI has no login, so it is read-only by default.
       TEMPORAL_DISABLE_WRITE_ACTIONS: ${TEMPORAL_DISABLE_WRITE_ACTIONS:-true}
       TEMPORAL_DEFAULT_NAMESPACE: cke
-      # The browser calls this endpoint, not this container. The worker decrypts the data on the pages for browsers that have the
-      # worker's login cookie.
+      # This is the worker's endpoint, and the browser calls it directly. The worker decrypts the Web UI's payloads for browsers
+      # that have the worker's login cookie.
       TEMPORAL_CODEC_ENDPOINT: http://127.0.0.1:9465
       TEMPORAL_CODEC_INCLUDE_CREDENTIALS: 'true'
       # This text is inserted into a YAML file, so it must not contain colons or quotes.
@@ -230,7 +230,8 @@ services:
     ports:
       - '127.0.0.1:8080:8080'
 
-  # Limits each person's requests to Temporal and the management etcd to that person's role: see docs/three-managers.md, "People".
+  # Gateways to Temporal and the management etcd. They forward only the requests that a person's role allows: see
+  # docs/three-managers.md, "People".
   logins:
     <<: [*common, *hardened]
     image: cke-temporal:0.2.0

@@ -49,13 +49,13 @@ first=$1
 up='docker compose --progress quiet up --detach --quiet-pull'
 once='docker compose --progress quiet run --rm --no-TTY'
 
-# A replacement machine joins the running etcd cluster. etcd reads this state only if it has no data yet.
+# If etcd already runs, a replacement machine must join it. etcd reads the initial cluster state only if it has no data yet.
 etcd_state=new
 for each; do
   ! on "$each" docker compose exec -T etcd etcdctl member list > /dev/null 2>&1 || etcd_state=existing
 done
 
-# While one Vault restarts, the other two must be unsealed.
+# While one Vault restarts, the other two must be unsealed. So if any Vault is unsealed, wait until every running Vault is unsealed.
 serving=
 for each; do ! vault_is_unsealed "$each" || serving=yes; done
 for each; do
@@ -75,7 +75,7 @@ for each; do
   backups=$(on "$each" 'grep -s ^BACKUP_PASSWORD= .env' || true)
   printf '%s\n' "$settings" "$backups" "COMPOSE_PROFILES=$profiles" "$state" "MACHINE=manager-$number" "ADDRESS=${each#*@}" |
     on "$each" 'umask 077 && { cat && echo "CKE_UID=$(id -u)"; } > .env.new && mv .env.new .env'
-  # Write the file in place, so that running containers see a new address immediately.
+  # Overwrite `hosts` in place, so that running containers see a new address immediately.
   printf '%s\n' '127.0.0.1 localhost' '::1 localhost' "${1#*@} manager-1" "${2#*@} manager-2" "${3#*@} manager-3" |
     on "$each" 'cat > hosts && chmod a+r hosts'
 done
@@ -89,6 +89,7 @@ for each; do
     on "$first" docker save "$images" | on "$each" docker load --quiet
 done
 
+# Find the machine that holds the CA. If no machine has a CA yet, use the first machine.
 authority=$first
 for each; do
   [ "$(on "$each" "$once certificates has-ca")" = no ] || authority=$each
@@ -107,7 +108,7 @@ for each; do
   on "$each" "$up --force-recreate proxy"
 done
 
-# Start the servers that store data first, one machine at a time.
+# Start the data stores (etcd, PostgreSQL, Vault) before the other services, one machine at a time.
 number=0
 for each; do
   number=$((number + 1))

@@ -53,8 +53,8 @@ export const managerImages: Readonly<Record<string, ManagerImage>> = {
 };
 
 /**
- * Builds the manager's images on an `as-installed` node. An image is built only if the node lacks it and one of `files` (paths in the
- * repository) mentions it. Returns the names of all mentioned images. Throws LabError.
+ * Builds the manager's images on a lab node with a stock Docker installation (setup `as-installed`). An image is built only if the node
+ * lacks it and one of `files` (paths in the repository) mentions it. Returns the names of all mentioned images. Throws LabError.
  */
 export async function makeManagerImages(
   node: LabNode,

@@ -37,8 +37,8 @@ export function makeCgroup(path: string): string[] {
 }
 
 /**
- * On v2, moves the parent process of a node's init out of the node's cgroup. A cgroup that contains processes can't delegate its
- * controllers.
+ * On v2, moves the parent process of a node's init out of the node's cgroup, because a cgroup that contains processes
+ * can't delegate its controllers.
  */
 export function moveInitParentOut(path: string, pid: number): void {
   if (cgroupVersion() === 1) return;

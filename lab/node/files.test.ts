@@ -39,7 +39,7 @@ describe('node-specific files', () => {
   });
 });
 
-test('an as-installed node gets no daemon.json, sshd_config or resolv.conf from the lab', () => {
+test('a node with the setup as-installed gets no daemon.json, sshd_config or resolv.conf from the lab', () => {
   const installed = { ...node, system: 'trixie', setup: 'as-installed' } as const;
   const files = nodeFiles({ lab, node: installed, machineId: '', authorizedKey: 'ssh-ed25519 AAAA', runtime: 'runc' });
   const text = (path: string) => files.find((file) => file.path === path)?.text;

@@ -145,7 +145,7 @@ function withInput(input: string | Readable | undefined): RunOptions {
 export async function killMachine(machine: Machine): Promise<void> {
   const pid = initPid(machine);
   if (pid !== undefined) signalIfRunning(pid, 'SIGKILL');
-  // The init's parent must live long enough to reap it; otherwise a zombie stays with whichever process adopts the init.
+  // Wait for the init's parent to reap the init before killing the parent. Otherwise the init may stay behind as a zombie.
   await exitsWithin(machine.record, 10_000);
   await stopProcess(machine.record, { signal: 'SIGKILL' });
 }

@@ -39,7 +39,7 @@ export const vault: Server = {
   },
 };
 
-/** In labs whose nodes call Vault themselves (kms), Vault also listens on the bridge. */
+/** Vault's configuration. If the lab's nodes run the KMS plugin, Vault also listens on the bridge, so that the plugin can reach it. */
 function configurationText({ ports, gateway, images }: LabRecord, paths: LabPaths): string {
   const hosts = images === 'kms too' ? ['127.0.0.1', gateway] : ['127.0.0.1'];
   return `ui = false

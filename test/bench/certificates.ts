@@ -5,7 +5,7 @@ import { seconds, type Figure } from './figures.ts';
 import { countRequests } from './requests.ts';
 import type { Site } from './site.ts';
 
-/** How many certificates are issued to measure the rate, and how many at a time (as many as the file sets that a round installs). */
+/** How many certificates are issued in total, and how many at a time. A round also installs 10 file sets at a time. */
 const [amount, lanes] = [200, 10];
 
 /**

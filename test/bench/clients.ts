@@ -9,7 +9,7 @@ import { operationsSince, type OperationHistory } from './operation-history.ts';
 import type { Site } from './site.ts';
 
 export interface ApplyMeasurement {
-  /** In milliseconds, like all times in this interface. */
+  /** How long the apply took. */
   durationMs: number;
   operations: OperationHistory[];
   requests: RiversRequest[];

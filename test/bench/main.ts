@@ -52,7 +52,7 @@ const measure: Record<Exclude<Part, 'simulation' | 'commands'>, (site: Site, rou
 };
 
 const options = new Command('bench')
-  .description('Measures against a lab of its own, and prints CKE’s figures beside ours')
+  .description('Runs benchmarks in a dedicated lab, and prints our results beside CKE’s')
   .addOption(new Option('-n, --name <lab>', 'which lab').default('bench'))
   .addOption(
     new Option('--only <parts...>', 'parts to run; without bootstrap, a cluster from an earlier run is needed').choices(
@@ -97,7 +97,7 @@ async function bench({ name, only = [...parts], rounds, keep }: Options): Promis
   }
   const table = new Table({ head: ['what', 'here', 'CKE 1.35.4', 'goal'], style: { head: [], border: [] } });
   for (const { what, ours, cke = '', goal = '' } of figures) table.push([what, ours, cke, goal]);
-  stdout.write(`${table.toString()}\nload of the machine before: ${load.toFixed(1)}\n`);
+  stdout.write(`${table.toString()}\nload average before the run: ${load.toFixed(1)}\n`);
 }
 
 try {

@@ -22,7 +22,7 @@ export async function noOp(site: Site, rounds: number): Promise<Figure[]> {
   for (let round = 0; round < rounds; round++) cpuTimes.push(await site.costOfReconcile());
   return [
     {
-      what: 'no-op pass, request to answer, p50 / p95',
+      what: 'no-op reconcile, from request to answer, p50 / p95',
       ours: p50AndP95Text(durations, inMilliseconds),
       goal: '< 200 ms',
     },

@@ -11,8 +11,9 @@ export interface ActivityRun {
   scheduledAt: number;
   endedAt: number;
   outcome: 'completed' | 'failed';
+  /** The result of `observeAndDecide`. Undefined for other activities. */
   decision: Decision | undefined;
-  /** The node and component that the activity worked on, if it worked on one component on one node. */
+  /** The node and the component named in the activity's input, if any. */
   place: { node?: string; component?: string };
 }
 

@@ -29,9 +29,9 @@ interface ReconcileCostInput {
 }
 
 /**
- * Reconciles a cluster once and returns the milliseconds of CPU time that each process used for it. Status queries cost the worker and
- * Temporal CPU time, so this sleeps instead of polling closely. Then it measures the idle processes for the same duration, and
- * subtracts that CPU time.
+ * Reconciles a cluster once and returns the milliseconds of CPU time that each process used for it. Polls rarely, because each status
+ * query uses CPU time in the worker and in Temporal. Then measures the idle processes for the same duration, and subtracts their idle
+ * CPU time.
  */
 export async function costOfReconcile({ client, cluster, onNoWorker, pids }: ReconcileCostInput): Promise<number[]> {
   const [began, readBusyCpu] = [performance.now(), startCpuMeter(pids)];

@@ -5,7 +5,7 @@ import type { LabNode } from '../../lab/lab-node.ts';
 import { p50AndP95Text, type Figure } from './figures.ts';
 import type { Site } from './site.ts';
 
-/** Ways to end a container. After the first two, the worker must bring it back; after the last, Docker's restart policy does. */
+/** Ways to end a container. The worker must undo `docker kill` and `docker rm -f`; Docker's restart policy undoes `kill -9`. */
 const killMethods = ['docker kill', 'docker rm -f', 'kill -9'] as const;
 type KillMethod = (typeof killMethods)[number];
 

@@ -9,7 +9,7 @@ import type { Site } from './site.ts';
 
 const [member, newcomer] = ['cp-3', 'spare-1'];
 
-const cke = '36–39 s, and the old machine goes on running';
+const cke = '36–39 s, without stopping the old machine';
 
 /** Replaces a healthy control plane with a spare machine. Then powers the spare off and replaces it with the original machine. */
 export async function replacement(site: Site): Promise<Figure[]> {
@@ -30,14 +30,14 @@ export async function replacement(site: Site): Promise<Figure[]> {
       cke,
       goal: '< 30 s',
     },
-    { what: 'a control plane loses its power: until status says so', ours: seconds(detectionMs) },
+    { what: 'from a control plane’s power loss until status shows the failure', ours: seconds(detectionMs) },
     {
       what: 'replacement of a dead control plane, ordered once status shows the failure',
       ours: seconds(deadReplaceMs),
       cke,
       goal: '< 40 s',
     },
-    { what: '… then from its power-on until its machine is clean', ours: seconds(cleanupMs) },
+    { what: '… then from the dead machine’s power-on until its containers are removed', ours: seconds(cleanupMs) },
   ];
 }
 

@@ -1,6 +1,6 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
-/** Requests from this process during a measurement, by protocol. Docker and Vault use HTTP/1; etcd and Kubernetes use gRPC or HTTP/1. */
+/** Requests that this process sent during a measurement. Docker and Vault use HTTP/1; etcd and Kubernetes use gRPC or HTTP/1. */
 export interface Requests {
   http: number;
   /** HTTP/2 streams, that is, gRPC calls. */

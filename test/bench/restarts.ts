@@ -41,7 +41,7 @@ export async function restarts(site: Site, rounds: number): Promise<Figure[]> {
   ];
 }
 
-/** The demo's declaration with one more flag. */
+/** Writes the demo's declaration with `flag` as the component's only extra argument. Returns the path of the file. */
 function withFlag({ lab }: Site, component: 'etcd' | 'kube-api', flag: string): string {
   const file = writeDeclaration(lab);
   const document = parseDocument(readFileSync(file, 'utf8'));

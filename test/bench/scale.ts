@@ -29,19 +29,19 @@ const number = (text: string): number => Number(text);
 
 const options = new Command('bench:scale')
   .description(
-    'Measures large clusters of hollow nodes: what a worker computes, its observations over SSH, and the whole program',
+    'Benchmarks large clusters of simulated nodes: a Temporal worker’s CPU time, its observations over SSH, and the whole program',
   )
   .addHelpText('after', '\nThe part `program` needs root, and takes 20 minutes for 1,000 nodes on 2 CPUs.')
   .addOption(new Option('--only <parts...>', 'what to measure').choices(parts).default([...parts]))
   .option('--nodes <n>', 'size of the fleet', number, 1000)
   .option(
     '--workers <counts...>',
-    'how many workers share the cluster in the part `program`, one count after the other',
+    'numbers of Temporal workers in the part `program`; each number is measured in turn',
     ['1'],
   )
   .option(
     '--rounds <n>',
-    'container kills in the part `program`; its memory measurement runs five times as many reconciles',
+    'how many containers the part `program` kills; that part also runs 5 × n reconciles to measure memory',
     number,
     20,
   )

@@ -14,7 +14,7 @@ export async function simulation(): Promise<Figure[]> {
     {
       what: `simulation of ${seeds.count} fault schedules: schedules per CPU second; schedules with a violation`,
       ours: `${Math.round(rate)}; ${violating}`,
-      goal: '0 violating',
+      goal: 'no violation',
     },
   ];
 }

@@ -35,7 +35,7 @@ export async function upgrade(site: Site): Promise<Figure[]> {
       goal: '< 2 min',
     },
     {
-      what: '… its kubelets and kube-proxies, first to last; slowest node',
+      what: '… time for all kubelets and kube-proxies; time for the slowest node',
       ours: `${seconds(totalSpanMilliseconds(spans))}; ${seconds(slowest)}`,
       goal: `⌈5/10⌉ × slowest + 10 s = ${seconds(slowest + 10_000)}`,
     },
@@ -51,7 +51,7 @@ export async function upgrade(site: Site): Promise<Figure[]> {
       goal: '0 failed',
     },
     {
-      what: '… write gaps of a client of etcd: p50 / p99 / longest',
+      what: '… time between an etcd client’s writes: p50 / p99 / longest',
       ours: [0.5, 0.99, 1].map((share) => roundedText(quantile(gapsOf(etcdUpgrade.writes), share), 'ms')).join(' / '),
       goal: 'p99 < 250 ms',
     },

@@ -44,7 +44,7 @@ const replacement = [
 const activityRange = (first: string, last: string) =>
   replacement.slice(replacement.indexOf(first), replacement.indexOf(last) + 1);
 
-/** A dead member is removed first, on its own. Its machine is cleaned up when the machine comes back. */
+/** The activities that replace a dead control plane. Its member is removed first; its machine is cleaned up once it is back. */
 const deadReplacement = [
   ...activityRange('checkNode', 'createFileContainer'),
   'takeEtcdSnapshot',
@@ -92,9 +92,9 @@ function boundariesAround(activities: readonly string[]): Boundary[] {
 }
 
 /**
- * Distributes the boundaries round-robin over additional test runs, so the boundaries within a run stay in order and are far apart.
- * `CKE_CRASH_DEATHS` is the number of worker deaths per run: 1 takes hours, 5 is faster. If it is unset, there are no additional runs,
- * only the single run with a death at every boundary.
+ * Splits the boundaries among extra test runs, round-robin, so that the boundaries of one run stay in order and are far apart.
+ * `CKE_CRASH_DEATHS` sets how often the worker is killed in each extra run. With 1 the tests take hours; 5 is faster.
+ * If it is unset, there are no extra runs, only the main run, which kills the worker at every boundary.
  */
 export function runsOf(boundaries: readonly Boundary[]): Boundary[][] {
   const deaths = Number(env['CKE_CRASH_DEATHS'] ?? 0);

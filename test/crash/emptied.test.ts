@@ -20,7 +20,7 @@ describe('a member that lost its data is recreated when no approval is required'
       load.excuse(victim);
       const lostDirectory = await loseData(victim);
       await until(
-        'a directory of a new member',
+        'the recreated member has a new data directory',
         async () => (await dataDirectory(victim)) !== lostDirectory || undefined,
         {
           seconds: patienceSeconds,

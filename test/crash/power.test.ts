@@ -13,7 +13,7 @@ const waitOptions = { seconds: patienceSeconds, everyMilliseconds: 500 };
 describe('a control plane loses power while another is being replaced, and the worker dies', () => {
   beforeAll(ensureCluster);
 
-  test('at every activity boundary: no member is removed until that node is back, then the replacement completes', async () =>
+  test('at every activity boundary: no member is removed until the powered-off node is back, then the replacement completes', async () =>
     expectSurvivesEachDeath(
       'power lost',
       [...boundariesOf.additions, ...boundariesOf.removals],

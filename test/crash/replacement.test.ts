@@ -35,7 +35,7 @@ describe('a dead control plane is replaced and comes back later, and the worker 
   test.each(deadRuns)('$at', async ({ run }) => expectSurvivesDeaths(run, await deadNodeScenario()));
 });
 
-/** Returns the scenario to run. The nodes are chosen beforehand, while no worker is set up to die yet. */
+/** Returns the scenario to run. Chooses the nodes now, before the test arranges for the worker to die. */
 async function healthyNodeScenario() {
   const { outgoing, remaining, incoming } = await pickReplacementNodes();
   return async () => {

@@ -38,7 +38,7 @@ const timeoutMs = 1_800_000;
 
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 
-/** Boundaries at which a worker has died in an earlier rotation. Later rotations skip them, unless they match `ownToEach`. */
+/** Boundaries at which a worker has died in an earlier rotation. Later rotations skip them, unless they match `caSpecificBoundary`. */
 const coveredBoundaries = new Set<string>();
 
 /** Boundaries of activities that differ from CA to CA. A worker dies at these in every rotation. */
@@ -88,7 +88,7 @@ describe('CAs are rotated while workers die and components keep communicating', 
       [samples, accepted, unreachable].join(', '),
     );
     expect(answered).toBeGreaterThan(0);
-    expect(client.failed, 'requests that no retry saved').toEqual([]);
+    expect(client.failed, 'requests that failed despite retries').toEqual([]);
     expect(accepted, 'accepted connections between components').toBeGreaterThan(unreachable);
     expect([...rejections], 'components that rejected each other’s credentials').toEqual([]);
     expect(await issuersOf(ca)).toEqual([to]);

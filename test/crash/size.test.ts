@@ -39,8 +39,8 @@ describe('3 → 5 → 3 control planes, and the worker dies', () => {
 });
 
 /**
- * Returns a scenario that resizes the control plane to `names`. The client may give up while workers keep dying, but the declaration only
- * has to be accepted: the workers then carry it out.
+ * Returns a scenario that resizes the control plane to `names`. `apply` may fail while workers keep dying, so it is retried only until
+ * the declaration is accepted. The workers then finish the resize without the client.
  */
 function resizeScenario(names: readonly string[], removed: readonly string[]): () => Promise<void> {
   return async () => {

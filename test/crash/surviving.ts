@@ -26,7 +26,7 @@ export async function expectSurvivesEachDeath(
   await expectRecovered();
   expect(
     requiredBoundaries.map(boundaryText).filter((boundary) => !deathBoundaries.includes(boundary)),
-    'never reached',
+    'required boundaries that were never reached',
   ).toEqual([]);
 }
 
@@ -44,7 +44,7 @@ async function expectRecovered(): Promise<void> {
   await expectLabAsDeclared();
 }
 
-/** Waits, while workers die, until etcd has exactly `members`, the machines in `removed` are clean, and nothing is left to do. */
+/** Waits until etcd has exactly `members`, the `removed` machines are clean, and nothing is left to do. Workers may die meanwhile. */
 export async function untilSettled(members: readonly string[], removed: readonly string[]): Promise<void> {
   const wanted = members.toSorted().join();
   const waitOptions = { seconds: patienceSeconds, everyMilliseconds: 2000 };

@@ -50,7 +50,7 @@ describe('approval of risky steps, saved plans, and pausing', () => {
   test('the removal of a node waits for approval, all other steps go on, and a webhook is notified', async () => {
     const report = await apply(declarationFile(1, withoutNode));
     expect(report).toMatchObject({ outcome: 'waiting', pending: [{ target: nodeToRemove, risk: 'worker-removal' }] });
-    // Check the containers, not the report: the new revision may have triggered an earlier operation that updated the schedulers.
+    // The report may omit the scheduler updates: an earlier operation for this revision may have made them. So check the containers.
     const schedulers = (await allContainers()).filter(({ name }) => name === 'kube-scheduler');
     expect(schedulers.map(({ command }) => command.includes('--v=1'))).toEqual([true, true, true]);
     const [approvalRequest] = (await lastReport()).pending ?? [];
@@ -87,7 +87,7 @@ describe('approval of risky steps, saved plans, and pausing', () => {
     expect(await nodeNames()).toContain(nodeToRemove);
   });
 
-  test('an approval allows the removal and cannot be given twice, and the history records both answers', async () => {
+  test('an approval allows the removal, a second approval fails, and the history records the rejection and the approval', async () => {
     // If this test is being retried, the node may already be gone, so declare it again first.
     await apply(declarationFile(2));
     await apply(declarationFile(2, withoutNode));
@@ -105,7 +105,7 @@ describe('approval of risky steps, saved plans, and pausing', () => {
     expect(await answersForRemovedNode()).toEqual(new Set(['rejected', 'approved']));
   });
 
-  test('a live worker carries out a saved plan exactly as it was reviewed, or not at all', async () => {
+  test('a saved plan is applied exactly as it was reviewed, or not at all', async () => {
     const plan = join(lab.paths.directory, 'plan.json');
     // If this test is being retried, the node may already be back, so remove it without requiring approval.
     await apply(declarationFile(2, withoutNodeOrApprovals));

@@ -28,7 +28,7 @@ describe('from five bare machines to a cluster', () => {
     const address = await kubectl('get', 'service', 'echo', '--output', 'jsonpath={.spec.clusterIP}');
     const answers = new Set<string>();
     await until(
-      'answers of more than one pod',
+      'responses from more than one pod',
       async () => {
         const answer = await lab.node('worker-1').fetch(`http://${address}/`);
         if (answer !== undefined) answers.add(answer.trim());

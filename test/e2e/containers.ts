@@ -12,7 +12,7 @@ export interface Container {
   /** False for a crash-looping container between restarts, which Docker reports as both running and restarting. */
   readonly running: boolean;
   readonly startedAt: string;
-  /** In the PID namespace of its node. */
+  /** The process id, in the PID namespace of the node. */
   readonly pid: number;
   readonly command: readonly string[];
   readonly labels: Readonly<Record<string, string>>;

@@ -187,8 +187,8 @@ async function submitTokenReview(node: string, review: object): Promise<string> 
 }
 
 /**
- * Repeatedly checks that the currently signed certificates or tokens are accepted. Use this for an authority whose certificates are not
- * held by CKE's own components.
+ * Repeatedly captures the authority's current certificates or tokens, and checks that they are accepted. Use this for an authority whose
+ * certificates none of our own components hold.
  */
 export function sampleCredentials(authority: Rotatable): ConnectionSampler {
   return startConnectionSampler(async (record) => {

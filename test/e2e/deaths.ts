@@ -16,8 +16,8 @@ export interface Boundary {
 export const boundaryText = ({ activity, when }: Boundary): string => `${when} ${activity}`;
 
 /**
- * Runs `act` while successive workers die, each at the next of `boundaries`. The worker after the last boundary survives. Returns when
- * `act` has ended. Throws if a boundary was not reached, because the test would then prove nothing.
+ * Runs `act` while workers die: the first worker at the first of `boundaries`, its successor at the second, and so on. The last worker
+ * survives. Returns when `act` has ended. Throws if a boundary was not reached, because the test would then prove nothing.
  */
 export async function withDeaths<T>(boundaries: readonly Boundary[], act: () => Promise<T>): Promise<T> {
   let died = 0;
@@ -76,13 +76,13 @@ async function startDoomedWorker(killAt: string | undefined): Promise<void> {
   }
 }
 
-/** Requests the replacement of a node, and retries while workers keep dying until the request is accepted. */
+/** Requests the replacement of a node. Worker deaths can make the request fail, so it is repeated until it is accepted. */
 export const replaceDespiteDeaths = (oldNode: string, newNode: string): Promise<void> =>
   retryUntilDeclared(() => replaceNode(oldNode, newNode), { come: [newNode], go: [oldNode] });
 
 /**
- * Repeats a command, as a person would while workers keep dying, until the accepted declaration contains all nodes in `come` and none in
- * `go`. The work then continues automatically.
+ * Repeats a command that worker deaths can interrupt, as a person would, until the accepted declaration contains all nodes in `come` and
+ * none in `go`. The manager then finishes the change by itself.
  */
 export async function retryUntilDeclared(
   command: () => Promise<unknown>,

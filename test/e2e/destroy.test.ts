@@ -40,7 +40,7 @@ describe('destroying a cluster', () => {
   test('every reachable node is cleaned although the Temporal worker is killed halfway; an unreachable node is reported', async () => {
     await lab.node(unreachableNode).powerOff();
     const begun = performance.now();
-    // Die after the activity's second call, which is for a control plane. The first call is for a worker node.
+    // Kill the Temporal worker after the activity's second call, which is for a control plane. The first call is for a worker node.
     const { code, stdout, stderr } = await withDeaths(
       [{ activity: 'stopCondemnedMember', when: 'after', nth: 2 }],
       () => cke('destroy', '--cluster', cluster, '--confirm', cluster, '--output', 'json'),

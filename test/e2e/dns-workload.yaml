@@ -1,5 +1,5 @@
-# A pod on every node that responds with its name and can send requests. The pods are reachable by cluster IP, node port and
-# headless Service.
+# Runs a pod on every node. The container `echo` responds with the pod's name, and tests send requests from the container `ask`.
+# The pods are reachable by cluster IP, node port and headless Service.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: { name: everywhere }

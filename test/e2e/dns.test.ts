@@ -90,7 +90,7 @@ describe('names resolve and Services answer in every mode of kube-proxy', () => 
 
   test.each(['nftables', 'iptables'])('%s', async (mode) => {
     expect(await applyMode(mode)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    // Restart one kube-proxy, so that it starts with its earlier rules already in place.
+    // Restart one kube-proxy, to check that it can start on a node that already has its rules.
     await dockerOf(lab.node('worker-1')).getContainer('kube-proxy').restart();
     await kubectl('delete', 'service', `by-${mode}`, '--ignore-not-found');
     // Create the Service only now, so that rules left over from another mode can't route to it.

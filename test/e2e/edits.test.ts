@@ -10,7 +10,7 @@ import { apply, printMeasurement, kubectl, lab, planOf, reconcile, seconds } fro
 interface Edit {
   readonly what: string;
   readonly change: (document: Document) => void;
-  /** The `kind component` that every planned step must have. */
+  /** The kind of every planned step, followed by its component if it has one, e.g. `run-component kubelet`. */
   readonly planned: string;
   /** The `node/container` of each container that must be recreated. No other container may be recreated. */
   readonly recreated: readonly string[];
@@ -56,7 +56,7 @@ describe('an edit of the declaration changes only what is necessary, as plan pre
     const plan = await planOf(file);
     expect(plan.steps.map(nameOf), 'plan').toEqual(plan.steps.map(() => planned));
     expect(plan.steps.length).toBeGreaterThan(0);
-    expect(replaced(before, await containerIds()), 'plan does nothing').toEqual([]);
+    expect(replaced(before, await containerIds()), 'plan recreates no container').toEqual([]);
     const begun = performance.now();
     const report = await apply(file);
     printMeasurement(`${what}: apply`, `${seconds(performance.now() - begun)}, ${report.done.length} steps`);

@@ -16,8 +16,8 @@ export function isFrozen(pid: number): boolean {
 }
 
 /**
- * Runs `act` while successive workers freeze, the first just before `activities[0]`, the second just before `activities[1]`, and so on.
- * One more worker does the remaining work. When `act` has ended, returns the pids of the frozen workers in order. Throws if an activity
+ * Runs `act` with one worker after another. Worker n freezes just before the nth of `activities`, and then the next worker starts.
+ * The last worker finishes the work. When `act` has ended, returns the pids of the frozen workers in order. Throws if an activity
  * was not called, because the test would then prove nothing.
  */
 export async function withFrozenWorkers(

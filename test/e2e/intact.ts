@@ -18,7 +18,7 @@ interface Interrupted {
   readonly interruptedFileSets: number;
 }
 
-/** Expects that no container, etcd member, or certificate and key pair is duplicated or incomplete. */
+/** Expects exactly the declared containers and etcd members, and that each certificate matches its key and its container's label. */
 export async function expectClusterIntact({ declaration: text, interruptedFileSets }: Interrupted): Promise<void> {
   const parsed = parseDeclaration(text);
   if (parsed.outcome !== 'accepted') throw new Error('the declaration is not accepted');
@@ -83,7 +83,7 @@ async function expectPairs(containers: readonly Container[], interruptedFileSets
   );
   expect(
     unique(labelled).filter((serial) => !issued.includes(serial)),
-    'not from Vault',
+    'certificates in use that Vault did not issue',
   ).toEqual([]);
   expect(unused.length, 'certificates that nobody uses').toBeLessThanOrEqual(interruptedFileSets * largestSet);
 }

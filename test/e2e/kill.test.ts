@@ -21,7 +21,7 @@ const victims: [Component, string][] = [
 
 const recoveryTimes: Record<string, number[]> = { 'docker kill': [], 'docker rm -f': [], 'kill -9 of the process': [] };
 
-describe('a component that is killed is back at once, without waiting for the interval', () => {
+describe('a component that is killed is back at once, without waiting for the periodic reconcile', () => {
   beforeAll(ensureCluster);
   afterAll(() => {
     for (const [how, times] of Object.entries(recoveryTimes)) {
@@ -106,7 +106,7 @@ async function untilHistoryHasStep(step: string, since: number): Promise<void> {
   expect(entry.because).toMatch(/ on .* (died|was removed)/);
 }
 
-/** Waits for a history entry whose reason is this death. Docker restarts the container, so there is no step to look for. */
+/** Waits for a history entry whose reason contains `death`. Docker itself restarts the container, so the entry has no step to look for. */
 async function untilHistoryHasReason(death: string, since: number): Promise<void> {
   await until(
     `an entry in history because ${death}`,

@@ -7,7 +7,7 @@ import { ensureCluster, untilReady } from './cluster-setup.ts';
 import { fromJson } from './json.ts';
 import { printMeasurement, kubectl, lab, reconcile, seconds, status, until } from './story.ts';
 
-/** The control plane to power off. A client runs on `clientOn`, and retries through the rivers on `clientOn`. */
+/** The control plane to power off. Meanwhile a client on `clientNode` retries its requests through that node's rivers. */
 const victim = 'cp-2';
 const survivors = ['cp-1', 'cp-3'];
 const clientNode = 'worker-1';

@@ -26,7 +26,7 @@ describe('a server set up only by following Docker’s installation guide', () =
     await lab.addNode(newServer, { setup: 'as-installed' });
   });
   afterAll(async () => {
-    // Remove the machine from the cluster first. Once it is removed from the lab, it can no longer be cleaned.
+    // `ensureCluster` removes the server from the cluster. Do that first: after `lab.removeNode`, the server can no longer be cleaned.
     await ensureCluster();
     await lab.removeNode(newServer);
   });

@@ -21,6 +21,6 @@ export async function pickReplacementNodes(): Promise<ReplacementNodes> {
   // Replace the last control plane, because kubectl connects to the first.
   const [outgoing = '', ...remaining] = controlPlanes.toReversed();
   const unused = lab.nodes().find(({ name }) => nodes.every((node) => node.name !== name));
-  if (unused === undefined) throw new Error('every machine of the lab is declared');
+  if (unused === undefined) throw new Error('no spare machine: every machine of the lab is declared');
   return { outgoing, remaining, incoming: unused.name };
 }

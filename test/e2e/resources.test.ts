@@ -192,7 +192,7 @@ describe('user-defined Kubernetes objects', () => {
     expect((await get('secret', 'hook-tls')).data, 'the same certificate').toEqual(data);
   });
 
-  test('objects that are taken out of the files are deleted, namespaces and CRDs only after an approval', async () => {
+  test('--prune deletes objects that are no longer in the file; deleting a namespace or a CRD needs approval', async () => {
     const report = await setResources([configMap('good', { key: 'value' })], '--prune');
     expect(report.outcome).toBe('waiting');
     const pendingTargets = (report.pending ?? []).map(({ target }) => target);
@@ -208,6 +208,6 @@ describe('user-defined Kubernetes objects', () => {
     });
     const definitions = () => kubectl('get', 'crd', '--output', 'name');
     const probe = async () => !(await definitions()).includes('widgets.shop.example.com') || undefined;
-    await until('the definition is gone', probe, { seconds: 240 });
+    await until('the CRD is gone', probe, { seconds: 240 });
   });
 });

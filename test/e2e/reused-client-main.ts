@@ -3,7 +3,7 @@ import process from 'node:process';
 import type { RunResult } from '../../lab/command.ts';
 import type { ClientCall } from './reused-client.ts';
 
-// The process behind `inReusedClient`: it runs one command for each message, and exits with its parent.
+// The child process that `inReusedClient` starts. It runs one cke-client command per IPC message, and exits when its parent does.
 
 async function run({ args, env }: ClientCall): Promise<RunResult> {
   const { runCommand } = await import('../../client/run-command.ts');

@@ -18,7 +18,7 @@ describe('the manager’s Vault and Temporal become unavailable during a bootstr
     await lab.startWorkers();
   });
 
-  test('the bootstrap waits while Vault is sealed, status reports why, and it resumes after unsealing and a Temporal crash', async () => {
+  test('the bootstrap waits while Vault is sealed, and status says why; it then survives a Temporal crash and finishes', async () => {
     const file = writeDeclaration();
     const begun = performance.now();
     const applied = apply(file).catch(() => undefined);

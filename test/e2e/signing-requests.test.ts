@@ -70,7 +70,7 @@ describe('kubectl certificate approve', () => {
     expect((await asAlice('get', 'nodes')).stderr).toContain('cannot list resource "nodes"');
     await kubectl('create', 'clusterrolebinding', 'story-viewers', '--clusterrole=view', '--group=story-viewers');
     const canListPods = async () => (await asAlice('get', 'pods', '--namespace=kube-system')).code === 0 || undefined;
-    await until('pods that alice may see', canListPods, { seconds: 30 });
+    await until('alice may list pods', canListPods, { seconds: 30 });
     expect((await asAlice('delete', 'namespace', 'default')).stderr).toContain('cannot delete resource "namespaces"');
     rmSync(file);
   });

@@ -74,6 +74,7 @@ export async function createSecrets(count: number): Promise<void> {
 }
 
 export interface SecretTrafficLog {
+  /** Number of successful reads, by node name. */
   samples: Record<string, number>;
   /** The error messages of API servers that could not read a Secret. */
   unreadable: string[];

@@ -56,8 +56,8 @@ export const lastReport = (): Promise<OperationReport> =>
 export const history = (limit = 100): Promise<HistoryEntry[]> => ask('history', '--limit', String(limit));
 
 /**
- * The steps done by all operations since `begun` (ms since 1970). The report of the operation that a test requested is not enough:
- * an event may have triggered an earlier operation that did some of the steps.
+ * Returns the steps of all operations since `begun` (ms since 1970). A test can't rely on the report of its own operation alone,
+ * because an event may have triggered an earlier operation that did some of the steps.
  */
 export async function stepsDoneSince(begun: number): Promise<string[]> {
   return (await history()).filter(({ at }) => Date.parse(at) >= begun).flatMap(({ report }) => report.done);

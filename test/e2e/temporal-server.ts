@@ -17,7 +17,7 @@ export async function withTemporal<T>(use: (client: Client) => Promise<T>): Prom
   }
 }
 
-/** PENDING_ACTIVITY_STATE_STARTED */
+/** The value of PENDING_ACTIVITY_STATE_STARTED in Temporal's API. */
 const started = 2;
 
 /**
@@ -36,7 +36,7 @@ export async function runningActivities(client: Client, workerPid?: number): Pro
   }
 }
 
-/** Returns when the operation is in the middle of one of these activities. */
+/** Waits until the operation is running one of these activities. */
 export async function untilActivityRuns(...activities: string[]): Promise<void> {
   await withTemporal(async (client) => {
     const probe = async () => (await runningActivities(client)).some((name) => activities.includes(name)) || undefined;

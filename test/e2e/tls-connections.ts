@@ -18,8 +18,8 @@ interface TlsClient {
 }
 
 /**
- * An endpoint and how to test it. With `'shake'`, a TLS handshake is enough, because the handshake verifies the client certificate.
- * With a path, an HTTP request is sent, and the server must authenticate the sender.
+ * An endpoint and how to test it. If `how` is `'shake'`, the test is only a TLS handshake, which verifies the client certificate.
+ * If `how` has a path, the test is an HTTP request, whose sender the server must authenticate.
  */
 interface TlsEndpoint {
   readonly node: string;

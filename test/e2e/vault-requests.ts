@@ -6,6 +6,7 @@ import { fromJson } from './json.ts';
 export interface VaultRequests {
   /** The number of requests for this cluster, including logins. */
   readonly requests: number;
+  /** The number of those requests that issue a certificate. */
   readonly issued: number;
 }
 

@@ -40,7 +40,7 @@ describe('the worker is killed with SIGKILL at five different moments of a boots
     expect(kills.map(({ activity }) => activity)).toEqual(killActivities);
     // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
     await untilConverged(300);
-    expect(createdTooOften(await creations.end()), 'containers that were made more than once').toEqual([]);
+    expect(createdTooOften(await creations.end()), 'containers that were created too often').toEqual([]);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     const interruptedFileSets = kills.reduce((sum, { fileSets }) => sum + fileSets, 0);
     await expectClusterIntact({ declaration: readFileSync(file, 'utf8'), interruptedFileSets });

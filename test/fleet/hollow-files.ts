@@ -6,7 +6,7 @@ import { extract } from 'tar-stream';
 import { damageFile, hostPrefix, operationsFile, resolversFile } from '../../activities/node/publish-script.ts';
 import { packTar } from '../../activities/node/tar.ts';
 
-/** The files of one node, as seen through `cke-files`, the helper container that installs files. */
+/** The files of one hollow (simulated) node, as seen through `cke-files`, the helper container that installs files. */
 export interface HollowFiles {
   write: (archive: Readable) => Promise<void>;
   /** Like the script in `cke-files`: runs the queued file operations, then switches each pending file set to its new generation. */

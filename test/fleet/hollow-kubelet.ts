@@ -19,7 +19,7 @@ export type AskApi = (call: ApiCall) => Promise<{ status: number; answer: unknow
 export const administrator = 'fleet';
 
 /**
- * A client for the API server of the control plane that has `files`. It authenticates with the front proxy's certificate from those files
+ * A client for the API server at `address`. It authenticates with the front proxy's certificate from that control plane's `files`,
  * and names the user in each request, so all kubelets can share connections.
  */
 export function apiOf(address: string, files: HollowFiles): AskApi {
@@ -55,7 +55,7 @@ export interface HollowKubelet {
   version: string;
 }
 
-/** The lease is renewed at the same interval as by a real kubelet. */
+/** Seconds between lease renewals, the same as in a real kubelet. */
 const leaseSeconds = 10;
 
 /** Registers a node as Ready, and renews its lease until `stopped` is aborted. */

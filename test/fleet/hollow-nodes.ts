@@ -23,6 +23,7 @@ export interface HollowFleet {
 export interface HollowNodes {
   /** The port that all nodes listen on. */
   port: number;
+  /** Returns the current counters, summed over all nodes. */
   count: () => Counts;
   /** Sends a Docker `die` event for the node's kubelet. The node's container list does not change. */
   reportDeath: (node: string) => void;

@@ -12,7 +12,7 @@ export interface HollowSshd {
   counts: { logins: number; loginsAtOnce: number };
 }
 
-/** One sshd for all nodes, which it tells apart by address. It accepts every login and forwards to `docker`. */
+/** One sshd that serves all simulated nodes, and tells them apart by address. It accepts every login and forwards to `docker`. */
 export function createHollowSshd(names: ReadonlyMap<string, string>, docker: HttpServer): HollowSshd {
   const counts = { logins: 0, loginsAtOnce: 0 };
   let loginsInFlight = 0;

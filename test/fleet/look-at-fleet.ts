@@ -15,6 +15,7 @@ import type { HollowFleet } from './hollow-nodes.ts';
 
 export interface FleetOptions {
   nodes: number;
+  /** The maximum response time of a node, in milliseconds. `seed` determines each node's actual response time. */
   latency: number;
   seed: number;
   /** How many nodes, at the end of the list, accept connections but never respond. */

@@ -39,6 +39,7 @@ export interface FleetSite {
   temporalPid: () => number;
   /** PID of the process that simulates the nodes. */
   hollowNodesPid: () => number;
+  /** Sends a command to the process that simulates the nodes, and returns its answer. */
   sendOrder: (order: FleetOrder) => Promise<FleetAnswer>;
   close: () => Promise<void>;
 }

@@ -61,7 +61,7 @@ try {
   await site.sendOrder({ order: 'break', nodes: ['worker-99'], fault: 'garbage' });
   const output = await site.cke(['reconcile', '--wait', '--output', 'json'], [3]);
   const { blockers } = JSON.parse(output) as OperationReport;
-  assert.ok(blockers.length < 10, `32 sick nodes make ${blockers.length} blockers`);
+  assert.ok(blockers.length < 10, `32 faulty nodes cause ${blockers.length} blockers; want fewer than 10`);
   assert.ok((await measureRecovery('worker-2')) < 30_000);
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);

@@ -39,7 +39,9 @@ export type FleetOrder =
 export interface FleetAnswer {
   /** CPU time used by the fleet, in microseconds, excluding its real etcd and API server. */
   cpu: number;
+  /** The number of SSH logins so far. */
   logins: number;
+  /** The number of open Docker event streams, on all nodes. */
   streams: number;
   /** Only in the answer to `kill`: the time until the container was running again. */
   milliseconds?: number;

@@ -122,7 +122,7 @@ describe('an answer to an approval request', () => {
     expect(facts.stateOf('q-5')).toEqual({ state: 'rejected', by: 'bob', reason: 'not today' });
   });
 
-  test('stays valid in a converged cluster if it lets a change of the Secret encryption key skip a lost machine', async () => {
+  test('that lets an encryption key change skip a lost machine stays valid even after the cluster has converged', async () => {
     const keyChange = {
       ...pendingApproval('q-7'),
       kind: 'change-encryption-key-without',
@@ -205,7 +205,7 @@ describe('a policy that requires approval by another person', () => {
       expect(await approve('bob')).toBe('no error');
     });
 
-    test('the author of an inventory template still can’t approve the first change, and everybody else can', async () => {
+    test('whoever set the inventory template behind the first change still can’t approve it, and everybody else can', async () => {
       const putFromInventory = (text: string, templateBy: string) =>
         store.declarations.put(cluster, text, { ...versions, by: 'inventory', templateBy });
       await putFromInventory(document({ approvals: strict }), 'carol');

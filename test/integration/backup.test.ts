@@ -46,7 +46,7 @@ const backups = () => {
 
 const keptBackups = async () => (await store.backups.get('demo')).kept;
 
-test('a backup is a complete database at the reported revision; the newest two of three stay on disk and in the record', async () => {
+test('a backup is a complete database at the reported revision; with retention 2, only the newest two are kept and recorded', async () => {
   const taken = [];
   for (let n = 0; n < 3; n += 1) taken.push(await backups().backUpEtcd({ cluster: 'demo' }));
   const [, second, third] = taken.map((outcome) => (outcome.outcome === 'kept' ? outcome.backup : undefined));

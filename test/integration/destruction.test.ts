@@ -55,7 +55,7 @@ test('nothing but the destruction itself may change a cluster that is being dest
   });
 });
 
-test('a destruction takes its epoch from the clock, so nodes obey it even if a restored backup has an older epoch', async () => {
+test('a destruction’s epoch comes from the clock, so nodes accept it even after the store was restored from an old backup', async () => {
   const cluster = newCluster();
   await store.declarations.put(cluster, 'name: a', { kubernetesVersion, defaults: 1, by: 'alice' });
   expect((await store.destructions.begin(cluster, request)).epoch).toBe(Math.floor(now.getTime() / 1000));
@@ -65,7 +65,7 @@ test('a destroyed cluster loses its records but keeps its host keys, and its nam
   const cluster = await createCluster();
   const { epoch } = await store.destructions.begin(cluster, request);
   await store.destructions.conclude(cluster, { left: [], epoch });
-  expect(await store.destructions.conclude(cluster, { left: [], epoch }), 'again').toMatchObject({ left: [] });
+  expect(await store.destructions.conclude(cluster, { left: [], epoch }), 'concluding a second time succeeds').toMatchObject({ left: [] });
   expect(await store.declarations.get(cluster, 'latest')).toBeUndefined();
   expect(await store.declarations.clusters()).not.toContain(cluster);
   expect(await store.pauses.get(cluster)).toBeUndefined();
@@ -98,7 +98,7 @@ test('a node that a destruction could not clean stays on record until it is clea
   expect(second).toMatchObject({ left, epoch: first.epoch + 1, revision: 1 });
   expect(
     await codeOf(store.destructions.conclude(cluster, { left: [], epoch: first.epoch })),
-    'the first destruction',
+    'the first destruction can no longer be concluded',
   ).toBe('Fenced');
   await store.destructions.conclude(cluster, { left, epoch: second.epoch });
   await store.declarations.put(cluster, 'name: b', { kubernetesVersion, defaults: 1, by: 'bob' });

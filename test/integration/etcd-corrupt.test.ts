@@ -26,7 +26,7 @@ async function members(): Promise<EtcdMember[]> {
   return seen.members;
 }
 
-test('only a corrupt member counts as out of sync; it is removed as corrupt, and writes resume once the alarm is cleared', async () => {
+test('only the corrupt member is unsynced; its removal needs the cause corrupt; clearing the alarm lets writes resume', async () => {
   await expect
     .poll(async () => (await members()).map(({ sync }) => sync), { timeout: 20_000 })
     .not.toContain('unknown');

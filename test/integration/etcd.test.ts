@@ -54,7 +54,7 @@ describe('observing an etcd cluster', () => {
     const begun = performance.now();
     for (let n = 0; n < 20; n++) await observe();
     const averageMs = (performance.now() - begun) / 20;
-    console.log(`a look at three members: ${averageMs.toFixed(1)} ms`);
+    console.log(`average time to observe three members: ${averageMs.toFixed(1)} ms`);
     expect(averageMs).toBeLessThan(2_000);
   });
 
@@ -127,7 +127,7 @@ test('a failed call is classified correctly from the real server’s error messa
   expect(await failureKindOf(gateway.remove('12345')), 'member not found').toBe('maybe-applied');
   expect(await failureKindOf(gateway.promote(follower)), 'can only promote a learner').toBe('maybe-applied');
   const addDuplicateUrl = () => failureKindOf(gateway.addLearner(etcd.member('m2').peerUrl));
-  expect(await addDuplicateUrl(), 'unhealthy cluster, just after a start, or peer URL exists').toMatch(
+  expect(await addDuplicateUrl(), 'etcd says “unhealthy cluster” (just after a start) or “peer URL exists”').toMatch(
     /^(wait|maybe-applied)$/u,
   );
   await expect.poll(addDuplicateUrl, { timeout: 15_000, interval: 500 }).toBe('maybe-applied');
@@ -153,7 +153,7 @@ test('leadership moves to the requested member, and repeating the request is har
   await expect(clusters.moveLeader({ ...reachOf(etcd), to: '1' })).rejects.toThrow('etcd has no member 1');
 });
 
-describe('a member that lost its disk and was started with no initial flags', () => {
+describe('a member that lost its disk and was started without the --initial-cluster flags', () => {
   test('is reported as another cluster, whether the other members are running or not', async () => {
     const known = membersOf(await observe()).map(({ id }) => id);
     await etcd.member('m2').end('SIGTERM');
@@ -189,7 +189,7 @@ describe('a member that lost its disk and was started with no initial flags', ()
     const tryAddLearner = () => clusters.addLearner(add).catch(String);
     await expect.poll(tryAddLearner, { timeout: 15_000, interval: 500 }).toMatch(/^\d+$/u);
     const learner = await tryAddLearner();
-    expect(await clusters.addLearner(add), 'adopted').toBe(learner);
+    expect(await clusters.addLearner(add), 'a repeated call returns the existing learner').toBe(learner);
     expect(memberOn(await observe(), 'm2')).toMatchObject({
       role: 'learner',
       sync: 'unsynced',
@@ -206,7 +206,7 @@ describe('a member that lost its disk and was started with no initial flags', ()
   });
 });
 
-test('a healthy voter is not removed from three voters, but is removed from four once it is not the leader', async () => {
+test('a healthy voter is removed only if there are more voters than wanted and it is not the leader', async () => {
   const target = reachOf(etcd);
   const surplus = etcd.newMember();
   const follower = membersOf(await observe()).find(({ leader }) => leader === 'follower');

@@ -47,7 +47,7 @@ test('between full observations, only control planes and nodes that have sent an
     .toBe('unreachable');
 });
 
-test('nodes that another worker has just found unchanged are not queried again by the worker that decides', async () => {
+test('the worker that computes the plan skips nodes that another worker has just found unchanged', async () => {
   const plan = planFleet({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
   const hollow = await startHollowNodes(plan.fleet);
   const [deciding, other] = [createFleetObserver(plan, hollow.port), createFleetObserver(plan, hollow.port)];

@@ -144,7 +144,7 @@ describe('the CA of the KMS plugins is rotated with the worker’s own AppRole',
     await Promise.all([old, fresh].map((one) => one.remove()));
   });
 
-  test('an init before the old CA is retired makes Vault trust that CA again; this is reported and corrected', async () => {
+  test('running init before the old CA is retired makes Vault trust that CA again; the drift is reported and corrected', async () => {
     expect((await initialise('alpha')).changes).toEqual(['allowed vault-kms to log in from 127.0.0.1/32']);
     expect(await driftReasons()).toHaveLength(1);
     await syncTrust();

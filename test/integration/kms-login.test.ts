@@ -64,7 +64,7 @@ describe('init', () => {
     expect(changes).toEqual(['allowed vault-kms to log in from 127.0.0.0/8']);
   });
 
-  test('without allowed networks KMS is not set up, and the error says how to fix that', async () => {
+  test('if init is given no allowed networks, KMS is not set up, and the error names the fix', async () => {
     const missing = { code: 'NotInitialised', fix: expect.stringContaining('init beta --kms-from') };
     expect(await complaintOf(vault.transitKey({ cluster: 'beta' }))).toMatchObject(missing);
     expect(await complaintOf(pluginOf('beta'))).toMatchObject(missing);

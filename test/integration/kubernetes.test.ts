@@ -100,7 +100,7 @@ describe('built-in objects', () => {
     expect((await observed()).outdatedObjects).toEqual([]);
   });
 
-  test('if DNS pods are refused, the API server’s message is reported', async () => {
+  test('if the API server refuses to create DNS pods, its message is reported', async () => {
     const message = 'admission webhook "pods.example.com" denied the request';
     const involvedObject = { kind: 'ReplicaSet', namespace: 'kube-system', name: 'cluster-dns-5d9' };
     await createServerPool().call(servers(), 'an event', ({ send }) =>
@@ -115,7 +115,7 @@ describe('built-in objects', () => {
     expect(dns?.nodes, 'no node is Ready').not.toHaveProperty('idle');
   });
 
-  test('an object that an older release applied with fewer entries is outdated until it is applied again', async () => {
+  test('a role whose rule lists too few resources, as from an older release, is outdated until it is applied again', async () => {
     const [role] = wanted;
     if (role === undefined) throw new Error('no role');
     const rules = [{ apiGroups: [''], resources: ['nodes/log'], verbs: ['get'] }];

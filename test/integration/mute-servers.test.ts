@@ -141,7 +141,7 @@ function settingsFor({ store, temporal }: { store: string; temporal: string }): 
   return path;
 }
 
-test('the table of calls covers every command', () => {
+test('argsByCommand lists every command', () => {
   expect(new Set(Object.keys(argsByCommand))).toEqual(new Set(allCommands(program()).filter(hasOwnAction).map(pathOf)));
 });
 

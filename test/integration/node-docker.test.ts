@@ -96,7 +96,7 @@ describe('a container', () => {
     });
   });
 
-  test('whose required directory is missing is refused, and the directory is not created', async () => {
+  test('is refused if a required directory is missing, and the directory is not created', async () => {
     const mounts = [{ source: '/var/lib/gone', destination: '/d', access: 'rw', source_kind: 'required' } as const];
     const complaint = await complaintOf(docker.create({ name: 'etcd', spec: { ...spec, mounts }, labels }));
     expect(complaint).toMatchObject({
@@ -106,7 +106,7 @@ describe('a container', () => {
     expect((await testNode.host.tryExec(['test', '-e', '/var/lib/gone'])).code).toBe(1);
   });
 
-  test('whose required directory was removed while it was stopped does not start', async () => {
+  test('does not start again if a required directory was removed while the container was stopped', async () => {
     await inNode('mkdir -p /var/lib/soon-gone');
     const mounts = [
       { source: '/var/lib/soon-gone', destination: '/d', access: 'rw', source_kind: 'required' } as const,
@@ -184,7 +184,7 @@ describe('images', () => {
     expect(await docker.hasImage(kept)).toBe(true);
   });
 
-  test('missing from the registry cause ImageMissing on create and on pull, and the pull error names the image', async () => {
+  test('cause ImageMissing on create and on pull if the registry lacks them; the pull error names the image', async () => {
     const image = '127.0.0.1:5999/nobody/nothing:1';
     const complaint = await complaintOf(docker.pull(image));
     expect(complaint).toMatchObject({ code: 'ImageMissing', message: expect.stringContaining(image) });

@@ -102,7 +102,7 @@ describe('a set of files', () => {
     expect(different).toBeGreaterThan(3);
   });
 
-  test('keeps the previous generation but none older; files dropped from the set lose their public path', async () => {
+  test('keeps only its current and previous generations; the symlink of a file that left the set is removed', async () => {
     const set = pairSet('scheduler', 'a');
     await files.installFileSet(set);
     await files.installFileSet(pairSet('scheduler', 'b'));
@@ -128,7 +128,7 @@ describe('a set of files', () => {
     expect(await inNode('cat /etc/kubernetes/pki/kubelet.key')).toBe('better');
   });
 
-  test('restores a public path that somebody removed or replaced', async () => {
+  test('restores the symlink to one of its files after somebody removed or replaced the symlink', async () => {
     await inNode(
       'rm /etc/kubernetes/pki/apiserver.crt; rm /etc/kubernetes/pki/apiserver.key; echo mine >/etc/kubernetes/pki/apiserver.key',
     );
@@ -165,7 +165,7 @@ describe('a set of files', () => {
     }
   });
 
-  test('from a newer operation is neither replaced nor removed by an older operation; each cluster has its own epochs', async () => {
+  test('can’t be replaced or removed by an operation with a lower epoch, unless the operation is another cluster’s', async () => {
     const content = () => inNode('cat /etc/kubernetes/pki/fenced.key');
     await files.installFileSet({ ...pairSet('fenced', 'newer'), by: operation(9) });
     expect((await complaintOf(files.installFileSet({ ...pairSet('fenced', 'late'), by: operation(8) }))).code).toBe(
@@ -242,7 +242,7 @@ describe('the data directory of etcd', () => {
 });
 
 describe('settings that depend on the node', () => {
-  test('the resolver list of systemd-resolved is used if /etc/resolv.conf names only its stub resolver', async () => {
+  test('systemd-resolved’s own resolv.conf is used if /etc/resolv.conf names only the stub resolver 127.0.0.53', async () => {
     const write = (text: string) => inNode(`printf '${text}' >/etc/resolv.conf`);
     const before = await inNode('cat /etc/resolv.conf');
     await write('nameserver 127.0.0.53\\noptions edns0\\n');

@@ -38,7 +38,7 @@ async function previewPlan(cluster: string, declaration: string, observation: Ob
   return { plan, ...preview };
 }
 
-/** What `plan --out` saves for a declaration text, given the original observation (`originalObservation`). */
+/** What `plan --out` saves for a declaration text, if the cluster is converged at planning time. */
 async function savedPlanOf(cluster: string, declaration: string): Promise<PlannedChange> {
   const { plan, revision } = await previewPlan(cluster, declaration, originalObservation);
   const identity = identityOf({ plan, observation: originalObservation, revision, text: declaration });

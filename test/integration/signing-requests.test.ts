@@ -110,7 +110,7 @@ describe('signing requests that await a certificate', () => {
   });
 });
 
-test('an approved request raises an alarm, even if it was approved before the watch started or after an API server stopped', async () => {
+test('a request raises an alarm whether approved before the watch starts, while it runs, or after an API server stops', async () => {
   const alarmWaiters = new Map<string, () => void>();
   const alarmFor = (name: string) =>
     new Promise<void>((resolve) =>

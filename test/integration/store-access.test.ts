@@ -44,7 +44,7 @@ async function admit(name: string, role: PersonRole): Promise<Store> {
 
 const managerRefusedMessage = "refuses the manager's own certificate";
 
-/** Each call uses a different text, because an unchanged text would not be written. */
+/** Makes each call of `declare` store a different text, because an unchanged text would not be written. */
 let revision = 0;
 const declare = (client: Store) =>
   client.declarations.put(cluster, `revision: ${(revision += 1)}`, { kubernetesVersion, defaults: 1, by: 'x' });
@@ -138,11 +138,11 @@ describe('certificates created by deploy/prepare.sh', () => {
   });
   afterAll(() => rmSync(home, { recursive: true }));
 
-  test('the manager’s certificate gets a new name, because its certificate from release 0.1.0 stays valid for two years', () => {
+  test('the manager’s common name changes to root, so that its still valid certificate from release 0.1.0 can be locked out', () => {
     expect(subjectOf('manager/client.crt')).toBe('CN=root');
   });
 
-  test('a second run of the script keeps the certificates, because a new certificate would stop the worker', async () => {
+  test('a second run of the script keeps the certificates, because the worker exits when its certificate changes', async () => {
     const files = ['etcd/server', 'manager/client', 'manager/gateway', 'worker/client'].map((name) =>
       out(`${name}.crt`),
     );
@@ -227,7 +227,7 @@ test('an operator can pause and get certificates, but cannot write anything that
 test.each<[string, () => Promise<unknown>]>([
   ['when the next person gets the role', () => admit('oleg', 'operator')],
   ['when the manager is set up again, as after an upgrade', () => store.access.setUp('client')],
-])('a role gets the rights of this release %s', async (_when, refresh) => {
+])('a role’s permissions are reset to those that this release defines %s', async (_when, refresh) => {
   const operator = await admit('olga', 'operator');
   const { clientUrl: endpoint } = etcd.member('m1');
   const root = openEtcdGateway({ endpoint, credentials: etcd.authority.credentials('client'), timeoutMs: 3_000 });

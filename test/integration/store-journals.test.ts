@@ -44,7 +44,7 @@ test('history keeps the latest 1000 operations, newest first', async () => {
   expect(await store.history.list(cluster, 3)).toHaveLength(3);
 });
 
-test('a history entry omits `until` values of waits that an older worker would not understand', async () => {
+test('history stores a wait without `until: started`, which an older worker could not read', async () => {
   const cluster = newCluster();
   const starting = { on: 'etcd on cp-1', because: 'it has just started' };
   const approval = { on: 'kubelet on cp-1', because: 'alice is asked', until: 'approval' as const };

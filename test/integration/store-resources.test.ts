@@ -35,7 +35,7 @@ describe('resources', () => {
     expect(after.has(key(9))).toBe(false);
   });
 
-  test('the person who deleted a definition stays on record until the object is deleted, but not for a later definition', async () => {
+  test('the store records who deleted a definition, and forgets that person when the resource is defined and applied again', async () => {
     const cluster = newCluster();
     const epoch = await store.epochs.acquire(cluster);
     const define = async () => {

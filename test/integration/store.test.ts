@@ -10,7 +10,7 @@ import { codeOf } from '../fixtures/code-of.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 import { newCluster } from '../fixtures/test-store.ts';
 
-/** The machine may be busy. */
+/** Polls get 60 s, because the machine that runs the tests may be busy. */
 const longTimeout = { timeout: 60_000 };
 
 let etcd: TestEtcd;
@@ -170,7 +170,7 @@ describe('fencing', () => {
     await repairs.change(cluster, request.address, (record) => ({ ...record, postponed }), { epoch });
     expect(
       await repairs.ask(cluster, { ...request, operation: 'c' }),
-      'a request for another operation keeps the postponement',
+      'a request for another repair operation keeps the postponement',
     ).toMatchObject({ postponed });
     const repeated = await repairs.ask(cluster, request);
     expect(Date.parse(repeated.postponed?.until ?? '')).toBeLessThanOrEqual(Date.now());
@@ -181,7 +181,7 @@ describe('fencing', () => {
     expect(await repairs.ask(cluster, { ...request, by: 'bob' })).toMatchObject({ by: 'bob', step: 0 });
   });
 
-  test('repair requests from an inventory skip machines that already have an entry, and respect the limit', async () => {
+  test('repair requests from an inventory skip machines that have a stored repair, and respect the limit', async () => {
     const { repairs } = store;
     const cluster = newCluster();
     const requestFor = (address: string) =>
@@ -191,12 +191,12 @@ describe('fencing', () => {
     expect(await ask(['10.0.0.1', '10.0.0.2'], 1)).toEqual({ added: [], tooMany: 1 });
     expect(await ask(['10.0.0.1', '10.0.0.2'], 2)).toEqual({ added: ['10.0.0.1', '10.0.0.2'], tooMany: 0 });
     await repairs.cancel(cluster, '10.0.0.1', 'alice');
-    expect(await ask(['10.0.0.1'], 1), 'the machine already has an entry').toEqual({ added: [], tooMany: 0 });
+    expect(await ask(['10.0.0.1'], 1), 'the cancelled repair is still stored').toEqual({ added: [], tooMany: 0 });
     await repairs.delete(cluster, '10.0.0.1');
     expect(await ask(['10.0.0.1'], 2)).toEqual({ added: ['10.0.0.1'], tooMany: 0 });
   });
 
-  test('are records written under the current epoch only, and never over a change that was not read?', async () => {
+  test('a record is written only under the current epoch, and only if it is unchanged since it was read', async () => {
     const cluster = newCluster();
     const old = await store.epochs.acquire(cluster);
     const { record, version } = await store.records.getEtcdRecord(cluster);
@@ -207,7 +207,7 @@ describe('fencing', () => {
       memberships: { n: { directory: 'm-1', state: 'first-start' } },
     } as const;
     const nextVersion = await store.records.putEtcdRecord(cluster, started, { version, epoch: old });
-    expect(await store.records.putEtcdRecord(cluster, started, { version, epoch: old }), 'repeated').toBe(nextVersion);
+    expect(await store.records.putEtcdRecord(cluster, started, { version, epoch: old }), 'a retry').toBe(nextVersion);
     const done = { ...started, state: 'done' } as const;
     expect(await codeOf(store.records.putEtcdRecord(cluster, done, { version, epoch: old }))).toBe('StoreConflict');
     const epoch = await store.epochs.acquire(cluster);
@@ -248,7 +248,7 @@ describe('fencing', () => {
   });
 });
 
-test('a pause keeps its first author until it is cleared', async () => {
+test('pausing a paused cluster does not change who paused it, and a pause can be cleared', async () => {
   const cluster = newCluster();
   expect(await store.pauses.get(cluster)).toBeUndefined();
   await store.pauses.set(cluster, { by: 'alice', because: 'moving racks' });

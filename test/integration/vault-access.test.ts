@@ -77,8 +77,8 @@ describe('what a stolen token of the worker cannot do', () => {
     ['list mounts', 'GET', 'sys/mounts'],
     ['seal Vault', 'POST', 'sys/seal', {}],
     ['take a snapshot of all of Vault', 'GET', 'sys/storage/raft/snapshot'],
-    ['wrap with the transit key', 'POST', 'cke/alpha/transit/encrypt/secrets', { plaintext: 'eA==' }],
-    ['unwrap with the transit key', 'POST', 'cke/alpha/transit/decrypt/secrets', { ciphertext: 'vault:v1:x' }],
+    ['encrypt with the transit key', 'POST', 'cke/alpha/transit/encrypt/secrets', { plaintext: 'eA==' }],
+    ['decrypt with the transit key', 'POST', 'cke/alpha/transit/decrypt/secrets', { ciphertext: 'vault:v1:x' }],
     ['generate a data key', 'POST', 'cke/alpha/transit/datakey/plaintext/secrets', {}],
     ['make the transit key exportable', 'POST', 'cke/alpha/transit/keys/secrets/config', { exportable: true }],
     ['allow deletion of the transit key', 'POST', 'cke/alpha/transit/keys/secrets/config', { deletion_allowed: true }],
@@ -92,10 +92,10 @@ describe('what a stolen token of the worker cannot do', () => {
     ['rotate the transit key of another cluster', 'POST', 'cke/beta/transit/keys/secrets/rotate', {}],
     ...(
       [
-        ['give the plugin another policy', { token_policies: ['root'] }],
+        ['give the KMS plugin another policy', { token_policies: ['root'] }],
         ['allow the plugin to log in from any address', { token_bound_cidrs: [] }],
         ['allow another name to log in as the plugin', { allowed_common_names: ['*'] }],
-        ['allow another name as part of a CA update', { certificate: 'x', allowed_common_names: ['*'] }],
+        ['allow another name to log in as the plugin while updating the plugin CA', { certificate: 'x', allowed_common_names: ['*'] }],
       ] as const
     ).map(([what, body]): [string, 'POST', string, Record<string, unknown>] => [
       what,
@@ -165,7 +165,7 @@ describe('the secret-id', () => {
     expect(await vault.renewSecretId({ cluster: 'alpha', when: 'due' })).toBe('kept');
   });
 
-  test('is replaced if it has no expiry; the old secret-id stays valid until other workers have a new one', async () => {
+  test('is replaced if it has no expiry; the old secret-id stays valid, because other workers may still use it', async () => {
     const role = 'auth/approle/role/cke-beta';
     const token = server.rootToken;
     await server.operator.write({ path: role, token, body: { secret_id_ttl: 0 }, shape: anything });
@@ -192,7 +192,7 @@ describe('the secret-id', () => {
     expect((await vault.issue({ cluster: 'alpha', request: requestFor('scheduler') })).issued.kind).toBe('scheduler');
   });
 
-  test('is still valid at a later init, and is not replaced', async () => {
+  test('is not replaced by a later init while it is still valid', async () => {
     const connection = { addresses: [server.address], caFile: server.caFile, token: server.rootToken };
     const again = await initialiseCluster({ ...connection, cluster: 'alpha', credentials: credentialsOf('alpha') });
     expect(again).toMatchObject({ secretId: 'kept', changes: [] });

@@ -52,7 +52,7 @@ const tryRead = async (options: typeof connection) =>
     }),
   );
 
-test('a manually created certificate can log in with any name', async () => {
+test('if the manager’s certificate was created by hand, any common name from the same CA can log in', async () => {
   const { certificate, privateKey } = await makeClientCertificate({
     authority: server.directory,
     commonName: 'worker-2',

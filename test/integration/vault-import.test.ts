@@ -17,7 +17,7 @@ const issueResponse = z.object({ data: z.object({ certificate: z.string() }) });
 const privateKey = (): string =>
   generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }).toString();
 
-/** What CKE has left in its etcd and in Vault. */
+/** The keys that the original CKE has left in its etcd and in Vault. */
 const cke = {
   serviceAccountKey: privateKey(),
   ssh: { '': privateKey(), '10.0.0.14': privateKey() },
@@ -111,7 +111,7 @@ describe('importing a cluster from CKE', () => {
       const { certificate } = await vault.issue({ cluster, request: requestOf(authority) });
       expect(new X509Certificate(certificate).verify(root.publicKey)).toBe(true);
       const roles = { path: `cke/${cluster}/ca-${authority}/roles/system`, token: server.rootToken, shape: anything };
-      expect(await server.operator.read(roles), 'a role for any name').toBeUndefined();
+      expect(await server.operator.read(roles), 'CKE’s role that allows any name is deleted').toBeUndefined();
     },
   );
 

@@ -71,7 +71,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   });
 
   testIfAvailable(
-    'a secret-id expires as its role specifies, is kept while it is fresh, and can be rotated',
+    'a secret-id is valid for 30 days, is not renewed before it is due, and can be renewed on request',
     async () => {
       const path = `auth/approle/role/cke-${cluster}/secret-id/lookup`;
       const shape = z.object({ data: z.object({ creation_time: z.string(), expiration_time: z.string() }) });
@@ -123,7 +123,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   });
 
   testIfAvailable(
-    'init refuses to replace deleted keys that data depends on, and its suggested fix works',
+    'init refuses to regenerate deleted service account keys, and the suggested kv undelete restores them',
     async () => {
       const before = await worker().serviceAccountKeys({ cluster });
       await server.operator.remove({ path: `cke/${cluster}/secrets/data/service-account`, token: server.rootToken });

@@ -43,7 +43,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   }
 
   testIfAvailable(
-    'a copied login can write PKI roles only for 48-hour kubeconfigs and for signing requests of non-administrators',
+    'a stolen worker login can write PKI roles only for 48-hour kubeconfigs and for non-administrator CSRs',
     async (setup) => {
       const token = await stolenToken(setup);
       const write = (role: string, body: Record<string, unknown>) => {
@@ -64,7 +64,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   );
 
   testIfAvailable(
-    'a copied login gets certificates valid for at most a year, or two days for administrator certificates',
+    'a stolen worker login gets certificates valid for at most a year, or two days for administrator certificates',
     async (setup) => {
       const token = await stolenToken(setup);
       const issueResponse = z.object({ data: z.object({ expiration: z.number() }) });
@@ -93,7 +93,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     }
   });
 
-  testIfAvailable('repeating an interrupted init deletes the PKI roles that somebody has widened', async (setup) => {
+  testIfAvailable('a repeated init deletes PKI roles that allow too much, even if nothing else is left to do', async (setup) => {
     const { server, worker, init } = setup;
     const request = { ...requestFor('admin'), organizations: ['ops'] };
     await worker().issue({ cluster, request });
@@ -149,7 +149,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(expiries.map((end) => Math.round((end.getTime() - Date.now()) / 86_400_000))).toEqual([3650, 3650]);
   });
 
-  testIfAvailable('lifetimes beyond a year need another init, and the error says so', async ({ worker, init }) => {
+  testIfAvailable('a certificate lifetime over a year needs a new run of init, and the error says so', async ({ worker, init }) => {
     const lifetimeHours = 10_000;
     const input = { cluster, request: { ...requestFor('scheduler'), lifetimeHours } };
     const error = await worker()

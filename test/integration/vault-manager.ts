@@ -30,6 +30,7 @@ export interface TestManager {
   credentials: () => Promise<AppRoleCredentials>;
   /** A worker's Vault client. It uses this manager's credential files, or `copy` (older credentials) if given. */
   worker: (copy?: AppRoleCredentials) => Vault;
+  /** Initialises the cluster in Vault, saves the worker's credentials, and returns the changes that were made. */
   init: (options?: Partial<InitialiseOptions>) => Promise<string[]>;
   /** Runs `cke-client` with the settings and an operator's token. `variables` are added to the environment. */
   cke: (words: string[], variables?: Record<string, string>) => Promise<RunResult>;

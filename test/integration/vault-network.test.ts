@@ -59,6 +59,7 @@ function clientOf(addresses: string[], deadline = 10_000) {
   return createVaultClient({ addresses, caFile: vault.caFile, deadline });
 }
 
+/** Awaits a call that must fail, checks that its error contains no secret, and returns the error's fields. */
 async function complaintOf(call: Promise<unknown>) {
   const error = await call.then(
     () => new Error('it did not fail'),

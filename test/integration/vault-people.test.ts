@@ -22,7 +22,7 @@ const sshPrivateKey = generateKeyPairSync('rsa', { modulusLength: 2048 })
   .toString();
 
 const loginResponse = z.object({ auth: z.object({ client_token: z.string() }) });
-/** The fields are optional because the response to writing a role lacks them. */
+/** Vault's response to issuing a certificate. Everything is optional, because the tests also use this schema when they write a role. */
 const issueResponse = z.object({ data: z.object({ expiration: z.number().optional() }).nullish() }).optional();
 
 describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
@@ -119,7 +119,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   });
 
   testIfAvailable(
-    'an operator can issue certificates for applications’ etcd users, but not for our own etcd users',
+    'an operator can issue certificates for applications’ etcd users, but not for root, kube-apiserver or etcd-rivers',
     async (setup) => {
       const { vault, write } = await operatorWithVault(setup);
       for (const path of ['ca-etcd-client/issue/etcd-user-any', 'ca-etcd-client/issuer/default/issue/etcd-user-any']) {
@@ -131,7 +131,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  testIfAvailable('a PKI role written by an operator limits each certificate to 48 hours', async (setup) => {
+  testIfAvailable('an operator can write a PKI role only if it limits certificates to 48 hours', async (setup) => {
     const { write } = await operatorWithVault(setup);
     const role = 'ca-kubernetes/roles/admin-groups-mine';
     const any = { allow_any_name: true, enforce_hostnames: false };

@@ -84,7 +84,7 @@ describe('a CA is rotated with the worker’s own AppRole', () => {
   });
 });
 
-test('the token signing key is rotated: both pairs are available for verification, then the first is removed', async () => {
+test('the token signing key is rotated: Vault holds the old and the new key pair, then only the new pair', async () => {
   const of = tokenSigner;
   const from = await vault.currentIssuer({ cluster, of });
   const [first] = await vault.serviceAccountKeys({ cluster });

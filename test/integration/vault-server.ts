@@ -21,7 +21,7 @@ export interface TestVault {
   /** A certificate and key (PEM) that the CA signed for localhost, for fake servers that a test starts. */
   tls: { cert: string; key: string };
   rootToken: string;
-  /** A client for the operator's calls. */
+  /** A plain Vault client, for calls that the test makes as Vault's administrator. It holds no token. */
   operator: VaultClient;
   seal(): Promise<void>;
   unseal(): Promise<void>;

@@ -88,7 +88,7 @@ describe('a signed certificate contains what was requested and approved', () => 
   });
 });
 
-test('the role of an ordinary certificate cannot be used to sign a CSR', async () => {
+test('the worker’s login cannot sign a CSR with a PKI role that is meant for issuing certificates', async () => {
   const body = { role_id: appRole.roleId, secret_id: appRole.secretId };
   const shape = z.object({ auth: z.object({ client_token: z.string() }) });
   const { auth } = await server.operator.write({ path: 'auth/approle/login', body, shape });

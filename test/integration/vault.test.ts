@@ -190,10 +190,10 @@ describe('certificates', () => {
   });
 
   test.each([
-    ['with wider usages', { server_flag: true }, 'usages: got client server, want client'],
-    ['with short lifetimes', { max_ttl: 3600 }, 'it expires in 1.0 hours, want 720'],
-    ['for another name', { allowed_domains: ['elsewhere.example.com'] }, 'HTTP 400: common name system:kube-proxy'],
-    ['for another group', { organization: ['system:masters'] }, 'organizations: got system:masters'],
+    ['to allow more key usages', { server_flag: true }, 'usages: got client server, want client'],
+    ['to shorten the lifetime', { max_ttl: 3600 }, 'it expires in 1.0 hours, want 720'],
+    ['to allow only another name', { allowed_domains: ['elsewhere.example.com'] }, 'HTTP 400: common name system:kube-proxy'],
+    ['to set another group', { organization: ['system:masters'] }, 'organizations: got system:masters'],
   ])(
     'if somebody rewrites a role %s, its certificates are rejected, and init restores the role',
     async (_, change, got) => {
@@ -229,7 +229,7 @@ describe('certificates', () => {
     expect(complaint.fix).toBe('cke-client init alpha');
   });
 
-  test('concurrent requests with one login each get a different certificate', async () => {
+  test('concurrent requests that share a Vault login get different certificates', async () => {
     const request = requestFor('front-proxy');
     const pairs = await Promise.all(Array.from({ length: 20 }, () => vault.issue({ cluster: 'alpha', request })));
     expect(new Set(pairs.map(({ issued }) => issued.serial)).size).toBe(20);

@@ -6,7 +6,7 @@ import { inOwnNetwork } from '../fleet/own-network.ts';
 const testOptions = { timeout: 600_000, retry: 0 };
 
 test(
-  'two workers build a cluster of 100 hollow nodes, and keep managing healthy nodes while other nodes are unhealthy',
+  'two Temporal workers build a cluster of 100 simulated nodes, and keep managing healthy nodes while other nodes are unhealthy',
   testOptions,
   async () => {
     const script = fileURLToPath(import.meta.resolve('../fleet/story.ts'));

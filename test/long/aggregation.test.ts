@@ -22,11 +22,12 @@ const pollOptions = { seconds: 120, everyMilliseconds: 1000 };
 
 /** What kube-apiserver publishes for aggregated API servers: the front proxy's CA and its allowed names. */
 interface FrontProxyConfig {
+  /** The CA certificate, in PEM format. */
   readonly authority: string;
   readonly names: readonly string[];
 }
 
-/** The users whose requests kube-apiserver has forwarded, according to the request headers. */
+/** The users named in the headers of forwarded requests. `by` is the common name in the front proxy's certificate. */
 const forwardedUsers: { user: string; groups: string; by: string }[] = [];
 
 const header = (request: IncomingMessage, name: string): string => String(request.headers[name] ?? '');
@@ -202,7 +203,7 @@ describe('an aggregated API server', () => {
     expect(await callDirectly(port, { cert, key })).toBe(401);
   });
 
-  test('when it is down, only its own API is unavailable', async () => {
+  test('while the aggregated server is down, the rest of the cluster stays healthy', async () => {
     await server?.stop();
     await kubectl('wait', `apiservice/${apiService}`, '--for=condition=Available=False', '--timeout=120s');
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });

@@ -87,7 +87,7 @@ const cases: readonly Case[] = [
   },
 ];
 
-/** Overwrites the very files that a component reads, as somebody with root on the node could. */
+/** Overwrites a component's installed certificate or key, as root on the node could. */
 async function applyDamage({ node: name, path, damage }: Case): Promise<void> {
   const node = lab.node(name);
   const read = (extension: string) => node.exec(['cat', `${path}.${extension}`]);
@@ -122,7 +122,7 @@ describe('certificates on nodes', () => {
         },
       );
     printMeasurement('six damaged certificates found and repaired', seconds(Date.now() - begun));
-    await until('files as they were installed', async () => (await checkPasses()) || undefined, {
+    await until('a passing certificates check', async () => (await checkPasses()) || undefined, {
       seconds: 180,
       everyMilliseconds: 1000,
     });
@@ -154,7 +154,7 @@ describe('certificates on nodes', () => {
     expect(after.length).toBe(before.length);
     expect(
       after.filter((serial) => before.includes(serial)),
-      'certificates that stayed',
+      'certificates that were not renewed',
     ).toEqual([]);
     expect(await etcdContainers(), 'etcd is not restarted for a certificate').toEqual(members);
     expect(await mismatchedPairs()).toEqual([]);

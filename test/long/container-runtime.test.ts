@@ -62,7 +62,7 @@ describe('a node in service runs containerd 1', () => {
     await kubectl('wait', `pod/${pod}`, '--for=condition=Ready', '--timeout=60s');
   });
 
-  test('a second run has nothing to do, and neither has reconcile', async () => {
+  test('a second nodes prepare changes nothing, and apply then runs no step', async () => {
     expect(await prepare('--upgrade-runtime')).toEqual([{ node, state: 'ready', ran: [] }]);
     expect(await apply(withOldNode())).toMatchObject({ outcome: 'converged', done: [] });
   });

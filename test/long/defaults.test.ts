@@ -24,7 +24,7 @@ const withVaultKms = (document: Document): void => {
 const componentContainers = async (): Promise<Container[]> =>
   (await allContainers()).filter(({ name, running }) => running && components.some((component) => component === name));
 
-/** Names every file set that has a file visible inside the container. */
+/** Returns the components whose files are visible inside the container. Each component's files are stored under `.sets/COMPONENT`. */
 async function visibleSets({ node, pid }: Container): Promise<string[]> {
   const roots = ['kubernetes', 'etcd', 'rivers'].map((name) => `/proc/${pid}/root/etc/${name}`).join(' ');
   const found = await lab.node(node).exec(['sh', '-c', `find ${roots} -type f 2>/dev/null || true`]);

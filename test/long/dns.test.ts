@@ -93,13 +93,13 @@ describe('the DNS caches export Prometheus metrics', () => {
   });
 });
 
-describe('CoreDNS is gone, and comes back', () => {
+describe('CoreDNS is scaled to zero and then restored', () => {
   const coreDnsDeployment = ['--namespace', 'kube-system', 'deployment/cluster-dns'];
 
   test('names that were queried before still resolve; reconcile reverts the edited field and nothing else', async () => {
     const pod = await somePod();
     await untilResolved(pod, serviceDnsName('kubernetes'));
-    await run('cke-client', 'pause', '--cluster', cluster, '--reason', 'a story without CoreDNS');
+    await run('cke-client', 'pause', '--cluster', cluster, '--reason', 'a test without CoreDNS');
     await kubectl('scale', ...coreDnsDeployment, '--replicas=0');
     await kubectl('label', ...coreDnsDeployment, 'example.com/theirs=yes', '--overwrite');
     await kubectl(

@@ -25,7 +25,7 @@ describe('Docker is restarted on a node', () => {
     await removePod();
   });
 
-  test('a pod keeps running and all our containers restart automatically, even with no worker running', async () => {
+  test('a pod keeps running and all our containers restart automatically, even with no Temporal worker running', async () => {
     const before = await podContainer();
     const pid = await processOf(before.id);
     await lab.endWorkers();
@@ -37,7 +37,7 @@ describe('Docker is restarted on a node', () => {
     for (const name of ['rivers', 'kubelet', 'kube-proxy'])
       await until(`${name} after the restart`, () => isRunning(name), { seconds: 60 });
     printMeasurement(
-      'from Docker’s restart until the components run, without a worker',
+      'from Docker’s restart until the components run, without a Temporal worker',
       seconds(performance.now() - begun),
     );
     await untilReady(node, 'True');
@@ -45,7 +45,7 @@ describe('Docker is restarted on a node', () => {
     expect(await processOf(before.id)).toBe(pid);
   });
 
-  test('the worker finds nothing to do afterwards', async () => {
+  test('the Temporal worker finds nothing to do afterwards', async () => {
     await lab.startWorkers();
     expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [], failed: [] });
     expect((await podContainer()).restarts).toBe(0);

@@ -180,7 +180,7 @@ test('the commands for troubleshooting name resolution work (dns.md)', testOptio
   );
 });
 
-test('the manager pauses (operations.md, nodes.md)', testOptions, async () => {
+test('a cluster and a node are paused and resumed (operations.md, nodes.md)', testOptions, async () => {
   const [pause = '', resume = ''] = linesOf('operations.md', 'Something is wrong');
   const [onNode = ''] = blocksOf('nodes.md', 'Work on a node', 1);
   expect(await runDocumentedCommands(pause)).toContain('paused');
@@ -208,7 +208,7 @@ test('kubeconfigs and Vault logins are revoked (keys.md)', testOptions, async ()
   );
 });
 
-test('the cluster follows an inventory of its machines (inventory.md)', testOptions, async () => {
+test('the nodes of the cluster are generated from an inventory (inventory.md)', testOptions, async () => {
   const [plan = '', set = '', run = ''] = linesOf('inventory.md', 'Machines from an inventory');
   const machines = declaredNodes().map(({ address, hostname, control_plane: isControlPlane }) => {
     const role = isControlPlane ? 'cs' : 'compute';
@@ -396,7 +396,8 @@ test('a cluster is destroyed, built again, and destroyed by a script (daily.md)'
   const [init = '', create = '', validate = '', plan = '', ...apply] = linesOf('daily.md', 'Build another cluster');
   const instead = [{ guide: 'staging', here: 'prod' }];
   await runDocumentedCommands(destroy, { instead, answers: { "Type the cluster's name": 'prod' } });
-  // Skip the documented reboot. It only clears the old pod network's bridge, which this machine lacks, and would erase the SSH user.
+  // Skip the documented reboot, because it would erase the SSH user on this lab machine. The reboot only serves to clear the old pod
+  // network's bridge, and this machine has no such bridge.
   expect(await runDocumentedCommands(forProd(init))).toMatch(/^ssh-ed25519 \S+/mu);
   await declareProd(create);
   await runDocumentedCommands(forProd(validate));

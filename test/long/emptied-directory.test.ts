@@ -43,7 +43,7 @@ describe('an etcd member’s data directory is emptied without CKE’s knowledge
     await dockerOf(lab.node(victim)).getContainer('etcd').start();
     const etcdLogs = () => lab.node(victim).exec(['sh', '-c', `docker logs --since ${begun} etcd 2>&1`]);
     await until(
-      'its refusal to start',
+      'etcd’s log to show that the member refuses to start',
       async () => {
         expect(await servesClients()).toBe(false);
         return (await etcdLogs()).includes("couldn't find local name") || undefined;

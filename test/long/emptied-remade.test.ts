@@ -21,7 +21,7 @@ describe('the data directory of an etcd member is emptied and never put back', (
   beforeAll(ensureCluster);
 
   test('the node rejoins as a new member once an operator has approved the data loss, while clients write', () =>
-    underLoad('an emptied data directory that is given up', async (load) => {
+    underLoad('an emptied data directory whose loss is approved', async (load) => {
       load.excuse(victim);
       const [members, lostDirectory] = [await memberNames(), await loseData(victim)];
       const fingerprint = await until('a request to approve the data loss', dataLossFingerprint, {

@@ -70,7 +70,7 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
         await untilConverged(400);
       });
       printMeasurement('replacement with four frozen workers', seconds(performance.now() - begun));
-      expect(await reconcile(), 'a newer operation').toMatchObject({ outcome: 'converged', done: [] });
+      expect(await reconcile(), 'an operation after the freeze').toMatchObject({ outcome: 'converged', done: [] });
       await expectHarmless(frozen);
     });
     expect(await memberNames()).toEqual([...remaining, incoming].sort());
@@ -81,7 +81,7 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
 /** The activities that change etcd, in the order in which a node replacement runs them. */
 const etcdChangeActivities = ['startLearner', 'promoteLearner', 'removeMember', 'trashDirectory'];
 
-/** Applies new flags repeatedly, until the only worker has been frozen in the middle of an activity that changes a node. */
+/** Applies new flags repeatedly, until the single Temporal worker has been frozen during an activity that changes a node. */
 async function applyAndFreeze(worker: number): Promise<{ applied: Promise<OperationReport> }> {
   for (let verbosity = 3; verbosity < 9; verbosity += 1) {
     let isApplyDone = false;

@@ -93,7 +93,7 @@ export interface Block {
   readonly chapter: string;
   readonly language: string;
   readonly text: string;
-  /** The REASON from a `<!-- not run: REASON -->` line above the block, if there is such a line. */
+  /** Why no test runs this block: the REASON from a `<!-- not run: REASON -->` line above the block, if any. */
   readonly notRun: string | undefined;
 }
 
@@ -133,7 +133,7 @@ export function blocksOf(page: string, chapter: string, count?: number): string[
 export function applySubstitutions(commands: string, substitutions: readonly GuideSubstitution[]): string {
   return substitutions.reduce((script, { guide, here }) => {
     const changed = script.replaceAll(guide, () => here);
-    expect(changed, `the guide says ${String(guide)}`).not.toBe(script);
+    expect(changed, `the documented commands must contain ${String(guide)}`).not.toBe(script);
     return changed;
   }, commands);
 }

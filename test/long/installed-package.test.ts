@@ -17,7 +17,7 @@ import { cluster, lab } from '../e2e/story.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-installed-'));
 
-/** The arguments to `npm install`. The git URL installs the last commit. */
+/** The arguments to `npm install`. With the git URL, npm installs the last commit, without uncommitted changes. */
 const packages = {
   tarball: join(repository, 'dist', `cke-client-${program.version}.tgz`),
   git: `git+file://${repository}`,

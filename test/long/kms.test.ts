@@ -49,7 +49,7 @@ const withVaultKms = (document: Document): void => {
 const withSecretbox = (document: Document): void =>
   document.set('secrets_encryption', document.createNode({ provider: 'secretbox' }));
 
-/** Counts the stored Secrets by two transit key versions: the one named in the stored value, and the one that wrapped its data key. */
+/** Counts the Secrets in etcd, grouped by the transit key version in their KMS key id and the version that wrapped their data key. */
 const storedVersions = (): Promise<Record<string, number>> =>
   countStoredSecretsBy((value) => {
     const found = kmsVersionsOf(value, kmsPluginName);
@@ -123,7 +123,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged' });
   });
 
-  test('Vault is sealed during a key rotation: no container is replaced, and the old key version is retired', async () => {
+  test('a key rotation survives a temporary seal of Vault: no container is replaced, and the old key version is retired', async () => {
     const before = await containerIds();
     const begun = performance.now();
     await beginKeyChange();
@@ -196,7 +196,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     );
     expect(await kubectl('get', 'secret', '-n', 'keys', 'secret-1', '-o', 'name')).toContain('secret-1');
     await lab.unsealVault();
-    await until('three API servers', async () => (await reconcile()).outcome === 'converged' || undefined, {
+    await until('the cluster converges again', async () => (await reconcile()).outcome === 'converged' || undefined, {
       seconds: 180,
       everyMilliseconds: 2000,
     });

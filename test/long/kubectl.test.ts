@@ -15,7 +15,7 @@ interface Pods {
 
 const workload = join(import.meta.dirname, 'kubectl-workload.yaml');
 const inNamespace = ['--namespace', 'kubectl-story'];
-/** A kubelet may be busy, so checks on a container that it has just started are retried for a while. */
+/** Checks on a newly started container are retried, because its kubelet may be busy. */
 const waitOptions = { seconds: 120, everyMilliseconds: 1000 };
 
 let podByNode: ReadonlyMap<string, string>;

@@ -65,7 +65,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
       { guide: 'cke-client doctor', here: 'cke-client doctor || true' },
     ]);
     const isWell = async () => (await runOnManager(doctorCommands)).includes('All is well') || undefined;
-    await until('a manager that is well', isWell, { seconds: 300, everyMilliseconds: 5_000 });
+    await until('cke-client doctor to pass', isWell, { seconds: 300, everyMilliseconds: 5_000 });
   }
 
   beforeAll(async () => {
@@ -292,7 +292,8 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     await runOnManager(check, { answers: { 'Unseal Key': nextKey } });
     const unseal = rollbackCommands.pop() ?? '';
     const restore = 'deploy/restore.sh manager.backup';
-    // Simulate Ctrl-C as soon as etcd is restored: `timeout` forwards the signal to all processes of the script.
+    // Simulate Ctrl-C once the container cke-restored-etcd exists, then restore again.
+    // `timeout` is only there to forward the signal to all processes of the script.
     const interrupted = {
       guide: restore,
       here: `timeout 600 ${restore} </dev/null &
@@ -306,7 +307,7 @@ ${restore}`,
     await unsealVault(unseal);
     await untilDoctorPasses();
     expect(await runOnManager('cke-client plan cluster.yaml')).toContain('Nothing to do');
-    expect(await volumeCreatedAt(), 'the snapshots of clusters stay').toBe(createdAtBefore);
+    expect(await volumeCreatedAt(), 'the volume with the clusters’ snapshots was not recreated').toBe(createdAtBefore);
     expect(replaced(before, await containerIds())).toEqual([]);
     expect(await manager.run('git switch - 2>&1')).toContain('Switched to branch');
   });

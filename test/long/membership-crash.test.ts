@@ -34,7 +34,7 @@ describe('the Temporal worker is killed right after it has made a change, before
         await untilConverged(400);
       });
       printMeasurement(
-        `replacement with ${boundaries.length} deaths of the worker`,
+        `replacement with the Temporal worker killed ${boundaries.length} times`,
         seconds(performance.now() - begun),
       );
       expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [] });

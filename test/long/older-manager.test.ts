@@ -39,7 +39,7 @@ chown -R cke: older`;
 /** The file in which sshd on the lab's nodes looks for authorized keys. */
 const authorizedKeys = '/etc/ssh/authorized_keys/cke';
 
-/** Writes a declaration that has no Kubernetes version and uses the unbound image that the lab has. */
+/** Writes a declaration that has no Kubernetes version and uses the lab's image of Unbound, the DNS cache. */
 const declareOlder = (manager: ManagerMachine) =>
   declare(manager, (document) => {
     document.delete('kubernetes_version');

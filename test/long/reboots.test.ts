@@ -113,7 +113,7 @@ async function availablePods(): Promise<number | undefined> {
 
 async function untilAllUncordoned(): Promise<void> {
   const cordoned = async () => kubectl('get', 'nodes', '--field-selector=spec.unschedulable=true', '--output=name');
-  await until('nodes that take pods', async () => (await cordoned()) === '' || undefined, { seconds: 300 });
+  await until('every node to be uncordoned', async () => (await cordoned()) === '' || undefined, { seconds: 300 });
 }
 
 /** Changes a DaemonSet's pod template and sets the OnDelete strategy, so each pod is updated only when it is deleted. */

@@ -50,7 +50,7 @@ export async function startRegistry(): Promise<Registry> {
   };
 }
 
-/** Returns the path of the registry binary. Unpacks it from Debian's package, next to the lab's other programs, if necessary. */
+/** Returns the path of the registry binary. If it is missing, unpacks Debian's package into the lab's cache directory. */
 async function registryProgram(): Promise<string> {
   const directory = join(cacheDirectory(), 'docker-registry');
   const program = join(directory, 'usr/bin/docker-registry');

@@ -29,6 +29,7 @@ echo "$1" >>${powerCycleRequestsFile}
 const isHealthy = `#!/bin/bash
 timeout 2 bash -c "</dev/tcp/$1/22" 2>/dev/null && echo true
 `;
+/** A script that prints `true` unless the machine needs a power cycle. */
 const isFresh = `#!/bin/sh
 [ -e ${needsPowerCycleFile} ] || echo true
 `;
@@ -116,7 +117,7 @@ const requestRepair = (machine: string, operation: string) =>
 async function untilReady(name: string): Promise<void> {
   const path = '--output=jsonpath={.spec.unschedulable} {.status.conditions[?(@.type=="Ready")].status}';
   await until(
-    `${name} that is Ready and takes pods`,
+    `${name} is Ready and schedulable`,
     async () => (await kubectl('get', 'node', name, path)).trim() === 'True' || undefined,
     { seconds: 300, everyMilliseconds: 2000 },
   );
@@ -159,7 +160,7 @@ test('the Temporal worker dies before and after each activity of a repair: the n
   expect(powerCycleRequests().slice(before)).toEqual([lab.node('worker-2').address]);
 }, 1_800_000);
 
-test('a repair that does not help fails, status reports the failure, and the node is uncordoned', async () => {
+test('if the machine stays unhealthy, the repair fails, status reports the failure, and the node is uncordoned', async () => {
   const { code, stderr } = await requestRepair('worker-2', 'hopeless');
   expect(code).toBe(1);
   expect(stderr).toContain('the machine is not healthy after the only step of hopeless');

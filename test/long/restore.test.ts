@@ -63,7 +63,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
   test(`etcd restarts from the snapshot, although the worker is killed ${deaths.map(boundaryText).join(', ')}`, async () => {
     const begun = performance.now();
     await withDeaths(deaths, async () => {
-      await until('a restore that is on record', requestRestore, { seconds: 300, everyMilliseconds: 1000 });
+      await until('a recorded restore request', requestRestore, { seconds: 300, everyMilliseconds: 1000 });
       await until('an operation that finds nothing to do', reconcileIsNoOp, { seconds: 900, everyMilliseconds: 2000 });
     });
     printMeasurement('restore while the worker is killed repeatedly', seconds(performance.now() - begun));

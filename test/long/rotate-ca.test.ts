@@ -34,7 +34,7 @@ describe('CAs are rotated while a client sends requests and retries failures', {
     const answered = await client.stop();
     printMeasurement(`requests answered during the rotation of ${authority}`, answered);
     expect(answered).toBeGreaterThan(0);
-    expect(client.failed, 'requests that no retry saved').toEqual([]);
+    expect(client.failed, 'requests that failed despite retries').toEqual([]);
     expect(await issuersOf(authority)).toEqual([to]);
     expect(from).not.toBe(to);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });

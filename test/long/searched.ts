@@ -7,7 +7,7 @@ import { fromJson } from '../e2e/json.ts';
 import { clientCredentials } from '../e2e/servers.ts';
 import { lab, run } from '../e2e/story.ts';
 
-/** Each function in this file reads, as one text, a place where people or programs could come across a leaked secret. */
+/** Each exported function returns the contents of one place where a secret could leak. The canary tests search these contents. */
 
 export async function temporalDatabase(): Promise<string> {
   const directory = lab.paths.server('temporal');

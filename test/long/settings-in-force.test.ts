@@ -176,7 +176,7 @@ describe('component settings take effect in the cluster', () => {
     }
   });
 
-  test('disabling kube-proxy removes its container from every node; enabled again, it runs in the declared mode', async () => {
+  test('disabling kube-proxy removes its container from every node; enabling it again starts it in the declared mode', async () => {
     const withoutKubeProxy = writeDeclaration((document) => {
       if (extender !== undefined) withSettings(extender)(document);
       document.setIn(['options', 'kube-proxy', 'disable'], true);

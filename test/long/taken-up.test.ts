@@ -13,10 +13,10 @@ import { prepareKubectl } from '../e2e/cluster-setup.ts';
 import { cke, cluster, printMeasurement, kubectl, lab, planOf, reconcile, status } from '../e2e/story.ts';
 import { expectEtcd, expectNoDrift, expectVersion, podsOf } from './upgrading.ts';
 
-/** Every later release must be able to take over a cluster built by this commit or a newer one. The versions are that commit's. */
+/** The oldest commit whose clusters every later release must be able to take over, and that commit's default versions. */
 const oldestSupported = { commit: 'd74172c', kubernetes: '1.34.4', etcd: '3.6.16' };
 
-/** The containers that this release recreates because the older release created them with faults. See docs/manager-care.md. */
+/** The containers that this release recreates because their specs had bugs in the older release. See docs/manager-care.md. */
 const expectedRecreated = ['etcd-rivers', 'kube-proxy', 'rivers'];
 
 const olderCheckout = mkdtempSync(join(tmpdir(), 'cke-older-'));

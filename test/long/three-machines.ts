@@ -28,7 +28,7 @@ export function managers(): [LabNode, LabNode, LabNode] {
 }
 
 /**
- * Starts a lab with one control plane, two servers that take turns as the worker node, and three manager machines.
+ * Starts a lab with one control plane, two machines for the worker node (one in use, one spare), and three manager machines.
  * Returns a function that stops the lab's DNS server.
  */
 export async function startMachines(images?: ImageChoice): Promise<() => Promise<void>> {
@@ -84,7 +84,7 @@ export const addressSubstitutions = (): GuideSubstitution[] =>
 export const runInDeployDirectory = (machine: LabNode, commands: string): Promise<string> =>
   runAsCkeUser(machine, `cd ~/cke/deploy/three\n${commands}`);
 
-/** Types `cke-client …` on a machine, in the directory of cluster.yaml. */
+/** Runs shell commands on a machine, in the directory of cluster.yaml, with the guide's `cke-client` alias defined. */
 export function cke(machine: LabNode, commands: string): Promise<string> {
   const [alias = ''] = blocksOf(page, '4.').join('').split('\n');
   return runAsCkeUser(machine, `${alias}\ncd ~/cke\n${commands}`);
@@ -140,7 +140,7 @@ export async function unseal(machine: LabNode): Promise<void> {
   await runAsCkeUser(machine, applySubstitutions(command, [noTerminal, key]));
 }
 
-/** Runs commands that call set-up.sh on the first machine, and unseals Vault on each machine when set-up.sh waits for the unseal. */
+/** Runs commands that call set-up.sh on the first machine, and meanwhile unseals each machine's Vault once it is sealed. */
 export async function setUpAndUnseal(commands: string): Promise<void> {
   const unsealEach = async () => {
     for (const machine of managers()) {

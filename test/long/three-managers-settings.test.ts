@@ -77,7 +77,7 @@ test('a manager whose Temporal uses an external PostgreSQL builds a cluster', te
 });
 
 test(
-  'set-up.sh makes Vault reachable from nodes during a node replacement, and the replacement converges',
+  'a node replacement converges although set-up.sh is run in the middle of it to expose Vault to the nodes',
   testOptions,
   async () => {
     const [, second] = managers();
@@ -90,7 +90,7 @@ test(
   },
 );
 
-test('Vault encrypts Secrets for a control plane', testOptions, async () => {
+test('a cluster can use the managers’ Vault as the KMS for its Secrets', testOptions, async () => {
   const [first, second] = managers();
   const ca = await runInDeployDirectory(first, 'docker compose exec -T vault cat /tls/ca.crt');
   const [worker] = await workerAndSpare();

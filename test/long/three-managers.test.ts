@@ -251,7 +251,7 @@ test(
     const [first] = managers();
     const before = await containerIds();
     const { rootToken, unsealKey } = await vaultKeys();
-    // Test the backup on a machine whose Vault is a standby, as two of three are. The snapshot must then come from the active Vault.
+    // Back up on a machine with a standby Vault, which is the usual case. The backup must then fetch the snapshot from the active Vault.
     if (/HA Mode +active/.test(await vaultStatus(first)))
       await runInDeployDirectory(
         first,
@@ -277,7 +277,7 @@ test(
     await manager.run(`docker compose exec -T vault vault operator unseal '${unsealKey}'
 VAULT_TOKEN='${rootToken}' cke-client init ${cluster}`);
     const isWell = async () => (await manager.run('cke-client doctor || true')).includes('All is well') || undefined;
-    await until('a manager that is well', isWell, { seconds: 300, everyMilliseconds: 5_000 });
+    await until('doctor passes on the restored manager', isWell, { seconds: 300, everyMilliseconds: 5_000 });
     expect(await manager.run('cke-client reconcile --wait')).toContain('converged');
     expect(replaced(before, await containerIds())).toEqual([]);
   },

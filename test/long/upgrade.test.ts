@@ -108,7 +108,7 @@ describe('a cluster is upgraded while clients use it', () => {
     const refused = await cke('apply', file, '--yes');
     expect(refused.stderr).toContain('etcdctl downgrade enable 3.6');
     await etcdctl('downgrade', 'enable', '3.6');
-    await until('data that etcd 3.6 reads', hasDataVersion36, { seconds: 60 });
+    await until('all members have converted their data for etcd 3.6', hasDataVersion36, { seconds: 60 });
     await withClients('minor downgrade of etcd', () => upgradeTo(`etcd ${previousVersions.etcd}`, file));
     await expectEtcd(previousVersions.etcd);
     await expectNoDrift();

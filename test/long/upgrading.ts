@@ -36,7 +36,7 @@ export async function withClients<T>(what: string, change: () => Promise<T>): Pr
     );
     expect(requests.length).toBeGreaterThan(100);
     expect(failed, 'requests that failed').toEqual([]);
-    expect(downTogether, 'nodes on which the same component was down at the same time').toEqual([]);
+    expect(downTogether, 'etcd or kube-apiserver was down on several nodes at once').toEqual([]);
     return result;
   });
 }

@@ -37,7 +37,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
       seconds(performance.now() - begun),
     );
     await client.stop();
-    expect(client.failed, 'requests that no retry saved').toEqual([]);
+    expect(client.failed, 'requests that failed despite retries').toEqual([]);
     const after = await allPairs();
     expect(after.filter(({ serial }) => before.has(serial))).toEqual([]);
     expect(after.filter(({ keyMatches }) => !keyMatches)).toEqual([]);
@@ -54,7 +54,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     const { from, to } = await rotating;
     printMeasurement('rotation of the server CA, Vault sealed in the middle', seconds(performance.now() - begun));
     await client.stop();
-    expect(client.failed, 'requests that no retry saved').toEqual([]);
+    expect(client.failed, 'requests that failed despite retries').toEqual([]);
     expect(await issuersOf('server')).toEqual([to]);
     expect(from).not.toBe(to);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });

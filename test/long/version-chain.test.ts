@@ -30,7 +30,7 @@ describe('a cluster is upgraded from the oldest minor version to the newest whil
     expect((await planOf()).steps).toEqual([]);
   });
 
-  // No retry: it would have to downgrade the cluster first, and downgrades are refused.
+  // The test is not retried: a retry would have to downgrade the cluster first, and downgrades are refused.
   test('the minor versions are applied in order, and no request fails', { timeout: 7_200_000, retry: 0 }, async () => {
     const pods = await podsOf('app=echo');
     await expectEtcd(previousVersions.etcd);
@@ -43,6 +43,6 @@ describe('a cluster is upgraded from the oldest minor version to the newest whil
       }
     });
     await expectEtcd(presentVersions.etcd);
-    expect(await podsOf('app=echo'), 'pods that were there before').toEqual(pods);
+    expect(await podsOf('app=echo'), 'the upgrades replaced no pod').toEqual(pods);
   });
 });

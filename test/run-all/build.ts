@@ -17,7 +17,7 @@ async function build(progress: Progress): Promise<void> {
   await ensureImageStore(await ensureRoots(progress), progress);
   for (const system of systems) await ensureNodeRoot({ system, setup: 'prepared' }, progress);
   await ensureNodeRoot({ system: 'bookworm', setup: 'as-installed' }, progress);
-  progress.log('everything is there');
+  progress.log('everything that a lab needs is in the cache');
 }
 
 try {

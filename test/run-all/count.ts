@@ -74,7 +74,7 @@ function filesIn(json: string): FileResult[] {
 const isBrokenFile = ({ status, assertionResults }: FileResult): boolean =>
   status === 'failed' && !assertionResults.some((test) => test.status === 'failed');
 
-const firstLine = (text = ''): string => text.split('\n')[0] || 'it failed outside its tests';
+const firstLine = (text = ''): string => text.split('\n')[0] || 'the file failed while loading or in a hook';
 
 interface RunnerTotals {
   ending: Ending;
@@ -86,7 +86,7 @@ interface RunnerTotals {
 function whyRunnerFailed({ ending, json, tests, failures }: RunnerTotals): string | undefined {
   const minutes = Math.round(ending.milliseconds / 60_000);
   if (ending.kind === 'out of time') return `stopped: not done within ${minutes} min`;
-  if (ending.kind === 'cancelled') return 'stopped before its end';
+  if (ending.kind === 'cancelled') return 'stopped: the run was cancelled';
   if (json === undefined) return `the runner ended with exit code ${ending.code} and no report`;
   if (tests === 0 && failures === 0) return 'no tests were found';
   if (ending.code !== 0 && failures === 0) return `exit code ${ending.code}, though no test failed`;

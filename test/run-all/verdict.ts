@@ -7,7 +7,7 @@ export function failedSuiteOutcome(suite: string, why: string): Outcome {
   return { suite, passed: 0, failed: 1, skipped: 0, milliseconds: 0, failures: [why] };
 }
 
-/** Sums over all parts. */
+/** Counts the passed and the failed tests of all suites. */
 export function totalsOf(outcomes: readonly Outcome[]): { passed: number; failed: number } {
   const sum = (key: 'passed' | 'failed') => outcomes.reduce((total, outcome) => total + outcome[key], 0);
   return { passed: sum('passed'), failed: sum('failed') };

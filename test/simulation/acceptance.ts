@@ -13,7 +13,7 @@ import { latest, type World } from './model/world.ts';
 export type Acceptance = (world: World, after: Declaration) => boolean;
 
 /**
- * Checks D-01, D-04 and D-08 against etcd's actual voters: the number of control planes is odd, and a quorum of the voters stays.
+ * Checks D-01, D-04 and D-08 against etcd's actual voters: the number of control planes is odd, and a quorum of voters stays declared.
  * This is stricter than `apply` while members are being replaced.
  */
 export const keepsVoterQuorum: Acceptance = (world, after) => {

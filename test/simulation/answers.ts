@@ -5,7 +5,10 @@ import { pick } from './schedules.ts';
 
 const person = 'somebody';
 
-/** Plays one event: a person answers a pending approval request, an open request expires, or any request, even closed, is approved. */
+/**
+ * Plays one of three events: a person answers a pending approval request, an open request expires, or an approval is replayed for any
+ * request, even for a closed request.
+ */
 export function playApprovalEvent(world: World, choice: number): void {
   const open = world.approvals.filter((record) => isApprovalLive(world, record));
   const waiting = open.filter((record) => record.answer === undefined);

@@ -10,10 +10,9 @@ import { serves } from './model/serving.ts';
 import { imageOf } from './model/versions.ts';
 import { hostOf, violate, type Host, type ModelContainer, type World } from './model/world.ts';
 
-/**
- * P11: an action that needs approval under the policy happens only if an approval for exactly that action was valid when the action was
- * decided.
- */
+// This file checks property P11: an action that needs approval under the policy happens only if an approval for exactly that action was
+// valid when the action was decided.
+
 interface ActionContext {
   world: World;
   decision: Decision | undefined;
@@ -22,6 +21,7 @@ interface ActionContext {
 interface RequiredApproval {
   risk: ApprovalReason;
   subject: Partial<ApprovalSubject>;
+  /** The action, as the violation message describes it. */
   what: string;
 }
 
@@ -31,7 +31,7 @@ function checkApproved({ world, decision }: ActionContext, { risk, subject, what
   const allowed = decision.approved.some((one) =>
     wanted.every(([field, value]) => one[field as keyof ApprovalSubject] === value),
   );
-  if (!allowed) violate(world, 'P11', `${what}, and nobody has said yes to ${JSON.stringify(subject)}`);
+  if (!allowed) violate(world, 'P11', `${what}, but nobody has approved ${JSON.stringify(subject)}`);
 }
 
 /** D-05: shrinking to one control plane always needs approval, whatever the policy says. */
@@ -89,7 +89,7 @@ export function checkStopApproved(context: StopContext, newSpec: string | undefi
     checkApproved(context, {
       risk: 'outage',
       subject,
-      what: `${component} on ${host.name} was stopped and nothing else serves`,
+      what: `${component} on ${host.name} was stopped, which causes an outage`,
     });
   }
 }
@@ -109,8 +109,8 @@ function checkUpgradeApproved(context: StopContext, newSpec: string): void {
 const productOf = (component: Component): string => (component.startsWith('kube') ? 'kubernetes' : component);
 
 /**
- * Whether the container is the only API server, or one of at most two etcd members, and is healthy. A container that started less than
- * 10 s ago does not count, because the operation may not have seen it healthy yet.
+ * Whether stopping the container causes an outage: it is healthy, and is the only API server or one of at most two etcd members.
+ * A container that started less than 10 s ago does not count, because the operation may not have seen it healthy yet.
  */
 function isOutage({ world, decision, host, container }: StopContext): boolean {
   const { component, startedAt } = container;

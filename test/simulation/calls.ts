@@ -27,7 +27,7 @@ export interface Decision {
 /** How a call to the outside world ends. */
 export type Ending = 'done' | 'answer lost' | 'not sent';
 
-/** An effect that was requested and has not happened yet. */
+/** A pending call: a requested effect that has not happened yet, or a yield point (`moment`). */
 export interface Call {
   kind: 'effect' | 'moment';
   what: string;
@@ -55,6 +55,7 @@ export interface Calls {
   sleep(seconds: number): Promise<void>;
   /** Ends every sleep that is due at the current simulated time. */
   wakeUp(): void;
+  /** Whether any `sleep` is still pending. */
   isAsleep(): boolean;
 }
 

@@ -33,8 +33,8 @@ export async function converge(simulation: Simulation, operatorBehaviour: Operat
 }
 
 /**
- * A second minor upgrade can be declared while the first steps of the previous upgrade are in flight. The intermediate version then has
- * to be declared again, as the blocker advises.
+ * Declares the Kubernetes version that a blocker advises, and returns whether there was such advice. The blocker appears when a second
+ * minor upgrade was declared during the first steps of the previous upgrade: the intermediate version must then be declared again.
  */
 function applyUpgradeAdvice({ world, lastReport }: Simulation): boolean {
   const advised = lastReport?.blockers
@@ -74,7 +74,7 @@ function checkRejectionHandled(simulation: Simulation): void {
   if (problem !== undefined)
     violate(world, 'P11', `a rejection blocks unrelated work: ${problem}; ${convergenceDiagnosis(simulation)}`);
   if (!isReported && lastReport?.outcome !== 'converged')
-    violate(world, 'P16', `something is rejected, and nobody is told: ${convergenceDiagnosis(simulation)}`);
+    violate(world, 'P16', `an approval was rejected, but no blocker reports it: ${convergenceDiagnosis(simulation)}`);
 }
 
 /** Runs one operation to its end, completing every call in order. Returns false on a timeout or a violation. */
@@ -93,8 +93,8 @@ async function runOperationToEnd(simulation: Simulation, deadline: number): Prom
 }
 
 /**
- * P14: the last operation did nothing, and nothing is expected to change automatically. Failed attempts to start a member that lost its
- * data are allowed.
+ * Whether the last operation ran no step, and nothing is expected to change automatically (P14). A failed operation counts too if a
+ * member has lost its data, because attempts to start that member fail.
  */
 function isAtRest(simulation: Simulation, operatorBehaviour: OperatorBehaviour): boolean {
   const { lastReport, world } = simulation;
@@ -135,7 +135,7 @@ function checkEnd(simulation: Simulation): void {
     violate(world, 'W-05', `the data of ${lost.join(', ')} are gone, but the operation reports convergence`);
   for (const name of lost)
     if (!isMemberUp(world, name) && !lastReport?.blockers.some(({ gate, node }) => node === name && gate === 'W-05'))
-      violate(world, 'W-05', `the data of ${name} are gone, and nobody is told: ${convergenceDiagnosis(simulation)}`);
+      violate(world, 'W-05', `the data of ${name} are gone, but no blocker reports it: ${convergenceDiagnosis(simulation)}`);
   logTrace(world, `at rest without the data of ${lost.join(', ')}`);
 }
 

@@ -33,7 +33,7 @@ export interface Editing {
   isAccepted: Acceptance;
 }
 
-/** A person changes the declaration. */
+/** Simulates a person who edits the declaration. `choice` is a number from the schedule that selects the edit. */
 export function edit(editing: Editing, choice: number): void {
   const { world, safety } = editing.simulation;
   const before = latest(world);

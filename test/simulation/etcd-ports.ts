@@ -38,7 +38,7 @@ function nodeRecords(world: World) {
     removeNode: async (_cluster: string, name: string, guard: Guard) => {
       checkEpoch(guard);
       if (memberOn(world, name) !== undefined)
-        violate(world, 'W-08', `${name} was cleaned and forgotten while its etcd member is in the list`);
+        violate(world, 'W-08', `${name} was cleaned and its records were deleted while it is still an etcd member`);
       const { nodes, drains, ownedAttributes, cniConfigurations } = world.records;
       put({
         nodes: without(nodes, name),

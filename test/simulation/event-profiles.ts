@@ -11,9 +11,11 @@ export type EventKind = 'go on' | 'time' | 'break call' | 'crash' | 'edit' | 'bl
  * Sets how often each kind of event occurs and which options operators edit, so that each schedule stresses one area (swarm testing).
  */
 export interface EventProfile {
+  /** The event kinds to pick from. A kind is repeated to make it more likely. */
   kinds: EventKind[];
   /** The components whose options may be edited. */
   edited: readonly Editable[];
+  /** The declaration edits to pick from. An edit is repeated to make it more likely. */
   edits: readonly EditKind[];
   isAccepted: Acceptance;
   people: OperatorBehaviour;

@@ -75,7 +75,7 @@ export function lostMembers(world: World): string[] {
     );
 }
 
-/** Whether etcd has no quorum while a voter that is due to be removed has lost its data. */
+/** Whether etcd has no quorum, and a voter that is no longer declared as a control plane has lost its data. */
 export function lacksLeavingVoter(world: World): boolean {
   const gone = voters(world).filter(
     ({ node }) => !isControlPlane(latest(world), node) && directoryState(world, hostOf(world, node)) !== 'intact',

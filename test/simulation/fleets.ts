@@ -19,8 +19,8 @@ const fleets: Fleet[] = [
 ];
 
 /**
- * Seeds from this value up run on "upkeep" fleets, whose versions and roles change. Smaller seeds behave as they did before those
- * fleets were added, so that they still reproduce the bugs they once found.
+ * The first seed that uses an "upkeep" fleet, whose versions and roles change. Smaller seeds never use these fleets, so that they still
+ * reproduce the bugs they once found.
  */
 export const firstUpkeepSeed = 1_000_000_000;
 

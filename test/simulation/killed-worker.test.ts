@@ -54,6 +54,7 @@ const specCache = createSpecCache();
 interface Scenario {
   /** The node to reboot or repair. */
   node: string;
+  /** What a person has requested for the node. */
   wanted: 'reboot' | 'repair';
   /** Whether a person had cordoned the node before. */
   cordoned?: true;
@@ -163,7 +164,7 @@ test.each<[what: string, story: Scenario]>([
   ['the repair of a control plane', { node: 'cp-1', wanted: 'repair' }],
   ['a repair whose first drain is abandoned', { node: 'worker-1', wanted: 'repair', volumesUntil: 1300 }],
 ])(
-  '%s: no matter when the Temporal worker is killed, the machine reboots once and ends up cordoned only if it was before',
+  '%s: no matter when the Temporal worker is killed, the machine reboots once, and the node stays cordoned only if it began cordoned',
   async (_what, scenario) => {
     const { calls, end } = await runScenario(scenario);
     const repairs = scenario.wanted === 'repair' ? ['succeeded'] : [];

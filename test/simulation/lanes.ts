@@ -1,6 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import type { Finding, Seeds } from './play-seeds.ts';
 
+/** A message from a lane (a worker thread): it has run a schedule, found a violation, or finished its batch. */
 export type FromLane = { kind: 'played'; seconds: number } | { kind: 'finding'; finding: Finding } | { kind: 'done' };
 
 interface Listeners {

@@ -49,7 +49,7 @@ export async function takeModelSnapshot({ world, safety }: Simulation): Promise<
   safety.snapshot = 'taken';
 }
 
-/** Observes etcd and adds how long each member has been in its current state. Those durations reset when the manager dies. */
+/** Observes etcd and adds how long each member has been in sync or out of sync. Those durations reset when the manager dies. */
 export function lookAtEtcd({ world, syncTracker }: Simulation): EtcdObservation {
   return syncTracker.note('model', observeEtcd(world));
 }

@@ -8,7 +8,7 @@ import { mutated } from './mutation/mutate.ts';
 const root = new URL('../../', import.meta.url);
 
 test.each(mutants.map(({ rule, removes, edits }) => [rule, removes, edits] as const))(
-  'the code that a mutant of %s edits still exists: %s',
+  'a mutant of rule %s still finds the code to edit: %s',
   (_rule, _removes, edits) => {
     const texts = new Map(edits.map(({ file }) => [file, readFileSync(new URL(file, root), 'utf8')]));
     for (const edit of edits) texts.set(edit.file, mutated(texts.get(edit.file) ?? '', edit));
@@ -24,14 +24,14 @@ test.each(
 const numbered = (letter: string, count: number) =>
   Array.from({ length: count }, (_, index) => `${letter}-${String(index + 1).padStart(2, '0')}`);
 
-test('every rule on etcd members, on data and on operators has a mutant', () => {
+test('every rule on etcd members (I), etcd data (W) and concurrent changes (E) has a mutant', () => {
   const rules = new Set(mutants.map(({ rule }) => rule));
   const all = [...numbered('I', 18), ...numbered('W', 10), ...numbered('E', 7)];
   expect(all.filter((rule) => !rules.has(rule))).toEqual([]);
 });
 
 /**
- * The time limit for the test below, which tries only mutants that are caught by checking all small states.
+ * The time limit for the test below. The test tries only mutants that the exhaustive check of small cluster states catches.
  * `npm run simulate:mutants` tries every mutant.
  */
 const limitMilliseconds = 50_000;

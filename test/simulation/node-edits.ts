@@ -5,6 +5,7 @@ import { spareControlPlane, spareWorker, type FleetShape } from './model/fleet.t
 import { pick } from './schedules.ts';
 
 interface NodesChange {
+  /** `no worker` removes one worker node. `swap` and `swap all` replace control planes; `grow` adds two, and `shrink` removes two. */
   kind: 'another worker' | 'no worker' | 'swap' | 'swap all' | 'grow' | 'shrink';
   shape: FleetShape;
   declaration: Declaration;

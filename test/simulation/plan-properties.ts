@@ -91,7 +91,7 @@ export function whyNotConverged(world: World, specCache: SpecCache): string | un
     if (!isReachable(host)) return `${node.name} can't be reached`;
     for (const component of componentsOf(declaration, node)) {
       const wanted = wantedSpec({ declaration, observation: world, node }, component);
-      if (wanted === undefined) return `${component} on ${node.name} has no membership`;
+      if (wanted === undefined) return `${component} on ${node.name} has no recorded etcd membership`;
       if (host.containers.get(component)?.spec !== specCache.textOf(wanted))
         return `${component} on ${node.name} does not have the wanted spec`;
       if (!serves(world, host, component)) return `${component} on ${node.name} does not serve`;
@@ -138,8 +138,8 @@ export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): str
 }
 
 /**
- * A container that crashes on a bad flag needs a new spec. The new spec may also contain a version upgrade that a person rejected,
- * so the container may stay unhealthy.
+ * Whether the container crashes on the bad flag. Such a container may stay unhealthy: it needs a new spec, and the new spec may also
+ * contain a version upgrade that a person rejected.
  */
 const isRefusingFlag = (world: World, container: ModelContainer): boolean =>
   specOf(world, container).container.command.includes(badFlag);
@@ -149,7 +149,7 @@ const addressOf = (world: World, node: string): string => hostOf(world, node).ad
 function whyMembersDiffer(world: World): string | undefined {
   const wanted = controlPlaneNames(latest(world));
   const voterNodes = voters(world).map(({ node }) => node);
-  if (voterNodes.length !== world.etcd.members.length) return 'there is a learner still';
+  if (voterNodes.length !== world.etcd.members.length) return 'etcd still has a learner';
   if (wanted.toSorted().join() === voterNodes.toSorted().join()) return undefined;
   return `the voters are ${voterNodes.join(', ')}, but the declared control planes are ${wanted.join(', ')}`;
 }

@@ -8,12 +8,14 @@ export interface Seeds {
   count: number;
   /** The number of entries in each schedule. */
   length: number;
+  /** What the schedules simulate: changes to a cluster's nodes, or rotations of its certificates and keys. */
   about: Subject;
 }
 
 /** A schedule that violates a property, with the command that replays the shortest failing version of it. */
 export interface Finding {
   seed: number;
+  /** The id of the violated property. */
   property: string;
   because: string;
   replay: string;

@@ -58,13 +58,13 @@ export function beforeStop(
   if (isReplaced) safety.beingReplaced.add(`${host.name} ${component}`);
   if (component === 'etcd' && world.records.etcd.state === 'done') checkVoterStop({ world, safety, host }, wanted);
   if (component === 'kube-apiserver') checkApiServerWithdrawn(world, host);
-  // A Temporal worker can crash after asking Docker to stop a dead API server. If the request arrives just after the server has
-  // recovered, the stop does not count as taking the server down.
+  // A Temporal worker can ask Docker to stop an unhealthy API server, and then crash. The request may reach Docker just after the
+  // API server has recovered. Such a stop does not count as taking the API server down.
   const stopsApiServer = component === 'kube-apiserver' && (run.state === 'alive' || hasServed(world, host));
   const takesApiServerDown = stopsApiServer || (component === 'etcd-rivers' && hasServed(world, host));
   if (takesApiServerDown && wanted !== undefined) checkOneApiServerDown(world, safety, host);
   // P15 forbids replacing a healthy container that has the wanted spec. A kubelet without a Node object is exempt, because a restart
-  // registers it again. So is a kubelet that started less than 10 s ago: it may have registered after the plan was made.
+  // registers it again. A kubelet younger than 10 s is exempt too: it may have registered only after the plan was made.
   const mayNeedRegistration = !safety.registered.has(host.name) || world.now - container.startedAt < 10;
   if (
     container.spec === wanted &&
@@ -133,7 +133,7 @@ function checkOneApiServerDown(world: World, safety: SafetyState, host: Host): v
     violate(
       world,
       'P6',
-      `API servers on ${[...safety.apiServersDown].join(' and ')} are down at the same time by our doing`,
+      `API servers on ${[...safety.apiServersDown].join(' and ')} are down at the same time because we stopped them`,
     );
 }
 
@@ -160,8 +160,8 @@ export function beforeStart({ world, safety, host, container }: Subject): void {
 }
 
 /**
- * Called after every observation. A spec that crashes may be tried on only one node. If that node is unreachable or no longer declared,
- * the attempt is forgotten, so that another node may be tried.
+ * Called after every observation. Records which Node objects exist, and removes unreachable or undeclared nodes from `badSpecHosts`.
+ * A spec that crashes may be tried on only one node, but on another node once the first can't be observed.
  */
 export function afterObservation({ world, safety }: Pick<Subject, 'world' | 'safety'>, observedNodes: string[]): void {
   safety.registered = new Set(world.kubernetes.nodes.keys());
@@ -169,7 +169,7 @@ export function afterObservation({ world, safety }: Pick<Subject, 'world' | 'saf
     for (const name of nodes) if (!observedNodes.includes(name)) nodes.delete(name);
 }
 
-/** After every event. */
+/** Called after every event. Forgets the API servers and voters that are no longer down because of us. */
 export function afterEvent(world: World, safety: SafetyState): void {
   for (const name of safety.apiServersDown) {
     const host = hostOf(world, name);

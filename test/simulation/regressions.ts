@@ -1,11 +1,11 @@
 /** Seeds of schedules that once found a bug, each with a description of the bug. */
 export const regressions = [
-  [99_800, 'an API server that had died once was replaced just as it became the only one to recover (A-01)'],
+  [99_800, 'an API server that had died once was replaced just when it had recovered and no other had (A-01)'],
   [102_064, 'an API server that Docker was restarting was reported as a blocker instead of being waited for'],
-  [152_868, 'a departing voter had stopped before it was settled, and was never started because there was no quorum'],
+  [152_868, 'a departing voter stopped before it got its settled spec, and was never restarted because there was no quorum'],
   [162_987, 'a member that Docker was about to restart was given a spec that kept crashing on another member'],
   [2_001_852, 'an API server that recovered during its replacement was stopped while clients were using it (A-01)'],
-  [3_001_287, 'the canary rule was applied to the members of an unfinished bootstrap'],
+  [3_001_287, 'the members of an unfinished bootstrap had to wait for a healthy canary'],
   [5_004_901, 'etcd-rivers of two control planes were replaced together while no API server was healthy'],
   [
     5_009_074,
@@ -15,8 +15,8 @@ export const regressions = [
   [7_006_390, 'a member was stopped based on an observation from before its leadership moved'],
   [9_003_568, 'a half-added learner that was no longer declared blocked every change'],
   [20_124_221, 'the restart of a kubelet that had registered since the observation was judged unnecessary'],
-  [20_138_854, 'the canary rule was applied to a kubelet recreated on a node that had left and rejoined'],
-  [30_029_519, 'a member needed for quorum had become leader by the time it could be spared, and was stopped'],
+  [20_138_854, 'a kubelet on a node that had left and rejoined was not recreated until a canary was healthy'],
+  [30_029_519, 'a member became leader while its stop waited for a safe quorum, and was then stopped as leader'],
   [60_070_569, 'an API server that recovered was stopped together with another that kept crashing'],
   [
     70_007_408,
@@ -29,11 +29,11 @@ export const regressions = [
   ],
   [1_000_000_006, 'the only remaining API server was replaced while clients were sent to it and to the departing ones'],
   [1_000_000_009, 'a departing member kept its version, which blocked the member that was to join'],
-  [1_000_000_030, 'all voters were departing, and no withdrawal could be observed until a permanent voter had joined'],
+  [1_000_000_030, 'all voters were departing, and their withdrawal from the endpoints could not be observed until a new voter had joined'],
   [1_000_000_035, 'a second minor upgrade was accepted while a former control plane ran two minors behind'],
-  [1_000_000_154, 'a learner was settled with an etcd version that had not been approved'],
+  [1_000_000_154, 'a learner got a settled spec with an etcd version that had not been approved'],
   [1_000_000_282, 'a stopped scheduler of the new minor was started beside an older API server'],
-  [1_000_001_072, 'a missing kube-proxy came back newer than an unreachable API server'],
+  [1_000_001_072, 'a missing kube-proxy was recreated with a newer version than that of an unreachable API server'],
   [1_000_020_021, 'the only remaining API server was replaced while it was unknown where clients were sent'],
   [
     1_000_010_110,

@@ -15,7 +15,7 @@ export interface ScheduleResult {
 }
 
 interface Play {
-  /** Small numbers. The first one chooses the fleet and seeds the random generator. */
+  /** The first number chooses the fleet and seeds the random generator. Each later number encodes one event. */
   schedule: readonly number[];
   specCache: SpecCache;
 }

@@ -1,6 +1,6 @@
 import { seeded } from './model/world.ts';
 
-/** The number of distinct entries. An entry encodes a kind of event and a choice within that kind. */
+/** A schedule is a seed followed by entries. Each entry is a number below this limit, and encodes a kind of event and a choice in it. */
 export const entries = 24 * 4096;
 
 /** Picks an item using a number from a schedule. */

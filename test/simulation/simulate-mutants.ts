@@ -35,12 +35,12 @@ async function requireTestsPassUnmutated(): Promise<void> {
   const files = new Map(tests.map((test) => [test.file, test]));
   for (const test of files.values())
     if (await failsWhenMutated([], test)) throw new Error(`${test.file} fails with all guards in place`);
-  console.log(`${files.size} files of tests pass with all guards in place`);
+  console.log(`${files.size} test files pass with all guards in place`);
 }
 
 await requireTestsPassUnmutated();
 await Promise.all(Array.from({ length: Number(values.lanes) }, work));
-const table = new Table({ head: ['rule', 'taken away', 'caught by', 'after'], style: { head: [], border: [] } });
+const table = new Table({ head: ['rule', 'guard removed', 'caught by', 'search effort or test'], style: { head: [], border: [] } });
 table.push(...rows.toSorted(([a], [b]) => a.localeCompare(b)).map((row) => [...row]));
 console.log(table.toString());
 console.log(`${chosen.length - escaped} of ${chosen.length} mutants are caught`);

@@ -7,7 +7,7 @@ import type { Seeds } from './play-seeds.ts';
 import { isSubject, subjects, type Subject } from './subjects.ts';
 
 const usage = `npm run simulate -- [--schedules 200000] [--from 1] [--length 120] [--lanes CORES] [--about fleet|rotations]
-    plays schedules of faults by their seeds; Ctrl-C ends it with a summary
+    runs one fault schedule per seed, with --lanes threads; Ctrl-C stops the run and prints a summary
     with seeds from ${firstUpkeepSeed} up, versions and roles also change, and operators answer approval requests
 npm run simulate -- [--about rotations] --replay 7,2318,…
     plays one schedule and prints its events`;
@@ -51,7 +51,7 @@ async function simulate(seeds: Seeds, lanes: number): Promise<void> {
     const { user, system } = process.cpuUsage(cpuAtStart);
     const seconds = (user + system) / 1e6;
     const days = (modelSeconds / 86_400).toFixed(1);
-    return `${played} of ${seeds.count} schedules from seed ${seeds.from} (${days} days of the fleet), ${(played / seconds).toFixed(0)} per second and core: ${violating} violating`;
+    return `${played} of ${seeds.count} schedules from seed ${seeds.from} (${days} simulated days), ${(played / seconds).toFixed(0)} per CPU second: ${violating} broke a rule`;
   };
   const progressTimer = setInterval(() => console.log(summary()), progressIntervalSeconds * 1000);
   await playOnLanes(seeds, lanes, {

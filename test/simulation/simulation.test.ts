@@ -5,7 +5,7 @@ import { regressions } from './regressions.ts';
 import { runSchedule } from './run-schedule.ts';
 import { scheduleOf } from './schedules.ts';
 
-/** This test always plays the same schedules, so a failure means that the code changed. Use `npm run simulate` to try new ones. */
+/** The seeds are fixed, so this test always plays the same event sequences (schedules). `npm run simulate` tries new ones. */
 const schedules = Number(process.env['SIMULATED_SCHEDULES'] ?? 2000);
 const chosenSeed = process.env['SIMULATION_SEED'];
 const ranges: [what: string, firstSeed: number][] =

@@ -34,7 +34,7 @@ export interface Simulation {
   /** Hooks for special kinds of schedule, such as rotations. */
   hooks: SimulationHooks;
   decide(round: Round): { plan: Plan; decision: Decision };
-  /** A new operation takes the next epoch. */
+  /** Ends the pending calls of dead runs, starts the next epoch for a new operation, and returns that epoch. */
   takeOver(): number;
 }
 
@@ -116,8 +116,8 @@ function seenNodes({ nodes }: Observation): string[] {
 }
 
 /**
- * Delivers or drops each pending call of a dead run, because no call is still in flight when a takeover ends (E-04). If the response
- * is delivered too, the dead run's activity continues as if nothing had happened. This models a manager that was only frozen.
+ * Delivers or drops each pending call of a dead run, because a takeover leaves no call in flight (E-04). If a call ends as 'done',
+ * the dead run's activity gets the response and continues. This models a manager that was only frozen.
  */
 function settleDeadRuns({ world, calls }: Simulation): void {
   for (const call of calls.pending.filter(({ run }) => run.state === 'dead'))

@@ -12,10 +12,11 @@ import { declare, type FleetShape } from './model/fleet.ts';
 type WantedSpecInput = Parameters<typeof componentSpec>[0];
 
 /**
- * Caches the results of pure functions, because schedules make the same calls thousands of times. The cache grows with every etcd
- * member that is added, and is discarded after a few thousand schedules.
+ * Caches the results of pure functions, because schedules (simulated sequences of events) make the same calls thousands of times.
+ * The cache grows with every etcd member that is added, and is discarded after a few thousand schedules.
  */
 export interface SpecCache {
+  /** Every spec built so far, by the text of its container label. */
   specs: Map<string, ComponentSpec>;
   specOf(wanted: WantedSpecInput): ComponentSpec;
   textOf(wanted: WantedSpecInput): string;
@@ -27,9 +28,11 @@ export interface SpecCache {
 interface CachedSpec {
   spec: ComponentSpec;
   text: string;
+  /** For each container label compared with this spec, how the label differs; undefined if it matches. */
   drift: Map<string | undefined, string | undefined>;
 }
 
+/** One node's specs. `recorded` holds the specs that also depend on an etcd membership or on encryption keys. */
 type NodeSpecCache = Partial<Record<Component, CachedSpec>> & { recorded?: Map<string, CachedSpec> };
 
 export function createSpecCache(): SpecCache {

@@ -2,7 +2,10 @@ import { rotationScheduleOf, runRotationSchedule } from './rotations/run-rotatio
 import { runSchedule } from './run-schedule.ts';
 import { scheduleOf } from './schedules.ts';
 
-/** What a schedule can be about: the fleet and its members, or the rotation of the fleet's certificates and keys. */
+/**
+ * The kinds of simulation: changes to nodes and etcd members, or rotations of certificates and keys. `option` selects the kind in
+ * `npm run simulate`.
+ */
 export const subjects = {
   fleet: { scheduleOf, run: runSchedule, option: '' },
   rotations: { scheduleOf: rotationScheduleOf, run: runRotationSchedule, option: '--about rotations ' },

@@ -33,7 +33,10 @@ function kubernetesAt(version: string): DeclarationEdit {
   };
 }
 
-/** Follows the advice to declare a certain minor first: picks a version of that minor, unless that would downgrade a running component. */
+/**
+ * If `advice` says "declare a version of X.Y first", returns the declaration with a version of that minor. Returns undefined for other
+ * advice, or if the version would downgrade a running component.
+ */
 export function advisedDeclaration(world: World, advice: string): Declaration | undefined {
   const minor = /declare a version of (\d+\.\d+) first/u.exec(advice)?.[1];
   const version = kubernetesVersions.find((one) => minor !== undefined && one.startsWith(`${minor}.`));

@@ -74,7 +74,7 @@ function componentSkewViolation(component: Component, behind: number): string | 
   return maxBehind !== undefined && (behind < 0 || behind > maxBehind) ? 'S-02' : undefined;
 }
 
-/** Running or restarting containers, including those on reachable departing machines, which still write to the same etcd. */
+/** All running or restarting containers. Reachable departing machines are included, because they still write to the same etcd. */
 function neighbours(world: World, { declaration, powered }: Decision): Neighbour[] {
   return [...world.hosts.values()].flatMap((host) => {
     if (host.power === 'off' || !powered.has(host.name)) return [];

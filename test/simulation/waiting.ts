@@ -12,7 +12,7 @@ type Waiting = Pick<StepActivities, 'awaitHealthy' | 'awaitMemberSynced' | 'conc
 
 const patienceSeconds = 30;
 
-/** Activities that wait, on the model's clock. */
+/** Simulated versions of the activities that wait. They use the simulation's clock. */
 export function waitingActivities(
   simulation: Simulation,
   { fence, places }: { fence: Fence; places: Places },

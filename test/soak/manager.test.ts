@@ -65,12 +65,12 @@ test(`for ${minutes} minutes operations survive restarts of each manager contain
     const { acknowledged, refused, unknown } = tally(history);
     const writes = `${acknowledged} writes acknowledged, ${refused} refused, ${unknown} unanswered`;
     printMeasurement(`${restarted} restarted`, `converged after ${seconds(performance.now() - since)}; ${writes}`);
-    expect(checkHistory(history), 'what clients wrote and read').toEqual([]);
+    expect(checkHistory(history), 'inconsistencies in the clients’ writes and reads').toEqual([]);
   }
   printMeasurement('requests to the API answered', await api.stop());
-  expect(api.failed, 'requests to the API that no retry saved').toEqual([]);
+  expect(api.failed, 'API requests that failed on every retry').toEqual([]);
   const history = fromJson<HistoryEntry[]>(await manager.run('cke-client history --limit 1000 --output json'));
-  // Blocked operations are tolerated because they resume automatically. On a busy machine, etcd may not answer an observation in time.
+  // On a busy machine, an operation may be blocked because etcd answers too late. That is fine: the operation resumes by itself.
   const failed = history.filter(({ at, report }) => Date.parse(at) > begun && report.outcome === 'failed');
   expect(failed.map(({ at, report }) => `${at}: ${report.failed.map(({ message }) => message).join(', ')}`)).toEqual(
     [],

@@ -28,7 +28,7 @@ interface CertificateSamples {
   samples: number;
   /** One message for each expired certificate that was seen. */
   readonly expired: Set<string>;
-  /** Serial numbers by `node kind`. */
+  /** Serial numbers by location: the node's name, followed by the certificate's kind or by `component:port`. */
   readonly serials: Map<string, Set<string>>;
 }
 
@@ -38,7 +38,7 @@ export function sampleCertificates(): CertificateSampler {
   const record = (location: string, serial: string, expiresAt: number) => {
     seen.serials.set(location, (seen.serials.get(location) ?? new Set()).add(serial));
     if (expiresAt <= Date.now())
-      seen.expired.add(`${location}: ${serial} ended at ${new Date(expiresAt).toISOString()}`);
+      seen.expired.add(`${location}: ${serial} expired at ${new Date(expiresAt).toISOString()}`);
   };
   const stop = repeatUntilStopped(async () => {
     await Promise.all([sampleServedCertificates(record), sampleLabelCertificates(record)]);

@@ -47,13 +47,13 @@ describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minut
     }
     const [requests, values, seen] = [await api.stop(), await etcd.stop(), await sampler.stop()];
     printMeasurement('requests to the API answered', requests);
-    printMeasurement('values of etcd written and read back', values);
+    printMeasurement('values written to etcd and read back', values);
     const failed = (await history(200)).filter(({ at }) => at > begun).flatMap(({ report }) => report.failed);
     printMeasurement('steps that failed and were tried again', failed.length);
     for (const { step, message } of failed.slice(0, 10)) printMeasurement(step, message);
     expect([...seen.expired]).toEqual([]);
-    expect(api.failed, 'requests to the API that no retry saved').toEqual([]);
-    expect(etcd.failed, 'requests to etcd that no retry saved').toEqual([]);
+    expect(api.failed, 'API requests that failed despite retries').toEqual([]);
+    expect(etcd.failed, 'etcd requests that failed despite retries').toEqual([]);
     const rarelyRenewed = [...seen.serials].filter(([, { size }]) => size <= minutes / lifetimeMinutes);
     expect(
       rarelyRenewed.map(([place]) => place),

@@ -7,8 +7,8 @@ import { parseAcceptedDeclaration, parseDeclaration } from '../../cluster/declar
 import { corednsDeployment } from '../../cluster/resources/built-in/coredns-deployment.ts';
 
 /**
- * Holds declarations that release 0.1.0 accepted, each next to the Declaration that 0.1.0 parsed it into. `fields.json` lists
- * the fields and choices of that release's schema. Never change these files; a later release adds its own.
+ * Holds declarations that release 0.1.0 accepted (`.yaml`), and the Declaration that 0.1.0 parsed from each (`.json`). `fields.json`
+ * lists the fields and enum values of that release's schema. Never change these files; a later release adds its own.
  */
 const directory = new URL('../fixtures/accepted-declarations/', import.meta.url);
 const files = readdirSync(directory).filter((name) => name.endsWith('.yaml'));
@@ -57,7 +57,7 @@ test('a cluster whose declaration sets no version keeps its images when the defa
   expect(JSON.stringify(corednsDeployment({ declaration, upstreams: [] }))).toContain('coredns/coredns:v1.14.7');
 });
 
-test('every field and choice of the old schema appears in at least one accepted declaration', () => {
+test('every field and enum value of the old schema appears in at least one accepted declaration', () => {
   const fields = JSON.parse(read('fields.json')) as string[];
   const covered = new Set(files.flatMap((file) => fieldsIn(parse(read(file), { merge: true }))));
   expect(fields.filter((field) => !covered.has(field))).toEqual([]);

@@ -8,7 +8,7 @@ const sources = globSync('{activities,client,cluster,worker,workflows}/**/*.ts',
   (file) => !file.endsWith('.test.ts'),
 );
 
-/** In these phrases `cke-client` names the program. They are not commands to type. */
+/** Words that follow `cke-client` where a text only mentions the program, as in "cke-client and worker". They are not commands. */
 const mentions = new Set(['and worker', 'etcd', 'found', 'init', 'is version abcdef12', 'prints']);
 
 /** Each `cke-client …` command that the program recommends, up to the first punctuation that cannot be part of it. */
@@ -26,7 +26,7 @@ test('recommended commands are found in the sources', () => {
 
 test.each([...new Set(advice)])('cke-client %s is a valid command', async (text) => {
   const words = text.match(/"[^"]*"|[^\s"]+/gu) ?? [];
-  // The text may include prose after the command, but the command extends at least to its last flag.
+  // Prose may follow the command, so every prefix of the text that includes the last flag is tried.
   const minWords = Math.max(1, words.findLastIndex((word) => word.startsWith('-')) + 1);
   const lengths = Array.from({ length: words.length - minWords + 1 }, (_, index) => words.length - index);
   const outcomes = await Promise.all(lengths.map((length) => outcomeOf(words.slice(0, length))));

@@ -39,8 +39,8 @@ test("backup.sh: the operator's token never appears in docker's arguments or env
 });
 
 test.each([
-  ['a password that was added below an empty one', 'two'],
-  ['such a password as version 0.1.0 read it (with a leading newline)', '\ntwo'],
+  ['the password from the last BACKUP_PASSWORD line', 'two'],
+  ['all BACKUP_PASSWORD lines joined into one password (as in version 0.1.0)', '\ntwo'],
 ])('a backup that was encrypted with %s can be decrypted', (_, password) => {
   const shell = (script: string) => execFileSync('sh', ['-euc', script], { cwd: home, env: { ...env, password } });
   rmSync(pathOf('unpacked'), { recursive: true, force: true });

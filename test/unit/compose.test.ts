@@ -80,7 +80,7 @@ describe('docker-compose.yml', () => {
     expect(connected.map(([other]) => other)).toEqual(neighbours);
   });
 
-  test("Temporal admits only the manager's own programs, because a user with a login file may also have a shell on this machine", () => {
+  test("Temporal admits only the manager’s programs (mTLS): a user with a login file may also have a shell on this machine", () => {
     expect(compose.services['temporal']?.environment).toMatchObject({
       TEMPORAL_TLS_REQUIRE_CLIENT_AUTH: 'true',
       TEMPORAL_TLS_SERVER_CA_CERT: '/tls/programs.crt',
@@ -160,7 +160,7 @@ describe('deploy/three', () => {
   });
 });
 
-test('Temporal may poll its queues 500 times a second', () => {
+test('Temporal’s dynamic config only raises the transfer queue’s poll limit, to 500 a second', () => {
   expect(parse(readText('deploy/temporal-dynamic-config.yaml'))).toEqual({
     'history.transferProcessorMaxPollRPS': [{ value: 500, constraints: {} }],
   });

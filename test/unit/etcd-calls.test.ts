@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 const root = new URL('../../', import.meta.url);
 const shipped = ['cluster', 'workflows', 'activities', 'worker', 'client'];
 
-/** Lines of shipped code that contain `text`, each with its file name. A call that appears in no source file can never reach etcd. */
+/** Lines of shipped code that contain `text`, each with its file name. No match proves that the program never makes that call. */
 function linesWith(text: string): string[] {
   return sources.flatMap(({ file, lines }) =>
     lines.filter((line) => line.includes(text)).map((line) => `${file}: ${line.trim()}`),

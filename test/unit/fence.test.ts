@@ -46,6 +46,7 @@ interface World {
   restore?: EtcdRestore;
   etcd?: 'never' | 'started';
   existingContainers?: 'nothing';
+  /** `given up`: a person has requested the cluster's destruction, and the request has the mandate's epoch. */
   destructionOrder?: 'given up';
   reboot?: 'asked' | 'begun';
 }
@@ -61,7 +62,7 @@ interface Case {
  */
 type Kind = Case | 'no effect' | 'epoch';
 
-/** A resource that is defined but was never applied. */
+/** The key of a user-defined resource that is stored but was never applied. */
 const resource = '-/ConfigMap/default/a';
 
 const settled: Membership = { directory: 'm-1', memberId: '1000', state: 'settled' };

@@ -43,8 +43,8 @@ for (const [, before = '', fields = '', after = ''] of code.matchAll(pattern))
   }
 
 /**
- * A name with an underscore or a hyphen is unique to the declaration, so any use counts. Other names, such as `name`, count only if
- * they are read from the field's parent object.
+ * Whether some code reads the field. A name with an underscore or a hyphen occurs only in declarations, so any occurrence counts.
+ * Other names, such as `name`, count only if the code reads them from the field's parent object.
  */
 function isRead(path: string): boolean {
   const [name = '', parent = 'declaration'] = path.replaceAll('[]', '').split('.').slice(1).toReversed();

@@ -109,7 +109,7 @@ const complaint = {
 const now = Date.parse('2026-01-01T00:10:00Z');
 const [node] = view.nodes;
 
-/** Returns the text written to a terminal, without our own colour codes. */
+/** Returns the text written to a terminal, without our own colour and cursor codes. Any remaining ESC is shown as `␛`. */
 function onTerminal(print: (output: ReturnType<typeof outputTo>) => void): string {
   let written = '';
   print(outputTo({ write: (text) => (written += text), isTTY: true, columns: 4000 }));

@@ -20,7 +20,7 @@ const begin = Date.parse('2026-01-01T00:00:00Z');
 const perRack = 20;
 const wantedControlPlanes = 7;
 
-/** With 1000 machines, both limits apply on some days: 4 removals can break `minimumWorkersRate`, and 6 exceed `maximumRemovals`. */
+/** With 1000 machines, each limit is hit on some days: 4 removals can violate `minimumWorkersRate`, and 6 exceed `maximumRemovals`. */
 const limits = { maximumRemovals: 5, minimumWorkersRate: 99 };
 const text = `name: prod
 service_subnet: 10.96.0.0/16
@@ -38,10 +38,10 @@ function fleetOf(template: string): FleetFacts['template'] {
 }
 const template = fleetOf(text);
 
-/** How many seconds a newly retired machine has been `retired`: too few for the machine to be removed from the cluster. */
+/** `secondsInState` of a machine that has just retired. After so short a time, the machine is not yet removed from the cluster. */
 const justRetired = 100;
 
-/** Days between validations of the whole generated declaration, as if it were hand-written. Validating daily would be too slow. */
+/** Every this many days, the whole generated declaration is validated like a hand-written one. Validating daily would be too slow. */
 const validateEveryDays = 120;
 
 const controlPlanes = (nodes: readonly NodeEntry[]) =>

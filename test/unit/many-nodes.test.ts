@@ -46,7 +46,7 @@ function cpuMilliseconds(run: () => unknown): number {
 /** Returns the factor by which CPU time grows for eight times as many nodes: 8 if growth is linear, 64 if it is quadratic. */
 function growth<T>(prepare: (facts: Facts) => T, run: (prepared: T) => unknown): number {
   const [a, b] = [prepare(few), prepare(many)];
-  // Both measurements take about equally long, so a busy machine disturbs both alike.
+  // Run the small case eight times, so that both measurements take about equally long and a busy machine disturbs both alike.
   const eightSmallRuns = () => Array.from({ length: 8 }, () => run(a));
   return (8 * cpuMilliseconds(() => run(b))) / cpuMilliseconds(eightSmallRuns);
 }

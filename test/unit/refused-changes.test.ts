@@ -32,6 +32,7 @@ const observedChange = (to: string, synced: string) =>
 const otherClusters = [{ cluster: 'other', nodes: [{ name: 'w-7', address: '10.0.0.2' }] }];
 
 interface Row {
+  /** Describes the change; used as the test title. */
   question: string;
   validate: () => Problem[];
   /** The code and JSON pointer of the expected problem. Omitted if the change is accepted. */
@@ -93,12 +94,12 @@ test('in a shrink to one control plane, machines that are no longer etcd members
 const quorumLost = { voters: { synced: 1, total: 3 }, currentRevision: '900' };
 test.each([
   [
-    'not if it is older than the cluster',
+    'not if the snapshot is behind the cluster’s revision',
     { ...quorumLost, snapshotRevision: '700', loss: 'not accepted' },
     /200 revisions would be lost/,
   ],
   [
-    'yes if it is older and the loss is accepted',
+    'yes if the snapshot is behind and the loss is accepted',
     { ...quorumLost, snapshotRevision: '700', loss: 'accepted' },
     undefined,
   ],

@@ -68,7 +68,7 @@ describe('transitive imports', () => {
   });
 });
 
-/** People run these commands all day, some at shell startup, so the commands must not load the slow libraries that talk to servers. */
+/** These commands run often, some at shell startup. So they must not load the client libraries of servers, which are slow to load. */
 describe('the packages that cke-client loads at startup', () => {
   const staticImports = imports.filter(({ use }) => use !== 'later');
 

@@ -30,7 +30,7 @@ import { nothingToDo, scriptActivities } from './script.ts';
 import { withTestCluster } from './test-cluster.ts';
 
 // These tests reach the manager's servers the way a logged-in person does: etcd has authentication on, and Temporal is behind its gateway.
-// The test worker polls the task queue that has the cluster's name. So that cke-client reaches it, the cluster is named `cke`.
+// The cluster is named `cke`: the test worker polls the task queue named after the cluster, and cke-client uses the task queue `cke`.
 
 let etcd: TestEtcd;
 let store: Store;
@@ -163,6 +163,6 @@ test('a scheduled inventory run is not attributed to the person who created the 
     await schedule.delete();
     const workflowId = inventoryWorkflowId(cluster);
     await client.workflow.execute('applyInventory', { workflowId, taskQueue: cluster, args: [{ cluster }] });
-    expect(inputs.at(-1), 'but a run that she starts is hers').toEqual({ cluster, by: 'ada' });
+    expect(inputs.at(-1), 'a run that Ada starts by hand is attributed to Ada').toEqual({ cluster, by: 'ada' });
   });
 });

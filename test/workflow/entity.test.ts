@@ -6,7 +6,7 @@ import { gate, withTestCluster, until, type TestCluster } from './test-cluster.t
 import { clusterWorkflowId, operationWorkflowId, wake } from '../../workflows/contracts.ts';
 import { record } from './record.ts';
 
-/** Waits for `count` observations in total. Useful for operations that the cluster workflow starts on its own: those have no ticket. */
+/** Waits for `count` observations in total. Use this for operations that the entity starts itself: they have no ticket to wait for. */
 const waitForObservations = (scripted: ScriptedActivities, count: number) =>
   until(`${count} observations`, async () => (scripted.looks.length >= count ? count : undefined));
 
@@ -30,7 +30,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
     });
     await withTestCluster('one-at-a-time', scripted, async (testCluster) => {
       const firstTicket = await testCluster.request();
-      await until('the first runs', async () => scripted.calls[0]);
+      await until('the first operation runs a step', async () => scripted.calls[0]);
       const [secondTicket, thirdTicket] = [await testCluster.request('second'), await testCluster.request('third')];
       expect([firstTicket, secondTicket, thirdTicket]).toEqual([1, 2, 3]);
       expect((await testCluster.status()).completedTicket).toBe(0);

@@ -27,7 +27,7 @@ describe('an operation', () => {
     });
   });
 
-  test('sets aside (skips from then on) only the node on which a step failed', async () => {
+  test('skips a failed step from then on, but only on the node where the step failed', async () => {
     const scripted = scriptActivities({
       look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1', 'cp-2', 'cp-3'])) : {}),
       step: async ({ node }) => {
@@ -44,7 +44,7 @@ describe('an operation', () => {
     });
   });
 
-  test('that finds Vault sealed retries, fails with VaultSealed, and is repeated by the cluster workflow', async () => {
+  test('retries while Vault is sealed, fails with VaultSealed, and is repeated by the cluster workflow', async () => {
     const scripted = scriptActivities({
       look: (look) => (look === 1 || look === 3 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
       step: async () => {
@@ -103,7 +103,7 @@ describe('an operation', () => {
     });
   });
 
-  test('that has nothing to do leaves the previous operation’s work in the status', async () => {
+  test('leaves the previous operation’s work in the status if there is nothing to do', async () => {
     const scripted = scriptActivities({
       look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
     });

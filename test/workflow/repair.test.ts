@@ -76,7 +76,7 @@ test('a reboot or repair that is requested again while its previous workflow sti
   await withTestCluster(queueOfClients, scripted, async ({ client, cluster, ...testCluster }) => {
     await testCluster.waitForTicket(await testCluster.request());
     const workflowId = rebootWorkflowId(cluster, 'w-1');
-    expect(await stateOfCampaign(client, workflowId), 'before anybody has asked').toBe('over');
+    expect(await stateOfCampaign(client, workflowId), 'before any reboot is requested').toBe('over');
     for (const times of [1, 2]) {
       await startReboot(client, { cluster, node: 'w-1', by: 'alice' });
       await startRepair(client, { cluster, machine: 'w-2', operation: 'reset', machineType: 'a', by: 'alice' });

@@ -36,12 +36,12 @@ describe('a replacement that a person cancels', () => {
     const scripted = scriptActivities({ overrides: { acceptDeclaration, lookAtReplacement: stillInProgress } });
     await withTestCluster('cancelled-early', scripted, async (testCluster) => {
       const handle = await replace(testCluster);
-      await until('an attempt', async () => (acceptCalls > 0 ? true : undefined));
+      await until('the first call of acceptDeclaration', async () => (acceptCalls > 0 ? true : undefined));
       expect(await handle.query(replacementProgress)).toMatchObject({ stage: 'checking' });
       await cancelAndExpectCancelled(handle);
       const callsAtCancel = acceptCalls;
       await testCluster.waitForTicket(await testCluster.request());
-      expect(acceptCalls, 'tried again').toBe(callsAtCancel);
+      expect(acceptCalls, 'acceptDeclaration is not retried after the cancellation').toBe(callsAtCancel);
       expect(scripted.looks, 'only our own request causes an observation').toHaveLength(1);
     });
   });

@@ -21,7 +21,7 @@ const peerCa = 'etcd-peer';
 /** Fakes the stored record and the cluster for one rotation. `missing` returns the reasons why a stage is not yet complete. */
 function fakeRotation(missing: (stage: string, look: number) => string[]) {
   const stages: string[] = [];
-  /** The stages that called `settleHolders`, which updates the copies of the CA that reconcile does not manage, such as Vault's. */
+  /** The stages in which `settleHolders` ran. That activity updates the CA's copies that reconcile does not manage, such as Vault's. */
   const settledStages: string[] = [];
   let trust: AuthorityTrust | undefined;
   let looks = 0;
@@ -147,7 +147,7 @@ describe('the rotation of a CA', () => {
         const handle = await startRotation(testCluster, of);
         const isWaiting = async () => (await handle.query(rotationProgress)).missing.length > 0 || undefined;
         await until('it waits', isWaiting);
-        if (of === 'vault-kms') await until('Vault is told', async () => told.includes('trust-both') || undefined);
+        if (of === 'vault-kms') await until('Vault’s copy is updated', async () => told.includes('trust-both') || undefined);
         expect([...new Set(told)]).toEqual(of === 'vault-kms' ? ['trust-both'] : []);
         blockedStage = '';
         await handle.result();

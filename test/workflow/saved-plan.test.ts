@@ -35,7 +35,7 @@ describe('a saved plan', () => {
     });
   });
 
-  test('that has become stale fails its operation; the next operation runs without the plan', async () => {
+  test('fails its operation if it has become stale; the next operation runs without the plan', async () => {
     const stalePlanError = () => new CkeError({ code: 'StalePlan', message: 'cp-1 is not as it was', remedy: 'never' });
     const scripted = scriptActivities({
       look: (_look, round) => {

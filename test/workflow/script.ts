@@ -17,9 +17,11 @@ export interface Script {
 /** Activities that follow a script, and a record of their calls. */
 export interface ScriptedActivities {
   activities: Partial<Activities>;
+  /** The input of each `observeAndDecide` call. */
   looks: Round[];
   /** Each call's activity name and node (if any), e.g. `updateNodeAttributes cp-1`, in the order in which the calls began. */
   calls: string[];
+  /** The report of each `finishOperation` call. */
   finished: OperationReport[];
   /** Makes the `watchCluster` activity return. */
   endWatch: () => void;

@@ -22,7 +22,7 @@ function largeCluster() {
   return { performance: scripted, queues };
 }
 
-test('observing a large cluster is split among Temporal workers; the worker that watches the cluster makes the plan', async () => {
+test('Temporal workers share the observation of a large cluster; the worker that runs its watch computes the plan', async () => {
   const { performance, queues } = largeCluster();
   await withTestCluster('shared', performance, async (testCluster) => {
     const connection = await NativeConnection.connect({ address: inject('temporalAddress') });
@@ -31,8 +31,8 @@ test('observing a large cluster is split among Temporal workers; the worker that
     const { activities, looks } = performance;
     const serving = serveQueue({ connection, namespace: 'default', taskQueue, activities }, watch.signal);
     try {
-      // On a busy machine the second queue may not be polled in time at first.
-      await until('the watching worker decides', async () => {
+      // On a busy machine, the worker may start polling the watch's task queue late, so repeat the request.
+      await until('the worker that runs the watch computes the plan', async () => {
         await testCluster.waitForTicket(await testCluster.request());
         return queues.at(-1) === taskQueue || undefined;
       });
@@ -51,7 +51,7 @@ test('observing a large cluster is split among Temporal workers; the worker that
   });
 });
 
-test('any Temporal worker may decide for a large cluster that no worker watches', async () => {
+test('if a large cluster has no watch, any Temporal worker may compute its plan', async () => {
   const { performance, queues } = largeCluster();
   await withTestCluster('unwatched', performance, async (testCluster) => {
     await testCluster.waitForTicket(await testCluster.request());

@@ -24,7 +24,7 @@ export interface TestCluster {
   cluster: string;
   client: Client;
   taskQueue: string;
-  /** Requests a reconcile and returns its ticket. Starts the cluster workflow if it is not running. */
+  /** Requests a reconcile and returns its ticket (the request's number). Starts the cluster workflow if it is not running. */
   request(because?: string, options?: Pick<ReconcileRequest, 'planned'>): Promise<number>;
   status(): Promise<ClusterStatus>;
   /** Waits until the ticket is completed, and returns the status at that time. */
@@ -135,7 +135,7 @@ export async function until<T>(what: string, poll: () => Promise<T | undefined>)
     if (value !== undefined) return value;
     await sleep(30);
   }
-  throw new Error(`not in time: ${what}`);
+  throw new Error(`timed out waiting until: ${what}`);
 }
 
 /** A promise that the test resolves by calling `open`. */

@@ -14,13 +14,14 @@ export function checkHistory(history: readonly Operation[]): Violation[] {
 export interface Tally {
   readonly acknowledged: number;
   readonly refused: number;
+  /** Number of writes that may or may not have taken effect. */
   readonly unknown: number;
   readonly reads: number;
   /** The longest time without an acknowledged write, in milliseconds. */
   readonly longestGap: number;
 }
 
-/** Counts the operations for the report, so that a run with nothing to check does not pass unnoticed. */
+/** Counts the reads and writes for the report. The counts reveal a run that passed only because it had nothing to check. */
 export function tally(history: readonly Operation[]): Tally {
   const writes = history.filter((one) => one.kind === 'write' || one.kind === 'append');
   const count = (wanted: string) => writes.filter(({ outcome }) => outcome === wanted).length;

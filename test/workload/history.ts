@@ -46,6 +46,7 @@ export const firstValue = 'first';
 
 /** Something that a linearizable store never does. */
 export interface Violation {
+  /** `thin-air`: a value appeared that nobody wrote, or whose write was refused. */
   readonly kind: 'lost' | 'thin-air' | 'stale' | 'duplicate';
   readonly object: string;
   readonly because: string;

@@ -12,7 +12,7 @@ export function checkLog(object: string, history: readonly Operation[]): Violati
     ...judgeEntries(object, last.entries, appends),
     ...appends.flatMap(({ entry, outcome }): Violation[] =>
       outcome === 'ok' && !positions.has(entry)
-        ? [{ kind: 'lost', object, because: `${entry} was acknowledged, and is not there` }]
+        ? [{ kind: 'lost', object, because: `${entry} was acknowledged, but is missing` }]
         : [],
     ),
     ...reads.flatMap((read) => judgeRead(read, last.entries)),
@@ -26,7 +26,7 @@ function judgeEntries(object: string, entries: readonly string[], appends: reado
     if (copies.length > 1) return [{ kind: 'duplicate', object, because: `${entry} is there ${copies.length} times` }];
     const outcome = outcomes.get(entry);
     if (outcome === undefined) return [{ kind: 'thin-air', object, because: `nobody wrote ${entry}` }];
-    return outcome === 'failed' ? [{ kind: 'thin-air', object, because: `${entry} was refused, and is there` }] : [];
+    return outcome === 'failed' ? [{ kind: 'thin-air', object, because: `${entry} was refused, but is in the log` }] : [];
   });
 }
 
@@ -34,9 +34,9 @@ function judgeEntries(object: string, entries: readonly string[], appends: reado
 function judgeRead({ object, entries }: LogRead, last: readonly string[]): Violation[] {
   const index = entries.findIndex((entry, at) => last[at] !== entry);
   if (index === -1) return [];
-  const where = `at place ${index + 1}`;
+  const where = `at position ${index + 1}`;
   return [
-    { kind: 'lost', object, because: `${entries[index]} was read ${where}, and ${last[index] ?? 'nothing'} is there` },
+    { kind: 'lost', object, because: `${entries[index]} was read ${where}, but the final log has ${last[index] ?? 'nothing'}` },
   ];
 }
 

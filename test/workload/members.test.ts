@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { checkMembers, type MemberSample } from './members.ts';
 
 /**
- * Builds one sample; samples are one second apart. `abc` are voters that run and answer, `(c)` runs but does not answer, `-c` is not
- * running, and `[c]` is a learner.
+ * Builds one sample; samples are one second apart. Each letter of `text` is a member: `c` is a voter that runs and answers, `(c)` runs
+ * but does not answer, `-c` is not running, and `[c]` is a learner. `excused` lists the members that the scenario itself took down.
  */
 function sample(text: string, { excused = '', restarted = '' } = {}): Omit<MemberSample, 'at'> {
   const parsed = [...text.matchAll(/(\(|-|\[)?([a-e])/gu)].map(([, how = '', address = '']) => ({ how, address }));

@@ -1,7 +1,8 @@
 import type { Violation } from './history.ts';
 
-/** An operation and its position in the total order that the store's final contents imply. */
+/** A client's read or write, with its position in the order of all writes. That order is derived from the store's final contents. */
 export interface OrderedOperation {
+  /** The name of the stored item that was read or written. */
   readonly object: string;
   readonly begin: number;
   /** Infinity for an unanswered operation, which may take effect at any later time. */

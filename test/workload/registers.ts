@@ -2,8 +2,9 @@ import { firstValue, type Operation, type Read, type Violation, type Write } fro
 import { checkRealTimeOrder, type OrderedOperation } from './real-time.ts';
 
 /**
- * Checks one register. Each value is written at most once, and only over the value that was read before. So following the writes
- * back from the final value yields every value that the register held, in order. The last read must come after all other operations.
+ * Checks the history of one register: an object that clients update by compare-and-swap. Every write has a unique new value and records
+ * the value that it replaces. So the chain of writes that ends in the final value gives every value that the register held, in order.
+ * The last read supplies the final value, so it must come after all other operations.
  */
 export function checkRegister(object: string, history: readonly Operation[]): Violation[] {
   const writes = history.filter((one): one is Write => one.kind === 'write' && one.object === object);

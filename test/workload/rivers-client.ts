@@ -85,7 +85,7 @@ for (let count = 1; ; count += 1) {
   await sleep(pauseMilliseconds);
 }
 
-/** Checks that the ConfigMap holds the acknowledged value. It must, because only this client writes to it. */
+/** Whether the ConfigMap holds the last acknowledged value. Any other value is an error, because only this client writes the ConfigMap. */
 function holds(responseText: string, value: string): boolean {
   return fromJson<{ data?: { value?: string } }>(responseText).data?.value === value;
 }

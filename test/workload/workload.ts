@@ -14,7 +14,7 @@ export interface WorkloadOptions {
   readonly addresses: readonly string[];
   readonly etcd: ClientCredentials;
   readonly kubernetes: ClientCredentials;
-  /** Part of each object's name, so that one workload's leftovers do not disturb the next workload. */
+  /** Prefix of each object's name, so that one workload's leftovers do not disturb the next workload. */
   readonly name: string;
   /** Multiplies the clients' pause between two changes. Defaults to 1. */
   readonly pauseFactor?: number;

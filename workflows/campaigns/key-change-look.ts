@@ -1,7 +1,7 @@
 import type { EncryptionActivities, KeyChangeCheckResult } from '../../activities/contracts/campaigns.ts';
 import type { KeyChangeStage } from '../../cluster/encryption/key-change.ts';
 
-/** The external calls of the workflow that changes the encryption key for Secrets. The simulator replaces these calls. */
+/** The dependencies of the workflow that changes the encryption key for Secrets. The simulator supplies its own implementations. */
 export interface KeyChangeCampaign {
   activities: EncryptionActivities;
   /** Reports the progress. */
@@ -49,7 +49,7 @@ async function rewriteAll(
   reportProgress({ because: `${pass.looked} Secrets were checked, and ${pass.rewritten} were rewritten` });
   if (pass.rewritten > 0) return 'busy';
   // An API server that came back during the pass may have written Secrets with the old key. So the pass counts only if every API server
-  // had the keys of this stage right before the pass began (`open` means that this was not confirmed).
+  // had the keys of this stage right before the pass began. `servers === 'open'` means that the check could not confirm those keys.
   if (look.servers === 'open') {
     reportProgress({ because: look.because });
     return look.state === 'moved' ? 'busy' : 'idle';

@@ -28,8 +28,8 @@ export async function lookAtRotation(
 }
 
 /**
- * Whether the stage can complete only after `settleHolders` has run. Reconciliation does not update the CA in running pods or in Vault's
- * login settings. So `settleHolders` must run first if pods must be restarted, or if Vault must trust other CAs when KMS plugins log in.
+ * Whether the stage can complete only after `settleHolders` has restarted pods, or has updated the CAs that Vault trusts for the logins of
+ * KMS plugins. Reconciliation updates the CA neither in running pods nor in Vault's login settings.
  */
 const needsHoldersFirst = (of: Rotatable, { pods, stage }: Rotation): boolean =>
   of === kmsPluginAuthority || (pods === 'restart' && stage === 'trust-both');

@@ -11,6 +11,7 @@ export interface BucketQuirks {
   /** Set these to `no` to deny the permission. */
   mayDelete?: 'no';
   mayRead?: 'no';
+  /** Set to `refused` to simulate a full bucket. */
   uploads?: 'refused';
 }
 

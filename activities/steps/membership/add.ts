@@ -51,8 +51,8 @@ export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Prom
 }
 
 /**
- * Promotes a learner to a voter. The learner must have been in sync for long enough, and must run with its settled spec, which is the spec
- * used after the first start (I-07).
+ * Promotes a learner to a voter. The learner must have been in sync for long enough. It must also run its settled spec: the container
+ * that replaces the first-start container and exits if its data is missing (I-07).
  */
 export async function promoteLearner(ports: EtcdPorts, mandate: NodeMandate & { memberId: string }): Promise<void> {
   const { memberId } = mandate;

@@ -23,7 +23,7 @@ export async function updateMembership(
   await store.records.putEtcdRecord(mandate.cluster, changed, { version, epoch: mandate.epoch });
 }
 
-/** A node's membership as it is recorded now. */
+/** Reads a node's etcd membership from the store. Returns undefined if there is none. */
 export async function recordedMembership(
   { store }: EtcdPorts,
   { cluster, node }: NodeMandate,

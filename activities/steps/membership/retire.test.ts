@@ -39,7 +39,7 @@ describe('cleaning up after a removed member', () => {
     expect(happened).toEqual([]);
   });
 
-  test('its process is not stopped while the node has a newer member that the old record does not mention (W-08)', async () => {
+  test('its process is not stopped while a newer, unrecorded member on the same node is listed (W-08)', async () => {
     const withNewerMember = { ...three, members: [...three.members, memberOf(10, { node })] };
     const { ports, happened } = scene({ etcd: withNewerMember, container: 'running' });
     await expect(stopRemovedMember(ports, nodeMandate)).rejects.toThrow('member 10 is still in the member list');
@@ -52,7 +52,7 @@ describe('cleaning up after a removed member', () => {
     expect(happened).toEqual([]);
   });
 
-  test('its process is stopped, then removed, once the member is out of the list', async () => {
+  test('its container is stopped and removed once the member is no longer listed', async () => {
     const { ports, happened } = scene({ container: 'running' });
     await stopRemovedMember(ports, nodeMandate);
     expect(happened.map((line) => line.split(' ')[0])).toEqual(['stop', 'remove']);

@@ -10,7 +10,7 @@ import type { Change } from './situations.ts';
 
 /**
  * Facts of a cluster that runs `from` control planes, while its declaration now has `to` control planes. The running control planes are
- * recorded and have been stable for an hour. When the cluster shrinks, the control planes named in `leaves` are removed first. Every
+ * recorded and have been stable for an hour. The control planes named in `leaves` are left out of the new declaration. Every
  * container has its wanted spec.
  */
 export function resized({ from, to, leaves = [] }: { from: number; to: number; leaves?: string[] }): Facts {

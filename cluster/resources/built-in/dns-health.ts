@@ -22,7 +22,7 @@ export interface UnreadyPod {
   name: string;
   /** Absent until the pod is scheduled. */
   node?: string;
-  /** RFC 3339. */
+  /** Since when the pod has been missing or not ready, RFC 3339. */
   since: string;
   /** `missing`: the pod was not created. `pulling`: its image can't be pulled. `running`: the pod has started but is not ready. */
   state: 'missing' | 'unscheduled' | 'creating' | 'pulling' | 'crashing' | 'running';

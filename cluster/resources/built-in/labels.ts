@@ -4,7 +4,7 @@ export const builtInLabels = { 'cke.cybozu.com/built-in': 'true' } as const;
 /** Kubernetes puts this label on the default roles that the API server reconciles. Our roles have it too, like those of Cybozu's CKE. */
 export const bootstrappingLabels = { ...builtInLabels, 'kubernetes.io/bootstrapping': 'rbac-defaults' } as const;
 
-/** The object names are the same as in Cybozu's CKE, so that runbooks and dashboards written for CKE still work. */
+/** Names of the DNS objects. They match those of Cybozu's CKE, so that runbooks and dashboards written for CKE still work. */
 export const dnsNames = {
   app: 'cluster-dns',
   cache: 'node-dns',

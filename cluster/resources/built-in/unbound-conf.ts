@@ -8,6 +8,7 @@ export const unboundPaths = {
   wanted: '/etc/unbound/unbound.conf',
   /** The copy of `wanted` that Unbound has loaded. */
   running: '/run/unbound/unbound.conf',
+  /** The settings that are specific to this node. */
   own: '/run/unbound/node.conf',
   nodeUpstreams: '/run/unbound/node-upstreams.conf',
   control: '/run/unbound/control.sock',

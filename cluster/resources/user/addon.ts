@@ -4,8 +4,8 @@ import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
 /**
- * Annotation on every object of an add-on; its value is the add-on's name. The annotation is stripped from user-defined objects, which
- * would otherwise be deleted together with the add-on.
+ * Annotation on every object of an add-on; its value is the add-on's name. If a person defines an object with this annotation, the
+ * annotation is removed. Otherwise the object would be deleted together with the add-on.
  */
 export const addonAnnotation = 'cke.cybozu.com/addon';
 

@@ -19,13 +19,13 @@ export interface AppliedResource {
   /** Set if Kubernetes deletes the object once it has finished (a Job with `ttlSecondsAfterFinished`). */
   passing?: true;
   /**
-   * How often the same definition was applied again to revert changes by others. The count starts again after an hour without such a
+   * How many times the same definition was reapplied to revert changes by others. The count restarts after an hour without such a
    * change.
    */
   contested?: Attempts;
-  /** Names of the issuers whose CAs were injected into the object's webhooks, or `first` if the CA was never rotated. */
+  /** Comma-separated names of the issuers in the webhooks' injected CA bundle, or the string `first` if the CA was never rotated. */
   trusts?: string;
-  /** The certificate that was issued into a Secret, with the issuer's name if the issuer has a name. */
+  /** The certificate that was issued and stored in this Secret. `issuer` names the CA issuer that signed it, if one was requested. */
   certificate?: IssuedCertificate & { issuer?: string };
   /** Who deleted the definition that was applied; absent when that was not recorded. */
   deletedBy?: string;

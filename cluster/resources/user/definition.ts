@@ -77,7 +77,7 @@ export function withResourceLabel(object: KubernetesObject): KubernetesObject {
 export const isSecret = ({ apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' | 'kind'>): boolean =>
   apiVersion === 'v1' && kind === 'Secret';
 
-/** Whether the object outlives its definition. */
+/** Whether the object stays in the cluster after its definition is deleted. */
 export const isKept = ({ metadata }: KubernetesObject): boolean =>
   ['disabled', 'false'].includes(metadata.annotations?.[keepAnnotation] ?? '') ||
   metadata.annotations?.['helm.sh/resource-policy'] === 'keep';
@@ -90,7 +90,7 @@ export function isSelfDeleting({ apiVersion, kind, spec }: KubernetesObject): bo
   return apiVersion.startsWith('batch/') && kind === 'Job' && isObject(spec) && 'ttlSecondsAfterFinished' in spec;
 }
 
-/** The Service for which a Secret gets a certificate; undefined when there is none. */
+/** The Service that a Secret's `issue-cert` annotation requests a certificate for. Undefined for other objects. */
 export function serviceToCertify(object: KubernetesObject): { namespace: string; name: string } | undefined {
   const name = isSecret(object) ? object.metadata.annotations?.[issueAnnotation] : undefined;
   return name === undefined ? undefined : { namespace: object.metadata.namespace ?? 'default', name };

@@ -17,6 +17,7 @@ const certificate = (notAfter: string) =>
   ({ kind: 'webhook', serial: '1', notBefore: '2025-12-31T00:00:00Z', notAfter }) as const;
 
 interface Situation {
+  /** The revision of the object's definition; absent if the definition was deleted. */
   defined?: string;
   record?: AppliedResource;
   live?: LiveResource;

@@ -21,7 +21,7 @@ export interface ResourceFindings {
 export interface ResourceFinding {
   key: ResourceKey;
   because: string;
-  /** Set when the object contains a certificate or CA bundle from this CA. A rotation of the CA must wait until the object is updated. */
+  /** The CA whose certificate or bundle the object contains, if any. A rotation of that CA must wait until the object is updated. */
   holds?: 'kubernetes-webhook';
 }
 

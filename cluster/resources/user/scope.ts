@@ -1,6 +1,7 @@
 import type { KubernetesObject } from '../kubernetes-object.ts';
 import { groupOf } from './resource-key.ts';
 
+/** The cluster-scoped kinds of each built-in API group. An empty list means that all kinds of the group are namespaced. */
 const clusterScoped: Record<string, readonly string[]> = {
   '': ['Namespace', 'Node', 'PersistentVolume'],
   'admissionregistration.k8s.io': [

@@ -48,11 +48,11 @@ function tasksToMeasure(nodes: number): Record<string, Work> {
   return {
     look: convergedCluster.look,
     'decide, nothing to do': () => decide(convergedFacts),
-    // Container data is cached per declaration object, so a copy counts as a changed declaration.
+    // The caches are keyed by the identity of the declaration object, so a copy counts as a changed declaration.
     'decide, declaration changed': () => decide({ ...convergedFacts, declaration: { ...convergedFacts.declaration } }),
     status: convergedCluster.status,
     'plan, nothing to do': () => convergedCluster.plan(),
-    'plan of new kubelets': () => convergedCluster.plan(newKubelets),
+    'plan, kubelet flags changed': () => convergedCluster.plan(newKubelets),
     'plan of a new cluster': () => newCluster.plan(),
   };
 }

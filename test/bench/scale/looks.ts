@@ -33,7 +33,7 @@ export async function measureFleetObservations(options: FleetOptions): Promise<s
   const worker = createFleetObserver(plan, port);
   const rows: string[][] = [];
 
-  /** Measures `run`, which may observe the nodes, and adds a row to the table. */
+  /** Measures `run` and adds a row to the table. `run` returns the number of falsely unreachable nodes, or '' if not applicable. */
   const measure = async (what: string, run: () => Promise<string>): Promise<void> => {
     const before = await requestStats();
     const [begun, cpu] = [performance.now(), cpuUsage()];

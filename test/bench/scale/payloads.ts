@@ -1,6 +1,6 @@
 import type { Client } from '@temporalio/client';
 
-/** At most this many workflow runs are read. No measurement produces that many. */
+/** Limit on the workflow runs whose histories are read. Every benchmark stays below this limit. */
 const mostRuns = 1000;
 
 /** Bytes of the largest payload in the histories of all workflows. */

@@ -20,11 +20,12 @@ import { largestPayload } from './payloads.ts';
 import { printTable } from './print-table.ts';
 import { countReads } from './reads.ts';
 
-/** Measures the whole program: run by `npm run bench:scale -- --only program` in a network of its own. */
+/** Options for the benchmark of the whole program. `npm run bench:scale -- --only program` runs it in its own network namespace. */
 export interface ProgramOptions {
   nodes: number;
-  /** Worker counts. All measurements run with the first count. Reconciles, repairs and a rollout are repeated with each other count. */
+  /** Numbers of Temporal workers. All measurements run with the first; reconciles, kills and a rollout are repeated with the others. */
   workers: number[];
+  /** The maximum response time of a node, in milliseconds. */
   latency: number;
   seed: number;
   /** How many containers are killed. The memory measurement runs five times as many reconciles. */
@@ -95,7 +96,7 @@ async function noOp(bench: Bench): Promise<Row[]> {
   return [['reconcile, nothing to do', spentText(quantile(durations, 0.5), cpuOf(mean)), '< 2 s, CPU < 1 s']];
 }
 
-/** Containers of healthy nodes are killed one after the other. */
+/** Kills containers on healthy nodes, one at a time. Returns the p50 and p95 of the time until a container runs again. */
 async function measureKillRecovery({ site, nodes, rounds }: Bench, healthy = nodes - 1): Promise<string> {
   const times: number[] = [];
   for (let kill = 0; kill < rounds; kill++) {
@@ -121,8 +122,8 @@ async function restart({ site, client, nodes }: Bench, workers: number): Promise
     await sleep(200);
   }
   return [
-    [`${count(workers, 'new worker')}, until serving`, seconds(startupMs), ''],
-    ['… and until all nodes are watched', seconds(performance.now() - begun - startupMs), '< 30 s'],
+    [`${count(workers, 'new worker')}: time to start`, seconds(startupMs), ''],
+    ['… further time until all nodes are watched', seconds(performance.now() - begun - startupMs), '< 30 s'],
     ['… false reports of unreachable nodes', String(unreachable.size), '0'],
   ];
 }
@@ -131,7 +132,7 @@ async function restart({ site, client, nodes }: Bench, workers: number): Promise
 async function repairAndRollout(bench: Bench, verbosity: number): Promise<Row[]> {
   const newKubelets = `options: {kubelet: {extra_args: [--v=${verbosity}]}}\n`;
   return [
-    ['killed container until it runs, p50 / p95', await measureKillRecovery(bench), 'p95 < 2 s'],
+    ['restart a killed container, p50 / p95', await measureKillRecovery(bench), 'p95 < 2 s'],
     ['new kubelets everywhere, 50 at a time', await timed(bench.site, () => apply(bench, newKubelets)), '< 60 s'],
   ];
 }
@@ -142,7 +143,7 @@ async function memory(bench: Bench): Promise<Row[]> {
   for (let index = 0; index < reconciles / 10; index++) await reconcile(bench);
   const before = resident();
   for (let index = reconciles / 10; index < reconciles; index++) await reconcile(bench);
-  const what = `memory of a worker after ${reconciles / 10} looks, and after ${reconciles}`;
+  const what = `memory of a worker after ${reconciles / 10} reconciles, and after ${reconciles}`;
   return [[what, `${roundedText(before, 'MB')}, ${roundedText(resident(), 'MB')}`, '< 400 MB, flat']];
 }
 
@@ -170,7 +171,7 @@ async function measureFaultyFleet(bench: Bench): Promise<Row[]> {
   do await reconcile(bench);
   while ((await askStatus(bench.client, cluster))?.lastReport?.outcome !== 'converged');
   return [
-    [`killed container, while ${faultyNodes.length} other nodes are sick, p50 / p95`, recoveryTimes, 'as above'],
+    [`restart a killed container with ${faultyNodes.length} faulty nodes, p50 / p95`, recoveryTimes, 'as above'],
     ['… more reads of Vault and etcd than before', `${extraReadsPerSecond.toFixed(1)} a second`, '< 5'],
     ['… peak memory of a worker so far', roundedText(peakMegabytes, 'MB'), ''],
   ];

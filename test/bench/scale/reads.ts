@@ -13,7 +13,7 @@ export interface Reads {
   etcd: number;
 }
 
-/** Counts the requests to Vault (by its audit log) and the reads of the management etcd (by its metrics) for some seconds. */
+/** For `seconds` seconds, counts the requests in Vault's audit log and the reads in the management etcd's metrics. */
 export async function countReads(site: FleetSite, seconds: number): Promise<Reads> {
   const { vault, etcd } = loadSettings(site.settings);
   const client = createVaultClient(vaultClientOptionsOf(vault));

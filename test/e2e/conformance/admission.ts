@@ -122,7 +122,7 @@ export const admission: Check[] = [
         body: removeFinalizers,
         contentType: 'application/merge-patch+json',
       });
-      await until('it has ended', () => ns.gone('Namespace', terminating), patience);
+      await until('the namespace is gone', () => ns.gone('Namespace', terminating), patience);
     },
   },
   {

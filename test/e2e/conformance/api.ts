@@ -43,7 +43,7 @@ export interface Api {
 }
 
 export function openApi(address: string, { ca, cert, key }: Identity): Api {
-  // Close idle connections before the API server does (after 90 s): a request sent just as it closes one would fail.
+  // The API server closes idle connections after 90 s, and a request sent at that moment would fail. So the client closes them first.
   const agentOptions = { keepAlive: true, timeout: 30_000 };
   const adminAgent = new Agent({ ca, cert, key, ...agentOptions, maxSockets: 32 });
   const agentWithoutCert = new Agent({ ca, ...agentOptions, maxSockets: 8 });

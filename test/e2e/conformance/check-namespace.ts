@@ -148,7 +148,7 @@ async function untilIs<T extends object>(
     async () => {
       const object = await read();
       if (probe(object)) return object;
-      throw new Error(`it says ${JSON.stringify('status' in object ? object.status : object)}`);
+      throw new Error(`its last state is ${JSON.stringify('status' in object ? object.status : object)}`);
     },
     patience,
   );

@@ -110,7 +110,7 @@ export const definitions: Check[] = [
     },
   },
   {
-    what: 'two versions of a custom resource serve the same objects, and deleting the definition removes them',
+    what: 'two versions of a custom resource serve the same objects, and deleting the CRD removes the objects',
     run: async (ns) => {
       const path = await createWidgetCrd(ns, ['v1', 'v2']);
       await createWidget(ns, path, 'good', { size: 2 });
@@ -121,7 +121,7 @@ export const definitions: Check[] = [
       await ns.remove('CustomResourceDefinition', name);
       await until('the definition is gone', () => ns.gone('CustomResourceDefinition', name), patience);
       await until(
-        'it is not served',
+        'the custom resource is no longer served',
         async () => (await ns.api.request({ path })).status === 404 || undefined,
         patience,
       );

@@ -10,7 +10,7 @@ const batchPod = (script: string, extra = {}) => ({
 
 export const jobs: Check[] = [
   {
-    what: 'a Job runs some of its pods in parallel and completes once enough have succeeded',
+    what: 'a Job runs two pods at a time and completes once three have succeeded',
     run: async (ns) => {
       await ns.create('Job', 'three', { spec: { completions: 3, parallelism: 2, template: batchPod('true') } });
       const { status } = await ns.untilIs('Job', 'three', 'complete', ({ status: now }) =>

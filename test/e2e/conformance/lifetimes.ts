@@ -28,7 +28,7 @@ export const lifetimes: Check[] = [
       for (const name of ['background', 'foreground', 'orphan']) await createOwnerAndChild(name);
       await ns.remove('ConfigMap', 'background', { propagationPolicy: 'Background' });
       expect(await ns.gone('ConfigMap', 'background')).toBe(true);
-      await until('the child goes', () => ns.gone('ConfigMap', 'background-child'), patience);
+      await until('the child is deleted', () => ns.gone('ConfigMap', 'background-child'), patience);
       await ns.patch('ConfigMap', 'foreground-child', { metadata: { finalizers: ['example.com/hold'] } });
       await ns.remove('ConfigMap', 'foreground', { propagationPolicy: 'Foreground' });
       await ns.untilIs(
@@ -39,9 +39,9 @@ export const lifetimes: Check[] = [
       );
       expect((await ns.read('ConfigMap', 'foreground')).metadata?.finalizers).toEqual(['foregroundDeletion']);
       await ns.patch('ConfigMap', 'foreground-child', { metadata: { finalizers: null } });
-      await until('the owner goes', () => ns.gone('ConfigMap', 'foreground'), patience);
+      await until('the owner is deleted', () => ns.gone('ConfigMap', 'foreground'), patience);
       await ns.remove('ConfigMap', 'orphan', { propagationPolicy: 'Orphan' });
-      await ns.untilIs('ConfigMap', 'orphan-child', 'free', ({ metadata }) => metadata?.ownerReferences === undefined);
+      await ns.untilIs('ConfigMap', 'orphan-child', 'has no owner', ({ metadata }) => metadata?.ownerReferences === undefined);
     },
   },
   {
@@ -57,7 +57,7 @@ export const lifetimes: Check[] = [
         (await ns.api.json<{ items: unknown[] }>({ path: `/api/v1/namespaces/${name}/pods` })).items.length;
       await until('a pod in it', async () => (await countPods()) === 1 || undefined, patience);
       await ns.remove('Namespace', name);
-      await until('it has ended', () => ns.gone('Namespace', name), patience);
+      await until('the namespace is deleted', () => ns.gone('Namespace', name), patience);
       await until('no pod is left', async () => (await countPods()) === 0 || undefined, patience);
     },
   },

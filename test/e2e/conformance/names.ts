@@ -101,7 +101,7 @@ export const names: Check[] = [
     },
   },
   {
-    what: '/etc/hosts lists hostAliases and the pod’s own name, which hostname and subdomain set',
+    what: '/etc/hosts lists hostAliases and the pod’s own name, built from spec.hostname and spec.subdomain',
     run: async (ns) => {
       const hostAliases = [{ ip: '192.0.2.9', hostnames: ['old.example.com'] }];
       const spec = pod([shellContainer('hostname; cat /etc/hosts')], {

@@ -140,7 +140,7 @@ export const createUnschedulablePod = (
     needsRecreation: (current) => current.spec?.nodeName !== undefined,
   });
 
-/** Waits until a previously unschedulable pod is scheduled and Ready. */
+/** Waits until a previously unschedulable pod is scheduled and Ready. Recreates the pod from `spec` if it fails. */
 export const untilPodScheduled = (ns: CheckNamespace, name: string, spec: PodSpec): Promise<V1Pod> =>
   recreatePodUntil(ns, name, spec, {
     what: 'Ready',
@@ -149,14 +149,15 @@ export const untilPodScheduled = (ns: CheckNamespace, name: string, spec: PodSpe
   });
 
 interface Outcome {
+  /** Describes the expected state in the timeout error. */
   readonly what: string;
   readonly isExpected: (current: V1Pod) => boolean;
   readonly needsRecreation: (current: V1Pod) => boolean;
 }
 
 /**
- * Creates a pod and waits until `isExpected` accepts it. Recreates the pod whenever `needsRecreation` is true: the scheduler and the kubelet decide about
- * a pod only once, and may not have seen the latest change to the Node by then.
+ * Creates a pod and waits until `isExpected` accepts it. Recreates the pod whenever `needsRecreation` is true: the scheduler places a pod
+ * only once, the kubelet admits or rejects it only once, and either may do so before it has seen the latest change to the Node.
  */
 function recreatePodUntil(
   ns: CheckNamespace,

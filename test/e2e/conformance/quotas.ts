@@ -15,25 +15,25 @@ export const quotas: Check[] = [
       });
       const untilUsed = (what: string, resource: string, wanted: string) =>
         ns.untilIs('ResourceQuota', 'few', what, ({ status }) => status?.used?.[resource] === wanted);
-      await untilUsed('counted', 'count/secrets', '0');
+      await untilUsed('Secrets are counted', 'count/secrets', '0');
       await ns.untilRefused('Pod', 'vague', { spec: pod([sleepContainer()]) }, 'must specify requests.memory');
       await startPod(ns, 'one', pod([small]));
-      await untilUsed('counted', 'requests.memory', '16Mi');
+      await untilUsed('the pod’s memory request is counted', 'requests.memory', '16Mi');
       expect((await ns.createExpectingRefusal('Pod', 'two', { spec: pod([small]) })).message).toContain(
         'exceeded quota: few',
       );
       for (const name of ['a', 'b']) await ns.create('Secret', name, {});
       expect((await ns.createExpectingRefusal('Secret', 'c', {})).message).toContain('exceeded quota');
       await ns.remove('Secret', 'a');
-      await untilUsed('given back', 'count/secrets', '1');
-      await until('there is room for another', () => ns.create('Secret', 'c', {}), patience);
+      await untilUsed('the deleted Secret is no longer counted', 'count/secrets', '1');
+      await until('the quota admits another Secret', () => ns.create('Secret', 'c', {}), patience);
     },
   },
   {
     what: 'a scoped quota counts only the pods in its scope',
     run: async (ns) => {
       await ns.create('ResourceQuota', 'ending', { spec: { hard: { pods: '0' }, scopes: ['Terminating'] } });
-      await ns.untilIs('ResourceQuota', 'ending', 'counted', ({ status }) => status?.hard?.['pods'] === '0');
+      await ns.untilIs('ResourceQuota', 'ending', 'in force', ({ status }) => status?.hard?.['pods'] === '0');
       const limited = pod([sleepContainer()], { activeDeadlineSeconds: 100 });
       await ns.untilRefused('Pod', 'limited', { spec: limited }, 'exceeded quota');
       await ns.create('Pod', 'lasting', { spec: pod([sleepContainer()]) });

@@ -137,7 +137,7 @@ export const scheduling: Check[] = [
         await until('the API server knows the priority classes', createLow, patience);
         await ns.untilIs('Pod', 'low', 'Ready', isReady);
         await startPod(ns, 'high', podWithPriority('high'));
-        await until('the other is gone', () => ns.gone('Pod', 'low'), patience);
+        await until('the low-priority pod is gone', () => ns.gone('Pod', 'low'), patience);
         await createUnschedulablePod(ns, 'last', podWithPriority('low'), `Insufficient ${resourceName}`);
       } finally {
         await removeExtendedResource(ns, firstWorker, resourceName);
@@ -167,7 +167,7 @@ export const scheduling: Check[] = [
         const { spec } = await lease('kube-node-lease', name);
         expect(spec.holderIdentity).toBe(name);
         const renewed = async () => (await lease('kube-node-lease', name)).spec.renewTime > spec.renewTime || undefined;
-        await until(`${name} renews`, renewed, patience);
+        await until(`${name} renews its lease`, renewed, patience);
       }
       for (const name of ['kube-controller-manager', 'kube-scheduler'])
         expect((await lease('kube-system', name)).spec.holderIdentity).toMatch(/^cp-/u);

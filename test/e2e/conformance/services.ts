@@ -94,7 +94,7 @@ export const services: Check[] = [
       await Promise.all([startClientPod(ns), backend(ns, 'web')]);
       const fetchFrom = (name: string) => fetch(address(name), { signal: AbortSignal.timeout(10_000) });
       const answer = async () => (await fetchFrom(otherNode)).text();
-      expect(await until('the node with the pod', answer, patience)).toContain('web answers');
+      expect(await until('an answer from the node that runs the pod', answer, patience)).toContain('web answers');
       await untilProxyKnowsService(ns, ['web']);
       await expect(fetchFrom(clientNode)).rejects.toThrow();
     },
@@ -110,7 +110,7 @@ export const services: Check[] = [
     },
   },
   {
-    what: 'named ports and several ports lead to the right port of each pod',
+    what: 'a Service with several named ports routes each to the right container port',
     run: async (ns) => {
       const namedPorts = [
         { name: 'one', port: 81, targetPort: 'http' },

@@ -51,7 +51,7 @@ export const storage: Check[] = [
     },
   },
   {
-    what: 'a ConfigMap volume holds all keys or selected keys with a mode, is read-only, and follows changes',
+    what: 'a ConfigMap volume holds all or selected keys, applies file modes, is read-only, and follows changes',
     run: async (ns) => {
       await ns.create('ConfigMap', 'settings', { data: { a: 'first', b: 'other' }, binaryData: { c: 'AAEC' } });
       const items = [{ key: 'b', path: 'deep/renamed', mode: 0o400 }];
@@ -87,7 +87,7 @@ export const storage: Check[] = [
         (current) => containerWaitingReason(current) === 'CreateContainerConfigError',
       );
       await ns.create('ConfigMap', 'late', { data: { A: 'it' } });
-      await ns.untilIs('Pod', 'needs', 'goes on', ({ status }) => status?.phase === 'Succeeded');
+      await ns.untilIs('Pod', 'needs', 'succeeds once the ConfigMap exists', ({ status }) => status?.phase === 'Succeeded');
     },
   },
   {

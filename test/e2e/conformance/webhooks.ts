@@ -127,7 +127,7 @@ export const webhooks: Check[] = [
         });
         const v2Path = `${path.replace('/v1/', '/v2/')}/one`;
         await until(
-          'the object in its other version, as the webhook has made it',
+          'the webhook converts the object to v2',
           async () => (await ns.api.request({ path: v2Path })).text.includes('"most":7') || undefined,
           patience,
         );
@@ -136,7 +136,7 @@ export const webhooks: Check[] = [
   },
 ];
 
-/** Conversion to v2 sets `most` to 7, so the test can see that the webhook was called. */
+/** Conversion to v2 sets the Widget's field `spec.most` to 7, so the test can see that the webhook was called. */
 const convertWidgets: WebhookHandler = ({ desiredAPIVersion, objects }) => ({
   result: { status: 'Success' },
   convertedObjects: objects.map((object) => ({

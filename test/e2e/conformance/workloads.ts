@@ -72,12 +72,12 @@ export const workloads: Check[] = [
           spec: { template: { spec: { containers: containersWithColour(value) } } },
         });
         const least = await leastAvailable(ns, 'web', 2);
-        expect(least, 'available while it rolls').toBeGreaterThanOrEqual(2);
+        expect(least, 'fewest available pods during the rollout').toBeGreaterThanOrEqual(2);
       }
       const sets = await ns.list('ReplicaSet');
       expect(sets).toHaveLength(2);
       const activeSet = sets.find(({ spec: setSpec }) => setSpec?.replicas === 2)?.metadata?.name;
-      expect(activeSet, 'the first ReplicaSet').toBe(before[0]?.metadata?.name);
+      expect(activeSet, 'the original ReplicaSet is active again').toBe(before[0]?.metadata?.name);
     },
   },
   {
@@ -130,7 +130,7 @@ export const workloads: Check[] = [
       await ns.untilIs(
         'Deployment',
         'web',
-        'seen',
+        'change seen by the controller',
         ({ metadata, status }) => status?.observedGeneration === metadata?.generation,
       );
       expect(await ns.list('ReplicaSet')).toHaveLength(1);
@@ -190,13 +190,13 @@ export const workloads: Check[] = [
       expect(createdAt(first) <= createdAt(second)).toBe(true);
       await ns.remove('Pod', 'db-1');
       const uid = second?.metadata?.uid;
-      await until('db-1 again', async () => (await isRecreatedAndReady(ns, 'db-1', uid)) || undefined, patience);
+      await until('db-1 is recreated and Ready', async () => (await isRecreatedAndReady(ns, 'db-1', uid)) || undefined, patience);
       const rollingUpdate = { partition: 1 };
       await ns.patch('StatefulSet', 'db', {
         spec: { updateStrategy: { rollingUpdate }, template: { spec: { containers: containersWithColour('blue') } } },
       });
       const colourOf = async (name: string) => (await ns.read('Pod', name)).spec?.containers[0]?.env?.[0]?.value;
-      await until('the last one is updated', async () => (await colourOf('db-1')) === 'blue' || undefined, patience);
+      await until('db-1 is updated', async () => (await colourOf('db-1')) === 'blue' || undefined, patience);
       expect(await colourOf('db-0')).toBe('red');
       await ns.untilIs(
         'StatefulSet',
@@ -230,7 +230,7 @@ export const workloads: Check[] = [
           status.numberReady === 1,
       );
       const onSelectedNodeOnly = async () => (await onNodes()).join() === declaredNames[4] || undefined;
-      await until('the others are gone', onSelectedNodeOnly, patience);
+      await until('the pods on other nodes are gone', onSelectedNodeOnly, patience);
     },
   },
   {
@@ -241,13 +241,13 @@ export const workloads: Check[] = [
       });
       await ns.create('PodDisruptionBudget', 'web', { spec: { minAvailable: 2, selector: selecting('web') } });
       await untilRolledOut(ns, 'web', 2);
-      await ns.untilIs('PodDisruptionBudget', 'web', 'counted', ({ status }) => status?.currentHealthy === 2);
+      await ns.untilIs('PodDisruptionBudget', 'web', 'counts 2 healthy pods', ({ status }) => status?.currentHealthy === 2);
       const [name = ''] = await namesOf(ns, 'web');
       const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace: ns.namespace } };
       const evict = () => ns.post('Pod', name, 'eviction', eviction);
       await expect(evict()).rejects.toMatchObject({ status: 429 });
       await ns.patch('PodDisruptionBudget', 'web', { spec: { minAvailable: 1 } });
-      await ns.untilIs('PodDisruptionBudget', 'web', 'allows', ({ status }) => status?.disruptionsAllowed === 1);
+      await ns.untilIs('PodDisruptionBudget', 'web', 'allows one disruption', ({ status }) => status?.disruptionsAllowed === 1);
       await evict();
       await until('evicted', () => ns.gone('Pod', name), patience);
       await untilPods(ns, 'web', 2);

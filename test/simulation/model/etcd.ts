@@ -7,7 +7,7 @@ export function memberOn(world: World, name: string): ModelMember | undefined {
 
 export const voters = ({ etcd }: World): ModelMember[] => etcd.members.filter(({ role }) => role === 'voter');
 
-/** The data directory of the listed member on the named host. */
+/** The named host's data directory that has the member id from etcd's member list. */
 export function memberDisk(world: World, name: string): EtcdDisk | undefined {
   const member = memberOn(world, name);
   if (member === undefined) return undefined;
@@ -32,7 +32,7 @@ const liveVoters = (world: World): string[] =>
     .map(({ node }) => node)
     .filter((node) => isMemberUp(world, node));
 
-/** Whether a majority of the voters is up. Allocates no list, because the simulation calls no function more often. */
+/** Whether a majority of the voters is up. Allocates no list, because this is the simulation's most often called function. */
 export function hasQuorum(world: World): boolean {
   let [live, all] = [0, 0];
   for (const { role, node } of world.etcd.members) {
@@ -101,7 +101,7 @@ export function transferLeadership(world: World, memberId: string): void {
   etcd.leader = successor;
 }
 
-/** A random majority of the voters, all of them live. Members outside that majority count as slow for the moment. */
+/** Picks live voters at random, starting with `including`, until they form a majority. The other members count as slow. */
 function someMajority(world: World, including: string | undefined): string[] {
   const live = shuffled(world, liveVoters(world)).toSorted((a, b) => Number(b === including) - Number(a === including));
   return live.slice(0, Math.floor(voters(world).length / 2) + 1);

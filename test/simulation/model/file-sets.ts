@@ -1,7 +1,7 @@
 import type { FileSet } from '../../../activities/node/file-set.ts';
 import type { IssuedCertificate } from '../../../cluster/certificates/certificate.ts';
 
-/** The content of a published file set, as a process reads it: the names of issuers and keys, as written by the model's Vault. */
+/** An installed file set, as a process reads it. The model's Vault writes the names of issuers and keys instead of real ones. */
 export interface InstalledSet {
   digest: string;
   certificates: IssuedCertificate[];

@@ -10,7 +10,7 @@ export interface FleetShape {
   spares: number;
   /** Machines that may become control planes. */
   spareMasters: number;
-  /** The initial versions. Defaults apply if they are omitted. */
+  /** The initial version of Kubernetes; `etcd` is the initial version of etcd. An omitted version has a default. */
   kubernetes?: string;
   etcd?: string;
   /** How many nodes may be drained at the same time for a kubelet upgrade. */
@@ -95,7 +95,7 @@ export function spareControlPlane(declaration: Declaration, shape: FleetShape, n
 /** A flag that every component rejects in the model: the process exits immediately with an error message. */
 export const badFlag = '--no-such-flag=true';
 
-/** Options whose arguments an edit may change. */
+/** The components whose `extra_args` the simulation may edit, named as in the declaration's `options`. */
 export const editable = [
   'kube-scheduler',
   'kube-api',

@@ -6,7 +6,7 @@ import { hasQuorum, isSynced, memberDisk, voters } from './etcd.ts';
 import { newMember } from './etcd-process.ts';
 import { hostOf, isReachable, latest, logTrace, violate, type ModelMember, type World } from './world.ts';
 
-/** The only check that the model's etcd makes before a membership change: its strict reconfiguration checks are turned off. */
+/** Before a membership change, the model's etcd checks only for a quorum and a leader, as if strict-reconfig-check were off. */
 function throwUnlessQuorum(world: World): void {
   if (hasQuorum(world) && world.etcd.leader !== undefined) return;
   throw new CkeError({ code: 'EtcdUnavailable', message: 'etcd does not answer', remedy: 'retry' });
@@ -43,7 +43,7 @@ export function promote(world: World, memberId: string): void {
   member.role = 'voter';
 }
 
-/** Removes a member, and checks P2, P3, I-03, I-08, I-09 and I-10. */
+/** Removes a member. For a voter, checks that etcd keeps its quorum (P2) and still tolerates one more failure (P3, I-03). */
 export function remove(world: World, memberId: string): void {
   throwUnlessQuorum(world);
   const member = world.etcd.members.find((one) => one.memberId === memberId);

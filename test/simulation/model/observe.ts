@@ -25,8 +25,8 @@ export type BlindSpot =
   | { kind: 'kubernetes' };
 
 /**
- * Observes the fleet. The observation may have gaps, but is never wrong. It shares objects with the world instead of copying them, which
- * is safe because callers use it immediately.
+ * Observes the fleet. The observation may have gaps, but is never wrong. It shares objects with `world` instead of copying them. That
+ * is safe because callers use the observation before `world` changes.
  */
 export function observe(world: World, blindSpots: BlindSpot[] = []): Observation {
   const isHidden = (kind: BlindSpot['kind'], node?: string) =>

@@ -7,7 +7,10 @@ import type { Endpoints } from '../../../cluster/resources/endpoint-slice.ts';
 import type { InstalledSet } from './file-sets.ts';
 import type { ClusterRecords, ContainerObservation, EtcdRecord, KubernetesNode } from '../../../cluster/observation.ts';
 
-/** The true state of the model fleet, as opposed to the observed state. It is mutable, and each schedule has its own world. */
+/**
+ * The true state of the model fleet, as opposed to the observed state.
+ * Each schedule (a simulated sequence of events) mutates its own world.
+ */
 export interface World {
   /** The simulated time, in seconds. */
   now: number;
@@ -28,7 +31,7 @@ export interface World {
   specs: Map<string, ComponentSpec>;
   /** The nodes that a person has told the manager not to wait for. Their unavailability is expected, and is not a violation. */
   leftOut: Set<string>;
-  /** Whether the schedule simulates the contents of files. If not, files are assumed to be correct. */
+  /** `looked into` if the schedule simulates the contents of files; `as they should be` if all files are assumed to be correct. */
   files: 'as they should be' | 'looked into';
   violations: Violation[];
   /** While faults are on, the response to a call may be lost. */
@@ -48,7 +51,9 @@ export interface Host {
   name: string;
   address: string;
   power: 'on' | 'off';
+  /** The network link. `cut` means that the host is partitioned. */
   link: 'up' | 'cut';
+  /** Whether the file container exists. */
   prepared: 'no' | 'yes';
   containers: Map<Component, ModelContainer>;
   /** etcd data directories by name. */
@@ -73,7 +78,7 @@ export interface ModelContainer {
   stoppedBy: 'nobody' | 'us' | 'a person';
   /** The file set that the container's process read at startup. */
   loaded: InstalledSet | undefined;
-  /** A kubelet registers its node once after each start. */
+  /** Whether this kubelet has registered its node since it started. A kubelet registers only once per start. */
   registered: 'no' | 'yes';
 }
 
@@ -100,8 +105,8 @@ export interface EtcdTruth {
   acknowledged: number;
   authentication: 'enabled' | 'disabled';
   /**
-   * The cluster version: the oldest version that any member ran when all members were last up. An etcd of an older minor version
-   * can no longer read the data.
+   * etcd's cluster version: the oldest member version at the last time when all members were up. An etcd of an older minor version
+   * can't read the data.
    */
   agreedVersion?: Version;
 }

@@ -9,13 +9,13 @@ const promoting = { file: addition, after: 'export function mayPromote' };
 export const additions: Mutant[] = caughtBySmallStates([
   [
     'I-01',
-    'a quorum to commit an addition, and all voters in sync (I-06)',
+    'no addition without a quorum, or while a voter is out of sync (I-06)',
     deletionEdit({ ...adding, find: 'hasQuorum(etcd),' }),
     deletionEdit({ ...adding, find: 'allVotersSynced(etcd),' }),
   ],
   [
     'I-02',
-    'a quorum of the grown cluster without the learner',
+    'no promotion unless the current voters in sync are a quorum of the enlarged cluster',
     { ...promoting, find: 'voters.total === 1 ? 1 : quorum(voters.total + 1)', put: '0' },
   ],
   ['I-04', 'no addition while a learner exists', deletionEdit({ ...adding, find: 'hasNoLearner(etcd),' })],
@@ -38,12 +38,12 @@ export const additions: Mutant[] = caughtBySmallStates([
   ],
   [
     'I-07',
-    'no promotion on a directory that can’t be seen (unknown blocks)',
+    'no promotion of a learner whose data directory can’t be observed',
     { ...promoting, find: "directory === 'unknown'", put: "learner.id === ''" },
   ],
   [
     'I-07',
-    'a learner is seen caught up twice',
+    'no promotion until the learner has been caught up for 2 s',
     { ...promoting, find: 'caughtUpSeconds < caughtUpPauseSeconds', put: "learner.id === ''" },
   ],
   [
@@ -74,7 +74,7 @@ export const additions: Mutant[] = caughtBySmallStates([
   ],
   [
     'P10',
-    'a voter that can’t be seen does not count as in sync',
+    'a voter that can’t be observed does not count as in sync',
     {
       file: 'cluster/etcd/quorum.ts',
       find: "synced: voters.filter(({ sync }) => sync === 'synced').length",
@@ -83,7 +83,7 @@ export const additions: Mutant[] = caughtBySmallStates([
   ],
   [
     'asked twice',
-    'the second look right before an addition',
+    'the safety rules are checked again right before an addition',
     {
       file: members,
       find: 'requireAllowed(mayAddLearner({ ...add, etcd: before }),',
@@ -92,7 +92,7 @@ export const additions: Mutant[] = caughtBySmallStates([
   ],
   [
     'asked twice',
-    'the second look right before a promotion',
+    'the safety rules are checked again right before a promotion',
     {
       file: members,
       find: 'requireAllowed(mayPromote({ ...promotion, etcd: before }),',

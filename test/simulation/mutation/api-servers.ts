@@ -18,17 +18,17 @@ export const apiServerGuards: Mutant[] = [
     ],
     [
       'A-01',
-      'an API server is withdrawn before it stops',
+      'an API server is withdrawn from the endpoints before it stops',
       { file: apiServers, find: '!isReadyEndpoint(facts, next);', put: 'facts !== undefined;' },
     ],
     [
       'A-01',
-      'an API server that may come back is withdrawn before it is replaced',
+      'a failing API server that may recover is withdrawn from the endpoints before it is replaced',
       { file: recovering, find: 'whyNotWithdrawn(facts, name)', put: 'undefined' },
     ],
     [
       'A-02',
-      'an API server without its etcd-rivers is left alone',
+      'an API server is not replaced while its etcd-rivers is unhealthy',
       { file: policy, find: 'recovery: [untilEtcdRiversServes]', put: 'recovery: []' },
       {
         file: recovering,
@@ -47,7 +47,7 @@ export const apiServerGuards: Mutant[] = [
     ],
     [
       'canary',
-      'a spec that was not seen healthy goes to one node only',
+      'a new spec is deployed to only one node until it is seen healthy there',
       {
         file: 'cluster/decide/rollout.ts',
         after: 'function selectReplacements',
@@ -63,7 +63,7 @@ export const apiServerGuards: Mutant[] = [
     ],
     [
       'P10',
-      'what can’t be seen is not called healthy (unknown blocks)',
+      'a container whose health is unknown does not count as healthy',
       {
         file: 'cluster/decide/placement.ts',
         find: "if (health.state === 'unknown') return 'silent';",
@@ -96,7 +96,7 @@ export const apiServerGuards: Mutant[] = [
     [
       [
         'A-03',
-        'API servers that may come back are replaced one after the other',
+        'failing API servers that may recover are replaced one at a time',
         { file: recovering, find: 'if (first !== one)', put: 'if (first.component === "etcd")' },
       ],
     ],

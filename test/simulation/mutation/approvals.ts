@@ -12,7 +12,7 @@ export const approvalGuards: Mutant[] = caughtByUpkeep([
   ],
   [
     'P11',
-    'a no is a no',
+    'a rejected step does not run',
     {
       file: approvals,
       find: "if (decision.state === 'rejected') return",
@@ -21,7 +21,7 @@ export const approvalGuards: Mutant[] = caughtByUpkeep([
   ],
   [
     'P11',
-    'an answer is for one target',
+    'an answer applies only to the target that it was given for',
     {
       file: 'cluster/approval.ts',
       find: 'canonicalJson({ kind, target, from, to, revision })',
@@ -49,7 +49,7 @@ export const approvalGuards: Mutant[] = caughtByUpkeep([
   ],
   [
     'P11',
-    'a control plane that still votes is not drained as a worker',
+    'removing a former control plane that is still an etcd voter needs the approval for a control plane, not for a worker',
     { file: 'cluster/decide/risk.ts', find: '|| mayVote(observation, node)', put: '' },
   ],
   [

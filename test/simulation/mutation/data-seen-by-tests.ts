@@ -7,7 +7,7 @@ const leftovers = { project: 'unit', file: 'activities/steps/membership/retire.t
 const taking = { project: 'unit', file: 'activities/etcd/snapshot.test.ts' } as const;
 const specs = { project: 'unit', file: 'cluster/components/component-spec.test.ts' } as const;
 
-/** Mutants of the data guards that the model is too coarse to check: file operations, and the requirements on a snapshot. */
+/** Mutants of the guards on etcd's data: file operations and snapshot checks. Unit tests catch them; the model has too little detail. */
 export const dataSeenByTests: Mutant[] = [
   ...caughtByTest(
     {
@@ -49,7 +49,7 @@ export const dataSeenByTests: Mutant[] = [
     [
       [
         'W-06',
-        'the second look at the spec, right before a start',
+        'a member’s spec is checked again right before the start, and must be the settled spec',
         {
           file: 'activities/steps/etcd-restart.ts',
           find: "isSettledSpec(readLabels(container.labels).spec ?? '')",
@@ -151,12 +151,12 @@ export const dataSeenByTests: Mutant[] = [
     ],
     [
       'W-10',
-      'the checksum is that of the content',
+      'a snapshot’s checksum matches its content',
       { file: snapshot, find: "if (checksum === 'matches')", put: "if (checksum !== 'unknown')" },
     ],
     [
       'W-10',
-      'a snapshot is not older than the one before',
+      'a snapshot is not older than the previous snapshot',
       { file: snapshot, find: 'BigInt(revision) >= BigInt(previousRevision)', put: 'BigInt(revision) > 0n' },
     ],
     [

@@ -50,7 +50,7 @@ export const directories: Mutant[] = caughtBySmallStates([
   ],
   [
     'W-07',
-    'a directory is not discarded while its container can’t be seen (unknown blocks)',
+    'a directory is not discarded while the state of its container is unknown',
     { file: directory, find: "if (container === 'unknown')", put: "if (etcd.clusterId === '')" },
   ],
 ]);

@@ -52,12 +52,12 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
   ],
   [
     'W-05',
-    'no start on an emptied directory, checked in decide() and right before the start',
+    'no member starts on an emptied data directory, checked in decide() and right before the start',
     { file: directory, find: "empty: refused('W-05'", put: "empty: true ? allowed : refused('W-05'" },
   ],
   [
     'W-05',
-    'the second look at the directory, right before a start',
+    'the data directory is checked again right before a member starts',
     {
       file: etcdSteps,
       find: "if (verdict.kind !== 'allowed') throw restartRefusedError(node",
@@ -85,7 +85,7 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
   ],
   [
     'W-08',
-    'a member is out of the list before its node is cleaned',
+    'a member is removed from etcd before its node is cleaned',
     { file: 'cluster/decide/departing.ts', find: '?? whyEtcdBlocksRemoval(observation, name)', put: '' },
     {
       file: 'activities/steps/departure.ts',
@@ -105,7 +105,7 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
   ],
   [
     'P10',
-    'a voter out of sight is not called in sync (unknown blocks)',
+    'a voter that can’t be observed does not count as in sync',
     {
       file: 'cluster/decide/etcd-maintenance.ts',
       find: "sync !== 'synced');\n  return unsynced",

@@ -54,7 +54,7 @@ export const membersSeenByTests: Mutant[] = [
   ...caughtByTest({ ...decisions, name: 'a learner that this program did not add blocks every change (I-13)' }, [
     [
       'I-13',
-      'decide() leaves a learner that somebody else added to a person',
+      'decide() does not remove a learner that somebody else added: a person must handle it',
       {
         file: 'cluster/decide/membership-learner.ts',
         find: 'return blocked(learner.node, {',
@@ -66,7 +66,7 @@ export const membersSeenByTests: Mutant[] = [
   ...caughtByTest({ ...decisions, name: 'a voter on an undeclared node is left for a person to handle (I-13)' }, [
     [
       'I-13',
-      'decide() leaves a voter that somebody else added to a person',
+      'decide() does not remove a voter that somebody else added: a person must handle it',
       { file: 'cluster/decide/membership-surplus.ts', find: 'if (foreign)', put: "if (foreign?.id === '')" },
     ],
   ]),
@@ -82,7 +82,7 @@ export const membersSeenByTests: Mutant[] = [
     ],
     [
       'I-14',
-      'lists are compared',
+      'the member lists that etcd members report are compared',
       { file: agreement, find: 'membershipKey(other) !== membershipKey(first)', put: 'first === undefined' },
     ],
   ]),
@@ -103,7 +103,7 @@ export const membersSeenByTests: Mutant[] = [
   ...caughtByTest({ ...rules, name: 'when one belongs to another cluster?' }, [
     [
       'I-14',
-      'ids of clusters are compared',
+      'the cluster ids that etcd members report are compared',
       { file: agreement, find: 'other.clusterId !== first.clusterId', put: 'other.from === first.clusterId' },
       { file: agreement, find: 'membershipKey(other) !== membershipKey(first)', put: 'first === undefined' },
     ],

@@ -4,8 +4,8 @@ import type { Edit } from './mutate.ts';
 import type { NamedTest } from './named-test.ts';
 
 /**
- * A version of the program that lacks one guard, or does something that a rule forbids outright. If a second guard would mask the
- * removal, the mutant lacks both guards, and `removes` names both.
+ * A version of the program that lacks one safety check (a guard), or does something that a rule forbids outright. If a second guard
+ * would still prevent the harm, the mutant lacks both guards, and `removes` names both.
  */
 export interface Mutant {
   /** The id of the rule or property in docs/rules.md, or a plain name if the guard has no id there. */
@@ -18,10 +18,10 @@ export interface Mutant {
 
 export type Row = [rule: string, removes: string, ...edits: Edit[]];
 
-/** The maximum number of schedules to run before a mutant counts as escaped. */
+/** The maximum number of schedules (simulation runs with random faults) to try. A mutant that fails none of them has escaped. */
 const maxSchedulesPerMutant = 4000;
 
-/** Mutants that are caught by checking all small states. */
+/** Mutants that are caught by the exhaustive check of all states of small clusters. */
 export const caughtBySmallStates = (rows: Row[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, search: { in: 'small states' } }));
 

@@ -20,7 +20,8 @@ interface Report {
 }
 
 /**
- * Whether the test fails on mutated sources. @throws Error if the test does not run at all, which does not count as catching the mutant
+ * Whether the test fails on the mutated sources.
+ * @throws Error if the test does not run at all, because such a test has not caught the mutant
  */
 export function failsWhenMutated(edits: readonly Edit[], test: NamedTest, signal?: AbortSignal): Promise<boolean> {
   return withMutatedTree(edits, async (directory) => {

@@ -7,17 +7,17 @@ const stopAndRemove = 'activities/steps/stop-and-remove.ts';
 export const oneWriter: Mutant[] = caughtBySchedules([
   [
     'E-02',
-    'the fence before a container is made',
+    'the epoch is checked before a container is created',
     deletionEdit({ file: containers, after: 'await removeOldContainer(', find: 'await fence.mayAct(mandate);' }),
   ],
   [
     'E-02',
-    'the fence before a container is removed',
+    'the epoch is checked before a container is removed',
     deletionEdit({ file: stopAndRemove, after: 'await docker.stop(', find: 'await fence.mayAct(mandate);' }),
   ],
   [
     'E-02',
-    'the fence before a new container is started',
+    'the epoch is checked before a new container is started',
     deletionEdit({ file: containers, after: "if (outcome === 'exists')", find: 'await fence.mayAct(mandate);' }),
   ],
   [

@@ -9,7 +9,7 @@ const stored = { project: 'integration', file: 'test/integration/store.test.ts' 
 
 /**
  * Mutants of the guards that keep two operations from changing a cluster at once. These guards rely on Temporal, on the management etcd
- * and on the age of an activity attempt. The model replaces all three with fakes, so named tests catch these mutants.
+ * and on the age of an activity attempt. The simulation fakes all three, so each mutant names an ordinary test that catches it.
  */
 export const operatorSeenByTests: Mutant[] = [
   ...caughtByTest(
@@ -34,7 +34,7 @@ export const operatorSeenByTests: Mutant[] = [
   ...caughtByTest({ ...asked, name: 'a running campaign is found, and is never terminated or started twice (E-01)' }, [
     [
       'E-01',
-      'the campaign that runs is not ended by another',
+      'a new campaign does not terminate the running campaign',
       {
         file: 'client/campaign.ts',
         find: "earlier === 'found' ? 'USE_EXISTING'",
@@ -51,7 +51,7 @@ export const operatorSeenByTests: Mutant[] = [
     [
       [
         'E-07',
-        'a paused operation begins nothing',
+        'an operation starts no step on a paused cluster',
         deletionEdit({ file: 'workflows/reconcile.workflow.ts', find: 'if (decision.paused) break;' }),
       ],
     ],
@@ -70,14 +70,14 @@ export const operatorSeenByTests: Mutant[] = [
   ...caughtByTest({ ...fences, name: 'may not act after a newer operation has begun (E-02)' }, [
     [
       'E-02',
-      'an older epoch may do nothing',
+      'an activity with an outdated epoch must not act',
       deletionEdit({ file: fence, find: 'await epochs.assertCurrent(cluster, epoch);' }),
     ],
   ]),
   ...caughtByTest({ ...stored, name: 'is an older epoch refused once a newer one was taken?' }, [
     [
       'E-02',
-      'each epoch is taken once',
+      'no two operations get the same epoch',
       {
         file: 'activities/store/epoch.ts',
         find: ".if(key, 'Mod', '==', found?.version ?? 0)",
@@ -86,7 +86,7 @@ export const operatorSeenByTests: Mutant[] = [
     ],
   ]),
   ...caughtByTest(
-    { ...stored, name: 'are records written under the current epoch only, and never over a change that was not read?' },
+    { ...stored, name: 'a record is written only under the current epoch, and only if it is unchanged since it was read' },
     [
       [
         'E-03',
@@ -99,7 +99,7 @@ export const operatorSeenByTests: Mutant[] = [
       ],
       [
         'E-03',
-        'the record of members is written under the current epoch only',
+        'the member record is written under the current epoch only',
         {
           file: records,
           find: ".and(keys.epoch, 'Value', '==', String(epoch))",
@@ -120,7 +120,7 @@ export const operatorSeenByTests: Mutant[] = [
   ...caughtByTest({ ...fences, name: 'may not act in the last five seconds before its timeout (E-04)' }, [
     [
       'E-04',
-      'an attempt does nothing in its last seconds',
+      'an activity attempt must not act in the last seconds before its timeout',
       { file: fence, find: 'info.startToCloseTimeoutMs - marginMilliseconds)', put: 'info.startToCloseTimeoutMs)' },
     ],
   ]),
@@ -131,17 +131,17 @@ export const operatorSeenByTests: Mutant[] = [
       { file: fence, find: '!cancellationSignal.aborted && ', put: '' },
     ],
   ]),
-  ...caughtByTest({ ...turns, name: 'not after the worker was frozen' }, [
+  ...caughtByTest({ ...turns, name: 'but not after the worker was frozen' }, [
     [
       'E-04',
-      'an attempt that was frozen does nothing',
+      'an activity attempt must not act after its worker was frozen',
       { file: 'activities/freeze-detector.ts', find: 'at - state.last > maxHeartbeatGapMs', put: 'false as boolean' },
     ],
   ]),
   ...caughtByTest({ ...fences, name: 'may not act if it became too old while the epoch was read (E-04)' }, [
     [
       'E-04',
-      'an attempt’s age is checked again after the last read',
+      'an attempt’s age is checked again after the epoch is read',
       deletionEdit({ file: fence, after: 'assertCurrent(cluster, epoch);', find: 'throwIfAttemptOutdated(cluster);' }),
     ],
   ]),

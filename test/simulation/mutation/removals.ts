@@ -53,7 +53,7 @@ export const removals: Mutant[] = caughtBySmallStates([
   ],
   [
     'I-08',
-    'a member out of sight is not removed as a healthy one (unknown blocks)',
+    'a member that can’t be observed is not removed as a healthy member',
     { ...healthy, find: "member.sync === 'unknown'", put: "member.id === ''" },
   ],
   [
@@ -73,7 +73,7 @@ export const removals: Mutant[] = caughtBySmallStates([
   ],
   [
     'I-10',
-    'the last voter stays, and a quorum after its removal (I-02)',
+    'no removal of the last voter, and a quorum after the removal of a healthy voter (I-02)',
     { ...healthy, find: 'voters.length < 2', put: 'voters.length < 1' },
     alwaysAllowEdit({
       ...healthy,
@@ -120,12 +120,12 @@ export const removals: Mutant[] = caughtBySmallStates([
   ],
   [
     'I-18',
-    'no fewer members than are wanted',
+    'no removal of a healthy voter that leaves fewer voters than are wanted',
     deletionEdit({ ...healthy, find: 'isSizeSurplus(voters.length, wantedSize),' }),
   ],
   [
     'asked twice',
-    'the second look right before a removal',
+    'the guards are checked again right before a removal',
     { file: members, find: 'requireAllowed(mayRemove(before),', put: 'requireAllowed({ kind: "allowed" },' },
   ],
 ]);

@@ -20,12 +20,12 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   ],
   [
     'C-01',
-    'a stage waits for containers that have another specification',
+    'a stage waits until every container has the desired spec',
     deletionEdit({ file: decision, find: 'if (drift !== undefined) return obstacle(drift);' }),
   ],
   [
     'C-01',
-    'a stage waits for nodes that can’t be observed (unknown blocks)',
+    'a stage waits for nodes that can’t be observed',
     {
       file: decision,
       find: 'return [{ node: node.name, because',
@@ -65,7 +65,7 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   ],
   [
     'C-05',
-    'a stage waits for API servers that have other keys',
+    'a stage waits until every API server has the desired encryption keys',
     deletionEdit({
       file: serving,
       find: 'if (configuredCiphers(container) !== wanted) return { node, because: `the API server on ${node} needs other keys` };',
@@ -73,7 +73,7 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   ],
   [
     'C-05',
-    'a stage waits for API servers that can’t be observed (unknown blocks)',
+    'a stage waits for API servers that can’t be observed',
     {
       file: serving,
       find: "if (seen?.state !== 'observed') return { node, because",
@@ -87,7 +87,7 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   ],
   [
     'C-05',
-    'a container’s label names the keys that are in its files',
+    'an API server’s container label lists the same encryption keys as its files',
     {
       file: 'activities/steps/containers.ts',
       find: 'manifest?.digest !== filesDigest(spec)',

@@ -8,8 +8,8 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 const leftOut = ['node_modules', '.git', '.lab'];
 
 /**
- * Calls `use` with a mutated copy of the repository, for programs that read or bundle the source files themselves. The copy is deleted
- * when `use` finishes.
+ * Copies the repository, applies `edits` to the copy, calls `use` with its directory, and then deletes the copy. Programs that read or
+ * bundle the source files themselves need the mutated files on disk.
  */
 export async function withMutatedTree<T>(edits: readonly Edit[], use: (directory: string) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'cke-mutant-'));

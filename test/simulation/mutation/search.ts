@@ -8,7 +8,10 @@ import { scheduleOf } from '../schedules.ts';
 import { brokenDirectoryRules } from '../small-states/directories.ts';
 import { unsafeMembershipCalls } from '../small-states/membership.ts';
 
-/** How the simulation tries to catch a mutant: by checking every state of a small etcd cluster, or by running up to `most` schedules. */
+/**
+ * How the simulation tries to catch a mutant: by checking every state of a small etcd cluster, or by running up to `most` schedules.
+ * `from` is the first seed.
+ */
 export type MutantSearch =
   { in: 'small states' } | { in: 'schedules'; most: number; from: number } | { in: 'rotations'; most: number };
 
@@ -40,7 +43,7 @@ async function searchSmallStates(): Promise<Catch | undefined> {
 function searchDirectoryStates(): Catch | undefined {
   const { states, broken } = brokenDirectoryRules();
   const [rule] = broken;
-  return rule === undefined ? undefined : { property: rule, after: `${states} states of directories` };
+  return rule === undefined ? undefined : { property: rule, after: `${states} directory states` };
 }
 
 /** Runs the regression seeds first, because random seeds rarely reach the same situations. */
@@ -62,7 +65,7 @@ async function searchReversedRotations(): Promise<Catch | undefined> {
   for (const [index, scenario] of reversedRotations.entries()) {
     const { violations } = (await playReversedRotation(scenario, specCache)).simulation.world;
     const [found] = violations;
-    if (found) return { property: found.property, after: `${index + 1} stories` };
+    if (found) return { property: found.property, after: `${index + 1} reversed rotations` };
   }
   return undefined;
 }

@@ -16,7 +16,7 @@ export const versionGuards: Mutant[] = caughtByUpkeep([
   ],
   [
     'S-02',
-    'controller-managers and schedulers come after the API servers, when they are replaced',
+    'controller-managers and schedulers are replaced only after the API servers',
     {
       file: apiServers,
       after: 'export function untilApiServersAreDone',
@@ -31,7 +31,7 @@ export const versionGuards: Mutant[] = caughtByUpkeep([
   ],
   [
     'S-02',
-    'a missing component is not created with a newer minor than an API server that can’t be seen',
+    'a missing component is not created with a newer minor than an unobservable API server may have',
     {
       file: apiServers,
       find: 'return kubeletVersion === undefined || isOlderMinor(kubeletVersion, wanted);',
@@ -55,7 +55,7 @@ export const versionGuards: Mutant[] = caughtByUpkeep([
   ],
   [
     'S-04',
-    'no way back to an older minor',
+    'a downgrade to an older minor is refused',
     { file: changes, find: 'compareVersions(wanted, current) < 0', put: 'compareVersions(wanted, current) < -9' },
   ],
   ['S-05', 'no etcd member is left more than one minor behind', { file: skew, find: 'etcd: 1,', put: 'etcd: 9,' }],

@@ -36,7 +36,10 @@ export function modelCampaignActivities(
   return { ...rotationActivities(ports), ...keyChangeActivities(ports) };
 }
 
-/** Activities for file sets with real contents. The real activity renders and installs the files; a reload takes effect immediately. */
+/**
+ * File activities for simulations that check the contents of a node's files. `installFiles` is the real activity. `awaitCertificates` is
+ * a stand-in that records at once that the component has reloaded its certificates.
+ */
 export function fileActivities(
   simulation: Simulation,
   rotationState: RotationState,

@@ -10,14 +10,16 @@ import type { RotationState } from './rotation-state.ts';
 
 /** A running CA rotation or key change. Its progress survives the death of a Temporal worker. */
 export interface Campaign {
+  /** What is rotated. `secrets` stands for the key that encrypts Secrets. */
   of: Rotatable | 'secrets';
-  /** Undefined while no activity is running. */
+  /** The current activity attempt. Undefined while no activity is running. */
   run: Run | undefined;
   /** Kills the worker, and with it the current activity attempt. */
   crash(): void;
 }
 
 export interface Campaigns {
+  /** The campaigns that are still running. */
   open: Set<Campaign>;
   /** Returns undefined if the campaign is already running, just as Temporal refuses a second workflow with the same id. */
   start(of: Campaign['of']): Campaign | undefined;

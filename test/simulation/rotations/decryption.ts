@@ -25,7 +25,7 @@ function canRead({ vault }: RotationState, host: Host, value: StoredValue): bool
   return !isKeyVersionDropped && ciphers.includes(cipherNeededFor(value));
 }
 
-/** After a key change, no Secret may remain encrypted with another key, because no API server could read it. */
+/** Why an old key is still in use; undefined if none is. After a key change, no API server could read a Secret that uses an old key. */
 export function whyOldKeysRemain(world: World, { secrets }: RotationState): string | undefined {
   const { encryption } = world.records;
   if (encryption === undefined || encryption.change !== undefined) return 'the key change is still in progress';

@@ -17,11 +17,16 @@ import type { EventProfile } from '../event-profiles.ts';
 import { modelCampaignActivities } from './activities.ts';
 import type { RotationScene } from './scene.ts';
 
+/**
+ * `fleet`: an ordinary cluster event. `harm`: a fault. `rotate`: a rotation starts. `back`: a rotation is rolled back. `leave out`:
+ * unreachable nodes are excluded from a key change. `key`: the encryption key changes. `provider`: the encryption provider changes.
+ * `crash`: the Temporal worker dies. `sweep`: all certificates are renewed.
+ */
 type Kind = 'fleet' | 'harm' | 'rotate' | 'back' | 'leave out' | 'key' | 'provider' | 'crash' | 'sweep';
 
 const rare: Kind[] = ['harm', 'rotate', 'back', 'leave out', 'key', 'provider', 'crash', 'sweep'];
 
-/** Fills 48 slots: each rare kind once, the `stressed` kinds in addition, and ordinary fleet events in the rest. */
+/** Returns 48 event kinds to pick from: each rare kind once, the `stressed` kinds again to make them likelier, and otherwise `fleet`. */
 const kindsOf = (stressed: Kind[]): Kind[] => {
   const special = [...rare, ...stressed];
   return [...special, ...Array.from({ length: 48 - special.length }, () => 'fleet' as const)];
@@ -109,7 +114,7 @@ function reverseRotation({ simulation, rotationState }: RotationScene): void {
   const { world } = simulation;
   const [open] = openRotations(latest(world).trust);
   if (open === undefined) return;
-  logTrace(world, `a person turns the rotation of ${open.of} around`);
+  logTrace(world, `a person rolls back the rotation of ${open.of}`);
   const activities = modelCampaignActivities(simulation, rotationState, { epoch: Infinity, state: 'alive' });
   activities
     .directRotation({ cluster: 'model', of: open.of, by: 'ann', without: [], turn: 'back' })
@@ -129,7 +134,7 @@ function approveExclusions({ simulation, rotationState }: RotationScene): void {
     observation: observe(world),
     approvals,
   })) {
-    logTrace(world, `a person leaves ${request.target} out`);
+    logTrace(world, `a person excludes ${request.target} from the key change`);
     world.leftOut.add(request.target);
     const at = now.toISOString();
     const answer = { answer: 'approved' as const, by: 'ann', at };

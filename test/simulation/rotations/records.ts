@@ -7,7 +7,7 @@ import { latest } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';
 import type { RotationState } from './rotation-state.ts';
 
-/** The part of the management etcd that campaigns use: desired state that is updated by compare-and-swap. */
+/** Simulates the part of the management etcd that campaigns use. The encryption record and the trusted CAs use compare-and-swap. */
 export function modelStore({ world, calls }: Simulation, rotationState: RotationState, run: Run): Store {
   const write = <T>(what: string, act: () => T) => calls.effect({ what: `store: ${what}`, run, act });
   const encryption: Store['encryption'] = {

@@ -8,11 +8,16 @@ import { createScene, type RotationScene } from './scene.ts';
 
 /** A rotation that is reversed at a moment that random schedules hit too rarely. */
 export interface ReversedRotation {
+  /** The CA or key that is rotated. */
   of: Rotatable;
+  /** When to reverse: during the first call that installs reissued files, or after that call and a crash of the manager. */
   while: 'the first new files are on their way' | 'the first new files are there, and the manager dies';
 }
 
-/** Skips the webhook CA, because the model has no user objects, and the KMS plugin's CA, because only random schedules use the plugin. */
+/**
+ * Skips the webhook CA, because the model has no user-defined Kubernetes objects. Skips the KMS plugin's CA, because only random
+ * schedules use the plugin.
+ */
 const scriptedRotatables = rotatables.filter((of) => of !== 'kubernetes-webhook' && of !== kmsPluginAuthority);
 
 export const reversedRotations: ReversedRotation[] = scriptedRotatables.flatMap((of) => [

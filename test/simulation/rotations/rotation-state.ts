@@ -3,7 +3,7 @@ import type { Authority } from '../../../cluster/certificates/certificate.ts';
 import { kmsPluginAuthority } from '../../../cluster/certificates/certificate.ts';
 import { rotatables, type Rotatable } from '../../../cluster/certificates/trust.ts';
 
-/** The model's state, beyond hosts and containers, for schedules about certificates and keys. */
+/** The extra model state that schedules of certificate and key rotations need, in addition to hosts and containers. */
 export interface RotationState {
   vault: VaultTruth;
   /** How each Secret in etcd is encrypted, by its key below /registry/secrets/. */
@@ -22,22 +22,26 @@ export interface RotationState {
 }
 
 export interface VaultTruth {
-  /** Names of issuers, and of key pairs for tokens. The default signer comes first. */
+  /** The issuer names of each CA, and the key pair names of the token signer. In each list, the default signer comes first. */
   issuers: Map<Rotatable | Authority, string[]>;
   /** The issuers that Vault trusts when a KMS plugin logs in with its certificate. */
   login: string[];
+  /** Names of the keys that encrypt Secrets. */
   keys: Set<string>;
   /** The versions of the transit key. `since` is when the newest version was created, in simulated seconds. */
   transit: { latest: number; oldest: number; since: number };
+  /** Serial number of the last issued certificate. */
   serial: number;
 }
 
 export type StoredValue =
   { provider: 'identity' } | { provider: 'secretbox' | 'aescbc'; key: string } | ({ provider: 'kms' } & DataKey);
 
-/** An API server's data key. `reportedVersion` is the key version that the plugin reported; `wrappedBy` is the version that really wrapped it. */
+/** An API server's data key. */
 export interface DataKey {
+  /** The transit key version that the KMS plugin reported. */
   reportedVersion: number;
+  /** The transit key version that really wrapped the data key. */
   wrappedBy: number;
 }
 

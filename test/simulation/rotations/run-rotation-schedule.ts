@@ -25,7 +25,10 @@ const shapes: FleetShape[] = [
 /** Once faults have ended, everything in progress must finish within this many simulated seconds. */
 const convergesWithin = 900;
 
-/** The number of distinct entries. An entry encodes a kind of event and a choice; the choice may be an entry of an ordinary schedule. */
+/**
+ * A schedule's entries are integers below this limit. `entry % 48` selects the kind of event, and `entry / 48` is the event's parameter.
+ * For a `fleet` event, that parameter is itself an entry of a schedule without rotations.
+ */
 const entries = 48 * 24 * 4096;
 
 export function rotationScheduleOf(seed: number, length: number): number[] {
@@ -60,7 +63,7 @@ async function converge(scene: RotationScene): Promise<void> {
   const { simulation, campaigns } = scene;
   const { world, specCache } = simulation;
   endFaults(simulation);
-  // No operator restores a member's lost data here, so anything that waits for that member would wait forever.
+  // Skip the convergence check if an etcd member has lost its data: these schedules have no operator who would restore the data.
   if (lostMembers(world).length > 0) return;
   const deadline = world.now + convergesWithin;
   while (campaigns.open.size > 0 || whyNotConverged(world, specCache) !== undefined || simulation.run !== undefined) {
@@ -76,7 +79,7 @@ async function converge(scene: RotationScene): Promise<void> {
     await settle(simulation);
     if (world.violations.length > 0) return;
     if (world.now > deadline)
-      return violate(world, 'P13', `not in order ${convergesWithin} s after the last fault: ${whyNot(scene)}`);
+      return violate(world, 'P13', `not converged ${convergesWithin} s after the last fault: ${whyNot(scene)}`);
   }
   const leftover = whyOldIssuersRemain(world) ?? whyOldKeysRemain(world, scene.rotationState);
   if (leftover !== undefined) violate(world, 'C-01', `all campaigns have ended, but ${leftover}`);

@@ -27,7 +27,7 @@ export interface RotationScene {
   seed: number;
 }
 
-/** How long both the old and the new key verify tokens: 72 s. Tokens are in use for 60 s. */
+/** The old and the new key both verify tokens for 72 s, which is longer than the 60 s for which a simulated token is used. */
 const overlapHours = 0.02;
 
 export async function createScene(input: {

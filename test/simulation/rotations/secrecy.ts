@@ -4,7 +4,7 @@ import type { RotationScene } from './scene.ts';
 import { secretMark } from './vault.ts';
 
 /**
- * P12: no secret from Vault appears anywhere that people, the history or logs can see it: plans, titles, reports, errors,
+ * P12: no secret from Vault appears in any text that people can read or that is stored or logged: plans, titles, reports, errors,
  * notifications, activity inputs and results, records, or container labels.
  */
 export function checkSecrecy({ simulation, rotationState }: RotationScene): void {
@@ -14,7 +14,7 @@ export function checkSecrecy({ simulation, rotationState }: RotationScene): void
   );
   const report = lastReport && { ...lastReport, failed: [], revision: world.declarations.length, epoch: world.epoch };
   const textsBySource = {
-    'an input, an answer or a plan': rotationState.visibleTexts,
+    'an activity input, an activity result or a plan': rotationState.visibleTexts,
     'the simulation trace': world.trace,
     'a label or a log of a container': labels,
     'a record': [JSON.stringify(world.records), ...world.declarations.map((one) => JSON.stringify(one))],

@@ -85,7 +85,7 @@ function encrypted(cipher: string, dataKey: DataKey | undefined): StoredValue | 
 
 const processOf = ({ id, startedAt }: ModelContainer): string => `${id} ${startedAt}`;
 
-/** The data key of an API server process. A key is wrapped at startup, and again whenever the process sees a new transit key version. */
+/** Returns the data key of the host's API server process. Each process gets a key at startup; `pollKmsPlugin` replaces that key. */
 function dataKeyOf({ now }: World, { dataKeys, vault }: RotationState, host: Host): DataKey | undefined {
   const container = host.containers.get('kube-apiserver');
   if (!container?.loaded?.ciphers?.includes(kmsServerCipher)) return undefined;
@@ -96,13 +96,13 @@ function dataKeyOf({ now }: World, { dataKeys, vault }: RotationState, host: Hos
   return made;
 }
 
-/** Just after a rotation, the plugin may report the new key version for a data key that the old version wrapped. */
+/** Creates a data key. Just after a transit key rotation, the old version wraps the data key, but the plugin reports the new version. */
 function newWrappedDataKey({ transit: { latest, oldest, since } }: RotationState['vault'], now: number): DataKey {
   const isMismatched = latest > oldest && now - since <= 1 && latest > 1;
   return { reportedVersion: latest, wrappedBy: isMismatched ? latest - 1 : latest };
 }
 
-/** An API server polls its plugin periodically, and has a new data key wrapped if the key version has changed. */
+/** Models an API server's periodic poll of its KMS plugin. If the transit key version has changed, the server gets a new data key. */
 export function pollKmsPlugin(world: World, rotationState: RotationState, host: Host): void {
   const container = host.containers.get('kube-apiserver');
   const dataKey = dataKeyOf(world, rotationState, host);

@@ -3,7 +3,7 @@ import type { StoredValue } from './rotation-state.ts';
 
 const ascii = (text: string): number[] => Array.from(text, (character) => character.charCodeAt(0));
 
-/** A field of a protobuf message with a length below 128. */
+/** Encodes a string field of a protobuf message. The text must be shorter than 128 bytes. */
 const field = (number: number, text: string): number[] => [(number << 3) | 2, text.length, ...ascii(text)];
 
 /** The bytes stored in etcd, reduced to the part that is inspected: the prefix that names the provider and the key. */

@@ -15,7 +15,7 @@ interface RunningCredentials {
   trusts: InstalledSet[];
 }
 
-/** Running processes on nodes that are declared or still on record. Nodes that an operator has excluded are ignored. */
+/** Running processes on nodes that are declared or still on record. Ignores nodes that an operator told the manager not to wait for. */
 function runningCredentials(world: World): RunningCredentials[] {
   const isTracked = (name: string) =>
     !world.leftOut.has(name) && (nodeNamed(latest(world), name) ?? world.records.nodes?.[name]) !== undefined;

@@ -7,7 +7,7 @@ import type { Run } from '../calls.ts';
 import type { Simulation } from '../simulation.ts';
 import type { RotationState } from './rotation-state.ts';
 
-/** A marker that is in every secret of the model and must appear nowhere else (P12). */
+/** Every simulated secret contains this marker. If the marker appears anywhere else, a secret has leaked (P12). */
 export const secretMark = 'TOP-SECRET';
 
 const secret = (what: string): string => `${secretMark} ${what}\n`;

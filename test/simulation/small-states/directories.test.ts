@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { brokenDirectoryRules } from './directories.ts';
 
-test('trashing a data directory, or starting etcd on an empty one, is never allowed when a rule forbids it', () => {
+test('mayWipe and mayStartEmpty never allow an action that breaks a rule for etcd’s data directories', () => {
   const { broken, allowed, states } = brokenDirectoryRules();
   expect(broken).toEqual([]);
-  expect(allowed, 'some are allowed, or nothing would be tested').toBeGreaterThan(100);
+  expect(allowed, 'the number of allowed actions (only these are checked against the rules)').toBeGreaterThan(100);
   expect(states).toBeGreaterThan(1000);
 });

@@ -3,8 +3,8 @@ import type { EtcdRecord } from '../../../cluster/observation.ts';
 import { etcdStates, peerUrlOf, type EtcdState } from './etcd-states.ts';
 
 /**
- * In each small state, tries to trash every directory and to start etcd on every empty one. Returns the rules that an allowed action
- * would break.
+ * For every enumerated etcd state, asks whether a data directory may be trashed and whether etcd may start without data. Returns how
+ * many cases were checked (`states`) and allowed, and the ids of the rules that the allowed actions would break.
  */
 export function brokenDirectoryRules(): { states: number; allowed: number; broken: string[] } {
   const broken = new Set<string>();

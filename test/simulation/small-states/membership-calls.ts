@@ -39,8 +39,8 @@ export function callsOn({ etcd }: EtcdState): MembershipCall[] {
 const graceSeconds = 10;
 
 /**
- * Returns the id of the member that the real activity sends the call to, `any` if any member will do, or undefined if a rule refuses
- * it.
+ * Makes the call through the real membership client, and returns the id of the member that receives the call. Returns `any` if any
+ * member may receive the call, and undefined if a rule refuses the call.
  */
 export async function receiverOf({ etcd, wantedSize, seconds }: EtcdState, call: MembershipCall) {
   let receiver: string | undefined;

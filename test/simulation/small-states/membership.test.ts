@@ -5,5 +5,5 @@ test('with one to five voters, each up, down or unobservable, no membership chan
   const { states, sent, unsafe } = await unsafeMembershipCalls({ enough: 3 });
   expect(unsafe).toEqual([]);
   expect(states).toBeGreaterThan(10_000);
-  expect(sent, 'some changes are sent, or nothing would be tested').toBeGreaterThan(500);
+  expect(sent, 'the test proves nothing unless changes reach etcd').toBeGreaterThan(500);
 });

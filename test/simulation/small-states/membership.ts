@@ -8,7 +8,10 @@ export interface UnsafeCall {
   state: EtcdState;
 }
 
-/** In every small state, asks the real activities to make every change. Returns the calls that were sent although they break a rule. */
+/**
+ * Asks the real activities for every membership change in every state of a small etcd cluster. Returns the calls that reached etcd
+ * although they break a rule. Stops after `enough` such calls.
+ */
 export async function unsafeMembershipCalls({ enough }: { enough: number }) {
   const unsafe: UnsafeCall[] = [];
   let [states, sent] = [0, 0];
