@@ -13,7 +13,7 @@ type AnyActivity = (input: never) => Promise<unknown>;
 /** An activity that throws gets at most this many attempts. An attempt whose worker crashed is still retried, up to Temporal's limit. */
 const defaultMaxAttempts = 4;
 
-interface Attempts {
+interface AttemptLimits {
   attempts?: number;
   /** Limit on attempts while Vault is sealed or unreachable. A low limit lets the operation fail early and report the reason. */
   withoutVault?: number;
@@ -27,7 +27,7 @@ interface Attempts {
  */
 export function asActivities<T extends object>(
   activities: T,
-  { attempts = defaultMaxAttempts, withoutVault = attempts }: Attempts = {},
+  { attempts = defaultMaxAttempts, withoutVault = attempts }: AttemptLimits = {},
 ): T {
   const wrapped = Object.entries(activities).map(([name, activity]) => [
     name,
@@ -36,7 +36,7 @@ export function asActivities<T extends object>(
   return Object.fromEntries(wrapped) as T;
 }
 
-function wrapActivity(activity: AnyActivity, { attempts, withoutVault }: Required<Attempts>): AnyActivity {
+function wrapActivity(activity: AnyActivity, { attempts, withoutVault }: Required<AttemptLimits>): AnyActivity {
   return async (input) => {
     const context = Context.current();
     const freezeDetector = createFreezeDetector();

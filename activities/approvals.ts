@@ -94,7 +94,7 @@ export function approvalActivities({ store }: { store: AnswerStore }): ApprovalA
       const [record] = await store.approvals.request(cluster, [request], requestOptions);
       const answer = record?.answer;
       if (answer?.answer === 'approved') return undefined;
-      if (answer?.answer === 'rejected') throw rotationRejected(of, answer);
+      if (answer?.answer === 'rejected') throw rotationRejectedError(of, answer);
       return `the approval of another person: cke-client approve ${fingerprint} --cluster ${cluster}`;
     },
   };
@@ -112,7 +112,7 @@ async function requireOtherApprover(
   const request = (await store.approvals.list(cluster)).find((one) => one.fingerprint === fingerprint);
   if (request === undefined) return;
   const requesters = await requestersOf(store, cluster, request);
-  if (requesters.length === 0) throw unknownRequester(request);
+  if (requesters.length === 0) throw unknownRequesterError(request);
   if (!requesters.includes(by)) return;
   throw new CkeError({
     code: 'ApprovalRefused',
@@ -166,7 +166,7 @@ async function authorsOf(
   return [appliedBy, setBy, generated.groups?.['approver']].filter((name) => name !== undefined);
 }
 
-function unknownRequester(request: ApprovalRecord): CkeError {
+function unknownRequesterError(request: ApprovalRecord): CkeError {
   return new CkeError({
     code: 'ApprovalRefused',
     message: 'nobody can approve this change: there is no record of who requested it',
@@ -177,7 +177,7 @@ function unknownRequester(request: ApprovalRecord): CkeError {
   });
 }
 
-function rotationRejected(of: string, { by, reason }: { by: string; reason?: string }): CkeError {
+function rotationRejectedError(of: string, { by, reason }: { by: string; reason?: string }): CkeError {
   return new CkeError({
     code: 'RotationRefused',
     message: `${of} is not rotated: ${by} rejected it${reason === undefined ? '' : `: ${reason}`}`,

@@ -64,7 +64,7 @@ function setUp({
       },
     },
     declarations: {
-      get: async () => ({ declaration: bucket ? { ...declaration, ...backedUpTo(bucket) } : declaration }),
+      get: async () => ({ declaration: bucket ? { ...declaration, ...s3BackupSettings(bucket) } : declaration }),
     },
     vault: { bucketCredentials: async () => ({ accessKeyId: 'id', secretAccessKey: 'key' }) },
     snapshots: tempDirectory,
@@ -88,7 +88,7 @@ function setUp({
   return { order: requestRestore, conclude, record: () => record };
 }
 
-function backedUpTo(endpoint: string) {
+function s3BackupSettings(endpoint: string) {
   const s3 = { endpoint, bucket: 'b', region: 'r', prefix: '', credentials_secret: 's' };
   return { etcd_backup: { schedule: '0 * * * *', retention: 2, s3 } };
 }

@@ -5,7 +5,7 @@ import { quorum } from '../cluster/etcd/quorum.ts';
 import { mayRestore, type RestoreFacts } from '../cluster/etcd/restore.ts';
 import type { EtcdMember, EtcdRecord, Membership } from '../cluster/observation.ts';
 import { downloadSnapshot, isInBucket, pathOfDownload, type DownloadPorts } from './backups/download.ts';
-import { dropDownload, openSnapshotFile, localPlaceOf, type SnapshotFile } from './backups/snapshot-file.ts';
+import { dropDownload, openSnapshotFile, locationOfLocalPath, type SnapshotFile } from './backups/snapshot-file.ts';
 import type { RestoreActivities, RestoreOrder } from './contracts/operations.ts';
 import type { OwnCredentials } from './credentials.ts';
 import type { AcceptedDeclarations } from './declarations.ts';
@@ -43,7 +43,7 @@ export function restoreActivities(ports: RestorePorts): RestoreActivities {
 /** Begins a restore from the bucket. The downloaded snapshot is kept until the restore is done or refused. */
 async function beginFromBucket(ports: RestorePorts, declaration: Declaration, order: RestoreOrder): Promise<void> {
   const { cluster } = order;
-  const place = localPlaceOf(pathOfDownload(ports, declaration, order.place));
+  const place = locationOfLocalPath(pathOfDownload(ports, declaration, order.place));
   const etcdRecord = requireBootstrappedEtcd(cluster, (await ports.store.records.getEtcdRecord(cluster)).record);
   const isAlreadyRequested = etcdRecord.state === 'started' && etcdRecord.restore?.place === place;
   // Check the quorum first, so that gigabytes are not downloaded for a restore that is then refused.

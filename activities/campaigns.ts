@@ -13,7 +13,7 @@ import {
   viewRepairs,
 } from '../cluster/repair.ts';
 import type { CampaignActivities, CampaignCheckResult } from './contracts/campaigns.ts';
-import { judgeEdit, type AcceptedDeclarations } from './declarations.ts';
+import { requireValidEdit, type AcceptedDeclarations } from './declarations.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
 import type { ObservePorts } from './observe/ports.ts';
 import type { Store } from './store/store.ts';
@@ -34,7 +34,7 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
     async acceptDeclaration({ cluster, text, baseRevision, by }) {
       const latest = await store.declarations.get(cluster, 'latest');
       if (latest?.text === text) return { revision: latest.revision };
-      const { kubernetes_version: kubernetesVersion, defaults } = judgeEdit({ cluster, latest, text });
+      const { kubernetes_version: kubernetesVersion, defaults } = requireValidEdit({ cluster, latest, text });
       const putOptions = { by, kubernetesVersion, defaults, expectedRevision: baseRevision };
       return { revision: await store.declarations.put(cluster, text, putOptions) };
     },
@@ -88,8 +88,8 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
         const hasLeft = nodeNamed(declaration, node) === undefined;
         return { stage: 'done', because: hasLeft ? 'it has left the cluster' : 'it was rebooted', isNext: false };
       }
-      const isActive = reboots.some(({ stage }) => stage === 'draining' || stage === 'rebooting');
-      const isNext = !isActive && reboots.find(({ stage }) => stage === 'queued') === reboot;
+      const isAnyRebootActive = reboots.some(({ stage }) => stage === 'draining' || stage === 'rebooting');
+      const isNext = !isAnyRebootActive && reboots.find(({ stage }) => stage === 'queued') === reboot;
       return { stage: reboot.stage, because: reboot.because, isNext };
     },
 
@@ -117,8 +117,8 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
       const repairs = viewRepairs({ declaration, observation: { records, at: new Date().toISOString() } });
       const repair = repairs.find((other) => other.address === address);
       if (repair === undefined) return { stage: 'deleted', because: 'its entry was deleted', isNext: false };
-      const isActive = Object.values(records.repairs ?? {}).some(hasTurn);
-      const isFirst = !isActive && repairs.find(({ stage }) => stage === 'queued') === repair;
+      const isAnyRepairActive = Object.values(records.repairs ?? {}).some(hasTurn);
+      const isFirst = !isAnyRepairActive && repairs.find(({ stage }) => stage === 'queued') === repair;
       const isNext = isFirst || isCheckOverdue(records.repairs?.[address]);
       return { stage: repair.stage, because: repair.because, isNext };
     },
@@ -140,12 +140,12 @@ function isCheckOverdue(record: RepairRecord | undefined): boolean {
 }
 
 function renewalProgressOf({ certificates, unknown }: CertificatesView, generation: number): CampaignCheckResult {
-  const old = certificates.filter((one) => one.generation < generation);
-  const [first] = old;
+  const unrenewed = certificates.filter((one) => one.generation < generation);
+  const [first] = unrenewed;
   if (first !== undefined)
     return {
       state: 'going on',
-      because: `${certificates.length - old.length} of ${certificates.length} are new; next is ${first.kind} on ${first.node}`,
+      because: `${certificates.length - unrenewed.length} of ${certificates.length} are new; next is ${first.kind} on ${first.node}`,
     };
   const [firstUnknown] = unknown;
   if (firstUnknown !== undefined) return { state: 'going on', because: firstUnknown.because };

@@ -13,7 +13,7 @@ export const issuedCertificateSchema = z.object({
 });
 
 /** A person's request to renew certificates (a `ReissueOrder`), not a CA rotation. */
-export const rotationSchema = z.object({
+export const reissueOrderSchema = z.object({
   generation: z.int().min(2),
   kind: kind.exactOptional(),
   node: z.string().exactOptional(),

@@ -1,4 +1,4 @@
-import { judgeLostMachines, judgeObservedChange } from '../cluster/decide/change-rules.ts';
+import { lostMachinesProblems, controlPlaneRemovalProblems } from '../cluster/decide/change-rules.ts';
 import { changesFrozenFields, judgeFrozenFields } from '../cluster/decide/frozen-kubelet.ts';
 import {
   isMinorUpgrade,
@@ -45,7 +45,7 @@ export async function findChangeProblems(
   const clusterConflicts = validateEnrolment(wished, await otherClusters(ports.store, wished.name));
   if (accepted === undefined) return clusterConflicts;
   const staticProblems = [...validateChange(accepted, lost ? withRollingReplace(wished) : wished), ...clusterConflicts];
-  const remaining = await dropDisprovedProblems(ports, staticProblems, { accepted, wished });
+  const remaining = await allowSafeVersionChanges(ports, staticProblems, { accepted, wished });
   return [...remaining, ...(await observedProblems(ports, { accepted, wished, lost }))];
 }
 
@@ -60,7 +60,7 @@ export function newControlPlanesWithoutHostKey({
   );
 }
 
-/** Disables the rule that a majority of the control planes must stay. When machines are lost, `judgeLostMachines` decides instead. */
+/** Disables the rule that a majority of the control planes must stay. When machines are lost, `lostMachinesProblems` decides instead. */
 function withRollingReplace(proposed: Declaration): Declaration {
   return { ...proposed, update_strategy: { ...proposed.update_strategy, rolling_replace: true } };
 }
@@ -69,7 +69,7 @@ function withRollingReplace(proposed: Declaration): Declaration {
  * Allows a declared downgrade or version skip, by dropping its problem, if the versions that are actually running make it safe.
  * A downgrade stays refused while an operation is running, because the operation may start the newer version.
  */
-async function dropDisprovedProblems(
+async function allowSafeVersionChanges(
   ports: ChangePorts,
   staticProblems: Problem[],
   { accepted, wished }: { accepted: Declaration; wished: Declaration },
@@ -105,8 +105,8 @@ async function observedProblems(
   const view = await ports.view();
   return [
     ...(lost
-      ? judgeLostMachines({ accepted, wished, view, lost })
-      : judgeObservedChange({ accepted, wished, etcd: view.etcd })),
+      ? lostMachinesProblems({ accepted, wished, view, lost })
+      : controlPlaneRemovalProblems({ accepted, wished, etcd: view.etcd })),
     ...judgeObservedUpgrade({ accepted, wished, view }),
     ...judgeFrozenFields({ accepted, wished, view }),
   ];

@@ -56,7 +56,7 @@ export async function runCommand(argv: readonly string[], options: CommandOption
  */
 export async function requireProgram(
   argv: readonly string[],
-  names: Pick<CommandOptions, 'field' | 'machine'>,
+  errorContext: Pick<CommandOptions, 'field' | 'machine'>,
 ): Promise<void> {
   const [program = ''] = argv;
   const directories = (env['PATH'] ?? '').split(delimiter);
@@ -65,7 +65,7 @@ export async function requireProgram(
     candidates.map((path) => access(path, constants.X_OK).catch((error: unknown) => error)),
   );
   if (failures.includes(undefined)) return;
-  throw commandFailedError(argv, { ...names, timeoutSeconds: 0, retries: 0, intervalSeconds: 0 }, failures[0]);
+  throw commandFailedError(argv, { ...errorContext, timeoutSeconds: 0, retries: 0, intervalSeconds: 0 }, failures[0]);
 }
 
 const spawnErrorTexts = {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { defaultKubernetesVersion } from '../cluster/declaration/minors.ts';
 import { document } from '../cluster/declaration/testing/minimal.ts';
 import { codeOf } from '../test/fixtures/code-of.ts';
-import { acceptedDeclarations, declarationOf, judgeDeclaration, judgeEdit } from './declarations.ts';
+import { acceptedDeclarations, declarationOf, requireValidDeclaration, requireValidEdit } from './declarations.ts';
 import { previewAcceptance } from './planned-change.ts';
 
 /** A declaration that today's rules refuse, as if it had been accepted before these rules existed. */
@@ -27,17 +27,17 @@ test('a revision is parsed only once, unless restoring a backup has changed its 
 
 test('a new declaration is validated against today’s rules', async () => {
   const next = { cluster: 'demo', latest: stored, text: `${text}dns_exporter: true\n` };
-  expect(await codeOf((async () => judgeDeclaration(next))())).toBe('DeclarationRefused');
+  expect(await codeOf((async () => requireValidDeclaration(next))())).toBe('DeclarationRefused');
   expect(await codeOf((async () => previewAcceptance(next))())).toBe('DeclarationRefused');
 });
 
 test('when a node is replaced in a declaration that breaks a newer rule, only problems that the edit introduces are refused', async () => {
   const edited = text.replace('10.0.0.11', '10.0.0.12');
-  const declaration = judgeEdit({ cluster: 'demo', latest: stored, text: edited });
+  const declaration = requireValidEdit({ cluster: 'demo', latest: stored, text: edited });
   expect(declaration.nodes[0]).toMatchObject({ address: '10.0.0.12' });
   expect(declaration.kubernetes_version).toBe('1.34.4');
   const withDuplicateAddress = text.replace('10.0.0.11', '10.0.0.21');
-  const call = (async () => judgeEdit({ cluster: 'demo', latest: stored, text: withDuplicateAddress }))();
+  const call = (async () => requireValidEdit({ cluster: 'demo', latest: stored, text: withDuplicateAddress }))();
   await expect(call).rejects.toMatchObject({
     complaint: { got: expect.stringMatching(/^\/nodes\/1\/address[^;]*$/) as unknown },
   });
@@ -63,6 +63,6 @@ test.each([
 test('images named in a declaration are validated against the cluster’s current Kubernetes version', () => {
   const pinned = document({ images: 'images: {kubelet: "ghcr.io/siderolabs/kubelet:v1.34.7"}' });
   const latest = { ...stored, text: plain };
-  expect(judgeDeclaration({ cluster: 'demo', latest, text: pinned }).images.kubelet).toMatch('v1.34.7');
+  expect(requireValidDeclaration({ cluster: 'demo', latest, text: pinned }).images.kubelet).toMatch('v1.34.7');
   expect(declarationOf('demo', latest).images.kubelet).toMatch('v1.34.4');
 });

@@ -87,7 +87,7 @@ export function versionsInForce(cluster: string, latest: StoredDeclaration): Ver
 }
 
 /** Validates a new text by this release's rules. @throws CkeError DeclarationRefused with every problem */
-export function judgeDeclaration(next: NextDeclaration): Declaration {
+export function requireValidDeclaration(next: NextDeclaration): Declaration {
   const parsed = parseNextRevision(next);
   if (parsed.outcome === 'accepted') return parsed.declaration;
   throw invalidDeclarationError(next.cluster, parsed.problems);
@@ -98,7 +98,7 @@ export function judgeDeclaration(next: NextDeclaration): Declaration {
  * rule that was added in a later release could prevent the replacement of a dead control plane.
  * @throws CkeError DeclarationRefused with the problems that the edit introduced
  */
-export function judgeEdit({ cluster, latest, text }: NextDeclaration): Declaration {
+export function requireValidEdit({ cluster, latest, text }: NextDeclaration): Declaration {
   const parsed = parseNextRevision({ cluster, latest, text });
   if (parsed.outcome === 'accepted') return parsed.declaration;
   const before = latest && parseNextRevision({ cluster, latest, text: latest.text });

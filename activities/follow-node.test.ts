@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest';
 import { followNode, reconnectPause } from './follow-node.ts';
-import type { FollowEvents } from './node/container-events.ts';
+import type { FollowEventsOptions } from './node/container-events.ts';
 import { authenticationRefused } from './node/node-errors.ts';
 
 /**
  * Follows a node whose connection attempts go as listed in `attempts`, then stops. Returns the reasons of the raised alarms.
  * `stands, then breaks` is a connection that opens and is then lost. `begun` is `again` if this worker takes over an earlier watch.
  */
-async function reasonsOf(
+async function alarmReasonsAfter(
   attempts: readonly ('stands, then breaks' | 'refused')[],
   begun: 'at first' | 'again' = 'at first',
 ) {
   const reasons: string[] = [];
   const controller = new AbortController();
   const remaining = [...attempts];
-  const events = async ({ onOpen }: FollowEvents) => {
+  const events = async ({ onOpen }: FollowEventsOptions) => {
     const attempt = remaining.shift();
     if (attempt === undefined) return controller.abort();
     if (attempt !== 'refused') onOpen?.();
@@ -36,19 +36,17 @@ const stoppedAnswering = 'cp-2 stopped answering';
 const answersAgain = 'cp-2 answers again';
 
 test('an alarm is raised each time a node stops answering, not only the first time', async () => {
-  expect(await reasonsOf(['stands, then breaks', 'refused', 'refused', 'stands, then breaks', 'refused'])).toEqual([
-    stoppedAnswering,
-    answersAgain,
-    stoppedAnswering,
-  ]);
+  expect(
+    await alarmReasonsAfter(['stands, then breaks', 'refused', 'refused', 'stands, then breaks', 'refused']),
+  ).toEqual([stoppedAnswering, answersAgain, stoppedAnswering]);
 });
 
 test('a node that has never answered raises one alarm', async () => {
-  expect(await reasonsOf(['refused', 'refused', 'refused'])).toEqual([stoppedAnswering]);
+  expect(await alarmReasonsAfter(['refused', 'refused', 'refused'])).toEqual([stoppedAnswering]);
 });
 
 test('a worker that takes over the watch reports the interruption', async () => {
-  expect(await reasonsOf(['stands, then breaks'], 'again')).toEqual([
+  expect(await alarmReasonsAfter(['stands, then breaks'], 'again')).toEqual([
     'the watch of the nodes was interrupted',
     stoppedAnswering,
   ]);
@@ -57,7 +55,7 @@ test('a worker that takes over the watch reports the interruption', async () => 
 test('damaged files raise one alarm, and another only if they are repaired and then damaged again', async () => {
   const reasons: string[] = [];
   const controller = new AbortController();
-  const events = async ({ onEvent }: FollowEvents) => {
+  const events = async ({ onEvent }: FollowEventsOptions) => {
     for (const exitCode of [0, 3, 3, 3, 0, 3])
       onEvent({ action: 'die', container: 'cke-files', exitCode, id: 'a', at: '' });
     controller.abort();

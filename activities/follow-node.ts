@@ -7,7 +7,7 @@ import { isLoginRefusal } from './node/refused-logins.ts';
 import { damagedExitCode } from './node/publish-script.ts';
 import type { EventStream } from './observe/quiet-nodes.ts';
 
-export interface FollowNode {
+export interface FollowNodeInput {
   node: string;
   docker: Pick<NodeDocker, 'events'>;
   alarms: Alarms;
@@ -24,7 +24,7 @@ export interface FollowNode {
  * Watches a node's Docker events. Raises an alarm, which triggers a reconcile, when one of our containers exits or is removed. Also raises
  * an alarm when the node stops answering, and when it answers again.
  */
-export async function followNode(input: FollowNode): Promise<void> {
+export async function followNode(input: FollowNodeInput): Promise<void> {
   const { node, docker, alarms, begun, signal, nextLogin, onChange } = input;
   let lastState: 'not asked yet' | 'answers' | 'silent' = 'not asked yet';
   let silentSince = 0;
@@ -63,8 +63,8 @@ export async function followNode(input: FollowNode): Promise<void> {
   }
 }
 
-const shortestPause = 1_000;
-const longestPause = 60_000;
+const shortestPauseMilliseconds = 1_000;
+const longestPauseMilliseconds = 60_000;
 
 /**
  * Longest pause after a refused login, in milliseconds. A short pause is harmless: the connection caches the refusal, so a retry does not
@@ -78,8 +78,8 @@ const longestPauseWhenRefused = 10_000;
  * that failed together are not all retried at once.
  */
 export function reconnectPause(error: unknown, silentMilliseconds: number, jitter = Math.random()): number {
-  const longest = isLoginRefusal(error) ? longestPauseWhenRefused : longestPause;
-  const pause = Math.min(longest, Math.max(shortestPause, silentMilliseconds / 8));
+  const longest = isLoginRefusal(error) ? longestPauseWhenRefused : longestPauseMilliseconds;
+  const pause = Math.min(longest, Math.max(shortestPauseMilliseconds, silentMilliseconds / 8));
   return Math.round(pause * (1 - jitter / 3));
 }
 

@@ -42,7 +42,7 @@ const specDigest = memoByIdentity((spec: ComponentSpec) =>
   createHash('sha256').update(specText(spec)).digest('hex').slice(0, 16),
 );
 
-export interface ReadLabels {
+export interface ParsedLabels {
   cluster: string | undefined;
   epoch: number;
   spec: string | undefined;
@@ -51,7 +51,7 @@ export interface ReadLabels {
 }
 
 /** Parses the labels of a container. A container that we did not create has no spec label, and a missing spec counts as drift. */
-export const readLabels = memoByIdentity((labels: Record<string, string>): ReadLabels => ({
+export const readLabels = memoByIdentity((labels: Record<string, string>): ParsedLabels => ({
   cluster: labels[label.cluster],
   epoch: Number(labels[label.epoch] ?? 0),
   spec: labels[label.spec],

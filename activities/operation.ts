@@ -45,7 +45,7 @@ export function operationActivities({
     observeAndDecide: async (round) => {
       const { cluster, setAside, planned, spent = [] } = round;
       if (round.epoch === undefined && isRequestedByPerson(round)) observe.nodes.shortenLoginBackoff(cluster);
-      const epoch = await epochOf(store, round);
+      const epoch = await acquireOrCheckEpoch(store, round);
       await store.approvals.spend(cluster, spent, { epoch });
       const { declaration, revision } = planned
         ? previewAcceptance({
@@ -77,7 +77,7 @@ export function operationActivities({
         epoch,
         revision,
         intervalSeconds: secondsUntilReconcile(declaration, observation),
-        lanes: lanesFor(declaration),
+        lanes: stepConcurrency(declaration),
         ...(isLargeCluster(declaration) && { shares: countShares(declaration) }),
         observedAt: observation.at,
         ...subscribedWebhooksOf(declaration),
@@ -128,7 +128,7 @@ const isRequestedByPerson = ({ requestedBy = 'nobody' }: Pick<Round, 'requestedB
 const fullObservationPolicy = (quiet: QuietNodeCache, { nodeDigests }: Round): NodeQueryPolicy =>
   nodeDigests === undefined ? quiet.askAll : quiet.askUnconfirmed(nodeDigests);
 
-async function epochOf({ epochs }: Pick<Store, 'epochs'>, { cluster, epoch }: Round): Promise<number> {
+async function acquireOrCheckEpoch({ epochs }: Pick<Store, 'epochs'>, { cluster, epoch }: Round): Promise<number> {
   if (epoch === undefined) return epochs.acquire(cluster);
   await epochs.assertCurrent(cluster, epoch);
   return epoch;
@@ -165,7 +165,7 @@ function secondsUntilReconcile(declaration: Declaration, observation: Observatio
  * How many units of a step (such as one container on one node) run concurrently. This is the declared batch size for node components, but
  * at least 10, so that a small batch size does not slow down the control plane's components.
  */
-function lanesFor({ update_strategy }: Declaration): number {
+function stepConcurrency({ update_strategy }: Declaration): number {
   return Math.max(update_strategy.max_concurrent_updates, 10);
 }
 

@@ -1,21 +1,21 @@
 import type { Observation } from '../cluster/observation.ts';
 import type { Plan } from '../cluster/plan.ts';
 import { requireUnchanged, type PlannedChange } from '../cluster/saved-plan.ts';
-import { declarationOf, judgeDeclaration, type AcceptedRevision, type NextDeclaration } from './declarations.ts';
+import { declarationOf, requireValidDeclaration, type AcceptedRevision, type NextDeclaration } from './declarations.ts';
 import { identityOf } from './plan-identity.ts';
 import type { Store } from './store/store.ts';
 
 /** Parses a cluster.yaml and returns it with the revision it would get if accepted now. @throws CkeError DeclarationRefused */
 export function previewAcceptance({ cluster, latest, text }: NextDeclaration): AcceptedRevision {
   if (latest?.text === text) return { declaration: declarationOf(cluster, latest), revision: latest.revision };
-  const declaration = judgeDeclaration({ cluster, latest, text });
+  const declaration = requireValidDeclaration({ cluster, latest, text });
   return {
     declaration: { ...declaration, ...(latest?.trust && { trust: latest.trust }) },
     revision: (latest?.revision ?? 0) + 1,
   };
 }
 
-interface Proposal extends AcceptedRevision {
+interface AcceptSavedPlanInput extends AcceptedRevision {
   store: Pick<Store, 'declarations'>;
   saved: PlannedChange;
   /** The plan computed from the current observation. */
@@ -36,7 +36,7 @@ export async function acceptSavedPlan({
   revision,
   plan,
   observation,
-}: Proposal): Promise<void> {
+}: AcceptSavedPlanInput): Promise<void> {
   const { cluster, declaration: text, by } = saved;
   requireUnchanged(saved, { revision, identity: identityOf({ plan, observation, revision, text }) });
   const { kubernetes_version: kubernetesVersion, defaults } = declaration;

@@ -6,7 +6,7 @@ import { endpoint } from '../cluster/components/endpoint.ts';
 import { healthPortOf, type HealthPort } from '../cluster/components/health-port.ts';
 import type { Declaration, NodeDeclaration } from '../cluster/declaration/declaration.ts';
 import type { Health } from '../cluster/observation.ts';
-import type { LocalPort } from './node/connection.ts';
+import type { LocalPortResult } from './node/connection.ts';
 import { asError } from './node/dial.ts';
 
 const probeMilliseconds = 3_000;
@@ -18,7 +18,7 @@ interface Probe {
   /** The CA certificate that verifies the serving certificates of controller-manager and scheduler. */
   ca: string;
   /** Connects to a port that is reachable only from the node itself. */
-  openLocalPort: (port: number) => Promise<LocalPort>;
+  openLocalPort: (port: number) => Promise<LocalPortResult>;
 }
 
 /** Probes the health of a component on a node. Never throws. */

@@ -30,7 +30,7 @@ interface Scene {
   writes?: 'yes';
 }
 
-function sceneWith({ etcd = unobservableEtcd, intact = ['cp-1'], writes }: Scene = {}) {
+function activitiesFor({ etcd = unobservableEtcd, intact = ['cp-1'], writes }: Scene = {}) {
   let statCalls = 0;
   const filesOf = (name: string) => ({
     directoryState: async () => (intact.includes(name) ? 'intact' : 'empty'),
@@ -69,7 +69,7 @@ const request = { cluster: declaration.name, from: 'cp-1', by: 'alice' };
 
 describe('etcd is restored from the data of the surviving member', () => {
   test('the data is saved as a snapshot on this machine, and a restore from that snapshot is recorded', async () => {
-    const activities = sceneWith();
+    const activities = activitiesFor();
     expect(await activities.lookAtSurvivors(request)).toEqual([
       {
         node: 'cp-1',
@@ -91,18 +91,19 @@ describe('etcd is restored from the data of the surviving member', () => {
 
   test('the check before a snapshot restore needs no survivor, and refuses a live quorum unless a restore is recorded', async () => {
     const { from: _from, ...restore } = request;
-    const survivors = await sceneWith({ intact: [] }).lookAtSurvivors(restore);
+    const survivors = await activitiesFor({ intact: [] }).lookAtSurvivors(restore);
     expect(survivors.map(({ data }) => data)).toEqual(['gone', 'gone', 'gone']);
     await expect(
-      sceneWith({ etcd: observation.etcd, intact: ['cp-1', 'cp-2', 'cp-3'] }).lookAtSurvivors(restore),
+      activitiesFor({ etcd: observation.etcd, intact: ['cp-1', 'cp-2', 'cp-3'] }).lookAtSurvivors(restore),
     ).rejects.toThrow('3 of 3 voters are in sync');
-    await sceneWith().beginRecovery(request);
-    expect(await sceneWith({ etcd: observation.etcd }).lookAtSurvivors(restore)).toHaveLength(3);
+    await activitiesFor().beginRecovery(request);
+    expect(await activitiesFor({ etcd: observation.etcd }).lookAtSurvivors(restore)).toHaveLength(3);
   });
 
   test('a missing or incomplete snapshot file is noticed before anyone is asked to confirm', async () => {
     const { from: _from, ...restore } = request;
-    const checkSnapshot = (name: string) => sceneWith().lookAtSurvivors({ ...restore, place: join(snapshots, name) });
+    const checkSnapshot = (name: string) =>
+      activitiesFor().lookAtSurvivors({ ...restore, place: join(snapshots, name) });
     await expect(checkSnapshot('nope.db')).rejects.toThrow("nope.db can't be restored: there is no such file");
     writeFileSync(join(snapshots, 'db'), Buffer.alloc(4096));
     await expect(checkSnapshot('db')).rejects.toThrow('no checksum at its end');
@@ -111,9 +112,9 @@ describe('etcd is restored from the data of the surviving member', () => {
   });
 
   test('a retry copies nothing if the restore is already recorded', async () => {
-    await sceneWith().beginRecovery(request);
+    await activitiesFor().beginRecovery(request);
     const [recordBefore, files] = [record, readdirSync(join(snapshots, declaration.name))];
-    await sceneWith({ intact: [] }).beginRecovery(request);
+    await activitiesFor({ intact: [] }).beginRecovery(request);
     expect(record).toBe(recordBefore);
     expect(readdirSync(join(snapshots, declaration.name))).toEqual(files);
   });
@@ -124,6 +125,6 @@ test.each<[string, Scene, string]>([
   ['the chosen member has no data', { intact: [] }, 'cp-1 has no data'],
   ['the chosen member’s database changes during the copy', { writes: 'yes' }, 'changes while it is copied'],
 ])('no restore is recorded if %s', async (_, scene, because) => {
-  await expect(sceneWith(scene).beginRecovery(request)).rejects.toThrow(because);
+  await expect(activitiesFor(scene).beginRecovery(request)).rejects.toThrow(because);
   expect(record).toBe(bootstrappedRecord);
 });

@@ -9,7 +9,7 @@ import { knownNode } from '../cluster/declaration/enrolled.ts';
 import { CkeError } from '../cluster/errors.ts';
 import { mayRecoverFrom, type Survivor } from '../cluster/etcd/recovery.ts';
 import { requireSnapshot } from './backups/download.ts';
-import { localPlaceOf, snapshotDirectory } from './backups/snapshot-file.ts';
+import { locationOfLocalPath, snapshotDirectory } from './backups/snapshot-file.ts';
 import { requireBootstrappedEtcd, requireLostQuorum, restoreActivities, type RestorePorts } from './begin-restore.ts';
 import type { RecoveryActivities, SurvivorsQuery } from './contracts/operations.ts';
 import type { EtcdClusters } from './etcd/clusters.ts';
@@ -36,7 +36,7 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
     if (etcdRecord.state === 'done')
       await requireLostQuorum(ports, declaration, { order: { ...query, loss: 'accepted' }, known: etcdRecord });
     if (place !== undefined) await requireSnapshot(ports, declaration, place);
-    const survivors = await survivorsOf(ports, declaration);
+    const survivors = await observeMemberData(ports, declaration);
     if (from !== undefined) requireNewestSurvivor({ cluster, from }, survivors);
     return { declaration, survivors };
   };
@@ -48,7 +48,7 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
       // An earlier attempt already started this restore, and its worker crashed before reporting success.
       if (record.state === 'started' && record.restore?.place.endsWith(copySuffix(from))) return;
       const { declaration } = await checkRecovery(request);
-      const place = localPlaceOf(await copyMemberDatabase(ports, declaration, from));
+      const place = locationOfLocalPath(await copyMemberDatabase(ports, declaration, from));
       await restoreActivities(ports).beginRestore({ cluster, ...rest, place, loss: 'accepted' });
     },
   };
@@ -77,11 +77,11 @@ function requireNewestSurvivor({ cluster, from }: { cluster: string; from: strin
   });
 }
 
-async function survivorsOf(ports: RecoveryPorts, declaration: Declaration): Promise<Survivor[]> {
+async function observeMemberData(ports: RecoveryPorts, declaration: Declaration): Promise<Survivor[]> {
   const statuses = await ports.etcd.statuses(await etcdAccessOf(ports, declaration));
   const survivors = statuses.map(async ({ node, status }): Promise<Survivor> => {
     try {
-      const member = await dataOf(ports, declaration, node);
+      const member = await memberDataAccess(ports, declaration, node);
       if (member === undefined || (await member.files.directoryState(member.directory)) !== 'intact')
         return { node, data: 'gone' };
       const container = await member.docker.inspect('etcd');
@@ -99,7 +99,7 @@ async function survivorsOf(ports: RecoveryPorts, declaration: Declaration): Prom
  * Returns the data directory of a node's etcd member, with clients for the node's files and Docker. Returns undefined if no member is
  * recorded for the node.
  */
-async function dataOf({ store, nodes }: RecoveryPorts, declaration: Declaration, name: string) {
+async function memberDataAccess({ store, nodes }: RecoveryPorts, declaration: Declaration, name: string) {
   const { etcd, nodes: enrolled } = await store.records.all(declaration.name);
   const node = knownNode(declaration, name, enrolled);
   const membership = etcd.state === 'never' ? undefined : etcd.memberships[name];
@@ -123,7 +123,7 @@ const unchangedSeconds = 5;
  * @throws CkeError BackupFailed when something writes to the database during the copy
  */
 async function copyMemberDatabase(ports: RecoveryPorts, declaration: Declaration, node: string): Promise<string> {
-  const member = await dataOf(ports, declaration, node);
+  const member = await memberDataAccess(ports, declaration, node);
   if (member === undefined) throw new RangeError(`${node} passed the recovery checks, but has no recorded etcd member`);
   const { files, directory } = member;
   const database = `${directory}/member/snap/db`;

@@ -49,7 +49,7 @@ export async function renderFiles(input: {
     issued.set(key, keyPair);
     return keyPair;
   };
-  const texts = await Promise.all(spec.files.map((file) => textOf(file, { cluster, vault, issueOnce })));
+  const texts = await Promise.all(spec.files.map((file) => renderFileText(file, { cluster, vault, issueOnce })));
   const pairs = await Promise.all(issued.values());
   return {
     files: spec.files.map(({ path, mode }, index) => ({ path, mode, bytes: Buffer.from(texts[index] ?? '') })),
@@ -60,13 +60,13 @@ export async function renderFiles(input: {
   };
 }
 
-interface Sources {
+interface FileContentSources {
   cluster: string;
   vault: Vault;
   issueOnce: (request: CertificateRequest) => Promise<IssuedPair>;
 }
 
-async function textOf(file: FileSpec, { cluster, vault, issueOnce }: Sources): Promise<string> {
+async function renderFileText(file: FileSpec, { cluster, vault, issueOnce }: FileContentSources): Promise<string> {
   switch (file.content) {
     case 'text':
       return file.text;
@@ -95,7 +95,7 @@ async function textOf(file: FileSpec, { cluster, vault, issueOnce }: Sources): P
 
 async function dockerConfig(
   registries: PrivateRegistry[],
-  { cluster, vault }: Pick<Sources, 'cluster' | 'vault'>,
+  { cluster, vault }: Pick<FileContentSources, 'cluster' | 'vault'>,
 ): Promise<string> {
   const logins = registries.map(async (registry) => {
     const { username, password } = await vault.registryLogin({ cluster, entry: registry.credentials_secret });

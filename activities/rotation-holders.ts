@@ -12,7 +12,7 @@ import type { Vault } from './vault/vault.ts';
  * Dependencies for checking the copies of a CA in Kubernetes objects and in pods. Kubernetes distributes these copies itself; this
  * program does not install them.
  */
-interface HolderPorts {
+interface TrustCheckPorts {
   vault: Vault;
   kubernetes: Kubernetes;
   credentials: OwnCredentials;
@@ -27,7 +27,7 @@ interface RotationInput {
 
 /** The CAs that Kubernetes clients should trust in the rotation's current stage, as a PEM bundle. */
 function wantedBundle(
-  { vault }: HolderPorts,
+  { vault }: TrustCheckPorts,
   { cluster, rotation }: { cluster: string; rotation: Rotation },
 ): Promise<string> {
   const issuers = trustedIssuers({ kubernetes: rotation }, 'kubernetes') ?? [];
@@ -35,8 +35,8 @@ function wantedBundle(
 }
 
 /** Lists the reasons why Kubernetes, its pods or the KMS plugin's Vault login have not completed the rotation's current stage. */
-export async function pendingTrustHolders(
-  ports: HolderPorts,
+export async function pendingTrustReasons(
+  ports: TrustCheckPorts,
   { declaration, of, rotation }: RotationInput,
 ): Promise<string[]> {
   if (of === kmsPluginAuthority) return kmsLoginDriftReasons(ports, { declaration, rotation });
@@ -50,8 +50,8 @@ export async function pendingTrustHolders(
   if (rotation.stage !== 'trust-both' || rotation.pods === 'leave') return [];
   const stale = await ports.kubernetes.stalePods(servers);
   return stale.map(({ pod, owner }) => {
-    const restarted = rotation.pods === 'restart' && owner !== undefined;
-    const help = restarted
+    const isBeingRestarted = rotation.pods === 'restart' && owner !== undefined;
+    const help = isBeingRestarted
       ? `${owner.kind} ${owner.name} is being restarted`
       : 'restart it, or pass --restart-pods or --leave-pods';
     return `pod ${pod} started before the new CA was published: ${help}`;
@@ -59,7 +59,7 @@ export async function pendingTrustHolders(
 }
 
 async function oldKeyTokenReasons(
-  { kubernetes }: HolderPorts,
+  { kubernetes }: TrustCheckPorts,
   servers: ApiServers,
   { pods, since }: Rotation,
 ): Promise<string[]> {
@@ -76,9 +76,9 @@ const formatNames = (names: string[]): string =>
 
 /**
  * Restarts each workload whose pods may not trust the new CA yet. A workload is restarted at most once per rotation.
- * `pendingTrustHolders` lists the pods that can't be restarted.
+ * `pendingTrustReasons` lists the pods that can't be restarted.
  */
-export async function restartPods(ports: HolderPorts, { declaration, of, rotation }: RotationInput): Promise<void> {
+export async function restartPods(ports: TrustCheckPorts, { declaration, of, rotation }: RotationInput): Promise<void> {
   if (of !== 'kubernetes' || rotation.pods !== 'restart') return;
   const servers = await serversOf(ports.credentials, declaration);
   // A pod that restarts before the new CA is published in every namespace could load the old CA again.
@@ -98,7 +98,7 @@ const configMapKeys = {
  * that list themselves.
  */
 export async function unpublishOldClientCa(
-  ports: HolderPorts,
+  ports: TrustCheckPorts,
   { declaration, of, rotation }: RotationInput,
 ): Promise<void> {
   if (of !== 'kubernetes' && of !== 'kubernetes-aggregation') return;

@@ -18,16 +18,16 @@ interface PluginRotation {
 
 /** Reports a mismatch if the plugin's Vault login does not trust exactly the CAs of the current stage. Empty otherwise. */
 export async function kmsLoginDriftReasons({ vault }: LoginPorts, input: PluginRotation): Promise<string[]> {
-  const drift = await vault.kmsLoginDrift(loginOf(input));
+  const drift = await vault.kmsLoginDrift(wantedKmsLogin(input));
   return drift === undefined ? [] : [drift];
 }
 
 /** Updates the plugin's Vault login to trust exactly the CAs of the current stage. Idempotent. */
 export async function syncKmsLoginTrust({ vault }: LoginPorts, input: PluginRotation): Promise<void> {
-  await vault.ensureKmsLoginTrust(loginOf(input));
+  await vault.ensureKmsLoginTrust(wantedKmsLogin(input));
 }
 
-function loginOf({ declaration, rotation }: PluginRotation) {
+function wantedKmsLogin({ declaration, rotation }: PluginRotation) {
   return {
     cluster: declaration.name,
     issuers: trustedIssuers({ [kmsPluginAuthority]: rotation }, kmsPluginAuthority) ?? [],

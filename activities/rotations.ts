@@ -14,7 +14,7 @@ import type { OwnCredentials } from './credentials.ts';
 import type { AcceptedRevision, AcceptedDeclarations } from './declarations.ts';
 import type { Kubernetes } from './kubernetes/kubernetes.ts';
 import type { ClusterObserver } from './observe/ports.ts';
-import { unpublishOldClientCa, pendingTrustHolders, restartPods } from './rotation-holders.ts';
+import { unpublishOldClientCa, pendingTrustReasons, restartPods } from './rotation-holders.ts';
 import { syncKmsLoginTrust } from './rotation-login.ts';
 import type { Declarations } from './store/declarations.ts';
 import type { Store } from './store/store.ts';
@@ -50,7 +50,7 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
       if (existing !== undefined) return existing;
       requireRotatable(stored.declaration, of);
       const [other] = openRotations(stored.declaration.trust);
-      if (other !== undefined) throw oneAtATime(of, other.of);
+      if (other !== undefined) throw otherRotationInProgress(of, other.of);
       const { issuer, insteadOf } = signingIssuerFields(stored.declaration.trust, of);
       const from = issuer ?? (await vault.currentIssuer({ cluster, of }));
       await vault.prepareIssuer({ cluster, of, name: to });
@@ -77,7 +77,7 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
       const current = rotationOf(stored, of);
       if (current === undefined) throw notRotating(cluster, of);
       const redirected = turn === 'back' ? rolledBackRotation(current, now()) : current;
-      if (redirected === undefined) throw tooLate(of, current);
+      if (redirected === undefined) throw tooLateToRollBack(of, current);
       const next = {
         ...redirected,
         without: [...new Set([...redirected.without, ...without])],
@@ -152,12 +152,12 @@ async function checkRotationStage(
   const componentReasons = rotationStageObstacles({ declaration, observation, of, rotation }).map(
     ({ because }) => because,
   );
-  const holderReasons =
-    componentReasons.length > 0 ? [] : await pendingTrustHolders(ports, { declaration, of, rotation });
+  const caCopyReasons =
+    componentReasons.length > 0 ? [] : await pendingTrustReasons(ports, { declaration, of, rotation });
   const reasons = [
     ...(pause ? [`${cluster} is paused by ${pause.by}: ${pause.because}`] : []),
     ...componentReasons,
-    ...holderReasons,
+    ...caCopyReasons,
   ];
   const shown = { missing: reasons.slice(0, maxReasons), more: Math.max(0, reasons.length - maxReasons) };
   return { state: reasons.length === 0 ? 'complete' : 'going on', rotation, ...shown };
@@ -167,7 +167,7 @@ function refused(message: string, fix: string): CkeError {
   return new CkeError({ code: 'RotationRefused', message, fix, remedy: 'never' });
 }
 
-const oneAtATime = (of: Rotatable, other: Rotatable): CkeError =>
+const otherRotationInProgress = (of: Rotatable, other: Rotatable): CkeError =>
   refused(
     `${of} can't be rotated now: the rotation of ${other} is still in progress`,
     'cke-client status shows its progress',
@@ -176,7 +176,7 @@ const oneAtATime = (of: Rotatable, other: Rotatable): CkeError =>
 const notRotating = (cluster: string, of: Rotatable): CkeError =>
   refused(`${of} of ${cluster} is not being rotated`, `to start a rotation: cke-client certificates rotate-ca ${of}`);
 
-const tooLate = (of: Rotatable, { to }: Rotation): CkeError =>
+const tooLateToRollBack = (of: Rotatable, { to }: Rotation): CkeError =>
   refused(
     `the rotation of ${of} can't be rolled back any more: the old CA or key is being dropped`,
     `let the rotation finish, then rotate again; ${to} is trusted everywhere`,

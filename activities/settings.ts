@@ -31,7 +31,7 @@ export function settingsPath(): string {
 export function loadSettings(path: string = settingsPath()): Settings {
   const absolute = resolve(path);
   const parsed = schema(dirname(absolute)).safeParse(documentOf(absolute), { reportInput: true });
-  if (!parsed.success) throw invalid(absolute, parsed.error.issues.map(describeIssue));
+  if (!parsed.success) throw invalidSettingsError(absolute, parsed.error.issues.map(describeIssue));
   return parsed.data;
 }
 
@@ -42,7 +42,7 @@ function documentOf(path: string): unknown {
       ? 'several YAML documents, want one: is this the settings file?'
       : (message.split('\n')[0] ?? ''),
   );
-  if (problems.length > 0) throw invalid(path, problems);
+  if (problems.length > 0) throw invalidSettingsError(path, problems);
   if (document.has('nodes')) throw notSettingsFileError(path);
   return document.toJS() ?? {};
 }
@@ -81,7 +81,7 @@ const hostAndPort = z
     error: 'want host:port, e.g. 127.0.0.1:7233',
     abort: true,
   })
-  .refine(hasPort, 'want a port up to 65535, e.g. 127.0.0.1:7233');
+  .refine(isPortInRange, 'want a port up to 65535, e.g. 127.0.0.1:7233');
 /** A target can't begin with a dash, which ssh would read as an option. */
 const sshTarget = z.string().regex(/^[A-Za-z0-9_][\w.@:%-]*$/u, 'want user@host, or a host name from your ssh config');
 const httpsUrl = z.url({ protocol: /^https$/u, error: 'want an https:// address, e.g. https://10.0.0.5:2379' });
@@ -94,7 +94,7 @@ const vaultUrl = z
   );
 
 /** Whether the port is at most 65535. Port 0 is allowed: the worker then listens on any free port. */
-function hasPort(address: string): boolean {
+function isPortInRange(address: string): boolean {
   return Number(address.split(':').at(-1)) <= 65_535;
 }
 
@@ -154,7 +154,7 @@ function schema(directory: string) {
       })
       .refine(hasOneAddressField, 'want either address or addresses, but not both')
       .refine(hasCertAndKeyOrNeither, 'cert_file and key_file must be set together')
-      .refine(hasAuthorityForPair, 'cert_file needs ca_file, the CA that signed it')
+      .refine(hasCaIfCertIsSet, 'cert_file needs ca_file, the CA that signed it')
       .transform(({ address, addresses, ...others }) => ({ ...others, addresses: addresses ?? [address ?? ''] })),
     /** Directory with the files `<cluster>/role-id` and `<cluster>/secret-id`. The path is made absolute on loading. */
     credentials_directory: file,
@@ -167,7 +167,7 @@ function hasCertAndKeyOrNeither(tls: { cert_file?: unknown; key_file?: unknown }
   return (tls.cert_file === undefined) === (tls.key_file === undefined);
 }
 
-function hasAuthorityForPair({ ca_file, cert_file }: { ca_file?: unknown; cert_file?: unknown }): boolean {
+function hasCaIfCertIsSet({ ca_file, cert_file }: { ca_file?: unknown; cert_file?: unknown }): boolean {
   return cert_file === undefined || ca_file !== undefined;
 }
 
@@ -192,7 +192,7 @@ function unknownKey(key: string): string {
   return `unknown key ${key}${near === undefined ? '' : `, did you mean ${near}?`}`;
 }
 
-function invalid(path: string, problems: string[]): CkeError {
+function invalidSettingsError(path: string, problems: string[]): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
     message: `${path}: the settings of cke have ${problems.length} ${problems.length === 1 ? 'problem' : 'problems'}`,

@@ -42,7 +42,7 @@ export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): S
       if (keys.next === undefined) return;
       await door.add(authorizedKeyLineOf(keys.next, `cke-${cluster}`));
       if ((await door.tryKey(keys.next)) === 'is refused')
-        throw sshdMismatch(
+        throw authorizedKeysFileError(
           target,
           'the new key was added, but sshd still refuses it: sshd reads a different authorized keys file',
         );
@@ -52,10 +52,10 @@ export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): S
       const { target, keys, door } = await getServer(cluster, node);
       if (keys.previous === undefined) return;
       if ((await door.tryKey(keys.current)) === 'is refused')
-        throw sshdMismatch(target, 'sshd refuses the new key, so the old key was not removed');
+        throw authorizedKeysFileError(target, 'sshd refuses the new key, so the old key was not removed');
       await door.remove(authorizedKeyLineOf(keys.previous, `cke-${cluster}`));
       if ((await door.tryKey(keys.previous)) === 'opens')
-        throw sshdMismatch(
+        throw authorizedKeysFileError(
           target,
           'the old key was removed, but sshd still accepts it: sshd also reads another authorized keys file',
         );
@@ -85,7 +85,7 @@ function unknownServer(cluster: string, server: string): CkeError {
   });
 }
 
-function sshdMismatch({ name, address, user }: NodeTarget, problem: string): CkeError {
+function authorizedKeysFileError({ name, address, user }: NodeTarget, problem: string): CkeError {
   return new CkeError({
     code: 'NodeAuthentication',
     message: `${name} (${address}): ${problem}`,

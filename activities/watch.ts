@@ -54,13 +54,13 @@ export function watchActivities({
         alarms,
         begun: info.attempt > 1 ? 'again' : begun,
       });
-      let pollingQueue: Promise<void> | undefined;
+      let taskQueuePolling: Promise<void> | undefined;
       const refresh = async () => {
         try {
           const { declaration } = await declarations.get(cluster, 'latest');
           const { nodes: onRecord } = await store.records.all(cluster);
           updateFollowedNodes(declaration, [...declaration.nodes, ...departedNodes(declaration, onRecord)]);
-          if (isLargeCluster(declaration)) pollingQueue ??= takeLooks(cluster, signal);
+          if (isLargeCluster(declaration)) taskQueuePolling ??= takeLooks(cluster, signal);
         } catch {
           // Nothing is declared yet, or the management etcd is down. `store.watch` below triggers another `refresh` when a declaration
           // is stored or etcd is back.
@@ -76,7 +76,7 @@ export function watchActivities({
           void refresh();
         },
       });
-      await pollingQueue;
+      await taskQueuePolling;
     },
   };
 }
@@ -90,13 +90,13 @@ interface FollowInput {
   begun: WatchStartKind;
 }
 
-type Follow = (declaration: Declaration, watchedNodes: readonly NodeDeclaration[]) => void;
+type UpdateFollowedNodes = (declaration: Declaration, watchedNodes: readonly NodeDeclaration[]) => void;
 
 /**
  * Keeps one stream of Docker events per node. The returned function is called with each new declaration. Nodes that were removed from the
  * declaration but could not be cleaned up are also watched, so that they are cleaned up when they become reachable again.
  */
-function followNodes({ nodes, quiet, signal, alarms, ...first }: FollowInput): Follow {
+function followNodes({ nodes, quiet, signal, alarms, ...first }: FollowInput): UpdateFollowedNodes {
   const followed = new Map<string, AbortController>();
   let { begun } = first;
   return (declaration, watchedNodes) => {

@@ -3,7 +3,7 @@ import { searchAttributes, taskQueue } from '../workflows/contracts.ts';
 import { inMarkdown, type Markdown } from '../cluster/foreign-text.ts';
 
 /** A campaign is a workflow that carries out one request of an operator, such as a reboot, a backup or a certificate rotation. */
-interface CampaignOrder<Input> {
+interface StartCampaignOptions<Input> {
   cluster: string;
   workflowId: string;
   input: Input;
@@ -25,7 +25,7 @@ export type CampaignHandle<Input, Result> = WorkflowHandleWithFirstExecutionRunI
 export function startCampaign<Input, Result>(
   client: Client,
   type: string,
-  { cluster, workflowId, input, summary, details, earlier = 'found' }: CampaignOrder<Input>,
+  { cluster, workflowId, input, summary, details, earlier = 'found' }: StartCampaignOptions<Input>,
 ): Promise<CampaignHandle<Input, Result>> {
   return client.workflow.start<(input: Input) => Promise<Result>>(type, {
     workflowId,

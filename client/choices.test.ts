@@ -8,7 +8,7 @@ import { checkLine } from './checks.ts';
 import { selectCluster } from './cluster-name.ts';
 import { historyText } from './commands/history.ts';
 import { kubeconfigText } from './commands/kubeconfig.ts';
-import { lifetimeHours } from './options.ts';
+import { kubeconfigLifetimeHours } from './options.ts';
 import { plain } from './paint.ts';
 import { reportText } from './report.ts';
 
@@ -34,10 +34,10 @@ describe('how long is a kubeconfig valid?', () => {
     ['1h30m', 1.5],
     ['48h', 48],
   ])('%s', (text, hours) => {
-    expect(lifetimeHours(text)).toBe(hours);
+    expect(kubeconfigLifetimeHours(text)).toBe(hours);
   });
   test.each(['49h', '48h1m', '0h', '', '2', '2 h', 'h'])('%j is refused', (text) => {
-    expect(() => lifetimeHours(text)).toThrow();
+    expect(() => kubeconfigLifetimeHours(text)).toThrow();
   });
 });
 

@@ -100,10 +100,13 @@ describe('a login file from the manager', () => {
     expect(clientCert.ca).toBe(false);
   });
 
-  test.each(['../../.ssh/authorized_keys', '/etc/passwd', 'a/../../b', '.bashrc'])('is refused if it has the path %s', (path) => {
-    const file = { context: 'manager', files: { 'cke.yaml': '', [path]: 'x' } };
-    expect(() => readLoginFile(JSON.stringify(file), 'login.cke')).toThrow(/not a login file/u);
-  });
+  test.each(['../../.ssh/authorized_keys', '/etc/passwd', 'a/../../b', '.bashrc'])(
+    'is refused if it has the path %s',
+    (path) => {
+      const file = { context: 'manager', files: { 'cke.yaml': '', [path]: 'x' } };
+      expect(() => readLoginFile(JSON.stringify(file), 'login.cke')).toThrow(/not a login file/u);
+    },
+  );
 
   test('if the file is invalid, the suggested command creates a login file that includes the manager’s SSH address', () => {
     const fix = expect.stringMatching(

@@ -44,7 +44,7 @@ export type Context = {
 const clientConfigFolder = (): string => join(userFolder('XDG_CONFIG_HOME', '.config'), 'cke-client');
 
 const contextsFolder = (): string => join(clientConfigFolder(), 'contexts');
-const settingsOf = (name: string): string => join(contextsFolder(), name, 'cke.yaml');
+const settingsPathOf = (name: string): string => join(contextsFolder(), name, 'cke.yaml');
 /** A symbolic link to the directory of the current context. */
 const currentLink = (): string => join(clientConfigFolder(), 'current');
 
@@ -52,7 +52,7 @@ const currentLink = (): string => join(clientConfigFolder(), 'current');
 export function clientSettingsPath({ config }: ConnectionOptions): string {
   if (config !== undefined) return config;
   const current = (env['CKE_CONFIG'] ?? '') === '' ? currentContext() : undefined;
-  return current === undefined ? settingsPath() : settingsOf(current);
+  return current === undefined ? settingsPath() : settingsPathOf(current);
 }
 
 /** Whether a command uses a person's login rather than the manager's own settings. */
@@ -71,8 +71,8 @@ export function loggedInPerson(options: ConnectionOptions, { etcd }: Settings): 
   return personInCertificate(etcd.cert_file);
 }
 
-function personInCertificate(certificate: string): Person {
-  const { CN: name, OU: role } = new X509Certificate(readFileSync(certificate)).toLegacyObject().subject;
+function personInCertificate(certificatePath: string): Person {
+  const { CN: name, OU: role } = new X509Certificate(readFileSync(certificatePath)).toLegacyObject().subject;
   return { name: personOf(String(name)), ...(role !== undefined && { role: String(role) }) };
 }
 
@@ -109,7 +109,7 @@ function unusableLoginComplaint(message: string, got: string, person: Person = p
 export function listContexts(): Context[] {
   const current = currentContext();
   return namesOfContexts().map((name) => {
-    const settings = settingsOf(name);
+    const settings = settingsPathOf(name);
     const login = openLogin(settings);
     const state = 'complaint' in login ? login : { validUntil: login.validUntil };
     return { name, current: name === current, settings, ...state };

@@ -20,7 +20,7 @@ const commonFields = ['extra_args', 'extra_binds', 'extra_env'];
 export function declarationReference(): string {
   const root = z.toJSONSchema(declarationSchema, { io: 'input', unrepresentable: 'any' });
   const sections = sectionsOf({ path: '', about: '', schema: root });
-  return `${[introduction, ...sections.map(sectionText), serviceParams(root), images, changeRestrictions].join('\n\n')}\n`;
+  return `${[introduction, ...sections.map(sectionText), commonFieldsSection(root), imagesSection, changeRestrictions].join('\n\n')}\n`;
 }
 
 /** The section for an object, followed by the sections for its nested objects. */
@@ -102,7 +102,7 @@ function isKubernetesType({ properties = {} }: Schema): boolean {
 }
 
 /** The fields that all components have. */
-function serviceParams(root: Schema): string {
+function commonFieldsSection(root: Schema): string {
   const rivers = schemaAtPath(root, ['options', 'rivers']);
   const { items: mount } = schemaAtPath(rivers, ['extra_binds']);
   if (!isSchema(mount)) throw new TypeError('extra_binds is not a list');
@@ -134,7 +134,7 @@ at once; \`--output yaml\` shows it with every default filled in. CKE's own \`cl
 releases is accepted with a warning that shows the new syntax. Unknown fields, duplicate keys, YAML tags and anything that looks like a secret are
 refused. Complete files: [examples/demo.yaml](../examples/demo.yaml), [examples/production.yaml](../examples/production.yaml).`;
 
-const images = `## Images
+const imagesSection = `## Images
 
 Kubernetes ${supportedMinors.join(', ')} are supported. Without \`images\`, Kubernetes ${defaultKubernetesVersion} uses:
 

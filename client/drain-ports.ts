@@ -2,7 +2,7 @@ import { ownCredentials } from '../activities/credentials.ts';
 import { createKubernetes } from '../activities/kubernetes/kubernetes.ts';
 import { runRecordedDrainPass, endRecordedDrain } from '../activities/kubernetes/recorded-drain.ts';
 import { serversOf } from '../activities/kubernetes/servers-of.ts';
-import { drainSeconds } from '../cluster/decide/departing.ts';
+import { drainTimeoutSeconds } from '../cluster/decide/departing.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { isControlPlane } from '../cluster/declaration/nodes.ts';
 import { CkeError } from '../cluster/errors.ts';
@@ -36,7 +36,7 @@ export function createDrainPorts(session: Session, declaration: Declaration): Om
   return {
     async pauseNode(node) {
       const lease = await leases.grant(cluster, node, { holder: operatorName(session), because: leaseReason });
-      if (lease.because !== leaseReason) throw heldForOtherWork(node, lease.because);
+      if (lease.because !== leaseReason) throw alreadyPausedError(node, lease.because);
       await waitForStepsBeforePause(() => session.temporal(), cluster);
     },
     async resumeNode(node) {
@@ -65,7 +65,7 @@ export function createDrainPorts(session: Session, declaration: Declaration): Om
       const drain = await drainContext(node);
       await underNewestEpoch(currentEpoch, (epoch) => endRecordedDrain({ ...drain, epoch }));
     },
-    drainSeconds: drainSeconds(declaration.reboot),
+    drainSeconds: drainTimeoutSeconds(declaration.reboot),
     pauseMilliseconds: 5_000,
   };
 }
@@ -90,7 +90,7 @@ export async function underNewestEpoch<T>(
   }
 }
 
-function heldForOtherWork(node: string, work: string): CkeError {
+function alreadyPausedError(node: string, work: string): CkeError {
   return new CkeError({
     code: 'StoreConflict',
     message: `${node} is already paused for other work`,
@@ -119,12 +119,14 @@ export function whyNotStop({ nodes, etcd }: Pick<ClusterView, 'nodes' | 'etcd'>,
   if (etcd.state === 'unobservable') return `etcd can't be observed: ${etcd.because}`;
   const behind = etcd.members.filter(({ node, sync }) => node !== name && sync !== 'synced').map(({ node }) => node);
   if (behind.length > 0) return `the etcd member on ${behind.join(', ')} is not in sync`;
-  const unhealthy = nodes.filter((node) => node.name !== name && node.role === 'control-plane' && !hasApiServer(node));
+  const unhealthy = nodes.filter(
+    (node) => node.name !== name && node.role === 'control-plane' && !hasHealthyApiServer(node),
+  );
   return unhealthy.length > 0
     ? `the API server on ${unhealthy.map((node) => node.name).join(', ')} is not healthy`
     : undefined;
 }
 
-function hasApiServer({ components }: NodeView): boolean {
+function hasHealthyApiServer({ components }: NodeView): boolean {
   return components.some(({ component, health }) => component === 'kube-apiserver' && health === 'healthy');
 }

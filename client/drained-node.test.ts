@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { CkeError } from '../cluster/errors.ts';
-import { type DrainPorts, type ServingNode, drainAndUpgrade } from './drained-node.ts';
+import { type DrainPorts, type ObservedDrainNode, drainAndUpgrade } from './drained-node.ts';
 
-const old: ServingNode = { ready: 'true', runtime: 'containerd://1.7.24', pods: [] };
-const upgraded: ServingNode = { ready: 'true', runtime: 'containerd://2.1.5', pods: [] };
+const old: ObservedDrainNode = { ready: 'true', runtime: 'containerd://1.7.24', pods: [] };
+const upgraded: ObservedDrainNode = { ready: 'true', runtime: 'containerd://2.1.5', pods: [] };
 
 interface Scenario {
   /** The results of successive observations of the node. The last result repeats. */
-  observations: (ServingNode | CkeError)[];
+  observations: (ObservedDrainNode | CkeError)[];
   /** Successive reasons why the node may not be drained yet. */
   waitReasons?: (string | undefined)[];
   upgradeError?: string;
@@ -47,7 +47,7 @@ const apiUnavailable = new CkeError({
 });
 
 test('a node is paused, drained, upgraded, Ready with the new runtime, uncordoned and resumed, in this order', async () => {
-  const restarting: ServingNode = { ...upgraded, ready: 'false' };
+  const restarting: ObservedDrainNode = { ...upgraded, ready: 'false' };
   const { did, error, remainingObservations } = await runScenario({
     observations: [old, old, apiUnavailable, restarting, upgraded],
     waitReasons: ['cp-2 is behind'],

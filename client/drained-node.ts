@@ -4,13 +4,13 @@ import { podsLeft } from '../cluster/drain.ts';
 import { CkeError } from '../cluster/errors.ts';
 
 /** A pod that may not be evicted yet, and why. */
-interface Refusal {
+interface EvictionRefusal {
   pod: string;
   because: string;
 }
 
 /** Facts about a node of a running cluster, from Kubernetes. */
-export interface ServingNode {
+export interface ObservedDrainNode {
   ready: 'true' | 'false' | 'unknown';
   runtime: string;
   /** Pods that a drain has to evict. */
@@ -25,8 +25,8 @@ export interface DrainPorts {
   /** Why this node must stay in service for now; undefined when it may be drained. */
   whyNotDrain: (node: string) => Promise<string | undefined>;
   /** Cordons the node, and tries once to evict each pod. */
-  evict: (node: string) => Promise<Refusal[]>;
-  observe: (node: string) => Promise<ServingNode>;
+  evict: (node: string) => Promise<EvictionRefusal[]>;
+  observe: (node: string) => Promise<ObservedDrainNode>;
   uncordon: (node: string) => Promise<void>;
   /** Prints a line of progress. */
   tell: (text: string) => void;

@@ -5,7 +5,7 @@ import { complaintOf } from './failure.ts';
 import { askProgress, askStatus } from './requests.ts';
 import { stderr } from './terminal.ts';
 
-const EVERY_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /** The running operation's start time, round and running steps; undefined when no operation is running. */
 export type OperationSnapshot = { since: string; round: number; running: string[] } | undefined;
@@ -33,7 +33,7 @@ export async function waitForStepsBeforePause(
       if (steps !== '' && steps !== printed)
         stderr.write(`${cluster}: waiting for running steps to finish: ${steps}\n`);
       printed = steps || printed;
-      await sleep(EVERY_MS);
+      await sleep(POLL_INTERVAL_MS);
     }
     return 'over';
   } catch (error) {

@@ -17,7 +17,7 @@ import {
 import { type Complaint, CkeError, describeComplaint } from '../cluster/errors.ts';
 import { describeFileError } from '../cluster/file-errors.ts';
 import { noWorker } from './temporal.ts';
-import { untunnelComplaint } from './tunnel.ts';
+import { complaintWithManagersAddresses } from './tunnel.ts';
 
 /** Formats any error for a terminal: what happened, why, and how to fix it. Never includes a stack trace. */
 export function explainFailure(error: unknown): string {
@@ -28,7 +28,7 @@ export function explainFailure(error: unknown): string {
  * Converts any error to a Complaint (error code, message and fix). Finds a CkeError however deeply Temporal has wrapped it. Local
  * addresses of SSH tunnels are replaced with the servers' addresses from the settings.
  */
-export const complaintOf = (error: unknown): Complaint => untunnelComplaint(innermostComplaint(error));
+export const complaintOf = (error: unknown): Complaint => complaintWithManagersAddresses(innermostComplaint(error));
 
 function innermostComplaint(error: unknown): Complaint {
   if (error instanceof CkeError) return error.complaint;
@@ -176,10 +176,10 @@ function unexpected(message: string): Complaint {
   };
 }
 
-const LONGEST = 300;
+const MAX_LINE_LENGTH = 300;
 
 /** The first line of a text, cut to 300 characters. */
 export function firstLine(text: string): string {
   const [line = ''] = text.split('\n');
-  return line.length <= LONGEST ? line : `${line.slice(0, LONGEST - 1)}…`;
+  return line.length <= MAX_LINE_LENGTH ? line : `${line.slice(0, MAX_LINE_LENGTH - 1)}…`;
 }

@@ -5,13 +5,13 @@ import type { OperationReport } from '../cluster/plan.ts';
 import type { ClusterStatus } from '../workflows/contracts.ts';
 import { complaintOf, isTransientTemporalError } from './failure.ts';
 import { abortOnCtrlC } from './interrupt.ts';
-import type { Sample } from './phases.ts';
-import { askOperation } from './retries.ts';
+import type { ProgressSample } from './phases.ts';
+import { describeOperation } from './retries.ts';
 import { ProgressView } from './progress.ts';
 import { askProgress, askStatus } from './requests.ts';
 import { createNoResponseTimer, gaveUpWaitingText } from './no-response-timer.ts';
 
-const EVERY_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /** `detached`: the user pressed Ctrl-C. `lost`: Temporal or the worker stopped answering. `took`: how long this command watched. */
 export type FollowResult =
@@ -58,9 +58,11 @@ async function pollUntilDone({ client, cluster, ticket, view, signal }: FollowIn
       view.printLine(gaveUpWaitingText(cluster));
       return { ended: 'lost' };
     }
-    await sleep(EVERY_MS, undefined, { signal }).catch(() => undefined);
+    await sleep(POLL_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
   }
-  view.printLine(`Detached. The operation continues; to follow it again, run: cke-client status --watch --cluster ${cluster}`);
+  view.printLine(
+    `Detached. The operation continues; to follow it again, run: cke-client status --watch --cluster ${cluster}`,
+  );
   return { ended: 'detached' };
 }
 
@@ -82,11 +84,11 @@ export function recordFinishedOperation(
 ): StepsByOperation {
   if (status === undefined) return history;
   const last = { finishedAt: status.lastFinishedAt ?? 'never', done: status.lastReport?.done ?? [] };
-  const isFirst = Object.keys(history).length === 0;
+  const isFirstPoll = Object.keys(history).length === 0;
   const unrecorded = [status.lastWork ?? last, last].filter(({ finishedAt }) => !(finishedAt in history));
   return {
     ...history,
-    ...Object.fromEntries(unrecorded.map(({ finishedAt, done }) => [finishedAt, isFirst ? 'old' : done])),
+    ...Object.fromEntries(unrecorded.map(({ finishedAt, done }) => [finishedAt, isFirstPoll ? 'old' : done])),
   };
 }
 
@@ -98,7 +100,7 @@ export function withWatchedSteps(history: StepsByOperation, last: OperationRepor
 
 interface Poll {
   /** What this poll saw: a queued request, the progress of an operation, or no response. */
-  sample: Sample;
+  sample: ProgressSample;
   status?: ClusterStatus;
   /** Run id of the operation that was running at the time of this poll. */
   run?: string;
@@ -110,7 +112,7 @@ interface Poll {
  */
 async function pollAgain(client: Client, cluster: string, last: Poll): Promise<Poll> {
   try {
-    const { run, retries } = await askOperation(client, cluster);
+    const { run, retries } = await describeOperation(client, cluster);
     const cachedStatus = run !== undefined && run === last.run ? last.status : undefined;
     const [status, progress] = await Promise.all([
       cachedStatus ?? askStatus(client, cluster),
@@ -118,7 +120,7 @@ async function pollAgain(client: Client, cluster: string, last: Poll): Promise<P
     ]);
     if (status === undefined) throw workflowEnded(cluster);
     const begun = status.state === 'reconciling' && progress !== undefined;
-    const sample: Sample = begun ? { seen: 'progress', progress, retries } : { seen: 'queued' };
+    const sample: ProgressSample = begun ? { seen: 'progress', progress, retries } : { seen: 'queued' };
     return { sample, status, ...(run !== undefined && { run }) };
   } catch (error) {
     if (!isTransientTemporalError(error)) throw error;

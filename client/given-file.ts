@@ -21,10 +21,10 @@ export function givenFile(argument: string | undefined, { file }: FileOptions): 
  * @throws CkeError InvalidRequest unless exactly one file is given
  */
 export function requireFile(argument: string | undefined, options: FileOptions, example?: string): string {
-  return givenFile(argument, options) ?? missingFile(example);
+  return givenFile(argument, options) ?? throwMissingFile(example);
 }
 
-export function missingFile(example = 'cluster.yaml'): never {
+export function throwMissingFile(example = 'cluster.yaml'): never {
   throw refused('a file is needed', `name the file, e.g. ${example}, or - for standard input`);
 }
 
@@ -44,5 +44,5 @@ export function withSources(command: Command): Command {
 /** Returns the manifest sources from the arguments and from `-f`. @throws CkeError InvalidRequest when no source is given */
 export function givenSources(sources: string[], { file = [] }: SourceOptions): string[] {
   const all = [...sources, ...file];
-  return all.length > 0 ? all : missingFile('manifests/web.yaml');
+  return all.length > 0 ? all : throwMissingFile('manifests/web.yaml');
 }

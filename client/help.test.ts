@@ -1,15 +1,15 @@
 import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { program } from './program.ts';
-import { allCommands, parsedLine, pathOf } from './testing/parsed-line.ts';
-import { typedCommands } from './testing/typed-commands.ts';
+import { allCommands, parsedLine, fullCommandName } from './testing/parsed-line.ts';
+import { argumentsOfCalls } from './testing/typed-commands.ts';
 
 const width = 60;
-const commands = allCommands(program()).map((command): [string, string] => [pathOf(command), helpOf(command)]);
+const commands = allCommands(program()).map((command): [string, string] => [fullCommandName(command), helpOf(command)]);
 
 describe('what --help says', () => {
   test.each(commands)('%s: all examples parse, and at least one uses this command', async (path, help) => {
-    const typed = examplesIn(help).flatMap((line) => typedCommands(line));
+    const typed = examplesIn(help).flatMap((line) => argumentsOfCalls(line));
     const parsed = await Promise.all(typed.map(parsedLine));
     expect(parsed.some(({ command }) => `${command} `.startsWith(`${path} `))).toBe(true);
   });
@@ -26,7 +26,7 @@ test.each([
   ['cke-client a && cke-client b | jq', [['a'], ['b']]],
   ['ssh-keygen -t ed25519', []],
 ])('the cke-client commands are extracted from %s', (line, words) => {
-  expect(typedCommands(line)).toEqual(words);
+  expect(argumentsOfCalls(line)).toEqual(words);
 });
 
 function examplesIn(help: string): string[] {

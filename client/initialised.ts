@@ -14,9 +14,9 @@ export async function checkInitialised(session: Pick<Session, 'settings' | 'vaul
   if (settings.vault.cert_file !== undefined) return;
   const known = await clustersWithCredentials(settings.credentials_directory);
   if (known.includes(cluster)) return;
-  const typo = known.length === 0 ? '' : ` If you meant ${known.join(' or ')}, correct the name in the file.`;
+  const typoHint = known.length === 0 ? '' : ` If you meant ${known.join(' or ')}, correct the name in the file.`;
   stderr.write(
-    `warning: ${cluster} was not initialised on this machine.${typo} A new cluster needs: cke-client init ${cluster}\n`,
+    `warning: ${cluster} was not initialised on this machine.${typoHint} A new cluster needs: cke-client init ${cluster}\n`,
   );
   await openPayloadKeyring({ settings, vault: session.vault() }).current();
 }

@@ -25,9 +25,12 @@ async function exitStatusOf(program: string, signals: NodeJS.Signals[]) {
 test.each<[NodeJS.Signals, number]>([
   ['SIGINT', 130],
   ['SIGTERM', 143],
-])('the program exits on %s through its own handler, because PID 1 of a container has no default handler', async (signal, code) => {
-  expect(await exitStatusOf('', [signal])).toEqual([code, null]);
-});
+])(
+  'the program exits on %s through its own handler, because PID 1 of a container has no default handler',
+  async (signal, code) => {
+    expect(await exitStatusOf('', [signal])).toEqual([code, null]);
+  },
+);
 
 test('the first Ctrl-C stops watching, and the second exits the program', async () => {
   const watching = `abortOnCtrlC().addEventListener('abort', () => console.log('detached'))`;

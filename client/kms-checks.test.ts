@@ -5,7 +5,7 @@ import type { EncryptionRecord } from '../cluster/encryption/key-change.ts';
 import { CkeError } from '../cluster/errors.ts';
 import type { NodeView } from '../cluster/view.ts';
 import type { CheckResult } from './checks.ts';
-import { kmsChecks, pluginChecks, type KmsFacts } from './kms-checks.ts';
+import { kmsChecks, kmsPluginChecks, type KmsFacts } from './kms-checks.ts';
 
 const settled: EncryptionRecord = { generation: 1, settled: ['kms v2'] };
 const changeToV3 = { to: 'kms v3', by: 'ann', since: '2026-01-01T00:00:00Z' } as const;
@@ -121,7 +121,7 @@ test('a plugin that is not logged in is reported with its node and its last log 
     ready: 'true',
     components: [{ component: 'vault-kms', state: 'running', upSeconds: 9, health, lastLog: ['Vault is sealed'] }],
   });
-  const results = await pluginChecks([node('cp-1', 'healthy'), node('cp-2', 'nothing listens on port 10270 yet')]);
+  const results = await kmsPluginChecks([node('cp-1', 'healthy'), node('cp-2', 'nothing listens on port 10270 yet')]);
   expect(results.map(({ check, state }) => `${check} ${state}`)).toEqual(['vault-kms cp-1 ok', 'vault-kms cp-2 bad']);
   expect(results[1]).toMatchObject({ complaint: { got: 'Vault is sealed', fix: 'cke-client why cp-2' } });
 });

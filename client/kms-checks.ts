@@ -34,13 +34,13 @@ const versionsNeeded = (record: EncryptionRecord | undefined): number[] => (reco
 async function checkTransitKey({ cluster, record, vault }: KmsFacts): Promise<string> {
   const key = await vault.transitKey({ cluster });
   const needed = versionsNeeded(record);
-  requireVersions(cluster, { key, needed });
+  requireDecryptableVersions(cluster, { key, needed });
   const neededText =
     needed.length === 0 ? 'no Secret needs the key yet' : `Secrets need version ${needed.map(String).join(' and ')}`;
   return `versions ${key.oldest} to ${key.latest} can decrypt; ${neededText}`;
 }
 
-function requireVersions(cluster: string, { key, needed }: { key: TransitKey; needed: number[] }): void {
+function requireDecryptableVersions(cluster: string, { key, needed }: { key: TransitKey; needed: number[] }): void {
   const [oldestNeeded, newestNeeded] = [Math.min(key.latest, ...needed), Math.max(0, ...needed)];
   if (key.latest < newestNeeded)
     throw new CkeError({
@@ -79,7 +79,7 @@ async function checkLogin({ cluster, declaration: { trust }, vault }: KmsFacts):
 }
 
 /** Checks that vault-kms is logged in to Vault on every node that should run it. */
-export async function pluginChecks(nodes: readonly NodeView[]): Promise<CheckResult[]> {
+export async function kmsPluginChecks(nodes: readonly NodeView[]): Promise<CheckResult[]> {
   const plugins = nodes.flatMap(({ name, components }) =>
     components.filter(({ component }) => component === 'vault-kms').map((plugin) => ({ name, plugin })),
   );

@@ -19,14 +19,14 @@ export interface LoginFile {
 export const placeholderPerson = { name: 'YOUR-NAME', role: 'YOUR-ROLE' };
 
 /** A path in `files`. No segment may begin with a dot, so that `login` writes nothing outside the directory for this manager. */
-const path = z.string().regex(/^[\w][\w.-]*(\/[\w][\w.-]*){0,2}$/u);
+const filePathSchema = z.string().regex(/^[\w][\w.-]*(\/[\w][\w.-]*){0,2}$/u);
 const schema = z
-  .strictObject({ context: z.string().refine(isDnsLabel), files: z.record(path, z.string()) })
+  .strictObject({ context: z.string().refine(isDnsLabel), files: z.record(filePathSchema, z.string()) })
   .refine(({ files }) => files['cke.yaml'] !== undefined);
 
 /** @throws CkeError InvalidRequest if the text is not a login file */
 export function readLoginFile(text: string, name: string): LoginFile {
-  const parsed = schema.safeParse(valueOf(text));
+  const parsed = schema.safeParse(tryParseYaml(text));
   if (parsed.success) return parsed.data;
   throw new CkeError({
     code: 'InvalidRequest',
@@ -36,7 +36,7 @@ export function readLoginFile(text: string, name: string): LoginFile {
   });
 }
 
-function valueOf(text: string): unknown {
+function tryParseYaml(text: string): unknown {
   try {
     return parse(text);
   } catch (error) {

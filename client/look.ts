@@ -16,7 +16,7 @@ import { type Retry, retriesOf } from './retries.ts';
 import { requireWorker, noWorker } from './temporal.ts';
 
 /** Milliseconds after which the client checks why a workflow has not finished yet. */
-const CHECK_AFTER_MS = 10_000;
+const STUCK_CHECK_AFTER_MS = 10_000;
 /** Timeout of each workflow started here, in milliseconds. An observation may have to wait for many node connections to time out. */
 const TIMEOUT_MS = 120_000;
 
@@ -117,7 +117,7 @@ async function runWorkflow<T>(
     typedSearchAttributes: [{ key: searchAttributes.cluster, value: request.input.cluster }],
   });
   const result = client.connection.withDeadline(Date.now() + TIMEOUT_MS, () => handle.result());
-  await Promise.race([result.catch(() => undefined), sleep(CHECK_AFTER_MS, undefined, { ref: false })]);
+  await Promise.race([result.catch(() => undefined), sleep(STUCK_CHECK_AFTER_MS, undefined, { ref: false })]);
   await requireProgress(client, handle);
   return result;
 }

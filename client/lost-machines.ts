@@ -6,6 +6,6 @@ export interface LostOptions {
 }
 
 /** Adds `--lost NODE`, with which the user confirms that an unreachable machine is permanently out of service. */
-export function withLost(command: Command): Command {
+export function withLostOption(command: Command): Command {
   return command.option('--lost <node...>', 'former control planes whose machines are gone for good');
 }

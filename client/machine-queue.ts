@@ -58,7 +58,7 @@ export interface QueuedMachine {
 
 const pollMilliseconds = 2_000;
 
-interface QueueWait {
+interface QueueWaitOptions {
   session: Session;
   names: string[];
   listQueue: () => Promise<QueuedMachine[]>;
@@ -79,7 +79,7 @@ export async function waitForQueuedMachines({
   listQueue,
   workflowId,
   outcomeText,
-}: QueueWait): Promise<string[]> {
+}: QueueWaitOptions): Promise<string[]> {
   const lastPrinted = new Map<string, string>();
   const printStage = (name: string, stage: string, because?: string) => {
     if (lastPrinted.get(name) !== stage)

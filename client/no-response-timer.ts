@@ -1,7 +1,7 @@
 import { duration } from './output.ts';
 
 /** How long a command keeps waiting for a server that is down: long enough for a server restart, short enough for scripts. */
-const longestMilliseconds = 120_000;
+const giveUpAfterMilliseconds = 120_000;
 
 /** Measures how long requests have gone unanswered. Pure except for its clock. */
 export interface NoResponseTimer {
@@ -18,12 +18,12 @@ export function createNoResponseTimer(clock: () => number = () => performance.no
     },
     onNoResponse() {
       since ??= clock();
-      return clock() - since < longestMilliseconds ? 'try again' : 'give up';
+      return clock() - since < giveUpAfterMilliseconds ? 'try again' : 'give up';
     },
   };
 }
 
 /** The message that a command prints when it stops waiting and exits with code 4. */
 export function gaveUpWaitingText(cluster: string): string {
-  return `Temporal (or every worker) has not responded for ${duration(longestMilliseconds)}, so this command stops waiting. The work continues; check it with: cke-client status --cluster ${cluster}`;
+  return `Temporal (or every worker) has not responded for ${duration(giveUpAfterMilliseconds)}, so this command stops waiting. The work continues; check it with: cke-client status --cluster ${cluster}`;
 }

@@ -57,7 +57,7 @@ export function durationHours(text: string): number {
 }
 
 /** Converts the lifetime of a kubeconfig to hours, and refuses more than 48 hours. */
-export function lifetimeHours(text: string): number {
+export function kubeconfigLifetimeHours(text: string): number {
   const hours = durationHours(text);
   if (hours > 48) throw new InvalidArgumentError('48h at most, so that a stolen kubeconfig expires soon.');
   return hours;
@@ -98,7 +98,7 @@ export function withDryRun(command: Command): Command {
 }
 
 /** Help text for commands that need more permissions in Vault than the manager has. */
-export const tokenNote =
+export const vaultTokenNote =
   "The command asks for an operator's Vault token. The token is used only for this command and is not stored.";
 
 /** Adds examples below a command's help. */

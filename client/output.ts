@@ -2,7 +2,7 @@ import Table from 'cli-table3';
 import { Document, visit } from 'yaml';
 import { escapeJsonControls, escapeControlCharacters } from '../cluster/foreign-text.ts';
 import type { OutputFormat } from './options.ts';
-import { measurableText, widthOf } from './paint.ts';
+import { escapeKeepingMarks, widthOf } from './paint.ts';
 import { stdout } from './terminal.ts';
 
 export interface Rows {
@@ -60,21 +60,21 @@ const NO_BORDERS = Object.fromEntries(
  * terminal is too narrow, each row is printed as a block with one line per cell.
  */
 export function table({ columns, rows: given }: Rows, width: number = stdout.columns ?? 0): string {
-  const rows = given.map((row) => row.map(measurableText));
+  const rows = given.map((row) => row.map(escapeKeepingMarks));
   const columnWidths = columns.map((column, index) =>
     rows.reduce((most, row) => Math.max(most, widthOf(row[index] ?? '')), column.length),
   );
   const wrapWidth = lastColumnWidth({ widest: columnWidths, rows }, width);
   if (wrapWidth === 'too narrow') return rows.map((row) => rowAsBlock(columns, row)).join('\n\n');
   const lines = [columns.map((column) => column.toUpperCase()), ...rows].map((row) => padCells(row, columnWidths));
-  const parts = Array.from({ length: Math.ceil(lines.length / rowsAtOnce) }, (_, part) =>
-    drawTablePart(lines.slice(part * rowsAtOnce, (part + 1) * rowsAtOnce), wrapWidth),
+  const parts = Array.from({ length: Math.ceil(lines.length / rowsPerPart) }, (_, part) =>
+    drawTablePart(lines.slice(part * rowsPerPart, (part + 1) * rowsPerPart), wrapWidth),
   );
   return trimmedLines(parts.join('\n'));
 }
 
 /** Rows per call to the table library. The library takes quadratic time in the number of rows, so a large table is drawn in parts. */
-const rowsAtOnce = 50;
+const rowsPerPart = 50;
 
 /** Pads all cells except the last to the width of their columns, so that separately drawn parts of a table line up. */
 const padCells = (row: string[], columnWidths: number[]): string[] =>

@@ -3,7 +3,7 @@ import type { Retry } from './retries.ts';
 import type { OperationProgress } from '../workflows/contracts.ts';
 
 /** The result of one poll of an operation's progress. */
-export type Sample =
+export type ProgressSample =
   | { seen: 'progress'; progress: OperationProgress; retries?: Retry[] }
   /** The operation was requested, but an earlier operation has to finish first. */
   | { seen: 'queued' }
@@ -57,7 +57,7 @@ export const initialPhaseTrack: PhaseTrack = {
 /** Applies a sample to the tracked state. Returns the new state and the events to print. `at` is in milliseconds since the start. Pure. */
 export function applySample(
   track: PhaseTrack,
-  sample: Sample,
+  sample: ProgressSample,
   at: number,
 ): { track: PhaseTrack; events: ProgressEvent[] } {
   if (sample.seen === 'silence') return noteConnectionLost(track, sample.because, at);

@@ -7,7 +7,7 @@ import { askStatus } from './requests.ts';
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
 
-const EVERY_MS = 300;
+const POLL_INTERVAL_MS = 300;
 /** Milliseconds after which the command prints what it is waiting for. */
 const EXPLAIN_AFTER_MS = 3000;
 
@@ -48,7 +48,7 @@ export async function acceptPlannedDeclaration(session: Session, change: Planned
       stderr.write(`${cluster}: waiting for the running operation to end, then the saved plan is checked again\n`);
       explained = true;
     }
-    await sleep(EVERY_MS);
+    await sleep(POLL_INTERVAL_MS);
   }
 }
 

@@ -97,11 +97,11 @@ function prerequisiteCheckText(check: PrerequisiteCheck): string {
     case 'unknown':
       return describeComplaint(check.error);
     case 'lacking':
-      return [count(check.lacks.length, 'problem'), ...check.lacks.flatMap(linesOf)].join('\n');
+      return [count(check.lacks.length, 'problem'), ...check.lacks.flatMap(unmetRequirementLines)].join('\n');
   }
 }
 
-function linesOf({ what, cure }: Lack): string[] {
+function unmetRequirementLines({ what, cure }: Lack): string[] {
   const drainNote = cure.by === 'commands on a drained node' ? ' (needs a drained node: use --upgrade-runtime)' : '';
   return [`  ${what}${drainNote}`, ...cureLines(cure).map((line) => `      ${line}`)];
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { OperationProgress } from '../workflows/contracts.ts';
-import { applySample, initialPhaseTrack, type Sample, timeLeft } from './phases.ts';
+import { applySample, initialPhaseTrack, type ProgressSample, timeLeft } from './phases.ts';
 import { progressLine, ProgressView } from './progress.ts';
 import { outputTo } from './terminal.ts';
 
@@ -27,7 +27,7 @@ const unreachable = {
 };
 
 /** Shows each `[seconds, sample]` pair on a fake screen at the given time, and returns the output. */
-function renderSamples(samples: [number, Sample][], terminal: 'terminal' | 'pipe'): string {
+function renderSamples(samples: [number, ProgressSample][], terminal: 'terminal' | 'pipe'): string {
   let now = 0;
   let text = '';
   const screen = { write: (chunk: string) => (text += chunk), isTTY: terminal === 'terminal', columns: 60 };
@@ -69,7 +69,7 @@ describe('without a terminal', () => {
 
   test('a blocker and a lost connection are each printed once, and the reconnection is reported', () => {
     const blocked = progressSample({ ...prepare, blockers: [unreachable] });
-    const silent: Sample = { seen: 'silence', because: 'Temporal cannot be reached' };
+    const silent: ProgressSample = { seen: 'silence', because: 'Temporal cannot be reached' };
     const text = renderSamples(
       [
         [1, blocked],

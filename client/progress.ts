@@ -7,7 +7,7 @@ import {
   phaseEndedEvents,
   type ProgressEvent,
   type PhaseTrack,
-  type Sample,
+  type ProgressSample,
   timeLeft,
 } from './phases.ts';
 import { type Output, stderr } from './terminal.ts';
@@ -37,7 +37,7 @@ export class ProgressView {
     return this.#clock() - this.#began;
   }
 
-  show(sample: Sample): void {
+  show(sample: ProgressSample): void {
     const at = this.elapsed();
     const { track, events } = applySample(this.#track, sample, at);
     this.#track = track;

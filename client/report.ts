@@ -36,7 +36,7 @@ export function headline(
     case 'converged':
       return `${paint.green('converged')}: ${steps}; the cluster is as declared (${revisionText})`;
     case 'waiting':
-      return `${paint.yellow('waiting')}: ${steps}, ${waitedFor(waits.length, pending.length)} (${revisionText})`;
+      return `${paint.yellow('waiting')}: ${steps}, ${waitCountsText(waits.length, pending.length)} (${revisionText})`;
     case 'blocked':
       return `${paint.yellow('blocked')}: ${steps}, ${count(blockers.length, 'blocker')} (${revisionText})`;
     case 'failed':
@@ -53,7 +53,7 @@ export function headline(
   return outcome satisfies never;
 }
 
-function waitedFor(waits: number, pending: number): string {
+function waitCountsText(waits: number, pending: number): string {
   const approvals = pending === 0 ? [] : [`${count(pending, 'step')} for a person to approve`];
   return [...(waits === 0 ? [] : [`${count(waits, 'thing')} to wait for`]), ...approvals].join(', ');
 }

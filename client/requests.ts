@@ -34,11 +34,11 @@ import { requireWorker, noWorker } from './temporal.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 
 /** Timeout of one attempt to send a request, in milliseconds. */
-const ACCEPT_MS = 10_000;
+const ATTEMPT_TIMEOUT_MS = 10_000;
 /** Timeout of an approval or rejection, in milliseconds. The cluster's workflow has to store the decision before it replies. */
-const ANSWER_MS = 20_000;
+const APPROVAL_TIMEOUT_MS = 20_000;
 /** Milliseconds to wait for a worker that is starting. */
-const WORKER_MS = 60_000;
+const WORKER_WAIT_MS = 60_000;
 /** Milliseconds between two attempts. */
 const RETRY_MS = 500;
 const QUERY_MS = 5000;
@@ -63,14 +63,14 @@ export async function askToReconcile(
   { cluster, request, onNoWorker }: ReconcileInput,
 ): Promise<number> {
   const updateId = randomUUID();
-  const giveUpAt = Date.now() + WORKER_MS;
+  const giveUpAt = Date.now() + WORKER_WAIT_MS;
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await askOnce(client, { cluster, request, updateId });
     } catch (error) {
       if (!isNotPickedUp(error)) throw error;
       if (Date.now() > giveUpAt) throw noWorker();
-      if (attempt === 1) onNoWorker(`no worker picked this up yet; waiting up to ${WORKER_MS / 1000} s for one`);
+      if (attempt === 1) onNoWorker(`no worker picked this up yet; waiting up to ${WORKER_WAIT_MS / 1000} s for one`);
       await sleep(RETRY_MS);
     }
   }
@@ -105,7 +105,7 @@ async function askOnce(client: Client, { cluster, request, updateId }: Reconcile
     staticDetails: workflowDescriptions.cluster,
     typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
   });
-  const { ticket } = await client.connection.withDeadline(Date.now() + ACCEPT_MS, () =>
+  const { ticket } = await client.connection.withDeadline(Date.now() + ATTEMPT_TIMEOUT_MS, () =>
     client.workflow.executeUpdateWithStart(requestReconcile, { args: [request], updateId, startWorkflowOperation }),
   );
   return ticket;
@@ -151,7 +151,7 @@ export async function sendApprovalAnswer(
 ): Promise<PendingApproval> {
   await requireWorker(client);
   const options = { args: [input] as [ApprovalAnswerInput], updateId: randomUUID() };
-  return client.connection.withDeadline(Date.now() + ANSWER_MS, () =>
+  return client.connection.withDeadline(Date.now() + APPROVAL_TIMEOUT_MS, () =>
     client.workflow
       .getHandle(clusterWorkflowId(cluster))
       .executeUpdate(answer === 'approve' ? approve : reject, options),

@@ -16,8 +16,8 @@ export interface Retry {
 }
 
 /** A large step runs each batch of nodes as a child workflow. The client reads at most this many child workflows. */
-const MOST_BATCHES = 5;
-const ASK_MS = 5000;
+const MAX_BATCHES = 5;
+const DESCRIBE_TIMEOUT_MS = 5000;
 
 type WorkflowDescription = Awaited<ReturnType<ReturnType<Client['workflow']['getHandle']>['describe']>>;
 
@@ -29,10 +29,10 @@ interface Operation {
 }
 
 /** Reads the state of a cluster's operation from the Temporal server. Works without a running worker. */
-export async function askOperation(client: Client, cluster: string): Promise<Operation> {
-  return client.connection.withDeadline(Date.now() + ASK_MS, async () => {
+export async function describeOperation(client: Client, cluster: string): Promise<Operation> {
+  return client.connection.withDeadline(Date.now() + DESCRIBE_TIMEOUT_MS, async () => {
     const operation = await describeWorkflow(client, operationWorkflowId(cluster));
-    const batches = (operation?.raw.pendingChildren ?? []).slice(0, MOST_BATCHES);
+    const batches = (operation?.raw.pendingChildren ?? []).slice(0, MAX_BATCHES);
     const batchDescriptions = await Promise.all(
       batches.map(({ workflowId }) => describeWorkflow(client, workflowId ?? '')),
     );

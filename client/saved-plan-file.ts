@@ -22,7 +22,7 @@ export function writePlan(file: string, plan: SavedPlan): void {
   try {
     writeFileSync(file, `${JSON.stringify(plan, null, 2)}\n`);
   } catch (error) {
-    throw unusable(
+    throw planFileError(
       `${file} cannot be written`,
       describeFileError(error, 'written'),
       'give --out a path that you can write to',
@@ -35,7 +35,7 @@ export function readPlan(file: string): SavedPlan {
   try {
     return schema.parse(JSON.parse(readFileSync(file, 'utf8')));
   } catch (error) {
-    throw unusable(
+    throw planFileError(
       `${file} cannot be read as a saved plan`,
       reasonOf(error),
       'write a plan file with: cke-client plan cluster.yaml --out FILE',
@@ -43,7 +43,7 @@ export function readPlan(file: string): SavedPlan {
   }
 }
 
-function unusable(message: string, got: string, fix: string): CkeError {
+function planFileError(message: string, got: string, fix: string): CkeError {
   return new CkeError({ code: 'InvalidRequest', message, got, fix, remedy: 'never' });
 }
 

@@ -18,7 +18,7 @@ import {
 } from '../workflows/contracts.ts';
 import { inMarkdown, type Markdown } from '../cluster/foreign-text.ts';
 
-type Scheduled = (input: { cluster: string }) => Promise<unknown>;
+type ScheduledWorkflow = (input: { cluster: string }) => Promise<unknown>;
 
 /** One Temporal Schedule of a cluster. Operators can view, pause and trigger it in the Web UI. */
 interface ScheduleDefinition {
@@ -137,7 +137,7 @@ async function createIfMissing(
   { cluster, id, workflowType, ...definition }: ScheduleDefinition,
 ): Promise<'made' | 'there'> {
   try {
-    await client.schedule.create<Scheduled>({
+    await client.schedule.create<ScheduledWorkflow>({
       scheduleId: id,
       spec: definition.spec,
       policies: { overlap: ScheduleOverlapPolicy.SKIP, catchupWindow: '1 day' },

@@ -64,14 +64,14 @@ function openSession(settings: Settings, person: Person | undefined): { session:
 }
 
 /** Timeout for connecting to etcd. It is long because a busy machine needs seconds. If etcd is down, the connection fails at once. */
-const storeMilliseconds = 15_000;
+const storeTimeoutMilliseconds = 15_000;
 
 export function openStore({ etcd, ssh }: Settings, person?: Person): Store {
   const credentials = etcdCredentials(etcd);
   // The store uses the paths of the TLS files only to suggest an etcdctl command in its errors. That command would not work
   // through an SSH tunnel, so the paths are omitted when a tunnel is used.
   const files = ssh === undefined ? etcd : undefined;
-  return createStore({ endpoints: etcd.endpoints, credentials, files, person, timeoutMs: storeMilliseconds });
+  return createStore({ endpoints: etcd.endpoints, credentials, files, person, timeoutMs: storeTimeoutMilliseconds });
 }
 
 export function openVault(

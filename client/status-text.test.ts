@@ -171,9 +171,9 @@ test('a blocker is shown with its fix', () => {
 
 test('the latest backup is shown, and a failed backup needs attention', () => {
   const latest = { at: '2026-01-01T00:05:00Z', clusterId: 'c', revision: '4711', bytes: 21_400_000, place: 'm:/a.db' };
-  const kept = { ...idleSituation, view: healthyView, backups: { kept: [latest] } };
-  expect(statusText(kept, context)).toContain('backup     5 min ago: revision 4711, 21.4 MB, m:/a.db');
-  expect(statusExitCode(kept)).toBe(0);
+  const withBackup = { ...idleSituation, view: healthyView, backups: { kept: [latest] } };
+  expect(statusText(withBackup, context)).toContain('backup     5 min ago: revision 4711, 21.4 MB, m:/a.db');
+  expect(statusExitCode(withBackup)).toBe(0);
   const failed = { at: '2026-01-01T00:09:00Z', because: 'none of its voters is in sync' };
   const broken = { ...idleSituation, backups: { kept: [latest], failed } };
   expect(statusText(broken, context)).toContain(
@@ -310,16 +310,13 @@ test('paused reboot and repair queues are shown even when empty, and need no att
 test.each([
   [0, true],
   [1, false],
-])(
-  'after %i rounds of a new operation, status shows the previous operation’s blockers: %s',
-  (round, isShown) => {
-    const blockers = [{ gate: 'node-unreachable', code: 'NodeUnreachable' as const, because: 'w-9 is off', fix: '' }];
-    const tickets = { requestedTicket: 1, completedTicket: 1, intervalSeconds: 60 };
-    const running: ClusterSituation = {
-      ...idleSituation,
-      status: { cluster: 'prod', state: 'reconciling', because: '', ...tickets, lastReport: { ...report, blockers } },
-      progress: { round, phase: 'prepare', running: [], done: [], blockers: [], waits: [] },
-    };
-    expect(statusText(running, context).includes('w-9 is off')).toBe(isShown);
-  },
-);
+])('after %i rounds of a new operation, status shows the previous operation’s blockers: %s', (round, isShown) => {
+  const blockers = [{ gate: 'node-unreachable', code: 'NodeUnreachable' as const, because: 'w-9 is off', fix: '' }];
+  const tickets = { requestedTicket: 1, completedTicket: 1, intervalSeconds: 60 };
+  const running: ClusterSituation = {
+    ...idleSituation,
+    status: { cluster: 'prod', state: 'reconciling', because: '', ...tickets, lastReport: { ...report, blockers } },
+    progress: { round, phase: 'prepare', running: [], done: [], blockers: [], waits: [] },
+  };
+  expect(statusText(running, context).includes('w-9 is off')).toBe(isShown);
+});

@@ -26,7 +26,7 @@ interface RenderContext {
 export function statusText(situation: ClusterSituation, context: RenderContext): string {
   const { status, progress, retries, view, support, rotations, unknown } = situation;
   // A running operation has no blockers or waits to show until it has finished its first observation.
-  const latest = progress !== undefined && progress.round > 0 ? progress : status?.lastReport;
+  const latestFindings = progress !== undefined && progress.round > 0 ? progress : status?.lastReport;
   return [
     ...stateLines(situation, context),
     view === undefined ? '' : `\n${nodeTable(view, context.paint)}`,
@@ -53,13 +53,13 @@ export function statusText(situation: ClusterSituation, context: RenderContext):
       (progress?.running ?? []).map(({ step, done, of }) => (of > 1 ? `${step} (${done} of ${of})` : step)),
     ),
     section('\nTrying again', retries.map(retryText)),
-    section('\nBlockers', latest?.blockers.map(blockerText) ?? []),
-    section('\nNeeds approval', latest?.pending?.map((one) => pendingText(one, situation.cluster)) ?? []),
-    section('\nWaiting for', latest?.waits.map(waitText) ?? []),
+    section('\nBlockers', latestFindings?.blockers.map(blockerText) ?? []),
+    section('\nNeeds approval', latestFindings?.pending?.map((one) => pendingText(one, situation.cluster)) ?? []),
+    section('\nWaiting for', latestFindings?.waits.map(waitText) ?? []),
     section(`\n${deprecatedRuntimesTitle}`, oldRuntimeTexts(view?.oldRuntimes ?? [])),
     section('\nFailed', status?.lastReport?.failed.map(failedText) ?? []),
     section(`\n${context.paint.yellow('Not known')}`, unknown),
-    `\n${nextCommand(situation)}`,
+    `\n${nextCommandHint(situation)}`,
   ]
     .filter((part) => part !== '')
     .join('\n');
@@ -77,15 +77,15 @@ function backupLine({ backups }: ClusterSituation, { paint, now }: RenderContext
 function drillLine({ backups }: ClusterSituation, { paint, now }: RenderContext): string {
   if (backups?.drill === undefined) return '';
   const { drill } = backups;
-  const ended = `restore ${drill.outcome} ${ago(drill.at, now)}`;
+  const outcomeText = `restore ${drill.outcome} ${ago(drill.at, now)}`;
   if (drill.outcome === 'passed') {
     const { uncompared } = drill;
-    return `drill      ${ended}${uncompared === undefined ? '' : `, keys not compared: ${uncompared}`}`;
+    return `drill      ${outcomeText}${uncompared === undefined ? '' : `, keys not compared: ${uncompared}`}`;
   }
   const colour = { skipped: paint.yellow, failed: paint.red }[drill.outcome];
   const passed =
     drill.passedAt === undefined ? 'no drill is known to have passed' : `last passed ${ago(drill.passedAt, now)}`;
-  return `drill      ${colour(`${ended}: ${drill.because}`)}; ${passed}`;
+  return `drill      ${colour(`${outcomeText}: ${drill.because}`)}; ${passed}`;
 }
 
 /** The status line about the inventory. If a person has to decide something, the line refers to `inventory show` for the details. */
@@ -203,7 +203,7 @@ function dnsLine(dns: DnsHealth, paint: Paint): string {
   return `dns        ${isDnsHealthy(dns) ? text : paint.yellow(text)}`;
 }
 
-function nextCommand({ status, view, paused, cluster, unknown, destruction }: ClusterSituation): string {
+function nextCommandHint({ status, view, paused, cluster, unknown, destruction }: ClusterSituation): string {
   if (destruction) return nextForDestruction(cluster, destruction);
   const problemNode = view?.nodes.find(
     (node) => node.reachable !== 'yes' || node.components.some((one) => !isHealthyAndUpToDate(one)),

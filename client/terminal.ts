@@ -31,8 +31,8 @@ export function outputTo(stream: Stream): Output {
       stream.write(colouredText(text));
     },
     replaceLine(text) {
-      const room = Math.max(20, (stream.columns ?? 80) - 1);
-      stream.write(`\r\u001b[2K${colouredText(text.replaceAll('\n', ' ')).slice(0, room)}`);
+      const maxColumns = Math.max(20, (stream.columns ?? 80) - 1);
+      stream.write(`\r\u001b[2K${colouredText(text.replaceAll('\n', ' ')).slice(0, maxColumns)}`);
     },
     replaceScreen(text) {
       stream.write(stream.isTTY === true ? `\u001b[H\u001b[2J${colouredText(text)}` : `${colouredText(text)}\n`);

@@ -25,7 +25,7 @@ export function withManagersAddresses(text: string): string {
  * Rewrites an error from a tunnelled connection to show the manager's addresses. The local ports mean nothing to the user, who has to
  * apply the fix on the manager.
  */
-export function untunnelComplaint({ message, got, fix, ...rest }: Complaint): Complaint {
+export function complaintWithManagersAddresses({ message, got, fix, ...rest }: Complaint): Complaint {
   return {
     ...rest,
     message: withManagersAddresses(message),

@@ -75,8 +75,8 @@ export function describeSubject({ kind, target, from, to }: Omit<ApprovalSubject
 }
 
 /**
- * Returns the approvals that `steps` have consumed. `failedKinds` lists the kinds of steps that failed on some nodes. The approvals of those
- * kinds stay valid.
+ * Returns the approvals that `steps` have consumed. `failedKinds` lists the kinds of steps that failed on some nodes. The approvals of
+ * those kinds stay valid.
  */
 export function approvalsConsumedBy(steps: Step[], failedKinds: ReadonlySet<Step['kind']>): string[] {
   return steps

@@ -1,7 +1,7 @@
 import type { DrainRecord } from './observation.ts';
 
 /** Describes a drain: when it began, and the first three pods that can't be evicted, each with the API server's reason. */
-export function drainSentence({ since, refused }: DrainRecord): string {
+export function describeDrain({ since, refused }: DrainRecord): string {
   const pods = refused.slice(0, 3).map(({ pod, because }) => `${pod}: ${because}`);
   const more = refused.length > pods.length ? [`${refused.length - pods.length} more`] : [];
   return [`since ${since}`, [...pods, ...more].join('; ')].filter((part) => part !== '').join(': ');

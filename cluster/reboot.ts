@@ -1,5 +1,5 @@
 import type { Declaration } from './declaration/declaration.ts';
-import { drainSentence } from './drain.ts';
+import { describeDrain } from './drain.ts';
 import type { ClusterRecords, DrainRecord, RebootRecord } from './observation.ts';
 
 /**
@@ -9,10 +9,10 @@ import type { ClusterRecords, DrainRecord, RebootRecord } from './observation.ts
 export type RebootStage = 'queued' | 'postponed' | 'draining' | 'rebooting' | 'absent';
 
 /** Seconds after the reboot command within which the node must become Ready, unless the declaration sets a limit. */
-const bootSeconds = 900;
+const defaultBootTimeoutSeconds = 900;
 
 export function bootTimeoutSeconds({ constraints }: Pick<Declaration, 'constraints'>): number {
-  return constraints.wait_seconds_to_repair_rebooting || bootSeconds;
+  return constraints.wait_seconds_to_repair_rebooting || defaultBootTimeoutSeconds;
 }
 
 interface RebootInput {
@@ -88,7 +88,7 @@ function describeStage(
   const { begun, postponed } = record;
   const drain = drainOf(records, node);
   if (stage === 'postponed') return `until ${postponed?.until}: ${postponed?.because}`;
-  if (stage === 'draining' && drain) return drainSentence(drain);
+  if (stage === 'draining' && drain) return describeDrain(drain);
   if (begun) {
     const seconds = Math.round((Date.parse(at) - Date.parse(begun.at)) / 1000);
     const sent = `the reboot command was sent ${seconds} s ago`;

@@ -29,13 +29,18 @@ const queuedRepair: RepairRecord = {
   at,
   step: 0,
 };
-const ended = { at, endedAt: timeAfter(10) };
+const endedCommand = { at, endedAt: timeAfter(10) };
 
 describe('the machine is still not healthy', () => {
   test.each<[question: string, record: Partial<RepairRecord>, seconds: number, expected: Partial<RepairRecord>]>([
     ['before the first repair command: nothing changes', {}, 0, { step: 0 }],
-    ['during the watch period after a command: nothing changes', { command: ended }, 309, { step: 0, command: ended }],
-    ['after the watch period: the repair moves to the next step', { command: ended }, 310, { step: 1 }],
+    [
+      'during the watch period after a command: nothing changes',
+      { command: endedCommand },
+      309,
+      { step: 0, command: endedCommand },
+    ],
+    ['after the watch period: the repair moves to the next step', { command: endedCommand }, 310, { step: 1 }],
     [
       'the Temporal worker died during the command: the repair waits for the command’s timeout plus the watch period',
       { command: { at } },
@@ -56,7 +61,7 @@ describe('the machine is still not healthy', () => {
     ],
     [
       'after the last step: the repair has failed',
-      { step: 1, command: ended },
+      { step: 1, command: endedCommand },
       10,
       {
         step: 1,

@@ -1,7 +1,7 @@
 import type { Declaration } from './declaration/declaration.ts';
 import type { RepairOperation, RepairStep } from './declaration/maintenance.ts';
 import { nodeAt, nodeNamed } from './declaration/nodes.ts';
-import { drainSentence } from './drain.ts';
+import { describeDrain } from './drain.ts';
 import { CkeError } from './errors.ts';
 import type { ClusterRecords, Postponement, RepairRecord } from './observation.ts';
 
@@ -174,7 +174,7 @@ function describeStage({ declaration, observation }: RepairInput, record: Repair
     return `the command of ${step} began ${seconds} s ago`;
   }
   const drain = records.drains?.[machineName(declaration, record.address)];
-  if (stage === 'draining' && drain) return drainSentence(drain);
+  if (stage === 'draining' && drain) return describeDrain(drain);
   const { repairPause } = records;
   if (repairPause) return `paused by ${repairPause.by}: ${repairPause.because}`;
   return hasTurn(record) ? `${step} comes next` : 'its turn has not come';

@@ -45,17 +45,17 @@ export interface PlannedChange extends SavedPlan {
 }
 
 /** What has changed since a plan was saved, one line per change. Empty if the plan is still the same. Pure. */
-export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision' | 'identity'>): string[] {
+export function changedSince(saved: SavedPlan, currentPlan: Pick<PlanPreview, 'revision' | 'identity'>): string[] {
   const { steps, observed, text } = saved.identity;
-  const current = now.identity;
+  const current = currentPlan.identity;
   const savedFingerprints = new Set(steps.map(({ fingerprint }) => fingerprint));
   const currentFingerprints = new Set(current.steps.map(({ fingerprint }) => fingerprint));
   const parts = [...new Set([...Object.keys(observed), ...Object.keys(current.observed)])];
   return [
-    ...(saved.revision === now.revision
+    ...(saved.revision === currentPlan.revision
       ? []
       : [
-          `somebody applied a declaration after this plan was saved: the plan is for revision ${saved.revision}, but the next revision is now ${now.revision}`,
+          `somebody applied a declaration after this plan was saved: the plan is for revision ${saved.revision}, but the next revision is now ${currentPlan.revision}`,
         ]),
     ...(text === current.text ? [] : ['the text of the declaration is not the one that was planned']),
     ...steps
@@ -74,8 +74,8 @@ export function changedSince(saved: SavedPlan, now: Pick<PlanPreview, 'revision'
 const maxShownChanges = 20;
 
 /** Pure. @throws CkeError StalePlan, with the differences, if the saved plan differs from the current plan */
-export function requireUnchanged(saved: SavedPlan, now: Pick<PlanPreview, 'revision' | 'identity'>): void {
-  const changes = changedSince(saved, now);
+export function requireUnchanged(saved: SavedPlan, currentPlan: Pick<PlanPreview, 'revision' | 'identity'>): void {
+  const changes = changedSince(saved, currentPlan);
   if (changes.length === 0) return;
   const shown = changes.slice(0, maxShownChanges).map((line) => `    ${line}`);
   const more = changes.length > shown.length ? [`    … and ${changes.length - shown.length} more`] : [];

@@ -34,7 +34,7 @@ const testedVersions = Object.values(minors).flatMap(({ tested }) => parseVersio
 /** Returns the support status of a Kubernetes version. `now` is in milliseconds since 1970. Pure. */
 export function supportOf(version: Version, now: number): Support {
   const newerVersions = testedVersions.filter((tested) => compareVersions(tested, version) > 0);
-  const support = { version: textOf(version), newer: newerVersions.map(textOf) };
+  const support = { version: versionText(version), newer: newerVersions.map(versionText) };
   const knownMinors: Readonly<Record<string, Minor>> = minors;
   const supportedUntil = knownMinors[minorOf(version)]?.supportedUntil;
   if (supportedUntil === undefined) return { ...support, warning: { because: untestedText(version) } };
@@ -47,18 +47,18 @@ export function supportOf(version: Version, now: number): Support {
 }
 
 function untestedText(version: Version): string {
-  return `Kubernetes ${textOf(version)} is newer than the latest version that this release was tested with (${newestTested()})`;
+  return `Kubernetes ${versionText(version)} is newer than the latest version that this release was tested with (${newestTested()})`;
 }
 
 function upgradeText(next: Version): string {
-  return `kubernetes_version: ${textOf(next)}  # one minor at a time`;
+  return `kubernetes_version: ${versionText(next)}  # one minor at a time`;
 }
 
 function newerReleaseText(): string {
   return `install a newer release of the manager: this one was tested up to Kubernetes ${newestTested()}`;
 }
 
-const newestTested = () => testedVersions.map(textOf).at(-1) ?? '';
+const newestTested = () => testedVersions.map(versionText).at(-1) ?? '';
 
 /** Formats the end of support, e.g. `ended 52 days ago`, `ends today` or `ends in 72 days`. */
 export function endOfSupportText(daysLeft: number): string {
@@ -83,6 +83,6 @@ export function runningVersion({ nodes }: Pick<ClusterView, 'nodes'>): Version |
   return versions.toSorted(compareVersions)[0];
 }
 
-function textOf({ major, minor, patch }: Version): string {
+function versionText({ major, minor, patch }: Version): string {
   return `${major}.${minor}.${patch}`;
 }

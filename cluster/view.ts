@@ -161,14 +161,14 @@ function leftoverComponents(seen: Observation['nodes'][string] | undefined, decl
   return components.filter((one) => !declared.includes(one) && seen.containers[one]?.spec !== undefined);
 }
 
-interface ViewedNode {
+interface ObservedNodeInput {
   node: NodeDeclaration;
   seen: Observation['nodes'][string] | undefined;
   observation: Observation;
 }
 
 /** Summarises a node that is no longer declared and awaits cleanup. Its components have no wanted spec, so no drift is shown. */
-function viewDepartingNode({ node, seen, observation }: ViewedNode): NodeView {
+function viewDepartingNode({ node, seen, observation }: ObservedNodeInput): NodeView {
   const containers = seen?.state === 'observed' ? components.map((one) => [one, seen.containers[one]] as const) : [];
   return {
     ...viewMachine({ node, seen, observation }),
@@ -178,7 +178,7 @@ function viewDepartingNode({ node, seen, observation }: ViewedNode): NodeView {
   };
 }
 
-function viewMachine({ node, seen, observation }: ViewedNode): Omit<NodeView, 'components'> {
+function viewMachine({ node, seen, observation }: ObservedNodeInput): Omit<NodeView, 'components'> {
   const nodeObject = kubernetesNode(observation, node.name);
   return {
     name: node.name,

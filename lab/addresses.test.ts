@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { addressesOf, labId, networkOf, nextNodeAddress, nodeNames, preferredSlot, slots } from './addresses.ts';
+import { addressesOf, labId, networkOf, nextNodeAddress, nodeNames, preferredSlot, slotCount } from './addresses.ts';
 
 describe('the addresses and ports of a lab', () => {
   test('no two slots share a port or a subnet', () => {
-    const all = Array.from({ length: slots }, (_, slot) => addressesOf({ slot }));
+    const all = Array.from({ length: slotCount }, (_, slot) => addressesOf({ slot }));
     const ports = all.flatMap((lab) => Object.values(lab.ports));
     expect(new Set(ports).size).toBe(ports.length);
-    expect(new Set(all.map(({ subnet }) => subnet)).size).toBe(slots);
+    expect(new Set(all.map(({ subnet }) => subnet)).size).toBe(slotCount);
     expect(Math.max(...ports)).toBeLessThan(32_768);
   });
 

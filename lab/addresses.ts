@@ -26,11 +26,11 @@ export interface LabAddresses {
 }
 
 /** The number of slots. Each slot has its own /24 within 10.88.0.0/16 and its own 20 ports; the first slot's ports start at 21000. */
-export const slots = 256;
+export const slotCount = 256;
 const firstPort = 21_000;
 const portsPerSlot = 20;
-const firstNode = 11;
-const lastNode = 250;
+const firstNodeOctet = 11;
+const lastNodeOctet = 250;
 
 /** The slot that a lab tries first. It is a hash of the state directory's path, so it is the same each time. */
 export function preferredSlot(stateDirectory: string): number {
@@ -74,7 +74,7 @@ export function addressesOf({
 /** The next free node address of a lab's /24, given the addresses in use. Throws RangeError when no address is left. */
 export function nextNodeAddress(subnet: string, used: readonly string[]): string {
   const network = subnet.split('.').slice(0, 3).join('.');
-  for (let host = firstNode; host <= lastNode; host++) {
+  for (let host = firstNodeOctet; host <= lastNodeOctet; host++) {
     const address = `${network}.${host}`;
     if (!used.includes(address)) return address;
   }

@@ -36,7 +36,7 @@ export interface Operation {
 }
 
 /** Leftovers of a killed demo may make the first operation fail. The next operation adopts them, so the demo tries again. */
-const attempts = 3;
+const maxAttempts = 3;
 
 /** Applies the declaration, showing cke-client's progress on the terminal. Throws LabError unless the cluster converges. */
 export async function applyDeclaration(lab: Lab, progress: Progress, declaration: string): Promise<Operation> {
@@ -51,7 +51,8 @@ export async function applyDeclaration(lab: Lab, progress: Progress, declaration
       return { report, milliseconds };
     }
     const why = obstacles(report).join('\n       ');
-    if (attempt === attempts || report.outcome === 'paused') throw demoCommandError(lab, `cke-client ${args[0]}`, why);
+    if (attempt === maxAttempts || report.outcome === 'paused')
+      throw demoCommandError(lab, `cke-client ${args[0]}`, why);
     progress.log(`${report.outcome}, trying again: ${why}`);
     await sleep(2000);
   }

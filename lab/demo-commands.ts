@@ -29,11 +29,11 @@ export function runShowingStderr(lab: Lab, command: string, ...args: readonly st
 }
 
 /** Builds an error that points to the worker's log and to the commands to try next. */
-export function demoCommandError(lab: Lab, what: string, why: string): LabError {
+export function demoCommandError(lab: Lab, commandLine: string, why: string): LabError {
   const cure = [
     `see ${lab.paths.log('worker-1')}, and:`,
     `eval "$(npm run -s lab -- env${labOption(lab.name)})"; cke-client status`,
     `then run the demo again, or remove everything: npm run lab -- down${labOption(lab.name)}`,
   ];
-  return new LabError({ what: `${what} failed`, why, cure: cure.join('\n       ') });
+  return new LabError({ what: `${commandLine} failed`, why, cure: cure.join('\n       ') });
 }

@@ -13,9 +13,9 @@ const example = join(repository, 'examples', 'demo.yaml');
 const nodeLines = /address: \S+\n(\s+)hostname: (\S+)/g;
 
 /** Makes the lab match the example, whatever state the lab is in: adds missing nodes, and heals network partitions. */
-export async function ensureNodes(lab: Lab, kind: NodeKindOptions): Promise<void> {
+export async function ensureNodes(lab: Lab, nodeOptions: NodeKindOptions): Promise<void> {
   const existing = new Set(lab.nodes().map(({ name }) => name));
-  for (const name of namesInExample()) if (!existing.has(name)) await lab.addNode(name, kind);
+  for (const name of namesInExample()) if (!existing.has(name)) await lab.addNode(name, nodeOptions);
   await Promise.all(lab.nodes().map((node) => node.heal()));
 }
 

@@ -67,13 +67,13 @@ function runningServicesTable({
     ],
     ['Deployment and Service', `echo at http://${fromNodes.address}, answers on ${fromNodes.answers.length} nodes`],
     ['a pod’s view', `from ${fromPod.node}: reached ${new Set(fromPod.answers).size} pods and the Service`],
-    ['cke-client apply', `${bootstrap.report.outcome}, ${stepsIn(bootstrap)}`],
-    ['cke-client reconcile', `${later.report.outcome}, ${stepsIn(later)}`],
+    ['cke-client apply', `${bootstrap.report.outcome}, ${describeStepsAndDuration(bootstrap)}`],
+    ['cke-client reconcile', `${later.report.outcome}, ${describeStepsAndDuration(later)}`],
   );
   return table.toString();
 }
 
-function stepsIn({ report, milliseconds }: Operation): string {
+function describeStepsAndDuration({ report, milliseconds }: Operation): string {
   const steps = report.done.length === 1 ? '1 step' : `${report.done.length} steps`;
   return `${steps} in ${(milliseconds / 1000).toFixed(1)} s`;
 }

@@ -4,7 +4,7 @@ import { demoCommandError, runForOutput } from './demo-commands.ts';
 import type { Lab } from './lab.ts';
 
 const attempts = 40;
-const betweenAttempts = 500;
+const retryDelayMs = 500;
 
 export async function runWorkload(lab: Lab): Promise<void> {
   await runForOutput(lab, 'kubectl', 'apply', '-f', join(import.meta.dirname, 'demo-workload.yaml'));
@@ -22,16 +22,16 @@ export interface NodeAnswers {
 export async function askFromNodes(lab: Lab): Promise<NodeAnswers> {
   const address = await runForOutput(lab, 'kubectl', 'get', 'service', 'echo', '-o', 'jsonpath={.spec.clusterIP}');
   const answers = await Promise.all(
-    lab.nodes().map(async ({ name }) => ({ node: name, answer: await ask(lab, name, `http://${address}/`) })),
+    lab.nodes().map(async ({ name }) => ({ node: name, answer: await fetchFromNode(lab, name, `http://${address}/`) })),
   );
   return { address, answers };
 }
 
-async function ask(lab: Lab, node: string, url: string): Promise<string> {
+async function fetchFromNode(lab: Lab, node: string, url: string): Promise<string> {
   for (let attempt = 0; attempt < attempts; attempt++) {
     const answer = await lab.node(node).fetch(url);
     if (answer !== undefined) return answer.trim();
-    await sleep(betweenAttempts);
+    await sleep(retryDelayMs);
   }
   throw demoCommandError(lab, `asking ${url} from ${node}`, `no answer in ${attempts} tries`);
 }

@@ -34,12 +34,12 @@ async function demo(lab: Lab, progress: Progress): Promise<void> {
 
 const progress = new Progress();
 const lab = openLab({ name: process.env.CKE_LAB_NAME ?? 'demo', progress });
-const ending = exitOnSignal(lab.name);
+const exitSignal = exitOnSignal(lab.name);
 try {
   await demo(lab, progress);
 } catch (error) {
   // Exits even while the lab's programs are still being built: waiting would take minutes, and the next run continues the build.
-  if (!ending.aborted) {
+  if (!exitSignal.aborted) {
     console.error(`\n${explain(error)}`);
     process.exit(1);
   }

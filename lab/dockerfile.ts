@@ -1,4 +1,4 @@
-import { installLinks, installWithAlternatives } from './iptables-wrapper.ts';
+import { linkToWrapperCommand, updateAlternativesCommand } from './iptables-wrapper.ts';
 import type { ImageFacts } from './published-images.ts';
 
 /**
@@ -19,17 +19,22 @@ interface DockerfileOptions {
 
 /** Returns the Dockerfile from which the lab builds an image with the given properties. */
 export function dockerfile(options: DockerfileOptions): string {
-  return [...rootLines(options), ...configuration(options.facts), ''].join('\n');
+  return [...rootFilesystemLines(options), ...configurationLines(options.facts), ''].join('\n');
 }
 
-function rootLines({ facts: { root, iptables }, debian, busybox, arrange = [] }: DockerfileOptions): string[] {
+function rootFilesystemLines({
+  facts: { root, iptables },
+  debian,
+  busybox,
+  arrange = [],
+}: DockerfileOptions): string[] {
   if (root === 'debian') {
-    const commands = [...arrange, ...(iptables === 'wrapper' ? [installWithAlternatives] : [])];
+    const commands = [...arrange, ...(iptables === 'wrapper' ? [updateAlternativesCommand] : [])];
     return [`FROM ${debian}`, `ADD ${rootArchiveName} /`, ...commands.map((command) => `RUN ${command}`)];
   }
   if (root === 'busybox') return [`FROM ${busybox}`, `ADD ${rootArchiveName} /`];
   if (root !== 'iptables') return ['FROM scratch', `ADD ${rootArchiveName} /`];
-  const staging = `${stageIptables}; ${installLinks('/stage')}`;
+  const staging = `${stageIptablesScript}; ${linkToWrapperCommand('/stage')}`;
   return [
     `FROM ${debian} AS debian`,
     `RUN ${staging}`,
@@ -44,7 +49,7 @@ function rootLines({ facts: { root, iptables }, debian, busybox, arrange = [] }:
  * /etc/protocols and /etc/services, which every distroless image has. Without these two files, a restarted kube-proxy
  * doesn't recognise its own nftables rules and deletes them.
  */
-const stageIptables = [
+const stageIptablesScript = [
   'set -e',
   'cd /',
   'for directory in bin sbin lib lib64; do mkdir -p stage/usr/$directory; ln -s usr/$directory stage/$directory; done',
@@ -55,7 +60,7 @@ const stageIptables = [
   'cp -L --parents $libraries stage',
 ].join('; ');
 
-function configuration({ path, user, directory, stopSignal, entrypoint, command }: ImageFacts): string[] {
+function configurationLines({ path, user, directory, stopSignal, entrypoint, command }: ImageFacts): string[] {
   return [
     ...(path === undefined ? [] : [`ENV PATH=${path}`]),
     `USER ${user}`,

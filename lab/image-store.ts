@@ -57,7 +57,7 @@ interface StoreOptions {
 
 async function ensureStore({ roots, progress, recipes, from }: StoreOptions): Promise<string> {
   const toolchain = await resolveTools(toolsOf(recipes), progress);
-  const key = keyOf({ roots, toolchain, recipes });
+  const key = storeCacheKey({ roots, toolchain, recipes });
   const store = join(cacheDirectory(), 'images', from === undefined ? key : `${basename(from)}-${key}`);
   if (existsSync(store)) return store;
   await withLock(join(cacheDirectory(), 'images.lock'), progress, async () => {
@@ -72,7 +72,7 @@ async function ensureStore({ roots, progress, recipes, from }: StoreOptions): Pr
 
 type KeyOptions = Pick<BuildOptions, 'roots' | 'toolchain' | 'recipes'>;
 
-function keyOf({ roots, toolchain, recipes }: KeyOptions): string {
+function storeCacheKey({ roots, toolchain, recipes }: KeyOptions): string {
   const programs = toolsOf(recipes).map((name) => {
     const { size, mtimeMs } = statSync(toolchain(name));
     return [name, size, mtimeMs];

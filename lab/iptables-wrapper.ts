@@ -33,7 +33,7 @@ exec "/usr/sbin/xtables-$variant-multi" "$0" "$@"
 `;
 
 /** Shell command that points every iptables command of a Debian root file system to the wrapper. */
-export const installWithAlternatives = ['iptables', 'ip6tables']
+export const updateAlternativesCommand = ['iptables', 'ip6tables']
   .map((name) =>
     [
       `update-alternatives --install /usr/sbin/${name} ${name} ${iptablesWrapper} 100`,
@@ -43,5 +43,5 @@ export const installWithAlternatives = ['iptables', 'ip6tables']
   .join(' && ');
 
 /** Returns a shell command that links every iptables command below `root` to the wrapper. */
-export const installLinks = (root: string): string =>
+export const linkToWrapperCommand = (root: string): string =>
   `for command in ${commands.join(' ')}; do ln -sf ${iptablesWrapper} "${root}/usr/sbin/$command"; done`;

@@ -5,11 +5,11 @@ import type { RunResult } from './command.ts';
 import { LabError } from './errors.ts';
 import { linkState, setLink } from './network.ts';
 import { processorMilliseconds } from './node/cgroups.ts';
-import { attemptInside, nodePid, runInside } from './node/machine.ts';
+import { tryRunInside, nodePid, runInside } from './node/machine.ts';
 import { powerOff, powerOn } from './nodes.ts';
 import type { Progress } from './progress.ts';
 import { ensureNodeRoot } from './roots.ts';
-import { kindOf } from './state.ts';
+import { machineKindOf } from './state.ts';
 import type { NodeContext } from './state.ts';
 
 /** Controls for one node: commands, power, network and services. */
@@ -61,17 +61,17 @@ export function openNode(context: NodeContext, progress: Progress): LabNode {
     pid,
     dockerSocket: () => `/proc/${pidOrThrow()}/root/run/docker.sock`,
     exec,
-    tryExec: (argv, input) => attemptInside(pidOrThrow(), argv, input),
+    tryExec: (argv, input) => tryRunInside(pidOrThrow(), argv, input),
     fetch: (url) => fetchFrom(pidOrThrow(), url),
     powerOff: () => powerOff(context),
-    powerOn: async () => powerOn(context, await ensureNodeRoot(kindOf(node), progress)),
+    powerOn: async () => powerOn(context, await ensureNodeRoot(machineKindOf(node), progress)),
     partition: () => setLink(node.link, 'down'),
     cutFrom: async (addresses) => {
       await exec(['nft', '-f', '-'], cutRules(addresses));
     },
     heal: async () => {
       await setLink(node.link, 'up');
-      await attemptInside(pidOrThrow(), ['nft', 'delete', 'table', 'inet', 'lab_cut']);
+      await tryRunInside(pidOrThrow(), ['nft', 'delete', 'table', 'inet', 'lab_cut']);
     },
     state: async () => {
       if (pid() === undefined) return 'off';

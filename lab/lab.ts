@@ -17,7 +17,7 @@ import type { ServerName } from './servers/server.ts';
 import { readVaultKeys, seal, unseal } from './servers/vault.ts';
 import { runningProcess, stopProcess } from './processes.ts';
 import { setRoutes } from './routes.ts';
-import { kindOf, pathsOf, readRecord, stateDirectoryOf, writeRecord } from './state.ts';
+import { machineKindOf, pathsOf, readRecord, stateDirectoryOf, writeRecord } from './state.ts';
 import type { LabPaths, LabRecord } from './state.ts';
 import { resolveTools } from './toolchain.ts';
 import { bringUp, servers, withNode } from './up.ts';
@@ -66,14 +66,14 @@ export function openLab({ name = 'demo', progress = silentProgress() }: OpenLabO
     ensureRoot();
     return withLock(`${paths.directory}.lock`, progress, work);
   };
-  const record = (): LabRecord => readRecord(paths.directory) ?? notUp(name);
+  const record = (): LabRecord => readRecord(paths.directory) ?? throwNotUp(name);
   const vaultToken = () => readVaultKeys(paths).rootToken;
   const labEnvironment = () =>
     environment({ lab: record(), paths, vaultToken: vaultToken(), path: process.env.PATH ?? '' });
   const serverContext = async () => ({ lab: record(), paths, tools: await resolveTools(serverTools, progress) });
   const node = (nodeName: string): LabNode => {
     const found = record().nodes.find((candidate) => candidate.name === nodeName);
-    if (found === undefined) return noSuchNode(nodeName, record());
+    if (found === undefined) return throwNoSuchNode(nodeName, record());
     return openNode({ lab: record(), paths, node: found }, progress);
   };
   const startServer = async (server: ServerName) => {
@@ -135,9 +135,9 @@ async function addNode({ name, kind, lab, paths, progress }: AddNodeOptions): Pr
   }
   const updatedLab = lab.nodes.some((node) => node.name === name) ? lab : withNode(lab, name, kind);
   writeRecord(paths.directory, updatedLab);
-  const node = updatedLab.nodes.find((candidate) => candidate.name === name) ?? noSuchNode(name, updatedLab);
+  const node = updatedLab.nodes.find((candidate) => candidate.name === name) ?? throwNoSuchNode(name, updatedLab);
   const store = await ensureImageStore(await ensureRoots(progress), progress, updatedLab.images);
-  const lower = await ensureNodeRoot(kindOf(node), progress);
+  const lower = await ensureNodeRoot(machineKindOf(node), progress);
   await ensurePackageProxy(updatedLab, paths);
   await progress.phase(`starting ${name} at ${node.address}`, async () => {
     await prepareDisk({ lab: updatedLab, paths, node }, { lower, store });
@@ -145,7 +145,7 @@ async function addNode({ name, kind, lab, paths, progress }: AddNodeOptions): Pr
   });
 }
 
-function notUp(name: string): never {
+function throwNotUp(name: string): never {
   throw new LabError({
     what: `the lab "${name}" is not up`,
     why: 'it has no record in its state directory',
@@ -153,7 +153,7 @@ function notUp(name: string): never {
   });
 }
 
-function noSuchNode(name: string, lab: LabRecord): never {
+function throwNoSuchNode(name: string, lab: LabRecord): never {
   throw new LabError({
     what: `the lab "${lab.name}" has no node ${name}`,
     why: `its nodes are ${lab.nodes.map((node) => node.name).join(', ')}`,

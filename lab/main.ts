@@ -23,7 +23,7 @@ function lab(): Lab {
   return openLab({ name: program.opts<{ name: string }>().name, progress: new Progress() });
 }
 
-function count(text: string): number {
+function parseCount(text: string): number {
   if (!/^\d{1,2}$/.test(text)) throw new InvalidArgumentError('expected a number from 0 to 99');
   return Number(text);
 }
@@ -37,9 +37,9 @@ function setupOption(): Option {
 program
   .command('up')
   .description('create missing servers and nodes, and start stopped ones')
-  .option('--control-planes <n>', 'number of control planes (cp-1, …)', count, 3)
-  .option('--workers <n>', 'number of worker nodes (worker-1, …)', count, 2)
-  .option('--spares <n>', 'number of spare nodes (spare-1, …)', count, 0)
+  .option('--control-planes <n>', 'number of control planes (cp-1, …)', parseCount, 3)
+  .option('--workers <n>', 'number of worker nodes (worker-1, …)', parseCount, 2)
+  .option('--spares <n>', 'number of spare nodes (spare-1, …)', parseCount, 0)
   .addOption(
     new Option('--images <which>', 'which images the nodes hold').choices(['present', ...Object.keys(moreImages)]),
   )
@@ -134,7 +134,7 @@ vault.command('unseal').action(() => lab().unsealVault());
 const worker = program.command('worker').description('start, stop or kill Temporal workers');
 worker
   .command('start')
-  .option('--count <n>', 'how many Temporal workers should run', count, 1)
+  .option('--count <n>', 'how many Temporal workers should run', parseCount, 1)
   .action(async (options: { count: number }) => void (await lab().startWorkers(options)));
 worker.command('stop').action(() => lab().endWorkers('stop'));
 worker.command('kill').action(() => lab().endWorkers('kill'));

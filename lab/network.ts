@@ -2,14 +2,14 @@ import { z } from 'zod';
 import { tryRun, run } from './command.ts';
 import type { LabRecord, NodeRecord } from './state.ts';
 
-const hostAddresses = z.array(
+const ipAddrOutputSchema = z.array(
   z.object({ ifname: z.string(), addr_info: z.array(z.object({ local: z.string().optional() })) }),
 );
-const hostLinks = z.array(z.object({ flags: z.array(z.string()) }));
+const ipLinkOutputSchema = z.array(z.object({ flags: z.array(z.string()) }));
 
 /** Whether any interface other than `except` has an address in the /24 `network` (three octets). */
 export async function networkInUse(network: string, except: string): Promise<boolean> {
-  const interfaces = hostAddresses.parse(JSON.parse(await run('ip', ['-j', '-4', 'addr'])));
+  const interfaces = ipAddrOutputSchema.parse(JSON.parse(await run('ip', ['-j', '-4', 'addr'])));
   return interfaces
     .filter(({ ifname }) => ifname !== except)
     .some(({ addr_info }) => addr_info.some(({ local }) => local?.startsWith(`${network}.`)));
@@ -48,7 +48,7 @@ export async function setLink(link: string, state: 'up' | 'down'): Promise<void>
 export async function linkState(link: string): Promise<'up' | 'down' | 'absent'> {
   const { code, stdout } = await tryRun('ip', ['-j', 'link', 'show', link]);
   if (code !== 0) return 'absent';
-  const [first] = hostLinks.parse(JSON.parse(stdout));
+  const [first] = ipLinkOutputSchema.parse(JSON.parse(stdout));
   return first?.flags.includes('UP') ? 'up' : 'down';
 }
 

@@ -10,8 +10,8 @@ import { nodeFiles } from './node/files.ts';
 import { bootMachine, removeMachineCgroups, initPid, killMachine, waitForServices } from './node/machine.ts';
 import type { Machine } from './node/machine.ts';
 import { runtimeForNodes } from './node/runtime.ts';
-import { applyRoutes, readRoutes } from './routes.ts';
-import { kindOf, writeAtomically } from './state.ts';
+import { applyNodeRoutes, readRoutes } from './routes.ts';
+import { machineKindOf, writeAtomically } from './state.ts';
 import type { NodeContext } from './state.ts';
 
 /** Name of the host's network interface that connects to a node: at most 15 characters, and different in each lab. */
@@ -19,10 +19,10 @@ export function linkName(labId: string, nodeName: string): string {
   return `ckv${labId}${createHash('sha256').update(nodeName).digest('hex').slice(0, 6)}`;
 }
 
-function machineOf({ lab, paths, node }: NodeContext, lower: string): Machine {
+function machineOf({ lab, paths, node }: NodeContext, rootFileSystem: string): Machine {
   return {
     directory: paths.node(node.name),
-    lower,
+    lower: rootFileSystem,
     cgroup: `${lab.cgroup}/${node.name}`,
     record: paths.record(`node-${node.name}`),
     log: paths.log(`node-${node.name}`),
@@ -52,14 +52,14 @@ export async function prepareDisk(
   const disk = join(paths.node(node.name), 'disk');
   await copyStore(await linkableStore(store, paths), disk);
   // The disk is mounted over /var/lib and would hide apt's package database, so copy the root file system's /var/lib onto the disk.
-  if (kindOf(node).setup === 'as-installed') await run('cp', ['-an', `${lower}/var/lib/.`, disk]);
+  if (machineKindOf(node).setup === 'as-installed') await run('cp', ['-an', `${lower}/var/lib/.`, disk]);
   writeAtomically(markerFile, randomBytes(16).toString('hex'));
 }
 
 /** Switches a node on and returns when its Docker, containerd and sshd answer. A node that is already on is not rebooted. */
-export async function powerOn(context: NodeContext, lower: string): Promise<void> {
+export async function powerOn(context: NodeContext, rootFileSystem: string): Promise<void> {
   const { lab, paths, node } = context;
-  const machine = machineOf(context, lower);
+  const machine = machineOf(context, rootFileSystem);
   if (initPid(machine) === undefined || !(await linkExists(node.link))) {
     await killMachine(machine);
     await deleteLink(node.link);
@@ -70,7 +70,7 @@ export async function powerOn(context: NodeContext, lower: string): Promise<void
     await setLink(node.link, 'up');
   }
   await waitForServices(machine, node.address);
-  await applyRoutes(context, readRoutes(paths));
+  await applyNodeRoutes(context, readRoutes(paths));
 }
 
 function writeNodeFiles({ lab, paths, node }: NodeContext): void {

@@ -59,7 +59,7 @@ async function releases(module: string): Promise<string[]> {
   return stdout.trim().split(' ').slice(1);
 }
 
-async function row({ name, version, module }: Pin): Promise<string[]> {
+async function tableRowOf({ name, version, module }: Pin): Promise<string[]> {
   const released = module === undefined ? [] : await releases(module);
   const newest = (range: string) => maxSatisfying(released, range)?.slice(1) ?? '?';
   const patch = newest(`~${version}`);
@@ -68,7 +68,7 @@ async function row({ name, version, module }: Pin): Promise<string[]> {
 }
 
 try {
-  const rows = await Promise.all([...modulePins(), ...imagePins()].map(row));
+  const rows = await Promise.all([...modulePins(), ...imagePins()].map(tableRowOf));
   const table = new Table({ head: ['pinned', 'version', 'newest patch', 'newest'], style: { head: [], border: [] } });
   table.push(...rows.filter(([, version, , newest]) => version !== newest));
   console.log(

@@ -13,10 +13,10 @@ const [, , address, port] = argv;
 const archives = {
   debian: `${mirror}/debian`,
   'debian-security': `${mirror}/debian-security`,
-  ...(await ownArchives()),
+  ...(await hostAptArchives()),
 };
 
-async function ownArchives(): Promise<Record<string, string>> {
+async function hostAptArchives(): Promise<Record<string, string>> {
   const format = '$(LABEL) $(REPO_URI)';
   const { stdout } = await tryRun('apt-get', ['indextargets', '--format', format, 'Created-By: Packages']);
   const pairs = [...stdout.matchAll(/^(Debian|Debian-Security) (https?:\S+?)\/?$/gm)];

@@ -1,7 +1,7 @@
 import { execPath } from 'node:process';
 import { join } from 'node:path';
 import { ensureProcess } from './processes.ts';
-import { kindOf } from './state.ts';
+import { machineKindOf } from './state.ts';
 import type { LabPaths, LabRecord } from './state.ts';
 
 /** The port on the gateway from which nodes download Debian packages. */
@@ -9,7 +9,7 @@ export const packagePort = 3142;
 
 /** Starts the Debian package proxy if the lab has an `as-installed` (unprepared) node. Only such nodes install packages. */
 export async function ensurePackageProxy(lab: LabRecord, paths: LabPaths): Promise<void> {
-  if (lab.nodes.every((node) => kindOf(node).setup === 'prepared')) return;
+  if (lab.nodes.every((node) => machineKindOf(node).setup === 'prepared')) return;
   const argv = [execPath, join(import.meta.dirname, 'packages-server.ts'), lab.gateway, String(packagePort)];
   await ensureProcess(argv, { record: paths.record('packages'), log: paths.log('packages'), env: process.env });
 }

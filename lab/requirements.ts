@@ -8,7 +8,7 @@ import type { Progress } from './progress.ts';
 export const debianKeyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
 /** Programs and files that the host needs, each with its Debian package. Everything else is in the nodes' own root file system. */
-const programs: Readonly<Record<string, string>> = {
+const packageByRequirement: Readonly<Record<string, string>> = {
   ip: 'iproute2',
   unshare: 'util-linux',
   nsenter: 'util-linux',
@@ -40,21 +40,23 @@ export function ensureRoot(): void {
 
 /** Installs the missing packages that the host needs to run a lab. If that fails, throws a LabError that names the packages. */
 export async function ensureProgramsInstalled(progress: Progress): Promise<void> {
-  const isInstalled = (name: string) => (name.startsWith('/') ? existsSync(name) : onPath(name) !== undefined);
-  const missing = [...new Set(Object.entries(programs).flatMap(([name, pkg]) => (isInstalled(name) ? [] : [pkg])))];
+  const isInstalled = (name: string) => (name.startsWith('/') ? existsSync(name) : findProgram(name) !== undefined);
+  const missing = [
+    ...new Set(Object.entries(packageByRequirement).flatMap(([name, pkg]) => (isInstalled(name) ? [] : [pkg]))),
+  ];
   if (missing.length > 0)
     await progress.phase(`installing Debian packages ${missing.join(' ')}`, () => install(missing));
 }
 
 /** Returns the absolute path of a program that is on PATH, in /usr/sbin or in /sbin. Returns undefined if there is none. */
-export function onPath(name: string): string | undefined {
+export function findProgram(name: string): string | undefined {
   return [...(process.env.PATH ?? '').split(':'), '/usr/sbin', '/sbin']
     .map((directory) => `${directory}/${name}`)
     .find((path) => existsSync(path));
 }
 
 async function install(packages: readonly string[]): Promise<void> {
-  if (onPath('apt-get') === undefined) {
+  if (findProgram('apt-get') === undefined) {
     throw new LabError({
       what: `${packages.join(', ')} missing`,
       why: 'this machine has no apt-get to install them with',

@@ -32,10 +32,10 @@ const basePackages = (
 const nodePackages = ['docker.io', 'containerd', 'runc', 'openssh-server', 'containernetworking-plugins', 'tini'];
 
 /** All packages of a node on Debian releases after bookworm. They include docker-cli, because docker.io no longer depends on it. */
-const laterNodePackages = [...basePackages, ...nodePackages, 'docker-cli'];
+const postBookwormNodePackages = [...basePackages, ...nodePackages, 'docker-cli'];
 
 /** Packages of an `as-installed` node: a plain server with Docker, plus tini for the lab. */
-const installedPackages =
+const asInstalledPackages =
   'openssh-server sudo systemd-resolved docker.io containerd runc ca-certificates iproute2 procps kmod nftables tini'.split(
     ' ',
   );
@@ -91,8 +91,8 @@ export async function ensureNodeRoot({ system, setup }: MachineKind, progress: P
 }
 
 function packagesOf({ system, setup }: MachineKind): readonly string[] {
-  if (setup === 'prepared') return laterNodePackages;
-  return system === 'bookworm' ? installedPackages : [...installedPackages, 'docker-cli'];
+  if (setup === 'prepared') return postBookwormNodePackages;
+  return system === 'bookworm' ? asInstalledPackages : [...asInstalledPackages, 'docker-cli'];
 }
 
 const addUser = "useradd --create-home --shell /bin/bash --groups docker --password '*' cke";

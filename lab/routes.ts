@@ -32,9 +32,9 @@ export async function setRoutes({ lab, paths, environment, podCidrs }: SetRoutes
       return cidr === undefined ? [] : [[name, cidr] as const];
     }),
   );
-  writeAtomically(fileOf(paths), JSON.stringify(cidrsByNode));
+  writeAtomically(routesFile(paths), JSON.stringify(cidrsByNode));
   await applyHostRoutes(lab, cidrsByNode);
-  await Promise.all(lab.nodes.map((node) => applyRoutes({ lab, paths, node }, cidrsByNode)));
+  await Promise.all(lab.nodes.map((node) => applyNodeRoutes({ lab, paths, node }, cidrsByNode)));
   return cidrsByNode;
 }
 
@@ -47,7 +47,7 @@ export async function applyHostRoutes(lab: LabRecord, podCidrs: PodCidrs): Promi
 }
 
 /** Sets one node's routes to the pods of the other nodes. Does nothing if the node is off. */
-export async function applyRoutes({ lab, paths, node }: NodeContext, podCidrs: PodCidrs): Promise<void> {
+export async function applyNodeRoutes({ lab, paths, node }: NodeContext, podCidrs: PodCidrs): Promise<void> {
   const pid = nodePid({ paths, node });
   const lines = lab.nodes
     .filter(({ name }) => name !== node.name && podCidrs[name] !== undefined)
@@ -58,13 +58,13 @@ export async function applyRoutes({ lab, paths, node }: NodeContext, podCidrs: P
 /** Returns the routes that `setRoutes` last saved. */
 export function readRoutes(paths: LabPaths): PodCidrs {
   try {
-    return podCidrsByNode.parse(JSON.parse(readFileSync(fileOf(paths), 'utf8')));
+    return podCidrsByNode.parse(JSON.parse(readFileSync(routesFile(paths), 'utf8')));
   } catch {
     return {};
   }
 }
 
-function fileOf(paths: LabPaths): string {
+function routesFile(paths: LabPaths): string {
   return join(paths.directory, 'routes.json');
 }
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { addressesOf } from './addresses.ts';
-import { kindOf, readRecord } from './state.ts';
+import { machineKindOf, readRecord } from './state.ts';
 
 test('a node in an old lab record without system and setup defaults to bookworm and prepared', () => {
   const directory = mkdtempSync(join(tmpdir(), 'lab-'));
@@ -18,7 +18,7 @@ test('a node in an old lab record without system and setup defaults to bookworm 
       nodes,
     };
     writeFileSync(join(directory, 'lab.json'), JSON.stringify(record));
-    expect(readRecord(directory)?.nodes.map(kindOf)).toEqual([{ system: 'bookworm', setup: 'prepared' }]);
+    expect(readRecord(directory)?.nodes.map(machineKindOf)).toEqual([{ system: 'bookworm', setup: 'prepared' }]);
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -48,7 +48,7 @@ const labRecord = z.object({
 export type NodeRecord = Readonly<z.infer<typeof nodeRecord>>;
 
 /** A node's Debian release and setup, with the defaults applied. */
-export function kindOf({ system = 'bookworm', setup = 'prepared' }: NodeRecord): MachineKind {
+export function machineKindOf({ system = 'bookworm', setup = 'prepared' }: NodeRecord): MachineKind {
   return { system, setup };
 }
 

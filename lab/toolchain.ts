@@ -3,10 +3,10 @@ import { basename, join } from 'node:path';
 import { withLock } from './lock.ts';
 import { tryRun, run } from './command.ts';
 import { LabError } from './errors.ts';
-import { onPath } from './requirements.ts';
+import { findProgram } from './requirements.ts';
 import type { Progress } from './progress.ts';
 import { cacheDirectory, freshPartialPath, repository, writeAtomically } from './state.ts';
-import { isPinned, modules, tools } from './versions.ts';
+import { showsPinnedVersion, modules, tools } from './versions.ts';
 import type { ModuleName, ToolName } from './versions.ts';
 
 /** Returns the absolute path of one of the requested programs. */
@@ -44,7 +44,7 @@ function notBuilt(name: ToolName): never {
 
 async function findTool(name: ToolName): Promise<string | undefined> {
   const cached = join(cacheDirectory(), 'bin', name);
-  for (const path of [onPath(name), cached]) {
+  for (const path of [findProgram(name), cached]) {
     if (path !== undefined && existsSync(path) && (await hasVersion(name, path))) return path;
   }
   return undefined;
@@ -58,7 +58,7 @@ async function hasVersion(name: ToolName, path: string): Promise<boolean> {
   const cached = existsSync(cacheFile) ? readFileSync(cacheFile, 'utf8') : '';
   const versionOutput = cached.startsWith(key) ? cached.slice(key.length) : await askVersion(name, path);
   if (!cached.startsWith(key)) writeAtomically(cacheFile, key + versionOutput);
-  return isPinned(name, versionOutput);
+  return showsPinnedVersion(name, versionOutput);
 }
 
 async function askVersion(name: ToolName, path: string): Promise<string> {
@@ -72,7 +72,7 @@ async function askVersion(name: ToolName, path: string): Promise<string> {
 
 /** Returns the path of the `go` binary. If Go is not installed, throws LabError with `what` as the message. */
 export function findGo(what: string): string {
-  const go = onPath('go') ?? (existsSync('/usr/local/go/bin/go') ? '/usr/local/go/bin/go' : undefined);
+  const go = findProgram('go') ?? (existsSync('/usr/local/go/bin/go') ? '/usr/local/go/bin/go' : undefined);
   if (go !== undefined) return go;
   throw new LabError({ what, why: 'Go is not installed', cure: 'install Go 1.26 (https://go.dev/dl) and try again' });
 }

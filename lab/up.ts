@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, symlinkSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
-import { addressesOf, labId, nextNodeAddress, networkOf, nodeNames, preferredSlot, slots } from './addresses.ts';
+import { addressesOf, labId, nextNodeAddress, networkOf, nodeNames, preferredSlot, slotCount } from './addresses.ts';
 import { run } from './command.ts';
 import { LabError } from './errors.ts';
 import { ensureImageStore } from './image-store.ts';
@@ -23,7 +23,7 @@ import { serverNames, serverTools } from './servers/server.ts';
 import type { Server, ServerContext, ServerName } from './servers/server.ts';
 import { temporal } from './servers/temporal.ts';
 import { vault } from './servers/vault.ts';
-import { kindOf, makeDirectories, readRecord, repository, writeAtomically, writeRecord } from './state.ts';
+import { machineKindOf, makeDirectories, readRecord, repository, writeAtomically, writeRecord } from './state.ts';
 import type { LabPaths, LabRecord } from './state.ts';
 import type { Setup, System } from './systems.ts';
 import { resolveTools } from './toolchain.ts';
@@ -54,7 +54,7 @@ export async function bringUp(
 ): Promise<LabRecord> {
   await ensureProgramsInstalled(progress);
   ensureKernelLimits(progress);
-  const lab = readRecord(paths.directory) ?? (await planLab(name, paths, options));
+  const lab = readRecord(paths.directory) ?? (await newLabRecord(name, paths, options));
   // In parallel: compiling needs the CPU, while building the root file systems mostly waits for Debian's packages.
   const [tools, { roots, lowers }] = await Promise.all([
     resolveTools([...serverTools, ...toolsOf(imageRecipes)], progress),
@@ -82,17 +82,18 @@ export async function bringUp(
 async function ensureRootsOf(lab: LabRecord, progress: Progress) {
   const roots = await ensureRoots(progress);
   const lowers = new Map<string, string>();
-  for (const node of lab.nodes) lowers.set(node.name, await ensureNodeRoot(kindOf(node), progress));
+  for (const node of lab.nodes) lowers.set(node.name, await ensureNodeRoot(machineKindOf(node), progress));
   return { roots, lowers };
 }
 
 /** Chooses the addresses of a new lab: the first slot whose subnet and ports are free. The search starts at the lab's preferred slot. */
-async function planLab(name: string, paths: LabPaths, options: UpOptions): Promise<LabRecord> {
+async function newLabRecord(name: string, paths: LabPaths, options: UpOptions): Promise<LabRecord> {
   const id = labId(paths.directory);
-  const network = options.subnet === undefined ? undefined : (networkOf(options.subnet) ?? badSubnet(options.subnet));
+  const network =
+    options.subnet === undefined ? undefined : (networkOf(options.subnet) ?? throwBadSubnet(options.subnet));
   const first = preferredSlot(paths.directory);
-  for (let tried = 0; tried < slots; tried++) {
-    const slot = (first + tried) % slots;
+  for (let tried = 0; tried < slotCount; tried++) {
+    const slot = (first + tried) % slotCount;
     const addresses = addressesOf({
       slot,
       ...(network === undefined ? {} : { network }),
@@ -118,12 +119,12 @@ async function planLab(name: string, paths: LabPaths, options: UpOptions): Promi
   }
   throw new LabError({
     what: 'there is no room for another lab',
-    why: `all ${slots} subnets 10.88.0.0/24 to 10.88.255.0/24, or their ports, are in use`,
+    why: `all ${slotCount} subnets 10.88.0.0/24 to 10.88.255.0/24, or their ports, are in use`,
     cure: 'choose with --subnet and --port-base, or take a lab down',
   });
 }
 
-function badSubnet(subnet: string): never {
+function throwBadSubnet(subnet: string): never {
   throw new LabError({
     what: `"${subnet}" cannot be the lab's subnet`,
     why: 'it is not a /24 network',

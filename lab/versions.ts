@@ -32,7 +32,7 @@ function kubernetesModule(version: string): Module {
   return { version, tags: '', stamp };
 }
 
-const presentModules = {
+const currentModules = {
   temporal: { version: '1.5.1', tags: '', stamp: [] },
   'temporal-server': { version: '1.32.1', tags: '', stamp: [] },
   kubernetes: kubernetesModule(presentVersions.kubernetes),
@@ -60,13 +60,13 @@ const presentModules = {
 } as const satisfies Record<string, Module>;
 
 /** A module is named after its directory in lab/toolchain. */
-export type ModuleName = keyof typeof presentModules | `kubernetes-${OlderKubernetes}` | `etcd-${OlderEtcd}`;
+export type ModuleName = keyof typeof currentModules | `kubernetes-${OlderKubernetes}` | `etcd-${OlderEtcd}`;
 
 /** The pinned versions of everything that the lab runs; each module's go.mod and go.sum pin the exact sources. */
 export const modules = Object.fromEntries<Module>([
-  ...Object.entries(presentModules),
+  ...Object.entries(currentModules),
   ...olderKubernetes.map((version) => [`kubernetes-${version}`, kubernetesModule(version)] as const),
-  [`etcd-${previousVersions.etcd}`, { ...presentModules.etcd, version: previousVersions.etcd }],
+  [`etcd-${previousVersions.etcd}`, { ...currentModules.etcd, version: previousVersions.etcd }],
 ]) as Readonly<Record<ModuleName, Module>>;
 
 interface Tool {
@@ -78,7 +78,7 @@ interface Tool {
   readonly knownBy?: string;
 }
 
-const kubernetes = (name: string, askVersion: readonly string[] = ['--version']): Tool => ({
+const kubernetesTool = (name: string, askVersion: readonly string[] = ['--version']): Tool => ({
   module: 'kubernetes',
   package: `k8s.io/kubernetes/cmd/${name}`,
   askVersion,
@@ -86,11 +86,11 @@ const kubernetes = (name: string, askVersion: readonly string[] = ['--version'])
 
 /** Programs that run in the nodes' containers; the lab has them in older versions, too. */
 const kubernetesPrograms = {
-  'kube-apiserver': kubernetes('kube-apiserver'),
-  'kube-controller-manager': kubernetes('kube-controller-manager'),
-  'kube-scheduler': kubernetes('kube-scheduler'),
-  'kube-proxy': kubernetes('kube-proxy'),
-  kubelet: kubernetes('kubelet'),
+  'kube-apiserver': kubernetesTool('kube-apiserver'),
+  'kube-controller-manager': kubernetesTool('kube-controller-manager'),
+  'kube-scheduler': kubernetesTool('kube-scheduler'),
+  'kube-proxy': kubernetesTool('kube-proxy'),
+  kubelet: kubernetesTool('kubelet'),
 } as const;
 
 export type KubernetesProgram = keyof typeof kubernetesPrograms;
@@ -101,7 +101,7 @@ const etcdPrograms = {
   etcdutl: { module: 'etcd', package: 'go.etcd.io/etcd/etcdutl/v3', askVersion: ['version'] },
 } as const satisfies Record<string, Tool>;
 
-const presentTools = {
+const currentTools = {
   temporal: {
     module: 'temporal',
     package: 'github.com/temporalio/cli/cmd/temporal',
@@ -127,7 +127,7 @@ const presentTools = {
   },
   vault: { module: 'vault', package: 'github.com/hashicorp/vault', askVersion: ['version'] },
   ...etcdPrograms,
-  kubectl: kubernetes('kubectl', ['version', '--client']),
+  kubectl: kubernetesTool('kubectl', ['version', '--client']),
   ...kubernetesPrograms,
   coredns: { module: 'coredns', package: 'cke.lab/toolchain/coredns', askVersion: ['-version'] },
   'metrics-server': {
@@ -152,7 +152,7 @@ const presentTools = {
 /** An older version of a program is named `<program>-<version>`, both in `tools` and in the lab's cache. */
 type OlderToolName = `${KubernetesProgram}-${OlderKubernetes}` | `${keyof typeof etcdPrograms}-${OlderEtcd}`;
 
-export type ToolName = keyof typeof presentTools | OlderToolName;
+export type ToolName = keyof typeof currentTools | OlderToolName;
 
 const atVersion = (version: string, programs: Readonly<Record<string, Tool>>) =>
   Object.entries(programs).map(([name, tool]): [string, Tool] => [
@@ -162,13 +162,13 @@ const atVersion = (version: string, programs: Readonly<Record<string, Tool>>) =>
 
 /** Every program that the lab may need. */
 export const tools = Object.fromEntries<Tool>([
-  ...Object.entries(presentTools),
+  ...Object.entries(currentTools),
   ...olderKubernetes.flatMap((version) => atVersion(version, kubernetesPrograms)),
   ...atVersion(previousVersions.etcd, etcdPrograms),
 ]) as Readonly<Record<ToolName, Tool>>;
 
 /** Whether `versionOutput`, the program's output when run with `askVersion`, shows the pinned version. */
-export function isPinned(name: ToolName, versionOutput: string): boolean {
+export function showsPinnedVersion(name: ToolName, versionOutput: string): boolean {
   const { module, knownBy = modules[module].version } = tools[name];
   return versionOutput.includes(knownBy);
 }

@@ -23,14 +23,14 @@ export async function startWorkers(lab: LabRecord, paths: LabPaths, options: Wor
   const { from = 1, count = from, environment = {}, checkout = repository } = options;
   const pids: number[] = [];
   for (let worker = from; worker <= count; worker++) {
-    const record = paths.record(`worker-${worker}`);
+    const pidFile = paths.record(`worker-${worker}`);
     const settings = worker === 1 ? paths.settings : join(paths.directory, `cke-worker-${worker}.yaml`);
     if (worker > 1) writeAtomically(settings, settingsText(lab, paths, worker), 0o600);
-    const running = runningProcess(record);
+    const running = runningProcess(pidFile);
     const { pid } =
       running ??
       (await startProcess([execPath, '--max-semi-space-size=8', join(checkout, 'worker', 'main.ts')], {
-        record,
+        record: pidFile,
         log: paths.log(`worker-${worker}`),
         // The operator's Vault token is only for `cke-client init`; a worker must work without it.
         env: {
@@ -47,7 +47,7 @@ export async function startWorkers(lab: LabRecord, paths: LabPaths, options: Wor
     const healthUrl = `http://127.0.0.1:${lab.ports.workerMetrics + worker - 1}/healthz`;
     await waitUntil(`worker ${worker}`, async () => (await answersOk(healthUrl)) || undefined, {
       log: paths.log(`worker-${worker}`),
-      record,
+      record: pidFile,
       timeoutMilliseconds: 180_000,
     });
   }

@@ -1,10 +1,10 @@
 import process from 'node:process';
-import type { Outcome } from './run-all/count.ts';
+import type { SuiteOutcome } from './run-all/count.ts';
 import { lint } from './run-all/lint.ts';
 import { createTestRunDirectory } from './run-all/run-directory.ts';
 import type { RunContext } from './run-all/run-directory.ts';
 import { prepare } from './run-all/prepare.ts';
-import { busySuites, runSuite, e2eSuite, waitingSuite } from './run-all/suites.ts';
+import { cpuBoundSuites, runSuite, e2eSuite, ioBoundSuite } from './run-all/suites.ts';
 import type { Suite } from './run-all/suites.ts';
 import { failedSuiteOutcome, totalsOf, verdictText } from './run-all/verdict.ts';
 
@@ -12,14 +12,14 @@ import { failedSuiteOutcome, totalsOf, verdictText } from './run-all/verdict.ts'
  * The time limit for the whole run, including the first build of the servers. The run is killed from outside after 90 minutes, so the last
  * test layers get only the remaining time and a result is still printed. Once the servers are built, a run takes less than an hour.
  */
-const wholeMinutes = 84;
+const runLimitMinutes = 84;
 
 /** `npm test`: runs lint and all five test layers, even if some of them fail. Leaves no process running. */
-async function runAll(signal: AbortSignal): Promise<Outcome[]> {
-  const outcomes: Outcome[] = [];
+async function runAll(signal: AbortSignal): Promise<SuiteOutcome[]> {
+  const outcomes: SuiteOutcome[] = [];
   const runDirectory = await createTestRunDirectory();
   try {
-    await runEach(outcomes, { runDirectory, signal, deadline: Date.now() + wholeMinutes * 60_000 });
+    await runEach(outcomes, { runDirectory, signal, deadline: Date.now() + runLimitMinutes * 60_000 });
     if (signal.aborted)
       outcomes.push(failedSuiteOutcome('everything else', `not run: ended by ${String(signal.reason)}`));
   } catch (error) {
@@ -31,14 +31,14 @@ async function runAll(signal: AbortSignal): Promise<Outcome[]> {
   return outcomes;
 }
 
-async function runEach(outcomes: Outcome[], context: RunContext): Promise<void> {
+async function runEach(outcomes: SuiteOutcome[], context: RunContext): Promise<void> {
   const run = async (suites: readonly Suite[]) => {
     for (const suite of suites) if (!context.signal.aborted) outcomes.push(await runSuite(suite, context));
   };
   outcomes.push(await lint(context));
   if (context.signal.aborted) return;
   outcomes.push(...(await prepare(context)));
-  await Promise.all([run(busySuites), run([waitingSuite])]);
+  await Promise.all([run(cpuBoundSuites), run([ioBoundSuite])]);
   await run([e2eSuite]);
 }
 

@@ -36,7 +36,7 @@ async function bundleInChildProcess(): Promise<string> {
   }
 }
 
-export async function bundle(): Promise<string> {
+export async function buildWorkflowBundle(): Promise<string> {
   const { code } = await bundleWorkflowCode({
     workflowsPath: modulePath('../workflows/index', import.meta.url),
     failureConverterPath,

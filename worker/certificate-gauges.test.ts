@@ -1,14 +1,14 @@
 import { Registry } from 'prom-client';
 import { expect, test } from 'vitest';
 import { vaultKmsEncryption, converged, declare, requireObservedNode } from '../cluster/decide/testing/fleet.ts';
-import { certificateGauges } from './certificate-gauges.ts';
+import { registerCertificateGauges } from './certificate-gauges.ts';
 
 const labels = 'cluster="test",node="cp-1",component="vault-kms",kind="vault-kms"';
 const seconds = (time: string) => Date.parse(time) / 1000;
 
 test('gauges show each certificate’s expiry, renewal time and generation, and disappear with the certificate', async () => {
   const registry = new Registry();
-  const updateGauges = certificateGauges(registry);
+  const updateGauges = registerCertificateGauges(registry);
   const facts = converged(declare({ encryption: vaultKmsEncryption }));
   const container = requireObservedNode(facts, 'cp-1').containers['vault-kms'];
   if (container === undefined) throw new Error('no plugin');

@@ -19,7 +19,7 @@ interface ClusterCertificates {
  * Registers gauges for the certificates on nodes, and returns a function that records this worker's latest observation of a cluster. Times
  * are Unix seconds. The values are computed at each scrape, because scrapes are less frequent than observations.
  */
-export function certificateGauges(registry: Registry) {
+export function registerCertificateGauges(registry: Registry) {
   const latest = new Map<string, ClusterCertificates>();
   const gauge = (
     name: string,
@@ -73,7 +73,7 @@ const hour = 3_600_000;
  * Registers a gauge for the certificates of the manager, which is the installation that manages the clusters. The gauge covers this
  * worker's certificates and the certificates that the manager's servers present. The certificates are read once an hour.
  */
-export function managerCertificateGauge(registry: Registry, settings: Settings): void {
+export function registerManagerCertificateGauge(registry: Registry, settings: Settings): void {
   let lastReadAt = 0;
   const gauge = new Gauge({
     name: 'cke_manager_certificate_expiry_timestamp_seconds',

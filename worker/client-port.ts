@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { type Server, ServerCredentials, type ServerUnaryCall } from '@grpc/grpc-js';
 
 /** PEM texts: a certificate with its key, and the CA that signs the peers' certificates. */
-export interface Certificate {
+export interface TlsCredentials {
   ca: string;
   certificate: string;
   privateKey: string;
@@ -19,7 +19,7 @@ export interface ClientPort {
  */
 export async function openClientPort(
   server: Server,
-  { address, shown }: { address: string; shown: Certificate },
+  { address, shown }: { address: string; shown: TlsCredentials },
 ): Promise<ClientPort> {
   const keys = { cert_chain: Buffer.from(shown.certificate), private_key: Buffer.from(shown.privateKey) };
   const serverCredentials = ServerCredentials.createSsl(Buffer.from(shown.ca), [keys], true);

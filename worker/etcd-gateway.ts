@@ -11,13 +11,13 @@ import { loadSync } from '@grpc/proto-loader';
 import type { IDeleteRangeRequest, IPermission, IPutRequest, IRangeRequest, IRequestOp, ITxnRequest } from 'etcd3';
 import { isWithin, type Range } from '../activities/etcd/grants.ts';
 import type { StoreConnection } from '../activities/store/connection.ts';
-import { callerOf, type Certificate, type ClientPort, openClientPort } from './client-port.ts';
+import { callerOf, type TlsCredentials, type ClientPort, openClientPort } from './client-port.ts';
 
 export interface EtcdGatewayOptions {
   /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
   address: string;
   /** The gateway's server certificate and key, and the CA of the clients' certificates. */
-  shown: Certificate;
+  shown: TlsCredentials;
   /** Connection to the management etcd, with all rights. */
   etcd: Pick<StoreConnection, 'read' | 'write'>;
   /** Returns a user's permissions in the management etcd. The list is empty if the user is unknown, or if the login was revoked. */
@@ -67,9 +67,12 @@ interface KeyAccess extends Range {
   may: 'Read' | 'Write';
 }
 
-const none = Buffer.alloc(0);
+const emptyKey = Buffer.alloc(0);
 
-const keyAccess = (permission: KeyAccess['may'], { key = none, range_end = none }: Partial<Range>): KeyAccess => ({
+const keyAccess = (
+  permission: KeyAccess['may'],
+  { key = emptyKey, range_end = emptyKey }: Partial<Range>,
+): KeyAccess => ({
   may: permission,
   key,
   range_end,

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readKillAt, withKillAt } from './kill-at.ts';
+import { parseKillAt, withKillAt } from './kill-at.ts';
 
 describe('killing a worker before or after an activity, for tests', () => {
   test.each([
@@ -20,7 +20,7 @@ describe('killing a worker before or after an activity, for tests', () => {
       happened.push('died');
       throw new Error('dead');
     };
-    const wrapped = withKillAt(activities, readKillAt(text), die);
+    const wrapped = withKillAt(activities, parseKillAt(text), die);
     await wrapped.promoteLearner();
     for (let call = 0; call < 2; call++) await wrapped.addLearner().catch(() => undefined);
     expect(happened.slice(0, wanted.length)).toEqual(wanted);
@@ -34,7 +34,7 @@ describe('killing a worker before or after an activity, for tests', () => {
       if (happened.length === 1) throw new Error('not yet');
     };
     const die = async () => void happened.push('died');
-    const wrapped = withKillAt({ addLearner }, readKillAt('addLearner:after:1'), die);
+    const wrapped = withKillAt({ addLearner }, parseKillAt('addLearner:after:1'), die);
     await expect(wrapped.addLearner()).rejects.toThrow('not yet');
     await wrapped.addLearner();
     expect(happened).toEqual(['called', 'called', 'died']);
@@ -53,7 +53,7 @@ describe('killing a worker before or after an activity, for tests', () => {
       throw new Error('dead');
     };
     for (let worker = 0; worker < 5; worker++) {
-      const wrapped = withKillAt(activities, readKillAt(`each:${file}`), die);
+      const wrapped = withKillAt(activities, parseKillAt(`each:${file}`), die);
       await wrapped
         .addLearner()
         .then(wrapped.promoteLearner)
@@ -79,7 +79,7 @@ describe('killing a worker before or after an activity, for tests', () => {
     ['addLearner:before:1', 'SIGKILL'],
     ['addLearner:before:1:frozen', 'SIGSTOP'],
   ])('%s uses the signal %s', (text, signal) => {
-    expect(readKillAt(text)).toMatchObject({ activity: 'addLearner', signal });
+    expect(parseKillAt(text)).toMatchObject({ activity: 'addLearner', signal });
   });
 
   test.each([
@@ -90,10 +90,10 @@ describe('killing a worker before or after an activity, for tests', () => {
     'addLearner:after:0',
     'a b:after:1',
   ])('%s is not a valid kill point', (text) => {
-    expect(() => readKillAt(text)).toThrow('must look like');
+    expect(() => parseKillAt(text)).toThrow('must look like');
   });
 
   test('an unknown activity is an error', () => {
-    expect(() => withKillAt({}, readKillAt('nothing:after:1'))).toThrow('not an activity');
+    expect(() => withKillAt({}, parseKillAt('nothing:after:1'))).toThrow('not an activity');
   });
 });

@@ -18,7 +18,7 @@ type KillAtOne = Extract<KillAt, { at: 'one' }>;
  * Parses the value of CKE_TEST_KILL_AT, such as `addLearner:after:1`, `addLearner:before:1:frozen` or `each:/path/of/a/file`. Throws Error
  * for anything else.
  */
-export function readKillAt(text: string): KillAt {
+export function parseKillAt(text: string): KillAt {
   const [, file] = /^each:(\/.+)$/u.exec(text) ?? [];
   if (file !== undefined) return { at: 'each', file };
   const [, activity, when, nth, frozen] = /^(\w+):(before|after):([1-9]\d*)(:frozen)?$/u.exec(text) ?? [];

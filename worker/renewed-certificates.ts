@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Settings } from '../activities/settings.ts';
 
-const tenSeconds = 10_000;
+const pollMilliseconds = 10_000;
 
 /** Returns the client certificate files with which this process authenticates to the management etcd, Temporal and Vault. */
 export function ownCertificates({ etcd, temporal, vault }: Settings): string[] {
@@ -10,8 +10,8 @@ export function ownCertificates({ etcd, temporal, vault }: Settings): string[] {
 }
 
 /**
- * Calls `onRenewed` once, when any of the certificate files changes. The process must then be restarted, because its connections keep using the
- * old certificate and would fail when that certificate expires. The polling timer does not keep the process alive.
+ * Calls `onRenewed` once, when any of the certificate files changes. The process must then be restarted, because its connections keep using
+ * the old certificate and would fail when that certificate expires. The polling timer does not keep the process alive.
  */
 export function onRenewal(files: readonly string[], onRenewed: (file: string) => void): void {
   const before = new Map(files.map((file) => [file, readFileSync(file, 'utf8')]));
@@ -20,7 +20,7 @@ export function onRenewal(files: readonly string[], onRenewed: (file: string) =>
     if (renewed === undefined) return;
     clearInterval(timer);
     onRenewed(renewed);
-  }, tenSeconds);
+  }, pollMilliseconds);
   timer.unref();
 }
 

@@ -11,12 +11,12 @@ import { CkeError, describeComplaint } from '../cluster/errors.ts';
 import { escapeControlCharacters } from '../cluster/foreign-text.ts';
 import { clusterWorkflowId, taskQueue, wake, watchQueue } from '../workflows/contracts.ts';
 import { failureConverterPath, loadWorkflowBundle } from './bundle.ts';
-import { certificateGauges, managerCertificateGauge } from './certificate-gauges.ts';
+import { registerCertificateGauges, registerManagerCertificateGauge } from './certificate-gauges.ts';
 import { drainGauges } from './drain-gauges.ts';
 import { createRegistry, serveHealth } from './health.ts';
 import { logLevel } from './log-level.ts';
 import { createLogger } from './logger.ts';
-import { readKillAt, withKillAt } from './kill-at.ts';
+import { parseKillAt, withKillAt } from './kill-at.ts';
 import { closePorts, openPorts } from './ports.ts';
 import { onRenewal, ownCertificates, renewedText } from './renewed-certificates.ts';
 import { deleteSchedules } from './schedules.ts';
@@ -50,7 +50,7 @@ async function main(): Promise<void> {
   const dataConverter = { payloadCodecs: [codec], failureConverterPath };
   const client = new Client({ connection, namespace, dataConverter });
   const registry = createRegistry();
-  const [updateCertificateGauges, updateDrainGauges] = [certificateGauges(registry), drainGauges(registry)];
+  const [updateCertificateGauges, updateDrainGauges] = [registerCertificateGauges(registry), drainGauges(registry)];
   const stopping = new AbortController();
   const realActivities = createActivities({
     ...ports,
@@ -64,7 +64,7 @@ async function main(): Promise<void> {
     endUpkeep: (cluster) => deleteSchedules(client, cluster),
   });
   const killAt = process.env['CKE_TEST_KILL_AT'];
-  const activities = killAt === undefined ? realActivities : withKillAt(realActivities, readKillAt(killAt));
+  const activities = killAt === undefined ? realActivities : withKillAt(realActivities, parseKillAt(killAt));
   const workerOptions: Omit<WorkerParts, 'taskQueue' | 'bundle'> = {
     connection,
     namespace,
@@ -79,7 +79,7 @@ async function main(): Promise<void> {
   });
   const codecAccess = address === undefined ? undefined : { address, ui, token, login };
   const codecServer = codecAccess && (await serveCodec({ keyring, callers: codecAccess }));
-  managerCertificateGauge(registry, settings);
+  registerManagerCertificateGauge(registry, settings);
   const stop = () => {
     if (worker.getState() === 'RUNNING') worker.shutdown();
     stopping.abort();

@@ -9,16 +9,16 @@ import {
 } from '@grpc/grpc-js';
 import { personOf } from '../activities/store/people.ts';
 import type { PersonRole } from '../activities/vault/person-roles.ts';
-import { callerOf, type Certificate, type ClientPort, commonNameOf, openClientPort } from './client-port.ts';
-import { encodeWithSender, roleAllowsRequest, methods } from './temporal-rights.ts';
+import { callerOf, type TlsCredentials, type ClientPort, commonNameOf, openClientPort } from './client-port.ts';
+import { encodeWithSender, roleAllowsRequest, allowedMethods } from './temporal-rights.ts';
 
 export interface GatewayOptions {
   /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
   address: string;
   /** The gateway's server certificate and key, and the CA of the clients' certificates. */
-  shown: Certificate;
+  shown: TlsCredentials;
   /** Temporal's address, and the manager's own client certificate for Temporal. */
-  temporal: { address: string } & Certificate;
+  temporal: { address: string } & TlsCredentials;
   /** Returns the role for a certificate's common name. Returns undefined if the name is unknown, or if the login was revoked. */
   roleOf: (user: string) => Promise<PersonRole | undefined>;
 }
@@ -35,7 +35,7 @@ export async function serveTemporalGateway({ address, shown, temporal, roleOf }:
   const managerName = commonNameOf(temporal.certificate);
   const server = new Server({ 'grpc.max_receive_message_length': -1 });
 
-  for (const [service, decoders] of Object.entries(methods)) {
+  for (const [service, decoders] of Object.entries(allowedMethods)) {
     const definitions: Record<string, MethodDefinition<Buffer, Buffer>> = {};
     const handlers: Record<string, (call: Call, callback: sendUnaryData<Buffer>) => void> = {};
     for (const [name, decode] of Object.entries(decoders)) {

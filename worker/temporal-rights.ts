@@ -90,7 +90,7 @@ function isReadOnly(action: TemporalAction): boolean {
 }
 
 /** The Temporal API methods that users may call, each with a function that decodes its requests. All other methods are refused. */
-export const methods: Record<string, Record<string, (request: Buffer) => DecodedRequest>> = {
+export const allowedMethods: Record<string, Record<string, (request: Buffer) => DecodedRequest>> = {
   'temporal.api.workflowservice.v1.WorkflowService': {
     ...readOnlyMethods([
       'GetSystemInfo',
@@ -107,19 +107,21 @@ export const methods: Record<string, Record<string, (request: Buffer) => Decoded
       'DescribeSchedule',
       'ListSchedules',
     ]),
-    StartWorkflowExecution: decodedAs(api.StartWorkflowExecutionRequest, (request) => [start(request)]),
-    UpdateWorkflowExecution: decodedAs(api.UpdateWorkflowExecutionRequest, (request) => [update(request)]),
+    StartWorkflowExecution: decodedAs(api.StartWorkflowExecutionRequest, (request) => [startAction(request)]),
+    UpdateWorkflowExecution: decodedAs(api.UpdateWorkflowExecutionRequest, (request) => [updateAction(request)]),
     ExecuteMultiOperation: decodedAs(api.ExecuteMultiOperationRequest, ({ operations }) =>
       (operations ?? []).flatMap(({ startWorkflow, updateWorkflow }) => [
-        ...(startWorkflow ? [start(startWorkflow)] : []),
-        ...(updateWorkflow ? [update(updateWorkflow)] : []),
+        ...(startWorkflow ? [startAction(startWorkflow)] : []),
+        ...(updateWorkflow ? [updateAction(updateWorkflow)] : []),
       ]),
     ),
-    TerminateWorkflowExecution: decodedAs(api.TerminateWorkflowExecutionRequest, (request) => [end(request)]),
-    RequestCancelWorkflowExecution: decodedAs(api.RequestCancelWorkflowExecutionRequest, (request) => [end(request)]),
+    TerminateWorkflowExecution: decodedAs(api.TerminateWorkflowExecutionRequest, (request) => [endAction(request)]),
+    RequestCancelWorkflowExecution: decodedAs(api.RequestCancelWorkflowExecutionRequest, (request) => [
+      endAction(request),
+    ]),
     SignalWorkflowExecution: decodedAs(api.SignalWorkflowExecutionRequest, (carrier) => [{ kind: 'signal', carrier }]),
-    CreateSchedule: decodedAs(api.CreateScheduleRequest, (request) => [scheduled(request)]),
-    UpdateSchedule: decodedAs(api.UpdateScheduleRequest, (request) => [scheduled(request)]),
+    CreateSchedule: decodedAs(api.CreateScheduleRequest, (request) => [scheduledStartAction(request)]),
+    UpdateSchedule: decodedAs(api.UpdateScheduleRequest, (request) => [scheduledStartAction(request)]),
     PatchSchedule: forwardedUnchanged({ kind: 'other' }),
     DeleteSchedule: forwardedUnchanged({ kind: 'other' }),
   },
@@ -166,22 +168,22 @@ function readOnlyMethods(names: string[]): Record<string, (request: Buffer) => D
   return Object.fromEntries(names.map((name) => [name, forwardedUnchanged()]));
 }
 
-function start(carrier: temporal.api.workflowservice.v1.IStartWorkflowExecutionRequest): TemporalAction {
+function startAction(carrier: temporal.api.workflowservice.v1.IStartWorkflowExecutionRequest): TemporalAction {
   const { workflowType, workflowId } = carrier;
   return { kind: 'start', workflow: workflowType?.name ?? '', id: workflowId ?? '', carrier };
 }
 
-function update({ request }: temporal.api.workflowservice.v1.IUpdateWorkflowExecutionRequest): TemporalAction {
+function updateAction({ request }: temporal.api.workflowservice.v1.IUpdateWorkflowExecutionRequest): TemporalAction {
   const carrier = request?.input ?? {};
   return { kind: 'update', update: carrier.name ?? '', carrier };
 }
 
-function end({
+function endAction({
   workflowExecution,
 }: temporal.api.workflowservice.v1.ITerminateWorkflowExecutionRequest): TemporalAction {
   return { kind: 'end', id: workflowExecution?.workflowId ?? '' };
 }
 
-function scheduled({ schedule }: temporal.api.workflowservice.v1.ICreateScheduleRequest): TemporalAction {
-  return start(schedule?.action?.startWorkflow ?? {});
+function scheduledStartAction({ schedule }: temporal.api.workflowservice.v1.ICreateScheduleRequest): TemporalAction {
+  return startAction(schedule?.action?.startWorkflow ?? {});
 }

@@ -1,8 +1,8 @@
 import { isCancellation } from '@temporalio/workflow';
 
 /**
- * Calls `visit` for every item, with at most `concurrency` calls running at the same time, and waits for all calls. After a cancellation, no new
- * call starts, and the cancellation is thrown once the running calls have ended. All other failures are returned with the results.
+ * Calls `visit` for every item, with at most `concurrency` calls running at the same time, and waits for all calls. After a cancellation,
+ * no new call starts, and the cancellation is thrown once the running calls have ended. All other failures are returned with the results.
  */
 export async function mapBounded<T, R>(
   items: readonly T[],

@@ -93,7 +93,7 @@ export async function clusterWorkflow({ cluster, carried }: ClusterInput): Promi
     await wf.condition(() => isReconcileWanted(state), secondsUntilNextOperation(state) * 1000, {
       summary: 'next look at the cluster',
     });
-    Object.assign(state, causeOf(state));
+    Object.assign(state, nextOperationCause(state));
     await runOperation(state);
     if (isDestroyed(state)) break;
   }
@@ -126,7 +126,7 @@ const isReconcileWanted = (state: ClusterState): boolean =>
  * Why the next operation runs. A user's request takes precedence over an event, and an event takes precedence over the interval.
  * Returns no fields for a user's request, because the update handler has already stored the reason.
  */
-function causeOf({ requestedTicket, completedTicket, woken }: ClusterState): Partial<ClusterState> {
+function nextOperationCause({ requestedTicket, completedTicket, woken }: ClusterState): Partial<ClusterState> {
   if (requestedTicket > completedTicket) return {};
   if (woken) return { because: woken.because, requestedBy: woken.by };
   return { because: 'the interval has passed', requestedBy: 'timer' };

@@ -35,7 +35,7 @@ export const inventoryWorkflowId = (cluster: string): string => `cluster/${clust
 export const rotationWorkflowId = (cluster: string, of: string): string => `cluster/${cluster}/rotate/${of}`;
 export const destroyWorkflowId = (cluster: string): string => `cluster/${cluster}/destroy`;
 /** The id of a leaf certificate renewal. It ensures that only one renewal runs at a time for the same certificate kind and node. */
-export const rotateWorkflowId = (cluster: string, { kind, node }: CertificateScope): string =>
+export const renewalWorkflowId = (cluster: string, { kind, node }: CertificateScope): string =>
   `cluster/${cluster}/certificates/${kind ?? 'all'}${node === undefined ? '' : `@${node}`}`;
 export const imagesWorkflowId = (cluster: string, digest: string): string => `cluster/${cluster}/images/${digest}`;
 export const watchWorkflowId = (cluster: string): string => `cluster/${cluster}/watch`;
@@ -166,7 +166,7 @@ export interface ReplacementProgress {
 }
 
 /** A request to reboot a node. */
-export interface RebootOrder {
+export interface RebootNodeRequest {
   cluster: string;
   node: string;
   by: string;

@@ -16,7 +16,7 @@ import { joinMarkdown, inMarkdown } from '../cluster/foreign-text.ts';
 import { dismantle } from './dismantle.ts';
 
 /** Number of nodes that are cleaned at the same time. */
-const lanes = 20;
+const maxConcurrentNodes = 20;
 
 /** Nodes are cleaned in groups of this size. After each group the workflow may continue as new, to keep its history short. */
 const nodesPerGroup = 50;
@@ -65,7 +65,9 @@ async function cleanNodes(
 ): Promise<void> {
   state.stage = stage;
   for (let first = 0; first < nodes.length; first += nodesPerGroup) {
-    await mapBounded(nodes.slice(first, first + nodesPerGroup), lanes, (node) => cleanNode(state, mandate, node));
+    await mapBounded(nodes.slice(first, first + nodesPerGroup), maxConcurrentNodes, (node) =>
+      cleanNode(state, mandate, node),
+    );
     const { cleaned, left } = state;
     if (wf.workflowInfo().continueAsNewSuggested)
       await wf.continueAsNew<typeof destroyCluster>({ ...input, carried: { cleaned, left } });

@@ -6,12 +6,12 @@ import { componentRemovalOrder } from '../cluster/steps/node-steps.ts';
 /** Removes everything that this program installed on a node, when the cluster is destroyed. Each activity makes one idempotent change. */
 export async function dismantle(
   mandate: NodeMandate,
-  data: EtcdDataPolicy,
+  dataPolicy: EtcdDataPolicy,
   activities: DismantlingActivities,
 ): Promise<void> {
   for (const component of componentRemovalOrder) await activities.removeContainer({ ...mandate, component });
   await activities.stopCondemnedMember(mandate);
-  await activities.giveUpData({ ...mandate, data });
+  await activities.giveUpData({ ...mandate, data: dataPolicy });
   await activities.removeFiles(mandate);
   await activities.removeFileContainer(mandate);
   await activities.confirmClean(mandate);

@@ -2,7 +2,7 @@ import { ApplicationFailure, type Headers } from '@temporalio/common';
 import { log, patched, workflowInfo, type WorkflowInterceptors } from '@temporalio/workflow';
 import type { Complaint } from '../cluster/errors.ts';
 import { isFromManager } from './payload-converter.ts';
-import { argsOfSender } from './sender.ts';
+import { argsAttributedToSender } from './sender.ts';
 
 /**
  * Authenticates the inputs of workflows, signals and updates, because anybody who can reach Temporal's port can send them. An input is
@@ -43,7 +43,7 @@ export function interceptors(): WorkflowInterceptors {
 
 const attributeToSender = <Input extends { headers: Headers; args: unknown[] }>(input: Input): Input => ({
   ...input,
-  args: argsOfSender(input.headers, input.args),
+  args: argsAttributedToSender(input.headers, input.args),
 });
 
 function refusal(what: string): ApplicationFailure {

@@ -19,15 +19,15 @@ const anyWorkerFallbackMs = 60_000;
  * digest for each node. The deciding worker then queries only the nodes whose digests differ from the digests it already has.
  */
 export function createRoundPlanner(): (round: Round, shares: number | undefined) => Promise<Decision> {
-  let unwatchedUntil = 0;
+  let useAnyWorkerUntil = 0;
   return async (round, shares) => {
-    if (shares === undefined || Date.now() < unwatchedUntil) return generalActivities.observeAndDecide(round);
+    if (shares === undefined || Date.now() < useAnyWorkerUntil) return generalActivities.observeAndDecide(round);
     const input = needsFullObservation(round) ? { ...round, nodeDigests: await observeShares(round, shares) } : round;
     try {
       return await onWatchingWorker(round.cluster).observeAndDecide(input);
     } catch (error) {
       if (!wasNotPickedUp(error)) throw error;
-      unwatchedUntil = Date.now() + anyWorkerFallbackMs;
+      useAnyWorkerUntil = Date.now() + anyWorkerFallbackMs;
       return generalActivities.observeAndDecide(round);
     }
   };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Wait } from '../cluster/plan.ts';
-import { pauseAfterCheck, secondsUntilNextRound } from './patience.ts';
+import { secondsUntilNextCheck, secondsUntilNextRound } from './patience.ts';
 
 const approval: Wait = { on: 'cp-1', because: 'a person is asked', until: 'approval' };
 const starting: Wait = { on: 'kube-apiserver on cp-1', because: 'its post-start hooks run', until: 'started' };
@@ -19,5 +19,5 @@ test.each<[question: string, waits: Wait[], waited: number, pause: number | unde
 });
 
 test('a long-running workflow checks its progress less often if a check is slow', () => {
-  expect([100, 1_500, 60_000].map(pauseAfterCheck)).toEqual([5, 15, 30]);
+  expect([100, 1_500, 60_000].map(secondsUntilNextCheck)).toEqual([5, 15, 30]);
 });

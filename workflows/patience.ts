@@ -27,4 +27,5 @@ export function secondsUntilNextRound(waits: readonly Wait[], waited: number): n
  * times the duration of the last check (`milliseconds`). Each check queries every node, so in a large cluster frequent checks would slow
  * down the rollout.
  */
-export const pauseAfterCheck = (milliseconds: number): number => Math.min(30, Math.max(5, (10 * milliseconds) / 1000));
+export const secondsUntilNextCheck = (milliseconds: number): number =>
+  Math.min(30, Math.max(5, (10 * milliseconds) / 1000));

@@ -46,7 +46,7 @@ type GeneralActivities = OperationActivities &
   Pick<DismantlingActivities, 'beginDestruction' | 'concludeDestruction'>;
 
 /** The timeout allows for a new worker's first observation of 5,000 nodes, which takes about a minute, mostly for SSH logins. */
-const observationProxy = proxyActivities<GeneralActivities>({
+const generalProxy = proxyActivities<GeneralActivities>({
   startToCloseTimeout: '5 minutes',
   heartbeatTimeout,
   retry,
@@ -101,31 +101,34 @@ const backupProxy = proxyActivities<BackupActivities & DrillActivities & Recover
   retry: { ...retry, backoffCoefficient: 3, maximumInterval: '5 minutes' },
 });
 
-type Proxied = Record<string, ActivityFunction & { executeWithOptions(options: object, args: unknown[]): unknown }>;
+type ActivitiesByName = Record<
+  string,
+  ActivityFunction & { executeWithOptions(options: object, args: unknown[]): unknown }
+>;
 
 /**
  * Returns activity proxies that add a summary to each call. The Web UI's timeline shows the summary: what the activity does, and where.
  */
 function withSummaries<T extends object>(proxyFor: (name: string) => object, options: ActivityOptions = {}): T {
   const call = (name: string) => (input: ActivitySummaryInput) => {
-    const activity = (proxyFor(name) as Proxied)[name];
+    const activity = (proxyFor(name) as ActivitiesByName)[name];
     if (activity === undefined) throw new TypeError(`there is no activity ${name}`);
     return activity.executeWithOptions({ ...options, summary: summaryOf(name, input) }, [input]);
   };
   return new Proxy({} as T, { get: (_none, name: string) => call(name) });
 }
 
-export const generalActivities = withSummaries<GeneralActivities>(() => observationProxy);
+export const generalActivities = withSummaries<GeneralActivities>(() => generalProxy);
 
 /** Runs `observeAndDecide` on the worker that watches a large cluster. Times out (SCHEDULE_TO_START) if there is no such worker. */
 export const onWatchingWorker = (cluster: string): Pick<OperationActivities, 'observeAndDecide'> =>
-  withSummaries(() => observationProxy, { taskQueue: watchQueue(cluster), scheduleToStartTimeout: '3 seconds' });
+  withSummaries(() => generalProxy, { taskQueue: watchQueue(cluster), scheduleToStartTimeout: '3 seconds' });
 
 /**
  * The observation of a share (a subset of the nodes) is not retried. If it fails, the worker that plans the round queries those nodes
  * itself.
  */
-export const shareActivities = withSummaries<Pick<OperationActivities, 'lookAtShare'>>(() => observationProxy, {
+export const shareActivities = withSummaries<Pick<OperationActivities, 'lookAtShare'>>(() => generalProxy, {
   retry: { maximumAttempts: 1 },
 });
 

@@ -1,10 +1,10 @@
 import * as wf from '@temporalio/workflow';
-import { rebootProgress, type RebootOrder, type RebootProgress } from './contracts.ts';
+import { rebootProgress, type RebootNodeRequest, type RebootProgress } from './contracts.ts';
 import { trackMachineRequest } from './follow-machine.ts';
 import { generalActivities } from './proxies.ts';
 
 /** `carried` is the progress that the previous run passed on when it continued as new. */
-export type RebootNodeInput = RebootOrder & { carried?: RebootProgress };
+export type RebootNodeInput = RebootNodeRequest & { carried?: RebootProgress };
 
 /**
  * Reboots one node. This workflow records the request, and polls until the reconcile workflow has carried it out. Started by

@@ -60,7 +60,7 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
   const planRound = createRoundPlanner();
   let decision: Decision;
   let usedApprovals = input.carried?.spent ?? [];
-  for (let waited = 0, rounds = 0; ; rounds += 1) {
+  for (let waitedSeconds = 0, roundsInThisRun = 0; ; roundsInThisRun += 1) {
     const setAside = state.failed.flatMap(({ aside }) => aside);
     const { requestedBy, planned } = input;
     const epochOrPlan = epoch === undefined ? { ...(planned && { planned }) } : { epoch };
@@ -74,13 +74,13 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     showOperationProgress(cluster, currentProgress);
     if (decision.paused) break;
     if (plan.steps.length === 0) {
-      const pause = secondsUntilNextRound(waits, waited);
+      const pause = secondsUntilNextRound(waits, waitedSeconds);
       if (pause === undefined) break;
       await wf.sleep(pause * 1000, { summary: escapedLine(`waiting for ${plan.waits[0]?.on}`) });
-      waited += pause;
+      waitedSeconds += pause;
       continue;
     }
-    waited = 0;
+    waitedSeconds = 0;
     wf.upsertSearchAttributes([{ key: searchAttributes.phase, value: plan.phase }]);
     // As each step finishes, `runRound` appends to `currentProgress.done`, which is the same array as `state.done`.
     const { done, failed } = await runRound({
@@ -91,7 +91,7 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
     });
     usedApprovals = approvalsConsumedBy(plan.steps, stepKindsOf(failed));
     state.failed.push(...failed, ...unitsRepeatedTooOften(done, state.done).map(repetitionFailure));
-    if (shouldContinueAsNew(rounds))
+    if (shouldContinueAsNew(roundsInThisRun))
       await continueInNewRun({ ...input, ...(shares && { shares }) }, { ...state, epoch, spent: usedApprovals });
   }
   return concludeOperation({ input, decision, state });

@@ -7,7 +7,7 @@ import type { RotateAuthority, RotationProgress } from './contracts.ts';
 import { describeRotation } from './details.ts';
 import { complaintOfFailure } from './failures.ts';
 import { generalActivities, rotationActivities } from './proxies.ts';
-import { pauseAfterCheck } from './patience.ts';
+import { secondsUntilNextCheck } from './patience.ts';
 import { wakeEntity } from './wake.ts';
 import { showDetails } from './show-details.ts';
 
@@ -38,7 +38,7 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
   };
   wf.setHandler(rotationProgress, () => state);
   wf.setHandler(directRotation, async (instructions) => {
-    reportProgress(fromRotation(await rotationActivities.directRotation({ ...ref, ...instructions })));
+    reportProgress(progressOfRotation(await rotationActivities.directRotation({ ...ref, ...instructions })));
     updateCount += 1;
     return state;
   });
@@ -51,7 +51,7 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
       return wf.continueAsNew<typeof rotateAuthority>({ ...input, carried: { to, progress: state } });
     const begin = () => rotationActivities.beginRotation({ ...ref, ...wish, to });
     reportProgress(
-      fromRotation(await retryUntilDone(begin, (because) => reportProgress({ missing: [because], more: 0 }))),
+      progressOfRotation(await retryUntilDone(begin, (because) => reportProgress({ missing: [because], more: 0 }))),
     );
     await wakeEntity(cluster, `${wish.by} rotates ${of}`);
   }
@@ -67,13 +67,13 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
     }
     if (result)
       reportProgress({
-        ...(result.rotation && fromRotation(result.rotation)),
+        ...(result.rotation && progressOfRotation(result.rotation)),
         missing: result.missing,
         more: result.more,
       });
     const updatesBeforePause = updateCount;
     // The pause grows with the check's duration, which reflects the cluster's size. After a failed check, the pause is fixed.
-    const pause = result ? pauseAfterCheck(Date.now() - startedAt) : pauseSeconds;
+    const pause = result ? secondsUntilNextCheck(Date.now() - startedAt) : pauseSeconds;
     if (result?.state !== 'complete')
       await wf.condition(() => updateCount > updatesBeforePause, pause * 1000, {
         summary: 'waiting for reconciliation',
@@ -101,7 +101,7 @@ async function waitForApproval(
   return false;
 }
 
-function fromRotation({ stage, from, to, direction }: Rotation): Partial<RotationProgress> {
+function progressOfRotation({ stage, from, to, direction }: Rotation): Partial<RotationProgress> {
   return { stage, from, to, direction, missing: [], more: 0 };
 }
 

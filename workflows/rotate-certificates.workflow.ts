@@ -1,6 +1,6 @@
 import * as wf from '@temporalio/workflow';
 import { renewalProgress, type RotateCertificates, type RenewalProgress } from './contracts.ts';
-import { pauseAfterCheck } from './patience.ts';
+import { secondsUntilNextCheck } from './patience.ts';
 import { generalActivities } from './proxies.ts';
 import { wakeEntity } from './wake.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
@@ -41,7 +41,7 @@ export async function rotateCertificates({ carried, ...input }: RotateCertificat
     const result = await generalActivities.lookAtRenewal({ cluster, generation, ...scope });
     reportProgress({ ...state, stage: result.state === 'done' ? 'done' : 'reconciling', because: result.because });
     if (result.state === 'done') return state;
-    await wf.sleep(pauseAfterCheck(Date.now() - startedAt) * 1000, { summary: 'waiting for reconciliation' });
+    await wf.sleep(secondsUntilNextCheck(Date.now() - startedAt) * 1000, { summary: 'waiting for reconciliation' });
   }
   return wf.continueAsNew<typeof rotateCertificates>({ ...input, carried: state });
 }

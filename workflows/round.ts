@@ -117,18 +117,18 @@ export async function runUnits({
   for (const [index, unit] of units.entries()) {
     const result = results[index];
     if (result?.status === 'rejected') failed.push(failureOf(step, unit, complaintOfFailure(result.reason)));
-    else done.push({ title: unit.title, aside: targetOf(step, unit) });
+    else done.push({ title: unit.title, aside: unitIdentity(step, unit) });
   }
   return { done, failed };
 }
 
-function targetOf(step: Step, { node, component }: Unit): UnitDone['aside'] {
+function unitIdentity(step: Step, { node, component }: Unit): UnitDone['aside'] {
   return { step: step.kind, ...(node !== undefined && { node }), ...(component && { component }) };
 }
 
 function failureOf(step: Step, unit: Unit, complaint: Complaint): UnitFailure {
   const { code, message, fix } = complaint;
-  const aside = { ...targetOf(step, unit), code, because: message, ...(fix !== undefined && { fix }) };
+  const aside = { ...unitIdentity(step, unit), code, because: message, ...(fix !== undefined && { fix }) };
   return { title: unit.title, complaint, aside: [aside] };
 }
 

@@ -13,7 +13,7 @@ const checksPerRun = 150;
 /** Seconds between checks: `busySeconds` while API servers are being replaced, `idleSeconds` while waiting for people or servers. */
 const [busySeconds, idleSeconds] = [2, 10];
 
-export interface ChangeSecretsKey {
+export interface ChangeSecretsKeyInput {
   cluster: string;
   by: string;
   /** The progress so far, passed on when the workflow continues as new. */
@@ -28,7 +28,7 @@ export interface ChangeSecretsKey {
  * Started by `cke-client secrets rotate-key`, with the workflow id `cluster/<name>/secrets-key`. If the workflow is terminated, running
  * that command again resumes at the recorded stage.
  */
-export async function changeSecretsKey({ cluster, by, carried }: ChangeSecretsKey): Promise<KeyChangeProgress> {
+export async function changeSecretsKey({ cluster, by, carried }: ChangeSecretsKeyInput): Promise<KeyChangeProgress> {
   const state: KeyChangeProgress = carried ?? { stage: 'beginning', because: `${by} asked` };
   wf.setHandler(keyChangeProgress, () => state);
   const reportProgress = (next: Partial<KeyChangeProgress>) => {
@@ -47,7 +47,7 @@ export async function changeSecretsKey({ cluster, by, carried }: ChangeSecretsKe
 type ReportProgress = (next: Partial<KeyChangeProgress>) => void;
 
 /** @throws ActivityFailure if a person has to act first; the key change has not begun in that case */
-async function begin({ cluster, by }: ChangeSecretsKey, reportProgress: ReportProgress): Promise<void> {
+async function begin({ cluster, by }: ChangeSecretsKeyInput, reportProgress: ReportProgress): Promise<void> {
   try {
     const { change } = await rotationActivities.beginKeyChange({ cluster, by });
     reportProgress({ change, stage: 'adding', because: 'the key change has begun' });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { argsOfSender, headersWithSender } from './sender.ts';
+import { argsAttributedToSender, headersWithSender } from './sender.ts';
 
 test.each([
   ['somebody else’s name', { cluster: 'a', by: 'bob' }, { cluster: 'a', by: 'alice' }],
@@ -20,15 +20,15 @@ test.each([
     { cluster: 'a', by: 'alice' },
   ],
 ])('an input with %s is attributed to its sender', (_, input, expected) => {
-  expect(argsOfSender(headersWithSender({}, 'alice'), [input])).toEqual([expected]);
+  expect(argsAttributedToSender(headersWithSender({}, 'alice'), [input])).toEqual([expected]);
 });
 
 test('a sender header set by the client is overwritten', () => {
   const headers = headersWithSender(headersWithSender({}, 'bob'), 'alice');
-  expect(argsOfSender(headers, [{ by: 'bob' }])).toEqual([{ by: 'alice' }]);
+  expect(argsAttributedToSender(headers, [{ by: 'bob' }])).toEqual([{ by: 'alice' }]);
 });
 
 test('without a gateway in front of Temporal, the name that the client gives is trusted', () => {
   const input = { requestedBy: 'bob' };
-  expect(argsOfSender({}, [input])[0]).toBe(input);
+  expect(argsAttributedToSender({}, [input])[0]).toBe(input);
 });

@@ -19,7 +19,7 @@ export function headersWithSender(headers: Headers, person: string): Headers {
  * Drops the `carried` field, because only a workflow that continues as new may set it.
  * Returns the inputs unchanged if the sender header is missing, which is the case if Temporal has no gateway.
  */
-export function argsOfSender(headers: Headers, args: unknown[]): unknown[] {
+export function argsAttributedToSender(headers: Headers, args: unknown[]): unknown[] {
   const payload = headers[senderHeader];
   if (payload === undefined) return args;
   const person = defaultPayloadConverter.fromPayload<string>(payload);

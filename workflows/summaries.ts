@@ -23,7 +23,8 @@ export interface ActivitySummaryInput {
 
 type Phrase = (input: ActivitySummaryInput) => string;
 
-const component = ({ component: name = 'the component', node }: ActivitySummaryInput): string => `${name} on ${node}`;
+const componentOnNode = ({ component: name = 'the component', node }: ActivitySummaryInput): string =>
+  `${name} on ${node}`;
 
 /** The summary of each activity, written for people who know Kubernetes but not this code. */
 const phrases: Readonly<Record<string, Phrase>> = {
@@ -73,12 +74,12 @@ const phrases: Readonly<Record<string, Phrase>> = {
   pullImages: ({ node }) => `pull images on ${node}`,
   bringImages: ({ node }) => `pull images on ${node} ahead of time`,
   createFileContainer: ({ node }) => `create the file transfer container on ${node}`,
-  installFiles: (input) => `install certificates and configuration of ${component(input)}`,
-  replaceContainer: (input) => `${input.containerId === undefined ? 'start' : 'replace'} ${component(input)}`,
-  startContainer: (input) => `start ${component(input)} again`,
-  stopContainer: (input) => `stop and remove ${component(input)}`,
-  awaitHealthy: (input) => `wait until ${component(input)} is healthy`,
-  awaitCertificates: (input) => `wait until ${component(input)} uses its new certificates`,
+  installFiles: (input) => `install certificates and configuration of ${componentOnNode(input)}`,
+  replaceContainer: (input) => `${input.containerId === undefined ? 'start' : 'replace'} ${componentOnNode(input)}`,
+  startContainer: (input) => `start ${componentOnNode(input)} again`,
+  stopContainer: (input) => `stop and remove ${componentOnNode(input)}`,
+  awaitHealthy: (input) => `wait until ${componentOnNode(input)} is healthy`,
+  awaitCertificates: (input) => `wait until ${componentOnNode(input)} uses its new certificates`,
   installCniConfiguration: ({ node }) => `install the CNI configuration on ${node}`,
   enrolNode: ({ node }) => `record how to connect to ${node}`,
 
@@ -123,7 +124,7 @@ const phrases: Readonly<Record<string, Phrase>> = {
   repairMachine: ({ node }) => `run the next repair command for ${node}`,
   postponeRepair: ({ node }) => `postpone the repair of ${node}`,
   evictPods: ({ node }) => `cordon ${node} and evict its pods`,
-  removeContainer: (input) => `remove ${component(input)}`,
+  removeContainer: (input) => `remove ${componentOnNode(input)}`,
   deleteNodeObject: ({ node }) => `delete Node ${node} from Kubernetes`,
   removeFiles: ({ node }) => `remove our files from ${node}`,
   removeFileContainer: ({ node }) => `remove the file transfer container from ${node}`,

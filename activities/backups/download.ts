@@ -75,7 +75,7 @@ export async function requireSnapshot(ports: DownloadPorts, declaration: Declara
 /** Returns the S3 settings and the credentials that are needed to read the object at `place`. */
 async function objectAccessOf({ vault }: DownloadPorts, declaration: Declaration, place: string) {
   const target = declaration.etcd_backup?.s3;
-  if (target === undefined) throw noBucket(declaration, place);
+  if (target === undefined) throw noBucketError(declaration, place);
   const entry = target.credentials_secret;
   return { target, credentials: await vault.bucketCredentials({ cluster: declaration.name, entry }), place };
 }
@@ -93,7 +93,7 @@ async function requireDiskSpace({ place, home, bytes }: { place: string; home: s
   });
 }
 
-function noBucket({ name }: Declaration, location: string): CkeError {
+function noBucketError({ name }: Declaration, location: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `the snapshot ${location} can't be read: ${name} declares no bucket`,

@@ -5,7 +5,7 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { declare } from '../../cluster/decide/testing/fleet.ts';
 import type { BackupRecord } from '../../cluster/etcd/backup.ts';
 import { drillActivities } from './drill.ts';
-import { localPlaceOf } from './snapshot-file.ts';
+import { locationOfLocalPath } from './snapshot-file.ts';
 
 /** The number of keys in the restored etcd, by prefix. */
 const restoredKeyCounts = { '/registry/pods/': 2 };
@@ -19,10 +19,10 @@ for (const program of ['etcd', 'etcdutl']) {
 }
 
 const at = '2026-01-01T00:00:00Z';
-const place = localPlaceOf(join(directory, 'a.db'));
+const place = locationOfLocalPath(join(directory, 'a.db'));
 const kept = [{ at, clusterId: 'c', revision: '10', bytes: 10, place }];
 
-async function drillOn(before: BackupRecord) {
+async function runDrill(before: BackupRecord) {
   vi.stubEnv('PATH', directory);
   let record = before;
   const ports = {
@@ -44,14 +44,14 @@ async function drillOn(before: BackupRecord) {
 }
 
 test('a restore drill reports when it had no key counts from the cluster to compare with', async () => {
-  expect(await drillOn({ kept, counted: { place, keys: restoredKeyCounts } })).not.toHaveProperty('uncompared');
+  expect(await runDrill({ kept, counted: { place, keys: restoredKeyCounts } })).not.toHaveProperty('uncompared');
   const nothingCounted = { outcome: 'passed', keys: 2, uncompared: expect.stringContaining('were not counted') };
-  expect(await drillOn({ kept })).toMatchObject(nothingCounted);
-  const otherSnapshotCounts = { place: localPlaceOf('/b.db'), keys: restoredKeyCounts };
-  expect(await drillOn({ kept, counted: otherSnapshotCounts })).toMatchObject(nothingCounted);
+  expect(await runDrill({ kept })).toMatchObject(nothingCounted);
+  const otherSnapshotCounts = { place: locationOfLocalPath('/b.db'), keys: restoredKeyCounts };
+  expect(await runDrill({ kept, counted: otherSnapshotCounts })).toMatchObject(nothingCounted);
 });
 
 test('a skipped restore drill keeps the time of the last passed drill on record', async () => {
   const passed = { outcome: 'passed', at, place, keys: 2 } as const;
-  expect(await drillOn({ kept: [], drill: passed })).toMatchObject({ outcome: 'skipped', passedAt: at });
+  expect(await runDrill({ kept: [], drill: passed })).toMatchObject({ outcome: 'skipped', passedAt: at });
 });

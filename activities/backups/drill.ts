@@ -53,7 +53,7 @@ export function drillActivities({ declarations, ...ports }: DrillPorts & WithDec
 }
 
 /** Timeout of one etcd call. It is long enough to count the keys under one prefix in a large database. */
-const callMs = 60_000;
+const etcdCallTimeoutMs = 60_000;
 
 /** Disk space that etcd needs besides the database: two files of its write-ahead log. */
 const walBytes = 256e6;
@@ -76,9 +76,9 @@ async function drillNewestSnapshot(ports: DrillPorts, declaration: Declaration):
   if (skipReason !== undefined) return { outcome: 'skipped', at, because: skipReason };
   const credentials = await ports.credentials.etcd(declaration);
   const restoredCounts = await inThrowAwayEtcd(
-    { path, server: await serverCertificate(ports, declaration) },
+    { path, server: await issueServerCertificate(ports, declaration) },
     (endpoint) => {
-      const client = openEtcdClient({ endpoint, credentials, timeoutMs: callMs });
+      const client = openEtcdClient({ endpoint, credentials, timeoutMs: etcdCallTimeoutMs });
       return countKeys(client, backup.revision).finally(() => client.close());
     },
   );
@@ -120,7 +120,7 @@ async function resourceShortage(path: string, { bytes }: Backup): Promise<string
 const serverAddress = '127.0.0.1';
 
 /** Builds the request for the drill's server certificate. It has the kind of an etcd member's certificate, but is valid for two hours. */
-export function drillCertificate(declaration: Declaration): CertificateRequest {
+export function drillCertificateRequest(declaration: Declaration): CertificateRequest {
   const [node] = controlPlanes(declaration);
   if (node === undefined) throw new RangeError('the declaration has no control plane');
   const certificates = { ...declaration.certificates, lifetime_hours: 2, renew_before_hours: 1 };
@@ -131,9 +131,9 @@ export function drillCertificate(declaration: Declaration): CertificateRequest {
   });
 }
 
-async function serverCertificate({ vault }: DrillPorts, declaration: Declaration): Promise<ServerCertificate> {
+async function issueServerCertificate({ vault }: DrillPorts, declaration: Declaration): Promise<ServerCertificate> {
   const { name: cluster, trust } = declaration;
-  const request = drillCertificate(declaration);
+  const request = drillCertificateRequest(declaration);
   const issuers = trustedIssuers(trust, 'etcd-client');
   const ca = await vault.authorityBundle({ cluster, authority: 'etcd-client', ...(issuers && { issuers }) });
   return { ca, ...(await vault.issue({ cluster, request })) };

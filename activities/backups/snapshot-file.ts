@@ -64,18 +64,21 @@ export async function verifySnapshotFile(location: string, path: string): Promis
 }
 
 /** Returns the local directory for a cluster's snapshots: a subdirectory of `etcd_backup.directory`, or else of the default directory. */
-export function snapshotDirectory({ name, etcd_backup: backupSettings }: Declaration, snapshots: string): string {
-  return join(backupSettings?.directory ?? snapshots, name);
+export function snapshotDirectory(
+  { name, etcd_backup: backupSettings }: Declaration,
+  defaultDirectory: string,
+): string {
+  return join(backupSettings?.directory ?? defaultDirectory, name);
 }
 
 /** Formats a local path as `machine:/path`. */
-export function localPlaceOf(path: string): string {
+export function locationOfLocalPath(path: string): string {
   return `${hostname()}:${path}`;
 }
 
 /** Returns the path part of `machine:/path` if `machine` is this machine. Returns undefined for another machine or a bucket. */
 export function pathOnThisMachine(location: string): string | undefined {
-  const hostPrefix = localPlaceOf('');
+  const hostPrefix = locationOfLocalPath('');
   const path = location.startsWith(hostPrefix) ? location.slice(hostPrefix.length) : location;
   return path.startsWith('/') ? path : undefined;
 }

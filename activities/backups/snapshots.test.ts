@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import type { Backup, BackupRecord } from '../../cluster/etcd/backup.ts';
-import { localPlaceOf } from './snapshot-file.ts';
+import { locationOfLocalPath } from './snapshot-file.ts';
 import { copyToBucket } from './snapshots.ts';
 import { startBucketService } from './testing/bucket-service.ts';
 
@@ -13,7 +13,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const path = join(directory, '2026-01-01.db');
 writeFileSync(path, 'a snapshot');
 const at = '2026-01-01T00:00:00.000Z';
-const localBackup: Backup = { at, clusterId: 'c', revision: '10', bytes: 10, place: localPlaceOf(path) };
+const localBackup: Backup = { at, clusterId: 'c', revision: '10', bytes: 10, place: locationOfLocalPath(path) };
 
 test('a failed upload of a snapshot is recorded, with a note about the retry, until an upload succeeds', async () => {
   const service = await startBucketService({ uploads: 'refused' });

@@ -4,11 +4,11 @@ import { CkeError } from '../../cluster/errors.ts';
 import { withBackup, type Backup, type TakenBackup } from '../../cluster/etcd/backup.ts';
 import type { OwnCredentials } from '../credentials.ts';
 import type { EtcdClusters } from '../etcd/clusters.ts';
-import type { SnapshotOrder } from '../etcd/snapshot.ts';
+import type { SnapshotOptions } from '../etcd/snapshot.ts';
 import { etcdAccessOf } from '../steps/etcd-access.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
-import { pathOnThisMachine, localPlaceOf } from './snapshot-file.ts';
+import { pathOnThisMachine, locationOfLocalPath } from './snapshot-file.ts';
 
 export interface BackupPorts {
   store: Pick<Store, 'records' | 'backups'>;
@@ -26,7 +26,7 @@ const defaultSnapshotRetention = 10;
  * steps. A backup has a long limit, because it may fetch gigabytes over a slow link.
  */
 const preChangeSnapshotTimeoutMs = 100_000;
-const backupMs = 20 * 60_000;
+const backupTimeoutMs = 20 * 60_000;
 
 /**
  * Takes a verified snapshot before an etcd membership change, keeps it on this machine, and records it.
@@ -46,7 +46,7 @@ export async function snapshotBeforeChange(ports: BackupPorts, declaration: Decl
 export async function backUp(ports: BackupPorts, declaration: Declaration): Promise<Backup> {
   const [previous] = (await ports.store.backups.get(declaration.name)).kept;
   const options = {
-    withinMs: backupMs,
+    withinMs: backupTimeoutMs,
     otherwise: 'the current state is not backed up',
     ...(previous && { previous }),
   };
@@ -100,17 +100,17 @@ function snapshotOnOtherMachine({ place }: Backup): CkeError {
 async function takeLocalSnapshot(
   { store, etcd, credentials, snapshots }: BackupPorts,
   declaration: Declaration,
-  options: Omit<SnapshotOrder, 'directory' | 'keep'>,
+  options: Omit<SnapshotOptions, 'directory' | 'keep'>,
 ): Promise<Backup> {
   const { directory = snapshots, retention = defaultSnapshotRetention, s3 } = declaration.etcd_backup ?? {};
   const access = await etcdAccessOf({ store, credentials }, declaration);
   const snapshot = await etcd.snapshot({ ...access, ...options, directory, keep: retention });
   const { clusterId, revision, keys, bytes } = snapshot;
-  const place = localPlaceOf(snapshot.path);
+  const place = locationOfLocalPath(snapshot.path);
   const backup = { at: new Date().toISOString(), clusterId, revision, bytes, place };
   const change: TakenBackup = {
     backup,
-    dropped: snapshot.dropped.map(localPlaceOf),
+    dropped: snapshot.dropped.map(locationOfLocalPath),
     ...(s3 && { copy: 'to come' }),
     ...(keys && { counted: { place, keys } }),
   };

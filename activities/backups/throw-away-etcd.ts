@@ -23,8 +23,8 @@ interface ThrowAwayEtcdInput {
 const directoryPrefix = 'drill-';
 
 /** Time limit for the restore: enough for a database of several gigabytes on a slow disk. */
-const unpackMs = 30 * 60_000;
-const startMs = 5 * 60_000;
+const restoreTimeoutMs = 30 * 60_000;
+const startTimeoutMs = 5 * 60_000;
 const pollMs = 200;
 
 /**
@@ -57,7 +57,7 @@ export async function inThrowAwayEtcd<T>(
 async function restoreDataDirectory(path: string, directory: string): Promise<void> {
   const argv = ['snapshot', 'restore', path, `--data-dir=${join(directory, 'data')}`];
   try {
-    await promisify(execFile)('etcdutl', argv, { timeout: unpackMs });
+    await promisify(execFile)('etcdutl', argv, { timeout: restoreTimeoutMs });
   } catch (error) {
     throw drillFailedError(`etcdutl can't restore ${path}`, error instanceof Error ? error.message : 'unknown error');
   }
@@ -97,7 +97,7 @@ async function withRunningEtcd<T>(
 
 /** etcd chooses its port, and logs the address once it accepts clients. */
 async function awaitListenAddress(log: string): Promise<string> {
-  const deadline = Date.now() + startMs;
+  const deadline = Date.now() + startTimeoutMs;
   for (;;) {
     const text = await readFile(log, 'utf8').catch(() => '');
     const [, address] = /"serving client traffic securely".*?"address":"([^"]+)"/u.exec(text) ?? [];
@@ -105,7 +105,7 @@ async function awaitListenAddress(log: string): Promise<string> {
     const [, fatal] = /"level":"fatal".*?"error":"([^"]+)"/u.exec(text) ?? [];
     if (fatal !== undefined) throw drillFailedError('etcd does not start on the restored data', fatal);
     if (Date.now() > deadline)
-      throw drillFailedError('etcd does not start on the restored data', `no answer in ${startMs} ms`);
+      throw drillFailedError('etcd does not start on the restored data', `no answer in ${startTimeoutMs} ms`);
     await sleep(pollMs);
   }
 }

@@ -11,31 +11,36 @@ import type { Store } from '../store/store.ts';
 import type { Stored } from '../store/value.ts';
 import type { Vault } from '../vault/vault.ts';
 
-export interface RecordPorts {
+export interface EncryptionRecordPorts {
   store: Pick<Store, 'encryption'>;
   vault: Pick<Vault, 'firstCiphers' | 'transitKey'>;
 }
 
 /** Records how a new cluster encrypts its Secrets, before any of the cluster's components starts. An existing record is left unchanged. */
-export async function recordEncryption({ store, vault }: RecordPorts, declaration: Declaration): Promise<void> {
+export async function recordEncryption(
+  { store, vault }: EncryptionRecordPorts,
+  declaration: Declaration,
+): Promise<void> {
   const { name: cluster, secrets_encryption } = declaration;
   if ((await store.encryption.get(cluster)) !== undefined) return;
   const provider = secrets_encryption?.provider;
-  const settled =
+  const initialCiphers =
     provider === 'kms'
       ? [kmsCipher((await vault.transitKey({ cluster })).latest)]
       : await initialLocalCiphers(vault, cluster, provider);
-  await store.encryption.put(cluster, firstRecord(settled), { version: '0' });
+  await store.encryption.put(cluster, firstRecord(initialCiphers), { version: '0' });
 }
 
 async function initialLocalCiphers(
-  vault: RecordPorts['vault'],
+  vault: EncryptionRecordPorts['vault'],
   cluster: string,
   provider: LocalProvider | 'none' | undefined,
 ): Promise<Cipher[]> {
-  const first = await vault.firstCiphers({ cluster });
-  const matching = first.filter((cipher) => provider === undefined || providerOf(cipher) === provider);
-  return matching.length > 0 ? matching : first.slice(0, 1).map((cipher) => withDeclaredProvider(cipher, provider));
+  const initialCiphers = await vault.firstCiphers({ cluster });
+  const matching = initialCiphers.filter((cipher) => provider === undefined || providerOf(cipher) === provider);
+  return matching.length > 0
+    ? matching
+    : initialCiphers.slice(0, 1).map((cipher) => withDeclaredProvider(cipher, provider));
 }
 
 /**
@@ -52,13 +57,13 @@ function withDeclaredProvider(cipher: Cipher, provider: LocalProvider | 'none' =
  * Vault had when the cluster was created.
  */
 export async function ensureEncryptionRecord(
-  { store, vault }: RecordPorts,
+  { store, vault }: EncryptionRecordPorts,
   cluster: string,
 ): Promise<Stored<EncryptionRecord>> {
   const found = await store.encryption.get(cluster);
   if (found !== undefined) return found;
-  const first = await vault.firstCiphers({ cluster });
-  return store.encryption.put(cluster, firstRecord(first), { version: '0' });
+  const initialCiphers = await vault.firstCiphers({ cluster });
+  return store.encryption.put(cluster, firstRecord(initialCiphers), { version: '0' });
 }
 
 /**

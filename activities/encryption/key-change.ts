@@ -2,7 +2,7 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { excludedNodes } from '../../cluster/encryption/exclusion.ts';
 import {
   encryptionAfterStage,
-  ciphersOf,
+  apiServerCiphers,
   describeChange,
   stageText,
   oldestKeyVersionToKeep,
@@ -129,7 +129,7 @@ async function checkApiServers(
   input: ApiServerKeysCheck,
 ): Promise<CipherRolloutState> {
   const { record, declaration, without } = input;
-  const rollout = cipherRolloutState({ ...input, ciphers: ciphersOf(record) });
+  const rollout = cipherRolloutState({ ...input, ciphers: apiServerCiphers(record) });
   const version = requiredKeyVersion(record);
   if (rollout.state === 'open' || version === undefined) return rollout;
   const because = await whyKmsVersionNotInUse({ declaration, version, without, kubernetes, credentials });

@@ -12,7 +12,7 @@ const secretsKeyPrefix = '/registry/secrets/';
 /** Keys per etcd request. The page is small because a Secret can be 1 MiB, and a response is limited to 64 MiB. */
 const pageSize = 50;
 /** How many Secrets are rewritten in parallel. */
-const lanes = 8;
+const parallelRewrites = 8;
 
 /** Milliseconds after which the activity returns with its progress so far. */
 const timeBudgetMilliseconds = 10_000;
@@ -77,7 +77,7 @@ async function rewriter({ kubernetes, credentials }: KeyChangePorts, declaration
         await kubernetes.rewriteSecret({ ...servers, namespace, name });
       }
     };
-    await Promise.all(Array.from({ length: Math.min(lanes, queue.length) }, runWorker));
+    await Promise.all(Array.from({ length: Math.min(parallelRewrites, queue.length) }, runWorker));
   };
 }
 

@@ -3,7 +3,7 @@ import type { EtcdMember } from '../../cluster/observation.ts';
 import type { ListedMember } from './gateway.ts';
 import type { Probe } from './probe.ts';
 
-interface AssessMember {
+interface AssessMemberInput {
   member: ListedMember;
   node: string | undefined;
   /** The result of querying the member directly. Undefined if the member has no client URL. */
@@ -25,7 +25,7 @@ export function leaderAmong(probes: ReadonlyMap<string, Probe>, clusterId: strin
  * answered a linearizable read itself. A learner refuses linearizable reads, so it counts as in sync once it has caught up with the
  * leader.
  */
-export function assessMember({ member, node, probe, clusterId, leaderId, probes }: AssessMember): EtcdMember {
+export function assessMember({ member, node, probe, clusterId, leaderId, probes }: AssessMemberInput): EtcdMember {
   const { id, name, peerUrls, role } = member;
   const status = probe?.state === 'answered' && probe.status.memberId === id ? probe.status : undefined;
   const alarms = statuses(probes)
@@ -50,7 +50,7 @@ type Sync = Pick<EtcdMember, 'sync' | 'because'>;
 function syncOf(
   member: EtcdMember,
   probe: Probe | undefined,
-  { clusterId, leaderId, probes }: Pick<AssessMember, 'clusterId' | 'leaderId' | 'probes'>,
+  { clusterId, leaderId, probes }: Pick<AssessMemberInput, 'clusterId' | 'leaderId' | 'probes'>,
 ): Sync {
   if (member.name === '') return { sync: 'unsynced', because: 'it was added and never started' };
   if (probe === undefined) return { sync: 'unknown', because: 'it has no client URL' };

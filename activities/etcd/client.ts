@@ -35,7 +35,7 @@ const noRetryPolicy: Policy = {
 };
 
 /** Without keepalive pings, a connection to a machine that has lost power looks alive for many minutes. */
-const keepalive = {
+const grpcChannelOptions = {
   'grpc.keepalive_time_ms': 10_000,
   'grpc.keepalive_timeout_ms': 3_000,
   'grpc.keepalive_permit_without_calls': 1,
@@ -56,7 +56,7 @@ export function openEtcdClient({ endpoint, credentials, timeoutMs }: EtcdClientO
       privateKey: Buffer.from(credentials.privateKey),
       certChain: Buffer.from(credentials.certificate),
     },
-    grpcOptions: keepalive,
+    grpcOptions: grpcChannelOptions,
     defaultCallOptions: ({ isStream }) => (isStream ? {} : { deadline: Date.now() + timeoutMs }),
     faultHandling: { global: noRetryPolicy, host: () => noRetryPolicy },
   });

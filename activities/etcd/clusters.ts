@@ -7,7 +7,7 @@ import type { EtcdUser } from '../../cluster/etcd/user.ts';
 import type { EtcdObservation } from '../../cluster/observation.ts';
 import { createProber } from './probe.ts';
 import { createSyncTracker } from './sync-tracker.ts';
-import { takeSnapshot, type Snapshot, type SnapshotOrder } from './snapshot.ts';
+import { takeSnapshot, type Snapshot, type SnapshotOptions } from './snapshot.ts';
 import { authenticationState, setUpAuthentication } from './authentication.ts';
 import { asCkeError, etcdUnavailableError } from './etcd-errors.ts';
 import { clientUrl, createEtcdGateways } from './gateways.ts';
@@ -18,12 +18,12 @@ import { createMembershipClient } from './members.ts';
 import type { MembershipClient } from './members.ts';
 import { dataVersionOf } from './data-version.ts';
 import { clientUrlOf, observeMembers } from './observe.ts';
-import type { ObserveEtcd } from './observe.ts';
+import type { EtcdTargetWithKnownMembers } from './observe.ts';
 
 /** Calls to the etcd of each Kubernetes cluster. Connections stay open between calls. */
 export interface EtcdClusters extends MembershipClient {
   /** Observes the members, normally with two calls per member. If the cluster is down, returns `unobservable` instead of throwing. */
-  observe(target: ObserveEtcd): Promise<EtcdObservation>;
+  observe(target: EtcdTargetWithKnownMembers): Promise<EtcdObservation>;
   /** Returns each member's own status, even without a quorum. `status` is absent if the member does not answer. */
   statuses(target: EtcdTarget): Promise<{ node: string; status?: MemberStatus }[]>;
   /** Adds each member's storage version to the observation, if the member reports one. */
@@ -35,12 +35,12 @@ export interface EtcdClusters extends MembershipClient {
   /** Moves leadership to the member with this id, unless it leads already. @throws CkeError QuorumAtRisk, EtcdUnavailable, EtcdRefused */
   moveLeader(move: EtcdTarget & { to: string }): Promise<void>;
   /** Streams a snapshot from an in-sync voter into a file under `order.directory`, and verifies the file (W-10). */
-  snapshot(order: ObserveEtcd & SnapshotOrder): Promise<Snapshot>;
+  snapshot(order: EtcdTargetWithKnownMembers & SnapshotOptions): Promise<Snapshot>;
   /**
    * Reads one page of the keys under a prefix from an in-sync voter. Returns `query.mark(value)` in place of each value.
    * @throws CkeError EtcdUnavailable, EtcdRefused
    */
-  page(query: ObserveEtcd & { query: PageQuery }): Promise<Page>;
+  page(query: EtcdTargetWithKnownMembers & { query: PageQuery }): Promise<Page>;
   close(): void;
 }
 
@@ -77,7 +77,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
     if (endpoint === undefined) throw etcdUnavailableError(target.cluster, 'none of its voters is in sync');
     return gateways.at(target, endpoint);
   };
-  const observe = async (target: ObserveEtcd): Promise<EtcdObservation> => {
+  const observe = async (target: EtcdTargetWithKnownMembers): Promise<EtcdObservation> => {
     const etcd = await observeMembers(observer, target);
     const tracked = syncTracker.note(target.cluster, etcd);
     if (
@@ -88,7 +88,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
     return { ...tracked, authentication: await authenticationOf(target, tracked) };
   };
   /** Observes the members afresh, before or after a call. Throws EtcdUnavailable if etcd is unobservable. */
-  const facts = async (target: ObserveEtcd): Promise<ObservedEtcd> => {
+  const observeOrThrow = async (target: EtcdTargetWithKnownMembers): Promise<ObservedEtcd> => {
     const etcd = await observeMembers(observer, target);
     if (etcd.state === 'unobservable') throw etcdUnavailableError(target.cluster, etcd.because);
     return etcd;
@@ -117,15 +117,15 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       await asCkeError(
         target.cluster,
         'set up authentication',
-        setUpAuthentication(syncedGateway(target, await facts(target))),
+        setUpAuthentication(syncedGateway(target, await observeOrThrow(target))),
       );
     },
     async ensureUser({ wanted, ...target }) {
-      const gateway = syncedGateway(target, await facts(target));
+      const gateway = syncedGateway(target, await observeOrThrow(target));
       await asCkeError(target.cluster, `create the user ${wanted.user}`, ensureEtcdUser(gateway, wanted));
     },
     async moveLeader({ to, ...target }) {
-      const before = await facts(target);
+      const before = await observeOrThrow(target);
       const leader = leaderOf(before);
       if (leader?.id === to) return;
       requireAllowed(mayMoveLeader({ etcd: before, to }), `move the leadership of etcd of ${target.cluster}`);
@@ -133,7 +133,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       if (endpoint === undefined) throw etcdUnavailableError(target.cluster, 'it has no reachable leader');
       await asCkeError(target.cluster, 'move its leadership', gateways.at(target, endpoint).moveLeader(to));
       for (let check = 0; check < leaderChecks; check++) {
-        if (leaderOf(await facts(target))?.id === to) return;
+        if (leaderOf(await observeOrThrow(target))?.id === to) return;
         await sleep(pauseMs);
       }
       throw etcdUnavailableError(
@@ -142,7 +142,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       );
     },
     async snapshot(input) {
-      const etcd = await facts(input);
+      const etcd = await observeOrThrow(input);
       // A snapshot slows its member down. Prefer a follower, since every write waits for the leader.
       const voters = etcd.members.filter(({ role, sync }) => role === 'voter' && sync === 'synced');
       const member = voters.find(({ leader }) => leader === 'follower') ?? voters[0];
@@ -157,11 +157,11 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       return takeSnapshot({ ...input, endpoint, clusterId, revision, ...(keys && { keys }), alarms });
     },
     async page({ query, ...target }) {
-      const gateway = syncedGateway(target, await facts(target));
+      const gateway = syncedGateway(target, await observeOrThrow(target));
       return asCkeError(target.cluster, 'read its keys', gateway.page(query));
     },
     ...createMembershipClient({
-      facts,
+      facts: observeOrThrow,
       gatewayOf: (target, member) => gateways.at(target, clientUrlOf(member) ?? ''),
       syncedGateway,
     }),

@@ -2,7 +2,7 @@ import { get } from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { EtcdCredentials } from './client.ts';
 
-interface Member {
+interface MemberConnection {
   /** Client URL, such as `https://10.0.0.11:2379`. */
   endpoint: string;
   credentials: EtcdCredentials;
@@ -13,7 +13,11 @@ interface Member {
  * Returns the member's storage version, such as `3.7.0`: the oldest etcd version that can read its data. Returns undefined if the member
  * reports none. The value comes from `/version`, because the etcd library drops this field from a member's status.
  */
-export async function dataVersionOf({ endpoint, credentials, timeoutMs }: Member): Promise<string | undefined> {
+export async function dataVersionOf({
+  endpoint,
+  credentials,
+  timeoutMs,
+}: MemberConnection): Promise<string | undefined> {
   const { ca, certificate: cert, privateKey: key } = credentials;
   try {
     const body = await new Promise<string>((resolve, reject) => {

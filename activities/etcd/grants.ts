@@ -7,13 +7,13 @@ export interface Grant {
   prefix: string;
 }
 
-type Authentication = Pick<EtcdGateway, 'auth'>;
+type AuthGateway = Pick<EtcdGateway, 'auth'>;
 
 /**
  * Creates a role with `grants`. Revokes the role's other permissions under the same prefixes, because an older release may have granted
  * more. Keeps permissions under other prefixes, because an application can have several prefixes. Idempotent.
  */
-export async function ensureRole({ auth }: Authentication, name: string, grants: readonly Grant[]): Promise<void> {
+export async function ensureRole({ auth }: AuthGateway, name: string, grants: readonly Grant[]): Promise<void> {
   const { roles } = await auth((client) => client.roleList());
   if (!roles.includes(name)) await auth((client) => client.roleAdd({ name }));
   if (grants.length === 0) return;
@@ -55,7 +55,7 @@ export function isWithin({ key, range_end }: Range, outer: Range): boolean {
  * Creates a user without a password, who authenticates by the common name of a certificate. Grants the user any of `roles` that are
  * missing. Returns the roles that the user had before.
  */
-export async function ensureUser({ auth }: Authentication, user: string, roles: readonly string[]): Promise<string[]> {
+export async function ensureUser({ auth }: AuthGateway, user: string, roles: readonly string[]): Promise<string[]> {
   const { users } = await auth((client) => client.userList());
   if (!users.includes(user)) await auth((client) => client.userAdd({ name: user, options: { no_password: true } }));
   const { roles: before } = await auth((client) => client.userGet({ name: user }));

@@ -4,7 +4,7 @@ import type { Etcd3 } from 'etcd3';
 export type KeyCounts = Record<string, number>;
 
 /** At most this many prefixes get their own count, so that a backup's record stays small. All remaining keys share one count. */
-const mostPrefixes = 200;
+const maxPrefixes = 200;
 const otherKeysLabel = 'all others';
 
 const everyKey = Buffer.from([0]);
@@ -21,7 +21,7 @@ export async function countKeys({ kv }: Pick<Etcd3, 'kv'>, revision: string): Pr
     const left = Number(count);
     if (previous !== undefined) counts[previous.prefix] = previous.left - left;
     if (first === undefined) return counts;
-    if (Object.keys(counts).length === mostPrefixes) return { ...counts, [otherKeysLabel]: left };
+    if (Object.keys(counts).length === maxPrefixes) return { ...counts, [otherKeysLabel]: left };
     const prefix = prefixOf(first.key.toString('latin1'));
     previous = { prefix, left };
     key = Buffer.from(firstAfter(prefix), 'latin1');

@@ -12,7 +12,7 @@ import { etcdError, etcdUnavailableError } from './etcd-errors.ts';
 import { EtcdCallError } from './gateway.ts';
 import type { EtcdGateway } from './gateway.ts';
 import type { EtcdTarget } from './gateways.ts';
-import type { ObserveEtcd } from './observe.ts';
+import type { EtcdTargetWithKnownMembers } from './observe.ts';
 
 /**
  * Changes the membership of an etcd cluster. Each method reads the current state, checks the safety rules, sends one irreversible call,
@@ -21,18 +21,18 @@ import type { ObserveEtcd } from './observe.ts';
  */
 export interface MembershipClient {
   /** Adds a learner, never a voter (I-05), and returns its id. If an unstarted learner already has this peer URL, returns that id. */
-  addLearner(add: ObserveEtcd & Omit<AddLearner, 'etcd'>): Promise<string>;
+  addLearner(add: EtcdTargetWithKnownMembers & Omit<AddLearner, 'etcd'>): Promise<string>;
   /** Promotes a learner, through the leader (I-17). Does nothing for a voter. */
-  promote(promotion: ObserveEtcd & Omit<PromoteLearner, 'etcd'>): Promise<void>;
+  promote(promotion: EtcdTargetWithKnownMembers & Omit<PromoteLearner, 'etcd'>): Promise<void>;
   /** Removes a member. A member that is already gone counts as removed, since ids are never reused. */
-  removeHealthyVoter(removal: ObserveEtcd & Omit<RemoveHealthyVoter, 'etcd'>): Promise<void>;
-  removeFailedVoter(removal: ObserveEtcd & Omit<RemoveFailedVoter, 'etcd'>): Promise<void>;
-  removeLearner(removal: ObserveEtcd & Omit<RemoveLearner, 'etcd'>): Promise<void>;
+  removeHealthyVoter(removal: EtcdTargetWithKnownMembers & Omit<RemoveHealthyVoter, 'etcd'>): Promise<void>;
+  removeFailedVoter(removal: EtcdTargetWithKnownMembers & Omit<RemoveFailedVoter, 'etcd'>): Promise<void>;
+  removeLearner(removal: EtcdTargetWithKnownMembers & Omit<RemoveLearner, 'etcd'>): Promise<void>;
 }
 
 interface MembershipPorts {
   /** Observes the members afresh. @throws CkeError EtcdUnavailable */
-  facts(target: ObserveEtcd): Promise<ObservedEtcd>;
+  facts(target: EtcdTargetWithKnownMembers): Promise<ObservedEtcd>;
   gatewayOf(target: EtcdTarget, member: EtcdMember): EtcdGateway;
   /** A connection to a voter in sync, preferably the leader. */
   syncedGateway(target: EtcdTarget, etcd: ObservedEtcd): EtcdGateway;
@@ -48,7 +48,10 @@ export function createMembershipClient(ports: MembershipPorts): MembershipClient
   };
 }
 
-async function addLearner(ports: MembershipPorts, input: ObserveEtcd & Omit<AddLearner, 'etcd'>): Promise<string> {
+async function addLearner(
+  ports: MembershipPorts,
+  input: EtcdTargetWithKnownMembers & Omit<AddLearner, 'etcd'>,
+): Promise<string> {
   const action = `add a learner with the peer URL ${input.peerUrl}`;
   const findByPeerUrl = (etcd: ObservedEtcd) => etcd.members.find(({ peerUrls }) => peerUrls.includes(input.peerUrl));
   const before = await ports.facts(input);
@@ -78,7 +81,10 @@ function adoptUnstartedLearner(cluster: string, member: EtcdMember): string {
   });
 }
 
-async function promote(ports: MembershipPorts, promotion: ObserveEtcd & Omit<PromoteLearner, 'etcd'>): Promise<void> {
+async function promote(
+  ports: MembershipPorts,
+  promotion: EtcdTargetWithKnownMembers & Omit<PromoteLearner, 'etcd'>,
+): Promise<void> {
   const action = `promote learner ${promotion.memberId}`;
   const before = await ports.facts(promotion);
   if (memberById(before, promotion.memberId)?.role === 'voter') return;
@@ -96,7 +102,7 @@ async function promote(ports: MembershipPorts, promotion: ObserveEtcd & Omit<Pro
 
 async function remove(
   ports: MembershipPorts,
-  removal: ObserveEtcd & { memberId: string },
+  removal: EtcdTargetWithKnownMembers & { memberId: string },
   mayRemove: (etcd: ObservedEtcd) => Verdict,
 ): Promise<void> {
   const { cluster, memberId } = removal;

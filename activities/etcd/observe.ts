@@ -8,7 +8,7 @@ import type { ListedMember, MemberList } from './gateway.ts';
 import { assessMember, leaderAmong } from './assess.ts';
 import type { Probe, Prober } from './probe.ts';
 
-export interface ObserveEtcd extends EtcdTarget {
+export interface EtcdTargetWithKnownMembers extends EtcdTarget {
   /**
    * The member ids in our records. A cluster that has none of these members is not ours. Such a cluster appears when someone starts a
    * wiped member by hand: the member bootstraps a new, empty cluster that looks healthy.
@@ -37,7 +37,7 @@ interface Observer {
  * Probes all members in parallel and combines their answers. Never throws for an unhealthy cluster. The result is `unobservable` if no
  * member can read through a quorum, or if the members disagree (I-14).
  */
-export async function observeMembers(observer: Observer, target: ObserveEtcd): Promise<EtcdObservation> {
+export async function observeMembers(observer: Observer, target: EtcdTargetWithKnownMembers): Promise<EtcdObservation> {
   const first = await observeOnce(observer, target);
   // Retry once: member lists that were read a moment apart differ when a change was committed in between.
   return (first.lists === 'differ' ? await observeOnce(observer, target) : first).etcd;
@@ -49,7 +49,10 @@ interface ObservationAttempt {
   lists: 'agree' | 'differ' | 'none';
 }
 
-async function observeOnce({ gateways, prober }: Observer, target: ObserveEtcd): Promise<ObservationAttempt> {
+async function observeOnce(
+  { gateways, prober }: Observer,
+  target: EtcdTargetWithKnownMembers,
+): Promise<ObservationAttempt> {
   const probe = async (endpoint: string) => [endpoint, await prober.probe(gateways.at(target, endpoint))] as const;
   const declared = target.nodes.map(({ address }) => clientUrl(address));
   const probes = new Map(await Promise.all(declared.map(probe)));
@@ -80,7 +83,7 @@ type MemberListChoice = { state: 'read'; list: MemberList } | { state: 'none'; b
  * Picks our cluster's member list. A list qualifies if it was read through a quorum and contains a recorded member. If these lists have
  * different cluster ids, the id that most members report wins. This outvotes a wiped member that bootstrapped its own cluster.
  */
-function chooseMemberList({ nodes, knownMembers }: ObserveEtcd, probes: Probes): MemberListChoice {
+function chooseMemberList({ nodes, knownMembers }: EtcdTargetWithKnownMembers, probes: Probes): MemberListChoice {
   const lists = [...probes.values()].flatMap((probe) =>
     probe.state === 'answered' && probe.view.state === 'read' ? [probe.view.list] : [],
   );
@@ -113,7 +116,7 @@ function describeProbe(probe: Probe | undefined): string {
   return probe.view.state === 'failed' ? probe.view.because : `belongs to cluster ${probe.status.clusterId}`;
 }
 
-function reportedMemberLists({ nodes }: ObserveEtcd, probes: Probes, clusterId: string) {
+function reportedMemberLists({ nodes }: EtcdTargetWithKnownMembers, probes: Probes, clusterId: string) {
   const label = (endpoint: string) => nodes.find(({ address }) => clientUrl(address) === endpoint)?.name ?? endpoint;
   return [...probes].flatMap(([endpoint, probe]) =>
     probe.state === 'answered' && probe.view.state === 'read' && probe.view.list.clusterId === clusterId
@@ -122,12 +125,12 @@ function reportedMemberLists({ nodes }: ObserveEtcd, probes: Probes, clusterId: 
   );
 }
 
-function nodeOf({ nodes }: ObserveEtcd, { peerUrls }: ListedMember): string | undefined {
+function nodeOf({ nodes }: EtcdTargetWithKnownMembers, { peerUrls }: ListedMember): string | undefined {
   return nodes.find(({ address }) => peerUrls.includes(peerUrl(address)))?.name;
 }
 
 /** Builds a member's client URL from its node's address. If no node matches, returns the URL that the member advertises. */
-function endpointOf({ nodes }: ObserveEtcd, { peerUrls, clientUrls }: ListedMember): string | undefined {
+function endpointOf({ nodes }: EtcdTargetWithKnownMembers, { peerUrls, clientUrls }: ListedMember): string | undefined {
   const node = nodes.find(({ address }) => peerUrls.includes(peerUrl(address)));
   return node ? clientUrl(node.address) : clientUrls[0];
 }

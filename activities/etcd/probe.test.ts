@@ -25,20 +25,23 @@ async function probeInSequence(...moments: { calls: Error | 'answers'; connects:
   return { said: states, calls };
 }
 
-const off = { calls: timeoutError, connects: false };
+const poweredOff = { calls: timeoutError, connects: false };
 const frozen = { calls: timeoutError, connects: true };
-const on = { calls: 'answers' as const, connects: true };
+const answering = { calls: 'answers' as const, connects: true };
 
 test('a member that timed out is not called again while its machine accepts no connection', async () => {
-  expect(await probeInSequence(off, off, off)).toEqual({ said: ['silent', 'silent', 'silent'], calls: 2 });
+  expect(await probeInSequence(poweredOff, poweredOff, poweredOff)).toEqual({
+    said: ['silent', 'silent', 'silent'],
+    calls: 2,
+  });
 });
 
 test('a member that times out but accepts connections is called every time, with the full deadline', async () => {
-  expect(await probeInSequence(frozen, frozen, off)).toEqual({ said: ['silent', 'silent', 'silent'], calls: 4 });
+  expect(await probeInSequence(frozen, frozen, poweredOff)).toEqual({ said: ['silent', 'silent', 'silent'], calls: 4 });
 });
 
 test('once a member answers again, it is called without a connection check', async () => {
-  expect(await probeInSequence(off, on, { calls: 'answers', connects: false })).toEqual({
+  expect(await probeInSequence(poweredOff, answering, { calls: 'answers', connects: false })).toEqual({
     said: ['silent', 'answered', 'answered'],
     calls: 6,
   });

@@ -19,7 +19,7 @@ export type Probe =
  * Timeout of a TCP connect, in milliseconds. If a member did not answer its last probe, the prober tries a TCP connect before it calls
  * etcd. If the machine is still down, the connect fails much sooner than the call would.
  */
-const connectMs = 500;
+const connectTimeoutMs = 500;
 
 /** Probes members, and remembers which ones did not answer. Never throws. */
 export interface Prober {
@@ -52,7 +52,7 @@ function answersTcp(endpoint: string): Promise<boolean> {
       resolve(answer);
     };
     // If this process was busy, a reply may be waiting unread. setImmediate lets the reply be handled before the timeout counts.
-    socket.setTimeout(connectMs, () => setImmediate(() => end(false)));
+    socket.setTimeout(connectTimeoutMs, () => setImmediate(() => end(false)));
     socket.on('connect', () => end(true)).on('error', () => end(true));
   });
 }

@@ -13,7 +13,7 @@ import type { EtcdTarget } from './gateways.ts';
 import type { KeyCounts } from './key-counts.ts';
 
 /** How to take a snapshot. */
-export interface SnapshotOrder {
+export interface SnapshotOptions {
   /** Directory on the worker's machine. Each cluster has its own subdirectory. */
   directory: string;
   /** How many snapshots are kept; at least one. */
@@ -26,7 +26,7 @@ export interface SnapshotOrder {
   previous?: Pick<Snapshot, 'clusterId' | 'revision'>;
 }
 
-export interface TakeSnapshot extends Pick<EtcdTarget, 'cluster' | 'credentials'>, SnapshotOrder {
+export interface TakeSnapshotInput extends Pick<EtcdTarget, 'cluster' | 'credentials'>, SnapshotOptions {
   endpoint: string;
   clusterId: string;
   /** The member's revision just before the snapshot, as a decimal string. */
@@ -55,7 +55,7 @@ const leftoverFileAgeMs = 86_400_000;
  * Streams a snapshot of one member into a file and verifies the SHA-256 that etcd puts at its end (W-10).
  * @throws CkeError EtcdUnavailable, QuorumAtRisk when the snapshot is unreliable, SettingsInvalid when the file can't be written
  */
-export async function takeSnapshot(input: TakeSnapshot): Promise<Snapshot> {
+export async function takeSnapshot(input: TakeSnapshotInput): Promise<Snapshot> {
   const { cluster, directory, revision, keys, keep, clusterId, previous } = input;
   const clusterDirectory = join(directory, cluster);
   const timestamp = new Date().toISOString().replaceAll(/[:.]/g, '-');
@@ -107,7 +107,7 @@ async function pruneLocalSnapshots(clusterDirectory: string, keep: number): Prom
 }
 
 /** Writes the stream to disk, and compares its last 32 bytes with the SHA-256 of the rest. */
-async function download(input: TakeSnapshot, path: string): Promise<'matches' | 'differs'> {
+async function download(input: TakeSnapshotInput, path: string): Promise<'matches' | 'differs'> {
   const { endpoint, credentials, cluster, withinMs, otherwise } = input;
   const client = openEtcdClient({ endpoint, credentials, timeoutMs: withinMs });
   const hash = createHash('sha256');
@@ -144,7 +144,7 @@ async function download(input: TakeSnapshot, path: string): Promise<'matches' | 
   return hash.digest().equals(tail) ? 'matches' : 'differs';
 }
 
-function unreliableSnapshotError({ cluster, otherwise }: TakeSnapshot, because: string): CkeError {
+function unreliableSnapshotError({ cluster, otherwise }: TakeSnapshotInput, because: string): CkeError {
   return new CkeError({
     code: 'QuorumAtRisk',
     message: `the snapshot of etcd of ${cluster} can't be relied on (${because}), and without a snapshot ${otherwise}`,
@@ -152,7 +152,11 @@ function unreliableSnapshotError({ cluster, otherwise }: TakeSnapshot, because: 
   });
 }
 
-function unwritableDirectoryError({ otherwise }: TakeSnapshot, clusterDirectory: string, error: unknown): CkeError {
+function unwritableDirectoryError(
+  { otherwise }: TakeSnapshotInput,
+  clusterDirectory: string,
+  error: unknown,
+): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
     message: `${clusterDirectory}: snapshots of etcd can't be written there, and without a snapshot ${otherwise}`,

@@ -5,7 +5,7 @@ import { parseInventoryResponse } from './parse-response.ts';
 
 const nonEmptyString = z.string('want a text').min(1, 'want a text that is not empty');
 const nonNegativeInteger = z.int('want a whole number').min(0, 'want a whole number, 0 or greater');
-const time = z.union(
+const dateOrDateTime = z.union(
   [z.iso.datetime({ offset: true }), z.iso.date()],
   'want a date, such as 2027-03-31 or 2027-03-31T00:00:00Z',
 );
@@ -19,17 +19,17 @@ const machineSchema = z.strictObject({
   type: nonEmptyString.exactOptional(),
   host_key: nonEmptyString.exactOptional(),
   state: z.enum(machineStates, `want one of ${machineStates.join(', ')}`).default('healthy'),
-  state_since: time.exactOptional(),
+  state_since: dateOrDateTime.exactOptional(),
   rack: nonNegativeInteger.exactOptional(),
   index_in_rack: nonNegativeInteger.exactOptional(),
-  registered: time.exactOptional(),
-  retires: time.exactOptional(),
+  registered: dateOrDateTime.exactOptional(),
+  retires: dateOrDateTime.exactOptional(),
   labels: z.record(z.string(), z.string('want a text'), 'want a mapping of texts').default({}),
 });
 
 /** Reads a JSON list of machines. @throws CkeError InventoryFailed */
-export function parseGenericMachines(answer: string, now: Date): ListedMachine[] {
-  return parseInventoryResponse(answer, z.array(machineSchema, 'want a list of machines')).map((machine) => {
+export function parseGenericMachines(responseText: string, now: Date): ListedMachine[] {
+  return parseInventoryResponse(responseText, z.array(machineSchema, 'want a list of machines')).map((machine) => {
     const { state_since, host_key, index_in_rack, registered, retires, ...rest } = machine;
     return {
       ...rest,

@@ -41,7 +41,7 @@ interface DeclarationChange {
  * Refuses new control planes that have no host key, if the template sets `ssh.require_host_keys`. No operator is present to verify host
  * keys during an inventory run. Returns undefined if there is nothing to refuse. Pure.
  */
-export function hostKeysMissing({ inventory, ...change }: DeclarationChange): InventoryRefusal | undefined {
+export function missingHostKeysRefusal({ inventory, ...change }: DeclarationChange): InventoryRefusal | undefined {
   const nodes = change.wished.ssh.require_host_keys ? newControlPlanesWithoutHostKey(change) : [];
   if (nodes.length === 0) return undefined;
   return {

@@ -108,12 +108,16 @@ test('a retry succeeds if the approved removals were carried out but recording t
   state.machines = machines(8);
   const { run } = await activities.applyInventory({ cluster });
   const approved = run.outcome === 'unchanged' ? run.withheld?.fingerprint : undefined;
-  const order = { ...manualRun, ...(approved !== undefined && { approved: approved.slice(0, 8) }) };
+  const approvedRun = { ...manualRun, ...(approved !== undefined && { approved: approved.slice(0, 8) }) };
   state.recording = 'fails';
-  await expect(activities.applyInventory(order)).rejects.toThrow('the management etcd does not answer');
+  await expect(activities.applyInventory(approvedRun)).rejects.toThrow('the management etcd does not answer');
   state.recording = 'works';
   const reasons = ['10.0.0.10', '10.0.0.9'].map((address) => `remove worker ${address}: alice has approved it`);
-  expect((await activities.applyInventory(order)).run).toMatchObject({ outcome: 'changed', revision: 2, reasons });
+  expect((await activities.applyInventory(approvedRun)).run).toMatchObject({
+    outcome: 'changed',
+    revision: 2,
+    reasons,
+  });
   expect(revisions).toHaveLength(2);
 });
 
@@ -148,14 +152,16 @@ test('a plan lists the changed node fields and settings, not only additions and 
     role: index < 3 ? 'cs' : 'compute',
     state: index === 1 ? 'retiring' : 'healthy',
   }));
-  const common = 'add labels cke.cybozu.com/role=cs, node-role.kubernetes.io/cs=true, cke.cybozu.com/rack';
+  const commonLabelChanges = 'add labels cke.cybozu.com/role=cs, node-role.kubernetes.io/cs=true, cke.cybozu.com/rack';
   expect(await activities.planFromInventory(manualRun)).toMatchObject({
     outcome: 'changed',
     reasons: [
       expect.stringMatching(
-        new RegExp(`^update n-1, n-3: ${common}, .*; remove label old; add annotation \\S+/serial$`, 'u'),
+        new RegExp(`^update n-1, n-3: ${commonLabelChanges}, .*; remove label old; add annotation \\S+/serial$`, 'u'),
       ),
-      expect.stringMatching(new RegExp(`^update n-2: ${common}=1, .*; add taint \\S+/state=retiring:NoExecute$`, 'u')),
+      expect.stringMatching(
+        new RegExp(`^update n-2: ${commonLabelChanges}=1, .*; add taint \\S+/state=retiring:NoExecute$`, 'u'),
+      ),
       expect.stringMatching(/^update n-4: add labels \S+\/role=compute, /u),
       '~ constraints.minimum_workers_rate: 80 → 0',
       'remove worker 10.0.0.5: the inventory no longer lists it',
@@ -210,7 +216,10 @@ test('when host keys are required, only machines with a host key become control 
   expect((await activities.applyInventory(manualRun)).run).toMatchObject({ outcome: 'changed', revision: 1 });
   expect(revisions[0]?.text.match(/"host_key":"SHA256:/g)).toHaveLength(3);
   state.machines = machines(10);
-  expect((await activities.applyInventory({ cluster })).run, 'a host key stays declared if the inventory drops it').toMatchObject({
+  expect(
+    (await activities.applyInventory({ cluster })).run,
+    'a host key stays declared if the inventory drops it',
+  ).toMatchObject({
     outcome: 'unchanged',
   });
 });

@@ -10,7 +10,7 @@ export function inventoryActivities(ports: InventoryPorts): InventoryActivities 
   const { declarations, inventory } = ports.store;
 
   const recordRunResult = async (cluster: string, run: InventoryRun): Promise<InventoryRunResult> => {
-    const [before, stored, latest] = await Promise.all([
+    const [previousRun, stored, latest] = await Promise.all([
       inventory.lastRun(cluster),
       inventory.template(cluster),
       declarations.get(cluster, 'latest'),
@@ -19,7 +19,7 @@ export function inventoryActivities(ports: InventoryPorts): InventoryActivities 
     const template = parseAcceptedTemplate({ text: stored?.text ?? '' });
     // Webhooks are notified only if the cluster already has a declaration.
     const webhooks = template && latest ? subscriptionsOf(template.declaration) : [];
-    return { run, stories: inventoryNotifications(cluster, run, before), webhooks };
+    return { run, stories: inventoryNotifications(cluster, run, previousRun), webhooks };
   };
 
   return {

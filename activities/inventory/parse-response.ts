@@ -12,18 +12,19 @@ export function parseInventoryResponse<T>(text: string, schema: z.ZodType<T>): T
   const parsed = schema.safeParse(answer);
   if (parsed.success) return parsed.data;
   const [{ path, message } = { path: [], message: 'unknown' }] = parsed.error.issues;
-  const steps = path.map((step) => (typeof step === 'symbol' ? String(step) : step));
-  throw invalidInventoryError(`${describeField(answer, steps)}: ${message}`);
+  const fieldPath = path.map((step) => (typeof step === 'symbol' ? String(step) : step));
+  throw invalidInventoryError(`${describeField(answer, fieldPath)}: ${message}`);
 }
 
 /** Names the invalid field, as in `machine R7F2K1: address`. A serial number is easier to find than a position in a list. */
-function describeField(answer: unknown, steps: readonly PathStep[]): string {
-  const indexPosition = steps.findIndex((step) => typeof step === 'number');
-  if (indexPosition < 0) return steps.join('.') || 'the answer';
-  const machinePath = steps.slice(0, indexPosition + 1);
+function describeField(answer: unknown, fieldPath: readonly PathStep[]): string {
+  const indexPosition = fieldPath.findIndex((step) => typeof step === 'number');
+  if (indexPosition < 0) return fieldPath.join('.') || 'the answer';
+  const machinePath = fieldPath.slice(0, indexPosition + 1);
   const serial = valueAt(answer, [...machinePath, 'serial']) ?? valueAt(answer, [...machinePath, 'spec', 'serial']);
-  const name = typeof serial === 'string' && serial !== '' ? serial : `${Number(steps[indexPosition]) + 1} of the list`;
-  return [`machine ${name}`, steps.slice(indexPosition + 1).join('.')].filter((part) => part !== '').join(': ');
+  const name =
+    typeof serial === 'string' && serial !== '' ? serial : `${Number(fieldPath[indexPosition]) + 1} of the list`;
+  return [`machine ${name}`, fieldPath.slice(indexPosition + 1).join('.')].filter((part) => part !== '').join(': ');
 }
 
 function jsonOf(text: string): unknown {

@@ -21,13 +21,13 @@ import { viewCluster } from '../../cluster/view.ts';
 import { shortHashOf } from '../approvals.ts';
 import { findChangeProblems } from '../change-rules.ts';
 import type { InventoryOrder } from '../contracts/inventory.ts';
-import { declarationOf, declarationWithoutTrust, judgeEdit, type NextDeclaration } from '../declarations.ts';
+import { declarationOf, declarationWithoutTrust, requireValidEdit, type NextDeclaration } from '../declarations.ts';
 import type { ClusterObserver } from '../observe/ports.ts';
-import type { PutDeclaration, StoredDeclaration } from '../store/declarations.ts';
+import type { PutDeclarationOptions, StoredDeclaration } from '../store/declarations.ts';
 import { noInventoryError, type StoredTemplate } from '../store/inventory.ts';
 import type { Store } from '../store/store.ts';
 import { generatedDeclaration, isGenerated } from './generated-declaration.ts';
-import { hostKeysMissing, withHostKeys, type ListedMachine } from './host-keys.ts';
+import { missingHostKeysRefusal, withHostKeys, type ListedMachine } from './host-keys.ts';
 import { listMachines } from './list-machines.ts';
 
 export interface InventoryPorts {
@@ -40,7 +40,7 @@ export interface InventoryPorts {
 export interface Proposal {
   run: InventoryRun;
   /** The next declaration. Absent if nothing changes, or if the change is refused. */
-  accept?: { text: string; judged: Required<Omit<PutDeclaration, 'by'>> };
+  accept?: { text: string; judged: Required<Omit<PutDeclarationOptions, 'by'>> };
   /** The inventory's machines, and the declaration part of the template. Absent if the inventory was not queried. */
   fleet?: { machines: Machine[]; declaration: Declaration };
 }
@@ -176,8 +176,9 @@ function observeLazily(
 /** Adds the taints of the live Node objects to `facts`, but only if the control planes would change. No other decision uses the taints. */
 async function withNodeTaints(facts: FleetFacts, observe: () => Promise<ObservedCluster>): Promise<FleetFacts> {
   const next = nextNodes(facts);
-  const before = controlPlanesIn(facts.nodes);
-  if (facts.nodes.length === 0 || next.outcome === 'refused' || controlPlanesIn(next.nodes) === before) return facts;
+  const before = joinedControlPlaneAddresses(facts.nodes);
+  if (facts.nodes.length === 0 || next.outcome === 'refused' || joinedControlPlaneAddresses(next.nodes) === before)
+    return facts;
   const { declaration, observation } = await observe();
   const { kubernetes } = observation;
   if (kubernetes.state === 'unobservable')
@@ -196,7 +197,7 @@ async function withNodeTaints(facts: FleetFacts, observe: () => Promise<Observed
   return { ...facts, nodeTaints: Object.fromEntries(nodeTaints) };
 }
 
-const controlPlanesIn = (nodes: FleetFacts['nodes']): string =>
+const joinedControlPlaneAddresses = (nodes: FleetFacts['nodes']): string =>
   nodes
     .filter((node) => node.control_plane === true)
     .map(({ address }) => address)
@@ -257,7 +258,7 @@ async function judgeCandidate(
   const declaration = judgeGeneratedText({ cluster, latest, text });
   if ('refusal' in declaration) return declaration;
   const accepted = latest && declarationWithoutTrust(cluster, latest);
-  const refusal = hostKeysMissing({ accepted, wished: declaration, inventory });
+  const refusal = missingHostKeysRefusal({ accepted, wished: declaration, inventory });
   if (refusal !== undefined) return { refusal };
   const ports = {
     store,
@@ -273,7 +274,7 @@ async function judgeCandidate(
 
 function judgeGeneratedText(next: NextDeclaration): Declaration | { refusal: InventoryRefusal } {
   try {
-    return judgeEdit(next);
+    return requireValidEdit(next);
   } catch (error) {
     if (!(error instanceof CkeError) || error.complaint.code !== 'DeclarationRefused') throw error;
     const addresses = nodeEntries(next.text).map(({ address }) => address);

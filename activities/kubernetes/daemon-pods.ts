@@ -8,7 +8,7 @@ import type { ApiServer } from './servers.ts';
  * Deletes the node's DaemonSet pods whose update strategy is OnDelete, so that they are recreated from the current template.
  * Called before a reboot, which interrupts the pods anyway.
  */
-export async function deleteOnDeletePodsAt(server: ApiServer, node: string): Promise<void> {
+export async function deletePodsOfOnDeleteDaemonSets(server: ApiServer, node: string): Promise<void> {
   const path = pathOf({ apiVersion: 'apps/v1', plural: 'daemonsets' });
   const { items: sets } = (await server.send({ method: 'GET', path })) as { items: AsJson<V1DaemonSet>[] };
   const onDeleteUids = new Set(

@@ -5,7 +5,7 @@ import { isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
 /** The resource name and scope of a kind, which determine its API path. */
-export interface KindPath {
+export interface ResourceMapping {
   plural: string;
   scope: 'namespaced' | 'cluster';
 }
@@ -15,10 +15,10 @@ const listSchema = z.object({
 });
 
 /** Looks up a kind through API discovery. Results are cached per API version, and are fetched again if the kind is not in the cache. */
-export type Discovery = (apiVersion: string, kind: string) => Promise<KindPath | undefined>;
+export type Discovery = (apiVersion: string, kind: string) => Promise<ResourceMapping | undefined>;
 
 export function discoveryOf(send: ApiServer['send']): Discovery {
-  const cache = new Map<string, Map<string, KindPath>>();
+  const cache = new Map<string, Map<string, ResourceMapping>>();
   return async (apiVersion, kind) => {
     const found = cache.get(apiVersion)?.get(kind);
     if (found !== undefined) return found;
@@ -33,12 +33,13 @@ export function withMappings(discover: Discovery, mappings: readonly TrustedRest
   return async (apiVersion, kind) => {
     const found = await discover(apiVersion, kind);
     if (found !== undefined) return found;
-    const declared = mappings.find((one) => one.kind === kind && versionOf(one) === apiVersion);
+    const declared = mappings.find((one) => one.kind === kind && apiVersionOf(one) === apiVersion);
     return declared && { plural: declared.resource, scope: declared.namespaced ? 'namespaced' : 'cluster' };
   };
 }
 
-const versionOf = ({ group, version }: TrustedRestMapping): string => (group === '' ? version : `${group}/${version}`);
+const apiVersionOf = ({ group, version }: TrustedRestMapping): string =>
+  group === '' ? version : `${group}/${version}`;
 
 const versionPath = (apiVersion: string): string =>
   apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
@@ -76,7 +77,7 @@ export async function resolveObjectPath(
   };
 }
 
-async function kindsOf(send: ApiServer['send'], apiVersion: string): Promise<Map<string, KindPath>> {
+async function kindsOf(send: ApiServer['send'], apiVersion: string): Promise<Map<string, ResourceMapping>> {
   try {
     const { resources } = listSchema.parse(await send({ method: 'GET', path: versionPath(apiVersion) }));
     return new Map(

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { deleteOnDeletePodsAt } from './daemon-pods.ts';
+import { deletePodsOfOnDeleteDaemonSets } from './daemon-pods.ts';
 import { evictPodsAt } from './drain.ts';
 import { ApiRefusal, type ApiRequest } from './request.ts';
 
@@ -30,7 +30,7 @@ function serverRefusingEvictions(pods: TestPod[], lists: Record<string, unknown[
 }
 
 const protectSystemNamespaces = { protected_namespaces: { matchLabels: { tier: 'system' } } };
-const protectKeptJobs = { protected_job_pods: { matchLabels: { keep: 'yes' } } };
+const protectLabelledJobs = { protected_job_pods: { matchLabels: { keep: 'yes' } } };
 
 test.each([
   ['stays if no protection is declared', {}, { name: 'a', namespace: 'default' }, 'stays'],
@@ -49,19 +49,19 @@ test.each([
   ],
   [
     'stays if it belongs to an unprotected Job and protected_namespaces is not declared',
-    protectKeptJobs,
+    protectLabelledJobs,
     { name: 'a', namespace: 'default', owner: 'Job' },
     'stays',
   ],
   [
     'stays if it belongs to an unprotected Job in a protected namespace',
-    { ...protectSystemNamespaces, ...protectKeptJobs },
+    { ...protectSystemNamespaces, ...protectLabelledJobs },
     { name: 'a', namespace: 'kube-system', owner: 'Job' },
     'stays',
   ],
   [
     'is deleted if it belongs to an unprotected Job in an unprotected namespace',
-    { ...protectSystemNamespaces, ...protectKeptJobs },
+    { ...protectSystemNamespaces, ...protectLabelledJobs },
     { name: 'a', namespace: 'default', owner: 'Job' },
     'deleted',
   ],
@@ -77,7 +77,7 @@ test('a Job’s pod that matches protected_job_pods stays', async () => {
     { name: 'a', namespace: 'default', owner: 'Job', labels: { keep: 'yes' } },
     { name: 'b', namespace: 'default' },
   ]);
-  const refused = await evictPodsAt(server, 'node-1', { ...protectSystemNamespaces, ...protectKeptJobs });
+  const refused = await evictPodsAt(server, 'node-1', { ...protectSystemNamespaces, ...protectLabelledJobs });
   expect(refused).toEqual([{ pod: 'default/a', because: 'a protected Job runs in it' }]);
   expect(deleted).toEqual([]);
 });
@@ -117,6 +117,6 @@ test('only pods of DaemonSets with the strategy OnDelete are deleted before a re
     ],
     { '/apis/apps/v1/daemonsets': sets },
   );
-  await deleteOnDeletePodsAt(server, 'node-1');
+  await deletePodsOfOnDeleteDaemonSets(server, 'node-1');
   expect(deleted).toEqual(['default/pods/storage']);
 });

@@ -3,15 +3,15 @@ import { apiEndpointsObject, apiEndpointSlice } from '../../cluster/resources/ap
 import { etcdEndpointSlice } from '../../cluster/resources/built-in/etcd-service.ts';
 import { endpointsIn, type Endpoints } from '../../cluster/resources/endpoint-slice.ts';
 import type { AsJson } from './core.ts';
-import { applyAt, readAt } from './objects.ts';
+import { applyLiveObject, readLiveObject } from './objects.ts';
 import type { ApiServer } from './servers.ts';
 
 const noEndpoints: Endpoints = { ready: [], notReady: [] };
 
 /** Sets the Endpoints and the EndpointSlice of the Service default/kubernetes. The slice is written first, because kube-proxy reads it. */
 export async function setApiEndpointsAt(server: ApiServer, endpoints: Endpoints): Promise<void> {
-  await applyAt(server, apiEndpointSlice(endpoints));
-  await applyAt(server, apiEndpointsObject(endpoints));
+  await applyLiveObject(server, apiEndpointSlice(endpoints));
+  await applyLiveObject(server, apiEndpointsObject(endpoints));
 }
 
 /**
@@ -21,14 +21,14 @@ export async function setApiEndpointsAt(server: ApiServer, endpoints: Endpoints)
 export async function apiEndpointsAt(server: ApiServer): Promise<Endpoints> {
   const [slice, endpoints] = await Promise.all([
     sliceAt(server, apiEndpointSlice),
-    readAt(server, apiEndpointsObject(noEndpoints)),
+    readLiveObject(server, apiEndpointsObject(noEndpoints)),
   ]);
   return mergeEndpoints(slice, endpoints ? fromEndpointsObject(endpoints) : noEndpoints);
 }
 
 /** Sets the addresses behind the Service kube-system/cke-etcd. */
 export function setEtcdEndpointsAt(server: ApiServer, endpoints: Endpoints): Promise<void> {
-  return applyAt(server, etcdEndpointSlice(endpoints));
+  return applyLiveObject(server, etcdEndpointSlice(endpoints));
 }
 
 /** The addresses behind the Service kube-system/cke-etcd. */
@@ -37,7 +37,7 @@ export function etcdEndpointsAt(server: ApiServer): Promise<Endpoints> {
 }
 
 async function sliceAt(server: ApiServer, sliceOf: typeof etcdEndpointSlice): Promise<Endpoints> {
-  const slice = await readAt(server, sliceOf(noEndpoints));
+  const slice = await readLiveObject(server, sliceOf(noEndpoints));
   return slice ? fromEndpointSlice(slice as AsJson<V1EndpointSlice>) : noEndpoints;
 }
 

@@ -9,7 +9,7 @@ import { readJsonLines } from '../node/json-lines.ts';
 import type { ApiServers } from './servers.ts';
 import { awaitsCertificate, requestSchema, requestsPath } from './signing-requests.ts';
 
-export interface FollowSigningRequests {
+export interface FollowSigningRequestsOptions {
   /** Called for each connection, since CAs and control planes change. */
   servers: () => Promise<ApiServers>;
   alarms: Pick<Alarms, 'raise'>;
@@ -22,34 +22,34 @@ const openMilliseconds = 5_000;
 /** API servers send a bookmark event every minute, so a watch that is silent for over two minutes is treated as broken. */
 const idleMilliseconds = 130_000;
 
-const firstPause = 1_000;
-const longestPause = 30_000;
+const firstPauseMilliseconds = 1_000;
+const maxPauseMilliseconds = 30_000;
 
 /**
  * Raises an alarm, which triggers a reconcile, when an approved CertificateSigningRequest has no certificate yet. Watches one API server,
  * and switches to another when the watch breaks. Each new watch first lists all existing requests, so no request is missed. Runs until
  * `signal` is aborted.
  */
-export async function followSigningRequests({ servers, alarms, signal }: FollowSigningRequests): Promise<void> {
+export async function followSigningRequests({ servers, alarms, signal }: FollowSigningRequestsOptions): Promise<void> {
   const onEvent = (line: unknown) => {
     const object = eventSchema.safeParse(line).data?.object;
     if (object === undefined || !awaitsCertificate(object)) return;
     const because = `CertificateSigningRequest ${object.metadata.name} awaits its certificate`;
     alarms.raise({ key: because, because });
   };
-  let pause = firstPause;
+  let pause = firstPauseMilliseconds;
   for (let attempt = 0; !signal.aborted; attempt += 1) {
     try {
       const { addresses, credentials } = await servers();
       const address = addresses[attempt % addresses.length];
       if (address !== undefined) {
         const stream = await openWatch({ address, credentials, signal });
-        pause = firstPause;
+        pause = firstPauseMilliseconds;
         await readJsonLines(stream, { idle: idleMilliseconds, onLine: onEvent });
       }
     } catch {
       // No API server exists yet, or this one is down. The next observation finds any requests that are approved during the outage.
-      pause = Math.min(longestPause, pause * 2);
+      pause = Math.min(maxPauseMilliseconds, pause * 2);
     }
     await sleep(pause, undefined, { signal }).catch(() => undefined);
   }

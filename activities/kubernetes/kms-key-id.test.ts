@@ -3,7 +3,7 @@ import { Agent } from 'node:https';
 import { PassThrough } from 'node:stream';
 import { expect, test, vi } from 'vitest';
 import { sendIdempotentRequest } from './keep-alive.ts';
-import { kmsKeyIdAt, newestHash } from './kms-key-id.ts';
+import { fetchKmsKeyId, newestHash } from './kms-key-id.ts';
 
 vi.mock('./keep-alive.ts');
 
@@ -11,7 +11,7 @@ test('a response that breaks off leaves the key id unknown, and does not crash t
   const response = Object.assign(new PassThrough(), { statusCode: 200 });
   vi.mocked(sendIdempotentRequest).mockResolvedValue(response as unknown as IncomingMessage);
   const credentials = { ca: '', certificate: '', privateKey: '' };
-  const keyId = kmsKeyIdAt({ address: '127.0.0.1', credentials, agent: new Agent() });
+  const keyId = fetchKmsKeyId({ address: '127.0.0.1', credentials, agent: new Agent() });
   await Promise.resolve();
   expect(() => response.emit('error', new Error('aborted'))).not.toThrow();
   expect(await keyId).toEqual({ state: 'unknown', because: 'aborted' });

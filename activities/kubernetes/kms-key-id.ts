@@ -20,7 +20,7 @@ const deadlineMilliseconds = 10_000;
 const metric = 'apiserver_envelope_encryption_key_id_hash_status_last_timestamp_seconds';
 
 /** Reads the hash of the key id from the metrics of one API server. Never throws. */
-export function kmsKeyIdAt({ address, credentials, agent }: MetricsTarget): Promise<KmsKeyId> {
+export function fetchKmsKeyId({ address, credentials, agent }: MetricsTarget): Promise<KmsKeyId> {
   const { ca, certificate: cert, privateKey: key } = credentials;
   const url = `https://${endpoint(address, ports.apiServer)}/metrics`;
   return new Promise((resolve) => {

@@ -9,7 +9,7 @@ import { objectKey, type KubernetesObject } from '../../cluster/resources/kubern
 import { describeResource, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { ClientCredentials } from '../credentials.ts';
 import { taintBootedNodeAt, type BootTaints } from './boot-taints.ts';
-import { deleteOnDeletePodsAt } from './daemon-pods.ts';
+import { deletePodsOfOnDeleteDaemonSets } from './daemon-pods.ts';
 import {
   deleteNodeAt,
   evictPodsAt,
@@ -22,11 +22,11 @@ import {
 } from './drain.ts';
 import { apiEndpointsAt, etcdEndpointsAt, setApiEndpointsAt, setEtcdEndpointsAt } from './endpoints.ts';
 import { createKeepAliveAgent } from './keep-alive.ts';
-import { kmsKeyIdAt, type KmsKeyId } from './kms-key-id.ts';
+import { fetchKmsKeyId, type KmsKeyId } from './kms-key-id.ts';
 import { updateNodeAt, type NodeUpdate } from './node-attributes.ts';
-import { nodesAt } from './nodes.ts';
+import { listAllNodes } from './nodes.ts';
 import { explainDnsHealth } from './unready-pods.ts';
-import { applyAt, listLabelledAt, findOutdatedObjects } from './objects.ts';
+import { applyLiveObject, listLabelledObjects, findOutdatedObjects } from './objects.ts';
 import { probeApiServer } from './probe.ts';
 import { listResourcesAt, type ListedResources } from './listed-resources.ts';
 import { applyResourceAt, deleteResourceAt, type ResourceOutcome } from './resources.ts';
@@ -34,21 +34,21 @@ import { rewriteSecretAt } from './secrets.ts';
 import {
   answerRequestAt,
   approvedRequestsAt,
-  openRequestAt,
+  readPendingRequestAt,
   type SigningAnswer,
-  type OpenRequest,
+  type PendingRequest,
 } from './signing-requests.ts';
 import { createServerPool, type ApiServer, type ApiServers } from './servers.ts';
 import {
-  lastingTokens,
-  namespacesWithout,
+  nonExpiringTokenSecrets,
+  namespacesWithOutdatedCa,
   restartWorkload,
   stalePods,
   unpublishClientCa,
   type StalePod,
   type Workload,
 } from './trust-holders.ts';
-import { upstreamsAt } from './upstreams.ts';
+import { readUpstreamDnsServers } from './upstreams.ts';
 
 /**
  * A client for the Kubernetes API of each cluster. Every request has a deadline, and every method is safe to retry. All methods except
@@ -78,9 +78,9 @@ export interface Kubernetes {
     input: ApiServers & { key: ResourceKey; apiVersion: string; namespace?: string },
   ): Promise<ResourceOutcome>;
   /** Reads an approved CertificateSigningRequest. Returns undefined if the request already has a certificate or no longer exists. */
-  openRequest(input: ApiServers & { name: string }): Promise<OpenRequest | undefined>;
+  openRequest(input: ApiServers & { name: string }): Promise<PendingRequest | undefined>;
   /** Completes a CertificateSigningRequest with its certificate, or with the condition Failed and a reason. */
-  answerRequest(input: ApiServers & { open: OpenRequest; answer: SigningAnswer }): Promise<void>;
+  answerRequest(input: ApiServers & { open: PendingRequest; answer: SigningAnswer }): Promise<void>;
   /** Sets the addresses behind the Service default/kubernetes. */
   setApiEndpoints(input: ApiServers & Endpoints): Promise<void>;
   /** Sets the addresses behind the Service kube-system/cke-etcd. */
@@ -121,12 +121,12 @@ export function createKubernetes(): Kubernetes {
   const probeAgent = createKeepAliveAgent({ maxFreeSockets: 64 });
   return {
     probe: ({ address, credentials }) => probeApiServer({ address, credentials, agent: probeAgent }),
-    kmsKeyId: (input) => kmsKeyIdAt({ ...input, agent: probeAgent }),
+    kmsKeyId: (input) => fetchKmsKeyId({ ...input, agent: probeAgent }),
     async observe({ declaration, podsOn = [], ...servers }) {
       const target = { ...servers, cluster: declaration.name };
       try {
         return await pool.read(target, 'looking at the cluster', async (server): Promise<KubernetesObservation> => {
-          const nodesPromise = nodesAt(server);
+          const nodesPromise = listAllNodes(server);
           const [nodes, apiEndpoints, etcdEndpoints, builtIns, approvedRequests, pods] = await Promise.all([
             nodesPromise,
             apiEndpointsAt(server),
@@ -156,7 +156,7 @@ export function createKubernetes(): Kubernetes {
         desiredBuiltInsAt(server, declaration),
       ),
     apply: ({ object, ...servers }) =>
-      pool.call(servers, `applying ${objectKey(object)}`, (server) => applyAt(server, object)),
+      pool.call(servers, `applying ${objectKey(object)}`, (server) => applyLiveObject(server, object)),
     listResources: ({ kinds, ...servers }) =>
       pool.read(servers, 'looking at resources', (server) => listResourcesAt(server, kinds)),
     applyResource: ({ object, ...servers }) =>
@@ -166,7 +166,7 @@ export function createKubernetes(): Kubernetes {
         deleteResourceAt(server, { key, apiVersion, ...(namespace !== undefined && { namespace }) }),
       ),
     openRequest: ({ name, ...servers }) =>
-      pool.call(servers, `reading CertificateSigningRequest ${name}`, (server) => openRequestAt(server, name)),
+      pool.call(servers, `reading CertificateSigningRequest ${name}`, (server) => readPendingRequestAt(server, name)),
     answerRequest: ({ open, answer, ...servers }) =>
       pool.call(servers, `answering CertificateSigningRequest ${open.name}`, (server) =>
         answerRequestAt(server, open, answer),
@@ -186,10 +186,10 @@ export function createKubernetes(): Kubernetes {
       pool.call(servers, `draining ${node}`, (server) => evictPodsAt(server, node, protection)),
     deleteOnDeletePods: ({ node, ...servers }) =>
       pool.call(servers, `deleting pods of OnDelete DaemonSets on ${node}`, (server) =>
-        deleteOnDeletePodsAt(server, node),
+        deletePodsOfOnDeleteDaemonSets(server, node),
       ),
     namespacesWithout: ({ bundle, ...servers }) =>
-      pool.call(servers, 'looking at published CAs', (server) => namespacesWithout(server, bundle)),
+      pool.call(servers, 'looking at published CAs', (server) => namespacesWithOutdatedCa(server, bundle)),
     stalePods: (servers) => pool.call(servers, 'looking for pods with an older CA', stalePods),
     restartWorkload: ({ workload, reason, ...servers }) =>
       pool.call(servers, `restarting ${workload.kind} ${workload.namespace}/${workload.name}`, (server) =>
@@ -200,7 +200,7 @@ export function createKubernetes(): Kubernetes {
         unpublishClientCa(server, { key, certificate }),
       ),
     lastingTokens: ({ at, ...servers }) =>
-      pool.call(servers, 'looking for tokens that never expire', (server) => lastingTokens(server, at)),
+      pool.call(servers, 'looking for tokens that never expire', (server) => nonExpiringTokenSecrets(server, at)),
     deleteNode: ({ node, ...servers }) =>
       pool.call(servers, `deleting the Node object of ${node}`, (server) => deleteNodeAt(server, node)),
     rewriteSecret: ({ namespace, name, ...servers }) =>
@@ -217,13 +217,13 @@ export function createKubernetes(): Kubernetes {
 }
 
 async function desiredBuiltInsAt(server: ApiServer, declaration: Declaration): Promise<KubernetesObject[]> {
-  return builtInObjects({ declaration, upstreams: await upstreamsAt(server, declaration) });
+  return builtInObjects({ declaration, upstreams: await readUpstreamDnsServers(server, declaration) });
 }
 
 /** Returns the outdated built-in objects and the health of the DNS pods. Both results come from the same list calls. */
 async function observeBuiltIns(server: ApiServer, declaration: Declaration, nodes: Promise<KubernetesNode[]>) {
   const wanted = await desiredBuiltInsAt(server, declaration);
-  const live = await listLabelledAt(server, wanted, builtInLabels);
+  const live = await listLabelledObjects(server, wanted, builtInLabels);
   const ready = new Set((await nodes).filter((node) => node.ready === 'true').map(({ name }) => name));
   const readyNodes = declaration.nodes.flatMap(({ name }) => (ready.has(name) ? [name] : []));
   return {

@@ -16,7 +16,7 @@ export const metadataOnlyAccept = (kind: 'PartialObjectMetadata' | 'PartialObjec
 
 const pageSize = '1000';
 
-export const objectSchema = z.object({
+export const objectMetadataSchema = z.object({
   metadata: z.object({
     name: z.string(),
     namespace: z.string().optional(),
@@ -37,10 +37,10 @@ export const objectSchema = z.object({
 });
 const pageSchema = z.object({
   metadata: z.object({ continue: z.string().optional() }).optional(),
-  items: z.array(objectSchema),
+  items: z.array(objectMetadataSchema),
 });
 
-type Metadata = z.infer<typeof objectSchema>['metadata'];
+type Metadata = z.infer<typeof objectMetadataSchema>['metadata'];
 
 /**
  * Hashes the names of the fields that we manage in a live object. The names are enough to detect drift: a client that changes a value

@@ -8,7 +8,7 @@ import { nodeOf } from './nodes.ts';
 import type { ApiServer } from './servers.ts';
 
 /** Conflicts are retried: a kubelet that has just started updates its Node object several times a second. */
-const attempts = 10;
+const maxAttempts = 10;
 
 export interface NodeUpdate {
   declaration: Declaration;
@@ -36,7 +36,7 @@ export async function updateNodeAt(
       await patchCore(server, 'nodes', { name: node.name }, patchOf(changes, live.metadata?.resourceVersion));
       return changes.owned;
     } catch (error) {
-      if (attempt === attempts || classifyKubernetesError(error).kind !== 'conflict') throw error;
+      if (attempt === maxAttempts || classifyKubernetesError(error).kind !== 'conflict') throw error;
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { V1NodeSystemInfo } from '@kubernetes/client-node';
 import { expect, test } from 'vitest';
-import { nodeOf, nodesAt } from './nodes.ts';
+import { nodeOf, listAllNodes } from './nodes.ts';
 import type { ApiRequest } from './request.ts';
 
 test.each([
@@ -54,7 +54,7 @@ test('nodes are listed in pages', async () => {
     offsets.push(from);
     return { items: all.slice(from, to), metadata: { continue: to < all.length ? String(to) : '' } };
   };
-  const nodes = await nodesAt({ send });
+  const nodes = await listAllNodes({ send });
   expect(nodes.map(({ name }) => name)).toEqual(all.map(({ metadata: { name } }) => name));
   expect(offsets).toEqual([0, 200, 400]);
 });

@@ -7,7 +7,7 @@ import type { ApiServer } from './servers.ts';
 const pageSize = '200';
 
 /** All Node objects. */
-export async function nodesAt(server: Pick<ApiServer, 'send'>): Promise<KubernetesNode[]> {
+export async function listAllNodes(server: Pick<ApiServer, 'send'>): Promise<KubernetesNode[]> {
   const nodes: KubernetesNode[] = [];
   let continueToken: string | undefined;
   do {

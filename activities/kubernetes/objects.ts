@@ -6,22 +6,28 @@ import { isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
 /** Applies one object with a forced server-side apply. Overwrites the fields that we set, and keeps all other fields. Idempotent. */
-export async function applyAt(server: ApiServer, object: KubernetesObject): Promise<void> {
+export async function applyLiveObject(server: ApiServer, object: KubernetesObject): Promise<void> {
   const query = { fieldManager, force: 'true' };
   const contentType = 'application/apply-patch+yaml';
-  await server.send({ method: 'PATCH', path: await pathAt(server, object), query, contentType, body: object });
+  await server.send({
+    method: 'PATCH',
+    path: await requireObjectPath(server, object),
+    query,
+    contentType,
+    body: object,
+  });
 }
 
 /** Sends `object` as a merge patch to the live object of the same name, with our field manager. */
-export async function mergeAt(server: ApiServer, object: KubernetesObject): Promise<void> {
-  const path = await pathAt(server, object);
+export async function mergePatchObject(server: ApiServer, object: KubernetesObject): Promise<void> {
+  const path = await requireObjectPath(server, object);
   await server.send({ method: 'PATCH', path, query: { fieldManager }, contentType: mergePatch, body: object });
 }
 
 /** The live object, or undefined when there is none. */
-export async function readAt(server: ApiServer, object: ObjectIdentity): Promise<unknown> {
+export async function readLiveObject(server: ApiServer, object: ObjectIdentity): Promise<unknown> {
   try {
-    return await server.send({ method: 'GET', path: await pathAt(server, object) });
+    return await server.send({ method: 'GET', path: await requireObjectPath(server, object) });
   } catch (error) {
     if (isMissing(error)) return undefined;
     throw error;
@@ -29,7 +35,7 @@ export async function readAt(server: ApiServer, object: ObjectIdentity): Promise
 }
 
 /** If the API server does not know the kind, throws a plain Error. The server pool then tries another API server, which may know it. */
-async function pathAt({ discover }: ApiServer, object: ObjectIdentity): Promise<string> {
+async function requireObjectPath({ discover }: ApiServer, object: ObjectIdentity): Promise<string> {
   const resolved = await resolveObjectPath(discover, object);
   return resolved?.path ?? unknownKind(object);
 }
@@ -42,18 +48,18 @@ function unknownKind({ apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' |
 export type LiveObjects = ReadonlyMap<string, unknown>;
 
 /** Lists the live objects that have `labels` and are of a kind in `wanted`. Sends one request per kind and namespace. */
-export async function listLabelledAt(
+export async function listLabelledObjects(
   server: ApiServer,
   wanted: readonly KubernetesObject[],
   labels: Readonly<Record<string, string>>,
 ): Promise<LiveObjects> {
   const selector = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
   const kinds = new Map(wanted.map((one) => [`${one.apiVersion} ${one.kind} ${one.metadata.namespace ?? ''}`, one]));
-  const lists = await Promise.all([...kinds.values()].map((one) => listAt(server, one, selector.join(','))));
+  const lists = await Promise.all([...kinds.values()].map((one) => listObjectsOfKind(server, one, selector.join(','))));
   return new Map(lists.flat());
 }
 
-async function listAt(
+async function listObjectsOfKind(
   { send, discover }: ApiServer,
   { apiVersion, kind, metadata: { namespace } }: KubernetesObject,
   labelSelector: string,

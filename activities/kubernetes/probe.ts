@@ -21,8 +21,10 @@ interface ProbeInput {
 export async function probeApiServer(probe: ProbeInput): Promise<Health> {
   const answer = await probePath(probe, readyPath);
   if (answer.state === 'silent') return answer.health;
-  const hasPlugin = answer.status !== 200 && answer.body.includes('kms-providers excluded');
-  const kmsProblem = hasPlugin ? whyKmsPluginNotReady(await probePath(probe, '/readyz/kms-providers')) : undefined;
+  const shouldProbeKmsPlugin = answer.status !== 200 && answer.body.includes('kms-providers excluded');
+  const kmsProblem = shouldProbeKmsPlugin
+    ? whyKmsPluginNotReady(await probePath(probe, '/readyz/kms-providers'))
+    : undefined;
   if (kmsProblem === undefined) return healthOfAnswer(answer.status, answer.body);
   return { state: 'unhealthy', because: `it waits for its KMS plugin: ${kmsProblem}` };
 }

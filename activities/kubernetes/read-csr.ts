@@ -92,8 +92,10 @@ function subjectIn(name: Buffer): Subject {
 const altNameTags = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 };
 
 function namesIn(attributes: Buffer): Names {
-  const extensions = valuesIn(elementsIn(attributes), requestedExtensions).flatMap((set) => elementsIn(set.content));
-  const altNames = valuesIn(
+  const extensions = valuesWithOid(elementsIn(attributes), requestedExtensions).flatMap((set) =>
+    elementsIn(set.content),
+  );
+  const altNames = valuesWithOid(
     extensions.flatMap((sequence) => elementsIn(sequence.content)),
     subjectAltName,
   )
@@ -114,7 +116,7 @@ function namesIn(attributes: Buffer): Names {
 }
 
 /** Returns the value of each sequence whose OID is `identifier`. The value comes last, after an optional `critical` flag. */
-function valuesIn(sequences: Element[], identifier: string): Element[] {
+function valuesWithOid(sequences: Element[], identifier: string): Element[] {
   return sequences.flatMap((sequence) => {
     const [type, ...rest] = elementsIn(sequence.content);
     return contentOf(type).toString('hex') === identifier ? rest.slice(-1) : [];

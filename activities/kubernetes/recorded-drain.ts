@@ -4,7 +4,7 @@ import type { Kubernetes } from './kubernetes.ts';
 import type { ApiServers } from './servers.ts';
 import type { Store } from '../store/store.ts';
 
-interface Drain {
+interface DrainContext {
   servers: ApiServers;
   node: string;
   /** The operation's sequence number, which is passed along with each write of the drain record. */
@@ -12,7 +12,7 @@ interface Drain {
   records: Store['records'];
 }
 
-interface EvictionInput extends Drain {
+interface EvictionInput extends DrainContext {
   purpose: DrainPurpose;
   kubernetes: Pick<Kubernetes, 'evictPods' | 'schedulability'>;
   /** Selects the protected pods; see `evictPodsAt`. If absent, only PodDisruptionBudgets limit evictions. */
@@ -37,7 +37,7 @@ export async function runRecordedDrainPass(input: EvictionInput): Promise<Refuse
   return refused;
 }
 
-interface UncordonInput extends Drain {
+interface UncordonInput extends DrainContext {
   kubernetes: Pick<Kubernetes, 'uncordon'>;
   mayAct: () => Promise<void>;
 }

@@ -6,11 +6,11 @@ import { withResourceLabel } from '../../cluster/resources/user/definition.ts';
 import { nameOf, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import { pathOf, resolveObjectPath } from './discovery.ts';
 import { classifyKubernetesError, isMissing, isPathNotServed } from './failure.ts';
-import { metadataOnlyAccept, objectSchema, ownershipOf } from './listed-resources.ts';
+import { metadataOnlyAccept, objectMetadataSchema, ownershipOf } from './listed-resources.ts';
 import type { ApiServer } from './servers.ts';
 
 /** How long to wait for a new CRD to be established. */
-const establishedMilliseconds = 10_000;
+const establishTimeoutMilliseconds = 10_000;
 
 /**
  * Result of applying or deleting one object. A successful deletion also has the outcome `applied`. `fields` is a hash of the names of
@@ -27,7 +27,7 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
     const resolved = await resolveObjectPath(server.locate, object);
     if (resolved === undefined) return unknownKind;
     const { path, ...within } = resolved;
-    const { metadata: live } = objectSchema.parse(
+    const { metadata: live } = objectMetadataSchema.parse(
       await server.send({
         method: 'PATCH',
         path,
@@ -54,7 +54,7 @@ function refusalOf(error: unknown): ResourceOutcome {
   return { outcome: 'refused', because };
 }
 
-const definitionSchema = z.object({
+const crdSchema = z.object({
   spec: z.object({
     group: z.string(),
     names: z.object({ kind: z.string() }),
@@ -69,8 +69,8 @@ async function untilEstablished(
   { apiVersion, metadata }: KubernetesObject,
 ): Promise<void> {
   const path = pathOf({ apiVersion, plural: 'customresourcedefinitions', name: metadata.name });
-  for (const end = Date.now() + establishedMilliseconds; Date.now() < end; await sleep(100)) {
-    const { spec, status } = definitionSchema.parse(await send({ method: 'GET', path }));
+  for (const end = Date.now() + establishTimeoutMilliseconds; Date.now() < end; await sleep(100)) {
+    const { spec, status } = crdSchema.parse(await send({ method: 'GET', path }));
     const established = status?.conditions?.some(({ type, status: is }) => type === 'Established' && is === 'True');
     const version = spec.versions.find(({ served }) => served);
     if (version === undefined) return;
@@ -98,7 +98,7 @@ export async function deleteResourceAt(
     };
     const path = (await resolveObjectPath(server.locate, object))?.path;
     if (path === undefined) return deleted;
-    const { metadata } = objectSchema.parse(
+    const { metadata } = objectMetadataSchema.parse(
       await server.send({ method: 'GET', path: path, accept: metadataOnlyAccept('PartialObjectMetadata') }),
     );
     const isOurs = metadata.managedFields?.some(isOurApplyEntry);

@@ -76,7 +76,7 @@ export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedR
 }
 
 /** A request that awaits its certificate, with its contents parsed. */
-export interface OpenRequest {
+export interface PendingRequest {
   name: string;
   /** The API server rejects our status update if the request has changed since this version. */
   resourceVersion: string;
@@ -90,7 +90,7 @@ type ParsedRequest =
   | { state: 'unreadable'; because: string };
 
 /** Reads and parses a request. Returns undefined if the request is gone or no longer awaits a certificate. */
-export async function openRequestAt({ send }: ApiServer, name: string): Promise<OpenRequest | undefined> {
+export async function readPendingRequestAt({ send }: ApiServer, name: string): Promise<PendingRequest | undefined> {
   const answer = await send({ method: 'GET', path: `${requestsPath}/${encodeURIComponent(name)}` }).catch(
     ignoreNotFound,
   );
@@ -118,7 +118,7 @@ export type SigningAnswer = { certificate: string } | { failed: string };
 /** Writes the answer to the request's status. Throws if the API server refuses, e.g. with a conflict because another signer was faster. */
 export async function answerRequestAt(
   { send }: ApiServer,
-  { name, resourceVersion, conditions }: OpenRequest,
+  { name, resourceVersion, conditions }: PendingRequest,
   answer: SigningAnswer,
 ): Promise<void> {
   const status =

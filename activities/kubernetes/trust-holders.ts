@@ -2,7 +2,7 @@ import type { V1ReplicaSet } from '@kubernetes/client-node';
 import { listCore, readCore, type AsJson, type ConfigMap, type Pod } from './core.ts';
 import { podKey } from './drain.ts';
 import { isMissing } from './failure.ts';
-import { mergeAt, readAt } from './objects.ts';
+import { mergePatchObject, readLiveObject } from './objects.ts';
 import type { ApiServer } from './servers.ts';
 
 /** The ConfigMap from which pods read the API servers' CA. The controller-manager maintains it in each namespace. */
@@ -20,7 +20,7 @@ export function certificatesIn(pem: string): string[] {
 }
 
 /** Lists the namespaces whose kube-root-ca.crt does not yet hold exactly the CAs of `bundle`. */
-export async function namespacesWithout(server: ApiServer, bundle: string): Promise<string[]> {
+export async function namespacesWithOutdatedCa(server: ApiServer, bundle: string): Promise<string[]> {
   const wanted = certificatesIn(bundle).join();
   const configMaps = await listRootCaConfigMaps(server);
   const { items } = await listCore(server, 'namespaces');
@@ -96,7 +96,7 @@ async function ownerOf(server: ApiServer, { metadata }: Pod): Promise<Workload |
     return { kind: owner.kind, namespace, name: owner.name };
   if (owner?.kind !== 'ReplicaSet') return undefined;
   const replicaSetRef = { apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata: { name: owner.name, namespace } };
-  const replicaSet = (await readAt(server, replicaSetRef)) as AsJson<V1ReplicaSet> | undefined;
+  const replicaSet = (await readLiveObject(server, replicaSetRef)) as AsJson<V1ReplicaSet> | undefined;
   const deployment = replicaSet?.metadata?.ownerReferences?.find(({ kind }) => kind === 'Deployment');
   return deployment && { kind: 'Deployment', namespace, name: deployment.name };
 }
@@ -115,7 +115,7 @@ export async function restartWorkload(
     spec: { template: { metadata: { annotations } } },
   };
   try {
-    await mergeAt(server, object);
+    await mergePatchObject(server, object);
   } catch (error) {
     if (!isMissing(error)) throw error;
   }
@@ -143,12 +143,12 @@ export async function unpublishClientCa(
     metadata: { name, namespace, ...(resourceVersion !== undefined && { resourceVersion }) },
     data: { [key]: kept.map((block) => `${block}\n`).join('') },
   };
-  await mergeAt(server, object);
+  await mergePatchObject(server, object);
   return 'was there';
 }
 
 /** Lists, as `namespace/name`, the Secrets with non-expiring service account tokens that were created before `createdBefore` (RFC 3339). */
-export async function lastingTokens(server: ApiServer, createdBefore: string): Promise<string[]> {
+export async function nonExpiringTokenSecrets(server: ApiServer, createdBefore: string): Promise<string[]> {
   const fieldSelector = 'type=kubernetes.io/service-account-token';
   const { items } = await listCore(server, 'secrets', { fieldSelector });
   return items

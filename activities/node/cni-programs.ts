@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { cniProgramDirectory } from '../../cluster/components/cni.ts';
 import {
-  awaitContainer,
+  awaitContainerExit,
   createContainer,
   tailContainerLog,
   removeContainer,
@@ -38,14 +38,14 @@ done
 
 /** Copies the CNI programs to the node with a short-lived container. The programs have the same path in the image as on the node. */
 export async function installCniPrograms(engine: Engine, image: string): Promise<void> {
-  const { id, outcome } = await createContainer(engine, containerName, requestOf(image));
+  const { id, outcome } = await createContainer(engine, containerName, copyContainerOptions(image));
   if (outcome === 'exists') {
     await removeContainer(engine, id, 'running too');
     return installCniPrograms(engine, image);
   }
   try {
     await startContainer(engine, id);
-    const code = await awaitContainer(engine, id, copyMilliseconds);
+    const code = await awaitContainerExit(engine, id, copyMilliseconds);
     if (code === 0) return;
     const logTail = await tailContainerLog(engine, id, 3);
     throw dockerFailed(engine.target, 'install CNI programs', `exit code ${code}: ${logTail.join(' | ')}`);
@@ -54,7 +54,7 @@ export async function installCniPrograms(engine: Engine, image: string): Promise
   }
 }
 
-function requestOf(image: string): Docker.ContainerCreateOptions {
+function copyContainerOptions(image: string): Docker.ContainerCreateOptions {
   return {
     Image: image,
     Entrypoint: ['/bin/sh', '-c'],

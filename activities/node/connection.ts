@@ -19,7 +19,7 @@ export interface NodeConnectionOptions extends SshLoginOptions {
   bastion?: NodeConnection;
 }
 
-export type LocalPort = Duplex | 'nobody listens' | 'not forwarded';
+export type LocalPortResult = Duplex | 'nobody listens' | 'not forwarded';
 
 /** One SSH connection to a server, shared by all callers. It opens on first use, and reopens if it is lost. */
 export interface NodeConnection {
@@ -37,7 +37,7 @@ export interface NodeConnection {
    * Opens a stream to a port on the server's loopback interface. Returns `nobody listens` if the port is closed, or `not forwarded` if
    * sshd forbids forwarding. Throws CkeError if the login fails.
    */
-  openLocalPort: (port: number) => Promise<LocalPort>;
+  openLocalPort: (port: number) => Promise<LocalPortResult>;
   /** Runs a command and returns its stdout, as `authorized-keys.ts` needs to. Throws CkeError if the login fails. */
   run: (command: string) => Promise<string>;
   /** Resolves when the next login succeeds, or when the signal aborts. */
@@ -56,16 +56,16 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
   const { target, deadlines, bastion } = options;
   const ticket: LoginTicket = { wantedBy: 'a stream', state: 'not queued' };
   const openStream = () => (bastion ? bastion.openPort(target.address, target.port) : openTcp(target, deadlines));
-  let dialling: Promise<Login> | undefined;
+  let loginPromise: Promise<Login> | undefined;
   let currentLogin: Login | undefined;
-  let failure: Failure | undefined;
+  let lastFailure: Failure | undefined;
   const loginListeners = new Set<() => void>();
 
   const drop = (dead: Login) => {
     dead.client.destroy();
     if (currentLogin !== dead) return;
     currentLogin = undefined;
-    dialling = undefined;
+    loginPromise = undefined;
   };
 
   /**
@@ -73,7 +73,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
    * management etcd at every attempt while the server is down.
    */
   const logIn = async (): Promise<Login> => {
-    if (!wasUnreachable(failure)) return sshLogin({ ...options, ticket }, openStream);
+    if (!wasUnreachable(lastFailure)) return sshLogin({ ...options, ticket }, openStream);
     const first = await openAndAwaitBanner(openStream, options);
     const streams = [first];
     return sshLogin({ ...options, ticket }, async () => streams.pop() ?? openStream()).catch((error: unknown) => {
@@ -93,19 +93,19 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
 
   const ensureLogin = async (wantedBy: LoginTicket['wantedBy'] = 'a call'): Promise<Login> => {
     if (wantedBy === 'a call' && currentLogin === undefined) ticket.wantedBy = wantedBy;
-    dialling ??= logInAndTrack();
-    const pendingLogin = dialling;
+    loginPromise ??= logInAndTrack();
+    const pendingLogin = loginPromise;
     pendingLogin.then(
-      () => (failure = undefined),
+      () => (lastFailure = undefined),
       (error: unknown) => {
-        failure = { error, at: Date.now() };
-        if (dialling === pendingLogin) dialling = undefined;
+        lastFailure = { error, at: Date.now() };
+        if (loginPromise === pendingLogin) loginPromise = undefined;
       },
     );
     // After a recent failure, fail fast. But if the server refused the login, wait for the new attempt: such a server answers quickly, and
     // the cause may have been fixed.
-    const login = await (isRecent(failure) && !isLoginRefusal(failure.error)
-      ? loginOrFailFast(pendingLogin, failure.error)
+    const login = await (isRecent(lastFailure) && !isLoginRefusal(lastFailure.error)
+      ? loginOrFailFast(pendingLogin, lastFailure.error)
       : pendingLogin);
     checkForReplacedKey(login, options, () => drop(login));
     return login;
@@ -161,12 +161,12 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       );
       if (answer.outcome !== 'lost') return true;
       drop(probed);
-      failure = { error: unreachable(target, answer.because), at: Date.now() };
+      lastFailure = { error: unreachable(target, answer.because), at: Date.now() };
       return false;
     },
     close: () => {
-      dialling?.then(drop).catch(() => undefined);
-      dialling = undefined;
+      loginPromise?.then(drop).catch(() => undefined);
+      loginPromise = undefined;
     },
     run: async (command) => {
       const { client } = await ensureLogin();

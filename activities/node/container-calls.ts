@@ -141,7 +141,7 @@ export async function removeContainer(
 }
 
 /** Waits until a container exits, and returns its exit code. */
-export async function awaitContainer(engine: Engine, id: string, milliseconds: number): Promise<number> {
+export async function awaitContainerExit(engine: Engine, id: string, milliseconds: number): Promise<number> {
   const { StatusCode } = await engine.call<{ StatusCode: number }>({
     doing: `wait for container ${shortContainerId(id)}`,
     milliseconds,

@@ -19,7 +19,7 @@ export interface ContainerEvent {
 
 const actions = ['create', 'start', 'die', 'oom', 'kill', 'pause', 'unpause', 'destroy'] as const;
 
-export interface FollowEvents {
+export interface FollowEventsOptions {
   /** Aborting this signal closes the stream and makes `followEvents` return. */
   signal: AbortSignal;
   onEvent: (event: ContainerEvent) => void;
@@ -31,7 +31,7 @@ export interface FollowEvents {
 const forever = 2 ** 31 - 1;
 
 /** Follows Docker's events until the signal aborts. Throws CkeError NodeUnreachable or DockerFailed if the stream ends earlier. */
-export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: FollowEvents): Promise<void> {
+export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: FollowEventsOptions): Promise<void> {
   if (signal.aborted) return;
   const doing = 'stream container events';
   const streaming = engine.call({
@@ -62,7 +62,7 @@ export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: 
   if (!signal.aborted) throw dockerFailed(engine.target, doing, 'it ended the stream');
 }
 
-function lineHandler(onEvent: FollowEvents['onEvent']): (line: unknown) => void {
+function lineHandler(onEvent: FollowEventsOptions['onEvent']): (line: unknown) => void {
   return (line) => {
     const event = readEvent(line);
     if (event !== undefined) onEvent(event);

@@ -31,8 +31,8 @@ export function containerRequest(spec: ContainerSpec, labels: Record<string, str
       ...(spec.pid === 'host' ? { PidMode: 'host', CgroupnsMode: 'host' } : {}),
       Binds: spec.mounts
         .filter((mount) => mount.source_kind === 'created')
-        .map((mount) => bind(withSelinuxLabel(mount, spec))),
-      Mounts: spec.mounts.filter((mount) => mount.source_kind === 'required').map(mountOf),
+        .map((mount) => shortFormMount(withSelinuxLabel(mount, spec))),
+      Mounts: spec.mounts.filter((mount) => mount.source_kind === 'required').map(longFormMount),
       Tmpfs: Object.fromEntries(spec.tmpfs.map((path) => [path, ''])),
     },
   };
@@ -42,13 +42,13 @@ export function containerRequest(spec: ContainerSpec, labels: Record<string, str
 export const rotatedLog = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '3' } };
 
 /** A mount in the short form (`-v`). Docker creates its source if that is missing. */
-function bind({ source, destination, access, propagation, selinux_label }: BindMount): string {
+function shortFormMount({ source, destination, access, propagation, selinux_label }: BindMount): string {
   const flags = [access, propagation, selinux_label].filter((flag) => flag !== undefined);
   return `${source}:${destination}:${flags.join(',')}`;
 }
 
 /** A mount in the long form (`--mount`). Docker refuses a missing source, at creation and at every start (W-06). */
-function mountOf({ source, destination, access, propagation }: BindMount): Docker.MountConfig[number] {
+function longFormMount({ source, destination, access, propagation }: BindMount): Docker.MountConfig[number] {
   return {
     Type: 'bind',
     Source: source,

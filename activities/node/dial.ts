@@ -69,7 +69,7 @@ export async function dial(options: DialOptions): Promise<DialResult> {
 type Handshake = DialResult | { other: string | undefined };
 
 /** A login releases its queue slot if the server sends nothing for this long, so that other logins are not delayed. */
-const silentMilliseconds = 500;
+const releaseSlotAfterMs = 500;
 
 interface Attempt {
   algorithms: ServerHostKeyAlgorithm[];
@@ -87,7 +87,7 @@ function handshake(
   let greeting = '';
   // Pause the stream, so that no data is lost before ssh2 starts reading.
   sock.pause().once('data', (first: Buffer) => (greeting = first.toString('latin1')));
-  setTimeout(() => greeting === '' && releaseSlot(), silentMilliseconds).unref();
+  setTimeout(() => greeting === '' && releaseSlot(), releaseSlotAfterMs).unref();
   return new Promise<Handshake>((resolve, reject) => {
     const fail = (error: Error & { level?: string }) => {
       client.destroy();

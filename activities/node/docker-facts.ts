@@ -23,7 +23,7 @@ export interface DockerFacts {
   clockOffset: { milliseconds: number; uncertainty: number };
 }
 
-const engineSchema = z.object({
+const dockerInfoSchema = z.object({
   CgroupDriver: z.string(),
   CgroupVersion: z.string().default('1'),
   Driver: z.string(),
@@ -59,7 +59,7 @@ export async function dockerFacts(engine: Engine): Promise<DockerFacts> {
     use: (docker: Abortable, abortSignal) => docker.info({ abortSignal }),
   });
   const after = Date.now();
-  const info = engineSchema.parse(answer);
+  const info = dockerInfoSchema.parse(answer);
   const containerd = version.Components?.find(({ Name }) => Name === 'containerd')?.Version;
   return {
     version: version.Version,

@@ -10,7 +10,7 @@ import {
   stopContainer,
 } from './container-calls.ts';
 import { followEvents } from './container-events.ts';
-import type { FollowEvents } from './container-events.ts';
+import type { FollowEventsOptions } from './container-events.ts';
 import { containerRequest } from './container-request.ts';
 import { dockerFacts } from './docker-facts.ts';
 import type { DockerFacts } from './docker-facts.ts';
@@ -84,7 +84,7 @@ export interface NodeDocker {
   /** Untags an image, and deletes the image if that was its last name. An image that a container still uses is kept. */
   removeImage: (image: string) => Promise<'removed' | 'in-use' | 'gone'>;
   /** Follows the events of our containers until the signal aborts. Throws CkeError if the stream breaks. */
-  events: (follow: FollowEvents) => Promise<void>;
+  events: (follow: FollowEventsOptions) => Promise<void>;
   facts: () => Promise<DockerFacts>;
 }
 

@@ -53,7 +53,7 @@ export function createEngine(connection: NodeConnection, deadlines: Deadlines): 
     call: new ChannelAgent({ channels: 6, open: () => connection.openDocker('a call') }),
     stream: new ChannelAgent({ channels: 2, open: () => connection.openDocker('a stream') }),
   };
-  const clients = { call: client(agents.call), stream: client(agents.stream) };
+  const clients = { call: createDockerClient(agents.call), stream: createDockerClient(agents.stream) };
 
   const attempt = async <T>(call: Call<T>): Promise<DockerAnswer<T>> => {
     const { channel = 'call' } = call;
@@ -93,7 +93,7 @@ export function dockerRefused(target: NodeTarget, doing: string, { status, becau
   return dockerFailed(target, doing, `${because} (HTTP ${status})`);
 }
 
-function client(agent: ChannelAgent): Docker {
+function createDockerClient(agent: ChannelAgent): Docker {
   // All options are set explicitly, so that DOCKER_HOST and similar variables have no effect.
   const options: Docker.DockerOptions & { agent: ChannelAgent } = {
     protocol: 'http',

@@ -3,7 +3,7 @@ import type Docker from 'dockerode';
 import { cniProgramDirectory } from '../../cluster/components/cni.ts';
 import { rotatedLog } from './container-request.ts';
 import {
-  awaitContainer,
+  awaitContainerExit,
   createContainer,
   inspectContainer,
   tailContainerLog,
@@ -28,7 +28,7 @@ export interface FileContainerOptions {
 const digestLabel = 'cke.files';
 
 /** Time limit for one run of the container. A slow disk may take a long time to sync. */
-const runMilliseconds = 60_000;
+const runTimeoutMilliseconds = 60_000;
 
 /**
  * Ensures that the file container exists and is up to date, and returns its id. We read and write a node's files through this container's
@@ -78,8 +78,9 @@ export function fileContainerRequest({
  */
 export async function runFileContainer(engine: Engine, id: string): Promise<'sound' | 'damaged'> {
   // A run that another worker started may have missed our pending files, so the container has to run again.
-  while ((await startContainer(engine, id)) === 'already-running') await awaitContainer(engine, id, runMilliseconds);
-  const code = await awaitContainer(engine, id, runMilliseconds);
+  while ((await startContainer(engine, id)) === 'already-running')
+    await awaitContainerExit(engine, id, runTimeoutMilliseconds);
+  const code = await awaitContainerExit(engine, id, runTimeoutMilliseconds);
   if (code === 0) return 'sound';
   if (code === damagedExitCode) return 'damaged';
   const logTail = await tailContainerLog(engine, id, 3);

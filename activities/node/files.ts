@@ -150,7 +150,7 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, q
   };
 }
 
-interface Installation {
+interface InstallContext {
   engine: Engine;
   options: FileContainerOptions;
   /** Serialises the calls that access the node's files. */
@@ -158,7 +158,7 @@ interface Installation {
 }
 
 /** Uploads a generation and publishes it, together with any other pending generations. Then verifies that this generation is live. */
-async function install({ engine, options, turns }: Installation, set: FileSet): Promise<{ generation: string }> {
+async function install({ engine, options, turns }: InstallContext, set: FileSet): Promise<{ generation: string }> {
   const { name, entries } = buildGeneration(set);
   const id = await turns.enqueue(async () => {
     const containerId = await ensureFileContainer(engine, options);

@@ -31,7 +31,9 @@ export interface PullOptions {
 }
 
 /** dockerode's types do not declare the `abortSignal` option of `listImages`. */
-type Abortable = Docker & { listImages(options: { abortSignal: AbortSignal }): Promise<Docker.ImageInfo[]> };
+type DockerWithAbortSignal = Docker & {
+  listImages(options: { abortSignal: AbortSignal }): Promise<Docker.ImageInfo[]>;
+};
 
 export async function hasImage(engine: Engine, image: string): Promise<boolean> {
   const doing = `look for image ${image}`;
@@ -49,7 +51,7 @@ export async function listImages(engine: Engine): Promise<NodeImage[]> {
   const found = await engine.call({
     doing: 'list images',
     repeat: 'when the channel broke',
-    use: (docker: Abortable, abortSignal) => docker.listImages({ abortSignal }),
+    use: (docker: DockerWithAbortSignal, abortSignal) => docker.listImages({ abortSignal }),
   });
   return found.map(({ Id, RepoTags, RepoDigests, Size }) => ({
     id: Id,

@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import { CkeError } from '../../cluster/errors.ts';
 import type { NodeConnection } from './connection.ts';
 import {
-  awaitContainer,
+  awaitContainerExit,
   createContainer,
   inspectContainer,
   tailContainerLog,
@@ -40,7 +40,7 @@ export function createNodeHost(connection: NodeConnection, engine: Engine, image
       if (leftover) await removeContainer(engine, leftover.id, 'running too');
       const { id } = await createContainer(engine, containerName, rebootRequest(image));
       await startContainer(engine, id);
-      const code = await awaitContainer(engine, id, rebootRequestMilliseconds).catch(successIfCutOff);
+      const code = await awaitContainerExit(engine, id, rebootRequestMilliseconds).catch(exitCodeZeroIfNoAnswer);
       const output = code === 0 ? [] : await tailContainerLog(engine, id, 3);
       // Removal may fail because Docker is already shutting down. The next call of `reboot` then removes the container.
       await removeContainer(engine, id, 'running too').catch(() => undefined);
@@ -50,7 +50,7 @@ export function createNodeHost(connection: NodeConnection, engine: Engine, image
   };
 }
 
-function successIfCutOff(error: unknown): number {
+function exitCodeZeroIfNoAnswer(error: unknown): number {
   if (error instanceof CkeError && error.complaint.remedy === 'retry') return 0;
   throw error;
 }

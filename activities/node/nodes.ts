@@ -1,7 +1,7 @@
 import { etcdVolume } from '../../cluster/components/etcd.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { authorizedKeys, type AuthorizedKeys } from './authorized-keys.ts';
-import { createConnection, type LocalPort, type NodeConnection } from './connection.ts';
+import { createConnection, type LocalPortResult, type NodeConnection } from './connection.ts';
 import { defaultDeadlines, type Deadlines } from './deadlines.ts';
 import { createNodeDocker, type NodeDocker } from './docker.ts';
 import { createEngine, type Engine } from './engine.ts';
@@ -19,7 +19,7 @@ export interface Nodes {
   docker(target: NodeTarget): NodeDocker;
   files(declaration: Declaration, node: NodeDeclaration): NodeFiles;
   /** Connects to a port that is reachable only from the node itself; see `NodeConnection`. */
-  openLocalPort(target: NodeTarget, port: number): Promise<LocalPort>;
+  openLocalPort(target: NodeTarget, port: number): Promise<LocalPortResult>;
   /** Access to the machine itself, outside of its containers. */
   machine(declaration: Declaration, node: NodeDeclaration): NodeHost;
   /** Manages the authorized_keys file of our SSH user on a node or on the bastion. */

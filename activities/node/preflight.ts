@@ -4,7 +4,7 @@ import { requirementsOf } from '../../cluster/node-needs/requirements.ts';
 import { lackText } from '../../cluster/node-needs/lack.ts';
 import { lacksOf } from '../../cluster/node-needs/lacks.ts';
 import {
-  awaitContainer,
+  awaitContainerExit,
   createContainer,
   tailContainerLog,
   removeContainer,
@@ -64,7 +64,7 @@ async function runOnce(engine: Engine, request: Docker.ContainerCreateOptions): 
   }
   try {
     await startContainer(engine, id);
-    await awaitContainer(engine, id, engine.deadlines.call);
+    await awaitContainerExit(engine, id, engine.deadlines.call);
     return await tailContainerLog(engine, id, 5_000);
   } finally {
     await removeContainer(engine, id, 'running too');

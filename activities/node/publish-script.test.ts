@@ -82,7 +82,12 @@ describe('resolvConf in the kubelet’s configuration', () => {
       resolverDamage,
     ],
     ['is accepted if the user names a file', stubResolvConf, 'resolvConf: /etc/pods-resolv.conf\n', []],
-    ['is accepted if the user’s --resolv-conf flag names the stub file', stubResolvConf, 'resolvConf: "/etc/resolv.conf"\n', []],
+    [
+      'is accepted if the user’s --resolv-conf flag names the stub file',
+      stubResolvConf,
+      'resolvConf: "/etc/resolv.conf"\n',
+      [],
+    ],
     ['is accepted if the user sets an empty value', stubResolvConf, 'resolvConf: ""\n', []],
   ])('%s', async (_, resolvConf, configuration, expected) => {
     expect((await runScript({ resolvConf, configuration })).damage).toEqual(expected);

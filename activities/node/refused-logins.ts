@@ -65,8 +65,8 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
   const servers = new Map<string, Server>();
 
   const find = (attempt: Attempt): { server: Server; refusal: Refusal } | undefined => {
-    const server = servers.get(addressOf(attempt.target));
-    const refusal = server?.refusals.get(userKeyOf(attempt.target));
+    const server = servers.get(serverKeyOf(attempt.target));
+    const refusal = server?.refusals.get(clusterAndUserOf(attempt.target));
     return server && refusal?.digest === digestOf(attempt) ? { server, refusal } : undefined;
   };
 
@@ -86,14 +86,15 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
     },
     record(attempt, result) {
       const { target } = attempt;
-      if (result === 'accepted') return void servers.get(addressOf(target))?.refusals.delete(userKeyOf(target));
+      if (result === 'accepted')
+        return void servers.get(serverKeyOf(target))?.refusals.delete(clusterAndUserOf(target));
       // If the bastion refused the login, the refusal is recorded for the bastion's address, not for this node.
       if (result.complaint.node !== target.name || !isLoginRefusal(result)) return;
-      const server = servers.get(addressOf(target)) ?? { refusedAt: 0, penalisedUntil: 0, refusals: new Map() };
-      servers.set(addressOf(target), server);
+      const server = servers.get(serverKeyOf(target)) ?? { refusedAt: 0, penalisedUntil: 0, refusals: new Map() };
+      servers.set(serverKeyOf(target), server);
       server.refusedAt = now();
       server.penalisedUntil = Math.max(server.penalisedUntil, now()) + penaltyMilliseconds;
-      server.refusals.set(userKeyOf(target), {
+      server.refusals.set(clusterAndUserOf(target), {
         cluster: target.cluster,
         digest: digestOf(attempt),
         error: result,
@@ -108,9 +109,10 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
 }
 
 /** Behind different bastions the same address may belong to different servers. */
-const addressOf = ({ address, port, bastion }: NodeTarget): string => JSON.stringify([bastion?.address, address, port]);
+const serverKeyOf = ({ address, port, bastion }: NodeTarget): string =>
+  JSON.stringify([bastion?.address, address, port]);
 
-const userKeyOf = ({ cluster, user }: NodeTarget): string => JSON.stringify([cluster, user]);
+const clusterAndUserOf = ({ cluster, user }: NodeTarget): string => JSON.stringify([cluster, user]);
 
 function digestOf({ privateKey, hostKey }: Attempt): string {
   return createHash('sha256')

@@ -34,11 +34,11 @@ const largeClusterKeepaliveSeconds = 20;
  */
 export const keyOfTarget = ({ keepaliveSeconds: _seconds, ...access }: NodeTarget): string => JSON.stringify(access);
 
-type WithSsh = Pick<Declaration, 'name' | 'ssh' | 'nodes'>;
-type WithAccess = Pick<NodeDeclaration, 'name' | 'address' | 'user' | 'ssh' | 'control_plane'>;
+type ClusterSshFields = Pick<Declaration, 'name' | 'ssh' | 'nodes'>;
+type NodeSshFields = Pick<NodeDeclaration, 'name' | 'address' | 'user' | 'ssh' | 'control_plane'>;
 
 /** The target of a declared node. */
-export function nodeTarget({ name: cluster, ssh, nodes }: WithSsh, node: WithAccess): NodeTarget {
+export function nodeTarget({ name: cluster, ssh, nodes }: ClusterSshFields, node: NodeSshFields): NodeTarget {
   const target: NodeTarget = { cluster, name: node.name, ...endpoint({ ...node, ...node.ssh }) };
   if (ssh.bastion !== undefined) target.bastion = endpoint(ssh.bastion);
   if (isLargeCluster({ nodes }) && !node.control_plane) target.keepaliveSeconds = largeClusterKeepaliveSeconds;

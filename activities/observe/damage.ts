@@ -58,12 +58,12 @@ function isCertificateDamaged(
 
 async function explainCertificate(
   { path, certificate }: { path: string; certificate: CertificateRequest },
-  what: string,
+  damageKind: string,
   { read, authorityBundle, now }: DamageContext,
 ): Promise<string> {
   const bytes = await read(path);
   if (bytes === undefined) return 'is missing';
-  const leaf = parse(bytes);
+  const leaf = parseCertificate(bytes);
   if (leaf === undefined) return 'is no certificate, or part of one';
   if (leaf.validToDate < now) return `has expired at ${leaf.validToDate.toISOString()}`;
   if (leaf.validFromDate > now) return `is not valid before ${leaf.validFromDate.toISOString()}`;
@@ -72,15 +72,15 @@ async function explainCertificate(
   if (!isIssuedByOurCa) return `was not issued by the ${certificate.authority} CA`;
   const [difference] = differencesFromRequest({ certificate: bytes.toString() }, certificate);
   if (difference !== undefined) return `names others than it should: ${difference}`;
-  return what === 'link' ? 'is not the file that was installed' : 'is not the certificate that was installed';
+  return damageKind === 'link' ? 'is not the file that was installed' : 'is not the certificate that was installed';
 }
 
 function isIssuedBy(leaf: X509Certificate, pem: string): boolean {
-  const authority = parse(Buffer.from(pem));
+  const authority = parseCertificate(Buffer.from(pem));
   return authority !== undefined && leaf.checkIssued(authority) && leaf.verify(authority.publicKey);
 }
 
-function parse(bytes: Buffer): X509Certificate | undefined {
+function parseCertificate(bytes: Buffer): X509Certificate | undefined {
   try {
     return new X509Certificate(bytes);
   } catch {

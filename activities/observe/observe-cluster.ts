@@ -44,7 +44,7 @@ export interface ObserveOptions {
 export async function observeCluster(
   ports: ObservePorts,
   declaration: Declaration,
-  { files = 'as checked last', upgrades = 'not judged', lookAtNode = (_about, ask) => ask() }: ObserveOptions = {},
+  { files = 'as checked last', upgrades = 'not judged', lookAtNode = (_query, ask) => ask() }: ObserveOptions = {},
 ): Promise<Observation> {
   const at = new Date().toISOString();
   const records = await ports.store.records.all(declaration.name);
@@ -53,7 +53,7 @@ export async function observeCluster(
   const departed = departedNodes(declaration, records.nodes);
   const podsOn = [...new Set([...departed.map(({ name }) => name), ...Object.keys(records.drains ?? {})])];
   const kubernetes = observeKubernetesOf({ ports, declaration, servers, podsOn, at });
-  const health = healthSource({ ports, declaration, etcd, servers });
+  const health = createHealthChecker({ ports, declaration, etcd, servers });
   // Read the cgroup version only if the declared Kubernetes version accepts cgroup v1 by default, because an upgrade may change that
   // default. Later versions need no check: a kubelet that runs on a cgroup v1 node is already configured to accept v1.
   const needsCgroupVersion =
@@ -101,7 +101,7 @@ export function observeWorkerNodes(
 ): Promise<(readonly [NodeDeclaration, NodeObservation])[]> {
   const records: ClusterRecords = { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {} };
   const etcd = Promise.resolve({ state: 'unobservable', because: 'it was not asked' } as const);
-  const health = healthSource({ ports, declaration, etcd, servers: new Map() });
+  const health = createHealthChecker({ ports, declaration, etcd, servers: new Map() });
   const queryNode = nodeObserver(ports, { declaration, records, fileCheck: 'check when due' }, health);
   return mapWithConcurrency(nodes, maxConcurrentNodes, async (node) => [
     node,
@@ -112,7 +112,7 @@ export function observeWorkerNodes(
 function nodeObserver(
   ports: ObservePorts,
   common: Pick<NodeToObserve, 'declaration' | 'records' | 'fileCheck' | 'cgroups'>,
-  health: ReturnType<typeof healthSource>,
+  health: ReturnType<typeof createHealthChecker>,
 ): (node: NodeDeclaration) => Promise<NodeObservation> {
   const { declaration } = common;
   return (node) =>
@@ -194,7 +194,7 @@ interface HealthInput {
   servers: ServerProbes;
 }
 
-function healthSource({ ports, declaration, etcd, servers }: HealthInput) {
+function createHealthChecker({ ports, declaration, etcd, servers }: HealthInput) {
   return async (node: NodeDeclaration, component: Component, container: ListedContainer): Promise<Health> => {
     if (component === 'etcd') return healthOfMember(await etcd, node);
     if (component === 'kube-apiserver') return (await servers.get(node.name)) ?? notAControlPlane;

@@ -10,7 +10,7 @@ service_subnet: 10.96.0.0/16
 nodes: [{ address: 10.0.0.11, user: cke, control_plane: true }]
 `;
 
-const unused = () => Promise.reject(new Error('not asked for'));
+const rejectUnexpectedCall = () => Promise.reject(new Error('not asked for'));
 
 function parseFixture() {
   const parsing = parseDeclaration(text);
@@ -21,7 +21,7 @@ function parseFixture() {
   return { declaration, node };
 }
 
-async function preflightWith(cluster: string) {
+async function preflightWithClusterLabel(cluster: string) {
   const { declaration, node } = parseFixture();
   const fileContainer = {
     id: 'f1',
@@ -36,10 +36,10 @@ async function preflightWith(cluster: string) {
     node,
     records: { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {} } as never,
     docker: docker as NodeDocker,
-    files: unused as never,
+    files: rejectUnexpectedCall as never,
     fileCheck: 'as checked last',
-    authorityBundle: unused,
-    health: unused,
+    authorityBundle: rejectUnexpectedCall,
+    health: rejectUnexpectedCall,
   });
   return seen.state === 'observed' ? seen.preflight : seen.because;
 }
@@ -50,7 +50,7 @@ test.each([
 ])(
   'if the cluster label of a node’s file container is "%s", its preflight result for our cluster is %s',
   async (cluster, wanted) => {
-    expect(await preflightWith(cluster)).toBe(wanted);
+    expect(await preflightWithClusterLabel(cluster)).toBe(wanted);
   },
 );
 
@@ -71,8 +71,8 @@ async function countCheckedAfter(endedSeconds: number): Promise<number> {
       docker: { list: async () => [{ ...listed, endedSeconds }] } as Partial<NodeDocker> as NodeDocker,
       files: () => ({ check }) as never,
       fileCheck: 'check when due',
-      authorityBundle: unused,
-      health: unused,
+      authorityBundle: rejectUnexpectedCall,
+      health: rejectUnexpectedCall,
     }),
   );
   await Promise.all(observations);

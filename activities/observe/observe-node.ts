@@ -29,7 +29,7 @@ const recentStartSeconds = 10;
  */
 export const assumeHealthySeconds = 60;
 
-const logLines = 8;
+const maxLogLines = 8;
 
 export interface NodeToObserve {
   declaration: Declaration;
@@ -141,7 +141,7 @@ async function healthOf(input: NodeToObserve, component: Component, container: L
 }
 
 async function inspectInDetail(docker: NodeDocker, id: string): Promise<Partial<ContainerObservation>> {
-  const [inspected, lastLog] = await Promise.all([docker.inspect(id), docker.logs(id, logLines)]);
+  const [inspected, lastLog] = await Promise.all([docker.inspect(id), docker.logs(id, maxLogLines)]);
   const lines = inspected?.startFailure === undefined ? lastLog : [...lastLog, inspected.startFailure];
   return { lastLog: lines, ...(inspected && { restarts: inspected.restarts, exitCode: inspected.exitCode }) };
 }

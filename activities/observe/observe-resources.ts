@@ -33,7 +33,9 @@ export async function observeResources({
   if (defined.size === 0 && applied.size === 0) return undefined;
   const { trusted_rest_mappings: mappings } = declaration;
   const kinds = kindsOf([...applied].filter(([key]) => defined.has(key)));
-  const { live, unknown } = await kubernetes.listResources({ ...servers, mappings, kinds }).catch(allUnknown(kinds));
+  const { live, unknown } = await kubernetes
+    .listResources({ ...servers, mappings, kinds })
+    .catch(markKindsUnknownOnError(kinds));
   return findingsOf({ declaration, at, defined, applied, live, unknown });
 }
 
@@ -48,7 +50,7 @@ function kindsOf(applied: [ResourceKey, AppliedResource][]): Kind[] {
   return [...new Map(kinds).values()];
 }
 
-function allUnknown(kinds: Kind[]) {
+function markKindsUnknownOnError(kinds: Kind[]) {
   return (error: unknown): ListedResources => {
     if (!(error instanceof CkeError)) throw error;
     const because = describeOnOneLine(error.complaint);

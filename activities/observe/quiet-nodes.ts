@@ -122,11 +122,11 @@ export function createQuietNodeCache(now = () => performance.now()): QuietNodeCa
 
 /** Returns an 8-character digest of a node's observation. All Temporal workers compute the same digest until the node changes. */
 export function digestOfNode({ name }: Pick<NodeDeclaration, 'name'>, seen: NodeObservation): string {
-  return hash('sha256', JSON.stringify([name, withoutTimes(seen)]), 'base64url').slice(0, 8);
+  return hash('sha256', JSON.stringify([name, digestInputOf(seen)]), 'base64url').slice(0, 8);
 }
 
 /** Removes the uptimes. Also removes the spec and certificate labels, which are long and never change for a given container id. */
-function withoutTimes(seen: NodeObservation): unknown {
+function digestInputOf(seen: NodeObservation): unknown {
   if (seen.state === 'unreachable') return seen.code;
   const containers = Object.values(seen.containers).map(({ upSeconds, spec: _spec, certificates: _all, ...rest }) => ({
     ...rest,

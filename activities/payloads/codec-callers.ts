@@ -7,7 +7,7 @@ import type { PayloadKeyring } from './keyring.ts';
 import { isValidPass, isSameSecret } from './pass.ts';
 
 /** The settings in the `temporal` section that control who may use the codec server. */
-export interface CodecCallers {
+export interface CodecAccessSettings {
   /** The setting `codec_server`. The Host header of a request must be the host of this address, or a loopback host. */
   address: string;
   /** The setting `ui`. The URL of the Web UI, which is the only origin that may call the codec server from a browser. */
@@ -31,7 +31,7 @@ export interface CodecRequest {
  * Parses a request path such as `/decode` or `/TOKEN/decode`. The second form works because the Web UI and the temporal CLI append
  * `/decode` to their configured endpoint. `/TOKEN` alone is the login link that a person opens.
  */
-export function codecRequest({ url = '', headers }: IncomingMessage): CodecRequest {
+export function parseCodecRequest({ url = '', headers }: IncomingMessage): CodecRequest {
   const [, pathToken, path = ''] = /^(?:\/([\w.-]{16,}))?(\/\w*)?(?:\?.*)?$/u.exec(url) ?? [];
   return { path, token: pathToken ?? headers.authorization?.replace(/^Bearer /iu, '') };
 }
@@ -50,7 +50,7 @@ const cookieOf = ({ headers }: IncomingMessage): string | undefined =>
  */
 export async function codecRefusal(
   request: IncomingMessage,
-  { address, ui, token, login }: CodecCallers,
+  { address, ui, token, login }: CodecAccessSettings,
   keyring: PayloadKeyring,
 ): Promise<string | undefined> {
   const { origin, host = '' } = request.headers;
@@ -60,7 +60,7 @@ export async function codecRefusal(
   if (origin !== undefined && !isWebUiOrigin(ui, origin))
     return `pages of ${origin} may not call the codec server: only the Web UI (setting temporal.ui) is allowed`;
   if (request.method === 'OPTIONS') return undefined;
-  const { token: given, path } = codecRequest(request);
+  const { token: given, path } = parseCodecRequest(request);
   if (given !== undefined && (await isValidPass(given, 'link', keyring))) return undefined;
   if (given !== undefined && token !== undefined && isSameSecret(given, token)) return undefined;
   const cookie = cookieOf(request);
@@ -118,7 +118,7 @@ export function defaultGateway(routes: string): string | undefined {
 
 /** @throws CkeError SettingsInvalid when the file can't be read, or its token is too short or has characters that are not URL-safe */
 export function readCodecToken(path: string): string {
-  const token = textOf(path).trim();
+  const token = readTokenFile(path).trim();
   if (/^[\w-]{16,}$/u.test(token)) return token;
   throw invalidTokenFileError(
     path,
@@ -126,7 +126,7 @@ export function readCodecToken(path: string): string {
   );
 }
 
-function textOf(path: string): string {
+function readTokenFile(path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {

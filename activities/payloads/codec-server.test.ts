@@ -1,7 +1,7 @@
 import { type IncomingMessage, request as httpRequest, type Server } from 'node:http';
 import { defaultPayloadConverter, type Payload } from '@temporalio/common';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type CodecCallers, codecRefusal, defaultGateway } from './codec-callers.ts';
+import { type CodecAccessSettings, codecRefusal, defaultGateway } from './codec-callers.ts';
 import { createPayloadCodec } from './codec.ts';
 import { serveCodec } from './codec-server.ts';
 import type { PayloadKeys } from './key-file.ts';
@@ -32,7 +32,7 @@ const token = '0123456789abcdef';
 
 const servers: Server[] = [];
 
-async function startServer(callers: Partial<CodecCallers> = {}, serverKeyring = keyring) {
+async function startServer(callers: Partial<CodecAccessSettings> = {}, serverKeyring = keyring) {
   const server = await serveCodec({ keyring: serverKeyring, callers: { address: '127.0.0.1:0', ui, ...callers } });
   servers.push(server);
   const address = server.address();
@@ -142,7 +142,7 @@ test.each<[string, string, Record<string, string>, number]>([
 });
 
 describe('when login is required', () => {
-  const soon = () => Date.now() + 60_000;
+  const inOneMinute = () => Date.now() + 60_000;
   /** Requests decoding of an encrypted payload. Returns 'clear' if it comes back decrypted, otherwise the response body. */
   const tryDecode = async (path: string, headers: Record<string, string>, serverPort = portWithLogin) => {
     const clear = defaultPayloadConverter.toPayload('cp-1 is well') ?? {};
@@ -163,7 +163,7 @@ describe('when login is required', () => {
   });
 
   test('the login link redirects to the Web UI and sets a cookie that allows decoding', async () => {
-    const link = `/${makePass({ use: 'link', until: soon() }, key)}`;
+    const link = `/${makePass({ use: 'link', until: inOneMinute() }, key)}`;
     const opened = await send(link, { method: 'GET', at: portWithLogin });
     expect(opened).toMatchObject({ status: 303, headers: { location: ui } });
     for (const cookie of opened.headers['set-cookie'] as string[])
@@ -180,18 +180,18 @@ describe('when login is required', () => {
   });
 
   test('the temporal CLI can use the login link as its codec endpoint', async () => {
-    expect(await tryDecode(`/${makePass({ use: 'link', until: soon() }, key)}/decode`, {})).toBe('clear');
+    expect(await tryDecode(`/${makePass({ use: 'link', until: inOneMinute() }, key)}/decode`, {})).toBe('clear');
   });
 
   test.each([
     ['has expired', () => makePass({ use: 'link', until: Date.now() - 1 }, key)],
-    ['has a forged expiry time', () => makePass({ use: 'link', until: 1 }, key).replace(/^1/u, String(soon()))],
+    ['has a forged expiry time', () => makePass({ use: 'link', until: 1 }, key).replace(/^1/u, String(inOneMinute()))],
     [
       'was signed with another key',
-      () => makePass({ use: 'link', until: soon() }, { ...key, secret: keyOf('b').secret }),
+      () => makePass({ use: 'link', until: inOneMinute() }, { ...key, secret: keyOf('b').secret }),
     ],
-    ['names an unknown key', () => makePass({ use: 'link', until: soon() }, keyOf('c'))],
-    ['contains a pass issued for a cookie', () => makePass({ use: 'cookie', until: soon() }, key)],
+    ['names an unknown key', () => makePass({ use: 'link', until: inOneMinute() }, keyOf('c'))],
+    ['contains a pass issued for a cookie', () => makePass({ use: 'cookie', until: inOneMinute() }, key)],
   ])('a link that %s is refused', async (_what, make) => {
     expect((await send(`/${make()}`, { method: 'GET', at: portWithLogin })).status).toBe(403);
     expect(await tryDecode(`/${make()}/decode`, {})).toContain('cke-client web-ui');
@@ -200,10 +200,10 @@ describe('when login is required', () => {
   test('a worker that missed a payload key rotation accepts a new link, and from then on refuses old cookies', async () => {
     const serverPort = await startServer({ login: true }, keyringOf('b'));
     const oldCookie = cookieOf(
-      await send(`/${makePass({ use: 'link', until: soon() }, key)}`, { method: 'GET', at: serverPort }),
+      await send(`/${makePass({ use: 'link', until: inOneMinute() }, key)}`, { method: 'GET', at: serverPort }),
     );
     expect(await tryDecode('/decode', { cookie: oldCookie }, serverPort)).toBe('clear');
-    const opened = await send(`/${makePass({ use: 'link', until: soon() }, keyOf('b'))}`, {
+    const opened = await send(`/${makePass({ use: 'link', until: inOneMinute() }, keyOf('b'))}`, {
       method: 'GET',
       at: serverPort,
     });

@@ -3,16 +3,27 @@ import type { Payload, PayloadCodec } from '@temporalio/common';
 import { z } from 'zod';
 import { readStreamWithLimit } from '../collect.ts';
 import { listenAt } from '../listen.ts';
-import { codecRefusal, codecRequest, cookieName, isWebUiOrigin, type CodecCallers } from './codec-callers.ts';
+import {
+  codecRefusal,
+  parseCodecRequest,
+  cookieName,
+  isWebUiOrigin,
+  type CodecAccessSettings,
+} from './codec-callers.ts';
 import { createPayloadCodec } from './codec.ts';
 import type { PayloadKeyring } from './keyring.ts';
 import { isValidPass, makePass } from './pass.ts';
 
 /** Temporal's protocol for codec servers encodes bytes in base64. */
-const bytes = z.base64().transform((text): Uint8Array => Buffer.from(text, 'base64'));
+const base64BytesSchema = z.base64().transform((text): Uint8Array => Buffer.from(text, 'base64'));
 const requestSchema = z.object({
   payloads: z
-    .array(z.object({ metadata: z.record(z.string(), bytes).default({}), data: bytes.default(Buffer.alloc(0)) }))
+    .array(
+      z.object({
+        metadata: z.record(z.string(), base64BytesSchema).default({}),
+        data: base64BytesSchema.default(Buffer.alloc(0)),
+      }),
+    )
     .max(10_000),
 });
 
@@ -23,7 +34,7 @@ const loginSeconds = 12 * 3_600;
 
 export interface CodecServerOptions {
   keyring: PayloadKeyring;
-  callers: CodecCallers;
+  callers: CodecAccessSettings;
 }
 
 /**
@@ -55,7 +66,9 @@ async function respond(exchange: Exchange): Promise<void> {
   if (request.method === 'OPTIONS') return void response.writeHead(204).end();
   if (request.method === 'GET') return logIn(exchange);
   const codec = createPayloadCodec(keyring);
-  const convert = { '/decode': decodeEach(codec), '/encode': codec.encode.bind(codec) }[codecRequest(request).path];
+  const convert = { '/decode': decodeEach(codec), '/encode': codec.encode.bind(codec) }[
+    parseCodecRequest(request).path
+  ];
   if (request.method !== 'POST' || convert === undefined) return void response.writeHead(404).end();
   const parsed = requestSchema.safeParse(await bodyOf(request));
   if (!parsed.success) return void response.writeHead(400).end();
@@ -70,7 +83,7 @@ async function respond(exchange: Exchange): Promise<void> {
  * send it from other sites, and scripts cannot read it.
  */
 async function logIn({ keyring, callers: { ui }, request, response }: Exchange): Promise<void> {
-  const { path, token = '' } = codecRequest(request);
+  const { path, token = '' } = parseCodecRequest(request);
   if (ui === undefined || path !== '' || !(await isValidPass(token, 'link', keyring)))
     return void response.writeHead(404).end();
   const pass = makePass({ use: 'cookie', until: Date.now() + loginSeconds * 1000 }, await keyring.current());

@@ -12,7 +12,7 @@ const cipher = 'aes-256-gcm';
 const encoding = 'binary/encrypted';
 const [nonceLength, tagLength] = [12, 16];
 
-const text = (value: string): Uint8Array => Buffer.from(value);
+const toBytes = (value: string): Uint8Array => Buffer.from(value);
 
 /**
  * Encrypts a whole payload, including its metadata, with AES-256-GCM and a random nonce. The result consists of nonce, tag and ciphertext.
@@ -21,9 +21,13 @@ const text = (value: string): Uint8Array => Buffer.from(value);
 export function seal(payload: Payload, { id, secret }: PayloadKey): Payload {
   const nonce = randomBytes(nonceLength);
   const encrypt = createCipheriv(cipher, secret, nonce).setAAD(Buffer.from(id));
-  const sealed = Buffer.concat([encrypt.update(packed(payload)), encrypt.final()]);
+  const sealed = Buffer.concat([encrypt.update(serialisePayload(payload)), encrypt.final()]);
   return {
-    metadata: { encoding: text(encoding), 'encryption-cipher': text('AES-256-GCM'), 'encryption-key-id': text(id) },
+    metadata: {
+      encoding: toBytes(encoding),
+      'encryption-cipher': toBytes('AES-256-GCM'),
+      'encryption-key-id': toBytes(id),
+    },
     data: Buffer.concat([nonce, encrypt.getAuthTag(), sealed]),
   };
 }
@@ -31,7 +35,7 @@ export function seal(payload: Payload, { id, secret }: PayloadKey): Payload {
 /** The id of the key that encrypted a payload; undefined for an unencrypted payload. */
 export function keyIdOf({ metadata }: Payload): string | undefined {
   if (metadata?.['encoding'] === undefined || asText(metadata['encoding']) !== encoding) return undefined;
-  return asText(metadata['encryption-key-id'] ?? text(''));
+  return asText(metadata['encryption-key-id'] ?? toBytes(''));
 }
 
 /** Decrypts a payload. Throws if the payload was modified, or encrypted with another key. */
@@ -40,11 +44,11 @@ export function unseal({ data }: Payload, { id, secret }: PayloadKey): Payload {
   const decrypt = createDecipheriv(cipher, secret, bytes.subarray(0, nonceLength), { authTagLength: tagLength })
     .setAAD(Buffer.from(id))
     .setAuthTag(bytes.subarray(nonceLength, nonceLength + tagLength));
-  return unpacked(Buffer.concat([decrypt.update(bytes.subarray(nonceLength + tagLength)), decrypt.final()]));
+  return deserialisePayload(Buffer.concat([decrypt.update(bytes.subarray(nonceLength + tagLength)), decrypt.final()]));
 }
 
 /** Serialises a payload: first the length of the metadata (4 bytes), then the metadata as JSON with base64 values, then the data. */
-function packed({ metadata, data }: Payload): Buffer {
+function serialisePayload({ metadata, data }: Payload): Buffer {
   const entries = Object.entries(metadata ?? {}).map(([name, value]) => [name, Buffer.from(value).toString('base64')]);
   const head = Buffer.from(JSON.stringify(Object.fromEntries(entries)));
   const length = Buffer.alloc(4);
@@ -53,7 +57,7 @@ function packed({ metadata, data }: Payload): Buffer {
   return Buffer.concat([length, head, Buffer.from(data ?? [])]);
 }
 
-function unpacked(bytes: Buffer): Payload {
+function deserialisePayload(bytes: Buffer): Payload {
   const end = 4 + bytes.readUInt32BE(0);
   const head: unknown = JSON.parse(bytes.subarray(4, end).toString());
   const entries = Object.entries(head ?? {}).map(([name, value]) => [name, Buffer.from(String(value), 'base64')]);

@@ -8,7 +8,7 @@ import { awaitHealthyActivity } from './await-healthy.ts';
 const mandate = { cluster: 'demo', revision: 1, epoch: 1, node: 'cp-1', component: 'kube-apiserver' } as const;
 
 /** Runs `awaitHealthy`, with its timeout already expired, for an API server with this container state and health. */
-function wait(container: Partial<InspectedContainer> | undefined, health: Health): Promise<unknown> {
+function runAwaitHealthy(container: Partial<InspectedContainer> | undefined, health: Health): Promise<unknown> {
   const docker = {
     inspect: async () => container && { id: 'id', exitCode: 0, restarts: 0, ...container },
     logs: async () => ['unknown flag: --no-such'],
@@ -32,7 +32,7 @@ test.each<[string, Partial<InspectedContainer>, Health]>([
   ['it does not answer yet', { state: 'running' }, { state: 'unknown', because: 'port 6443: no answer in time' }],
   ['Docker is restarting it', { state: 'restarting', restarts: 1, exitCode: 1 }, hooksPending],
 ])('a slow API server does not fail the step when %s', async (_, container, health) => {
-  await expect(wait(container, health)).resolves.toBeUndefined();
+  await expect(runAwaitHealthy(container, health)).resolves.toBeUndefined();
 });
 
 test.each<[string, Partial<InspectedContainer> | undefined, object]>([
@@ -41,10 +41,10 @@ test.each<[string, Partial<InspectedContainer> | undefined, object]>([
   ['could not be started', { state: 'created', startFailure: 'no such mount' }, { code: 'NotHealthy' }],
   ['is gone', undefined, { code: 'NotHealthy', message: 'kube-apiserver on cp-1 is not healthy: it is not there' }],
 ])('the step fails at once when the API server %s', async (_, container, complaint) => {
-  await expect(wait(container, hooksPending)).rejects.toMatchObject({ complaint });
+  await expect(runAwaitHealthy(container, hooksPending)).rejects.toMatchObject({ complaint });
 });
 
 test('the error has the last log line of a component that keeps crashing', async () => {
   const message = 'kube-apiserver on cp-1 keeps crashing (exit code 1); its last log line: unknown flag: --no-such';
-  await expect(wait({ state: 'exited', exitCode: 1 }, hooksPending)).rejects.toThrow(message);
+  await expect(runAwaitHealthy({ state: 'exited', exitCode: 1 }, hooksPending)).rejects.toThrow(message);
 });

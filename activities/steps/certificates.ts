@@ -12,7 +12,7 @@ import { describeComponentOnNode, type Places } from './places.ts';
 const pollMilliseconds = 200;
 
 /** How long to wait for a component to serve its new certificate. The API server usually reloads its files within a second. */
-const patienceMilliseconds = 30_000;
+const reloadTimeoutMilliseconds = 30_000;
 
 interface CertificatePorts {
   places: Places;
@@ -54,22 +54,22 @@ interface ExpectedCertificates {
 
 async function awaitServedCertificates({ mandate, address, certificates }: ExpectedCertificates): Promise<void> {
   const signal = Context.current().cancellationSignal;
-  const deadline = Date.now() + patienceMilliseconds;
+  const deadline = Date.now() + reloadTimeoutMilliseconds;
   for (const { kind, port } of reloadableCertificatePorts[mandate.component] ?? []) {
     const wanted = normalizeSerial(certificates.find((one) => one.kind === kind)?.serial ?? '');
     for (;;) {
-      const seen = await servedSerial({ address, port }).catch((error: unknown) => handshakeError(error));
+      const seen = await servedSerial({ address, port }).catch((error: unknown) => handshakeErrorText(error));
       if (seen === wanted) break;
-      if (Date.now() > deadline) throw notReloaded(mandate, `port ${port}: ${seen}`, wanted);
+      if (Date.now() > deadline) throw notReloadedError(mandate, `port ${port}: ${seen}`, wanted);
       await sleep(pollMilliseconds, undefined, { signal });
     }
   }
 }
 
-const handshakeError = (error: unknown): string =>
+const handshakeErrorText = (error: unknown): string =>
   error instanceof Error && 'code' in error ? String(error.code) : 'no handshake';
 
-function notReloaded(mandate: ComponentMandate, got: string, want: string): CkeError {
+function notReloadedError(mandate: ComponentMandate, got: string, want: string): CkeError {
   return new CkeError({
     code: 'NotHealthy',
     message: `${describeComponentOnNode(mandate)} does not serve its new certificate`,

@@ -61,7 +61,7 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
 
     async removeFiles(mandate) {
       const place = await places.departed(mandate);
-      await requireNoMember(ports, mandate);
+      await requireNoEtcdMembership(ports, mandate);
       if ((await fileOwnershipOf(place)) === 'none of ours') return;
       await fence.mayAct(mandate);
       await place.files.removeFileSets(mandate);
@@ -77,7 +77,7 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
 
     async forgetNode(mandate) {
       await places.departed(mandate);
-      await requireNoMember(ports, mandate);
+      await requireNoEtcdMembership(ports, mandate);
       await fence.mayAct(mandate);
       await store.records.removeNode(mandate.cluster, mandate.node, mandate);
     },
@@ -96,7 +96,7 @@ export async function fileOwnershipOf({ docker, declaration }: BarePlace): Promi
 }
 
 /** W-08: refuses to clean a node whose etcd membership is still recorded, because the member or its data may still exist. */
-async function requireNoMember({ store }: DeparturePorts, { cluster, node }: NodeMandate): Promise<void> {
+async function requireNoEtcdMembership({ store }: DeparturePorts, { cluster, node }: NodeMandate): Promise<void> {
   const { record } = await store.records.getEtcdRecord(cluster);
   if (record.state === 'never' || record.memberships[node] === undefined) return;
   throw new CkeError({

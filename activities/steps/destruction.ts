@@ -55,7 +55,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
       const container = await docker.inspect('etcd');
       if (container === undefined || readLabels(container.labels).cluster !== mandate.cluster) return;
       requireAllowed(
-        mayWipeForDestruction({ cluster: await clusterFate(ports, mandate) }),
+        mayWipeForDestruction({ cluster: await readDestructionState(ports, mandate) }),
         `stop etcd on ${mandate.node}`,
       );
       await stopAndRemove({ docker, fence, mandate, containerId: container.id, seconds: stopSeconds });
@@ -112,7 +112,7 @@ async function disposeOfData(ports: DestructionPorts, { mandate, place, membersh
   const container = await docker.inspect('etcd');
   const state = container === undefined ? 'absent' : container.state === 'running' ? 'running' : 'stopped';
   requireAllowed(
-    mayWipeForDestruction({ cluster: await clusterFate(ports, mandate), container: state }),
+    mayWipeForDestruction({ cluster: await readDestructionState(ports, mandate), container: state }),
     `discard the etcd data of ${node}`,
   );
   const from = etcdDataDirectory(declaration, membership.directory);
@@ -156,7 +156,7 @@ async function dropMembership({ store, fence }: DestructionPorts, mandate: NodeM
   }
 }
 
-async function clusterFate(
+async function readDestructionState(
   { store }: DestructionPorts,
   { cluster, epoch }: NodeMandate,
 ): Promise<'given up' | 'wanted'> {

@@ -81,12 +81,12 @@ export async function pollUntilAllowed({ observe, may, pause }: WaitInput): Prom
 const isWorthWaiting = (verdict: Verdict): boolean =>
   verdict.kind === 'unknown' || (verdict.kind === 'refused' && verdict.cure === 'time');
 
-interface SteadyEtcdInput extends Pick<WaitInput, 'may'> {
+interface ObserveUntilAllowedInput extends Pick<WaitInput, 'may'> {
   ports: EtcdPorts;
   declaration: Declaration;
 }
 
 /** Runs `pollUntilAllowed` against the cluster's etcd. @throws CkeError EtcdUnavailable */
-export function observeEtcdUntilAllowed({ ports, declaration, may }: SteadyEtcdInput): Promise<ObservedEtcd> {
+export function observeEtcdUntilAllowed({ ports, declaration, may }: ObserveUntilAllowedInput): Promise<ObservedEtcd> {
   return pollUntilAllowed({ observe: () => observeEtcdOrThrow(ports, declaration), may, pause: ports.pause });
 }

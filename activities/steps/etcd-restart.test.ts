@@ -1,13 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { etcdWith } from '../../cluster/etcd/test-members.ts';
 import { startMember } from './etcd-restart.ts';
-import { mandate, sceneWith, type Scene } from './membership/testing/scene.ts';
+import { mandate, fakeEtcdPorts, type FakeEtcdState } from './membership/testing/scene.ts';
 
 const settledSpec = '--initial-cluster=settled=https://127.0.0.1:2380';
 const memberships = { 'cp-1': { directory: 'm-1', memberId: '1', state: 'settled' as const } };
 
-function start(scene: Partial<Scene>) {
-  const { ports, happened } = sceneWith({ etcd: etcdWith({ synced: 3 }), memberships, spec: settledSpec, ...scene });
+function start(scene: Partial<FakeEtcdState>) {
+  const { ports, happened } = fakeEtcdPorts({
+    etcd: etcdWith({ synced: 3 }),
+    memberships,
+    spec: settledSpec,
+    ...scene,
+  });
   return { happened, done: startMember(ports, { ...mandate, node: 'cp-1', containerId: 'etcd-id' }) };
 }
 
@@ -18,7 +23,7 @@ describe('a member that has stopped', () => {
     expect(happened).toEqual(['start "etcd-id"']);
   });
 
-  test.each<[string, Partial<Scene>, string]>([
+  test.each<[string, Partial<FakeEtcdState>, string]>([
     ['when its directory has been emptied (W-05)', { container: 'exited', directory: 'empty' }, 'is empty'],
     ['when its directory cannot be observed (W-05)', { container: 'exited', directory: 'unknown' }, 'cannot observe'],
     [

@@ -21,7 +21,7 @@ export async function moveLeaderAway(ports: EtcdPorts, mandate: NodeMandate): Pr
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
   const etcdAccess = await etcdAccessOf(ports, declaration);
   const seen = await ports.etcd.observe(etcdAccess);
-  const to = seen.state === 'observed' ? leaderTransfereeOf(declaration, seen, mandate.node) : undefined;
+  const to = seen.state === 'observed' ? successorIfLeader(declaration, seen, mandate.node) : undefined;
   if (to !== undefined) await moveLeaderTo(ports, mandate, { reach: etcdAccess, to });
 }
 
@@ -29,7 +29,7 @@ export async function moveLeaderAway(ports: EtcdPorts, mandate: NodeMandate): Pr
  * Returns the id of the member that should take over as leader. Returns undefined if the member on the node `fromNode` is not the leader,
  * or if no other member is in sync.
  */
-function leaderTransfereeOf(declaration: Declaration, seen: ObservedEtcd, fromNode: string): string | undefined {
+function successorIfLeader(declaration: Declaration, seen: ObservedEtcd, fromNode: string): string | undefined {
   const leader = leaderOf(seen);
   if (leader?.node !== fromNode) return undefined;
   // Prefer members that stay in the cluster. A member that is about to be removed would have to transfer leadership again.
@@ -118,16 +118,16 @@ async function activeMembership({ store }: EtcdPorts, { cluster, node }: NodeMan
  */
 async function requireRestartable(ports: EtcdPorts, mandate: NodeMandate, declaration: Declaration): Promise<void> {
   const may = (etcd: EtcdObservation) => mayRestartMember(declaration, etcd, mandate.node);
-  const checkAndPickTransferee = async () => {
+  const checkQuorumAndPickSuccessor = async () => {
     const seen = await observeEtcdUntilAllowed({ ports, declaration, may });
     const verdict = may(seen);
     if (verdict.kind !== 'allowed') throw restartRefusedError(mandate.node, verdict.because);
-    return leaderTransfereeOf(declaration, seen, mandate.node);
+    return successorIfLeader(declaration, seen, mandate.node);
   };
-  const to = await checkAndPickTransferee();
+  const to = await checkQuorumAndPickSuccessor();
   if (to === undefined) return;
   await moveLeaderTo(ports, mandate, { reach: await etcdAccessOf(ports, declaration), to });
-  if ((await checkAndPickTransferee()) !== undefined)
+  if ((await checkQuorumAndPickSuccessor()) !== undefined)
     throw restartRefusedError(mandate.node, 'it is the leader again, although leadership was moved to another member');
 }
 

@@ -14,7 +14,7 @@ import { stopAndRemove } from './stop-and-remove.ts';
 /** Stops the node's API server and old etcd member, because the restore would discard any write that they accept from now on. */
 export async function stopForRestore({ places, store, fence }: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await places.at(mandate);
-  await restoreOf(store, mandate);
+  await requireRestoreInProgress(store, mandate);
   for (const component of ['kube-apiserver', 'etcd'] as const) {
     const existing = await place.docker.inspect(component);
     if (existing === undefined) continue;
@@ -34,7 +34,7 @@ export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): 
   const { places, store, fence } = ports;
   const place = await places.at(mandate);
   const { declaration, node, files } = place;
-  const { restore, records } = await restoreOf(store, mandate);
+  const { restore, records } = await requireRestoreInProgress(store, mandate);
   const membership = etcdMembershipOf({ declaration, observation: { records }, node });
   if (membership?.start !== 'first') throw staleMembershipError(mandate.node);
   const directory = etcdDataDirectory(declaration, membership.directory);
@@ -58,7 +58,7 @@ export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): 
 }
 
 /** Returns the restore in progress, and the cluster's records. @throws CkeError StalePlan if no restore is in progress */
-async function restoreOf(store: EtcdPorts['store'], { cluster, node }: NodeMandate) {
+async function requireRestoreInProgress(store: EtcdPorts['store'], { cluster, node }: NodeMandate) {
   const records = await store.records.all(cluster);
   const { etcd } = records;
   if (etcd.state !== 'started' || etcd.restore === undefined) throw staleMembershipError(node);
@@ -82,12 +82,16 @@ async function openVerifiedSnapshot({ place, digest }: EtcdRestore): Promise<Sna
 /** The exit code that `waitForExit` returns if somebody has removed the container. */
 const removedExitCode = -1;
 
-interface UnpackInput {
+interface EtcdutlRestoreInput {
   mandate: NodeMandate;
   spec: ReturnType<typeof etcdRestoreSpec>;
 }
 
-async function runEtcdutlRestore(ports: EtcdPorts, place: NodePlace, { mandate, spec }: UnpackInput): Promise<void> {
+async function runEtcdutlRestore(
+  ports: EtcdPorts,
+  place: NodePlace,
+  { mandate, spec }: EtcdutlRestoreInput,
+): Promise<void> {
   const { docker, pull } = place;
   if (!(await docker.hasImage(spec.image))) await pull(spec.image);
   await ports.fence.mayAct(mandate);

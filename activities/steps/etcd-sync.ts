@@ -7,7 +7,7 @@ import { etcdAccessOf, type EtcdPorts } from './etcd-access.ts';
 import { pollDelayAfter } from './poll-delay.ts';
 import { crashLoopError, startupOf } from './startup.ts';
 
-const patienceMilliseconds = 45_000;
+const syncTimeoutMilliseconds = 45_000;
 
 /**
  * Waits until all initial members are in sync, and returns them.
@@ -25,7 +25,7 @@ export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promis
     if (synced.length === controlPlaneNodes.length) return synced;
     await Promise.all(controlPlaneNodes.map(({ name }) => requireNoCrashLoop(ports, { ...mandate, node: name })));
     const waited = Date.now() - began;
-    if (waited > patienceMilliseconds)
+    if (waited > syncTimeoutMilliseconds)
       throw notSynced(controlPlaneNodes.map(({ name }) => name).join(', '), seen, controlPlaneNodes.length);
     await sleep(pollDelayAfter(waited));
   }
@@ -39,7 +39,7 @@ export async function awaitMemberSynced(ports: EtcdPorts, mandate: NodeMandate):
   const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
   const etcdAccess = await etcdAccessOf(ports, declaration);
   const began = Date.now();
-  while (Date.now() - began < patienceMilliseconds) {
+  while (Date.now() - began < syncTimeoutMilliseconds) {
     const seen = await ports.etcd.observe(etcdAccess);
     if (syncedMembers(seen).some(({ node }) => node === mandate.node)) return;
     await requireNoCrashLoop(ports, mandate);

@@ -32,7 +32,7 @@ export async function fillFromVault(
   context: FillContext,
   { object, secretVersion = 0 }: StoredResource,
 ): Promise<FilledResource> {
-  if (wantsCaInjection(object)) return withAuthority(context, object);
+  if (wantsCaInjection(object)) return withWebhookCaBundle(context, object);
   if (!isSecret(object)) return { object };
   const { vault, declaration } = context;
   const { namespace = 'default', name } = object.metadata;
@@ -44,7 +44,10 @@ export async function fillFromVault(
   return service === undefined ? { object: withData } : withCertificate(context, withData, service);
 }
 
-async function withAuthority({ vault, declaration }: FillContext, object: KubernetesObject): Promise<FilledResource> {
+async function withWebhookCaBundle(
+  { vault, declaration }: FillContext,
+  object: KubernetesObject,
+): Promise<FilledResource> {
   const issuers = trustedIssuers(declaration.trust, 'kubernetes-webhook');
   const bundle = await vault.authorityBundle({
     cluster: declaration.name,

@@ -8,7 +8,13 @@ const mandate = { cluster: 'test', revision: 1, epoch: 1, node: 'worker-1' };
 const issued = { certificate: 'certificate', privateKey: 'key', issued: { kind: 'kubelet' } };
 
 /** The kubelet configuration text for a node whose DNS resolvers are listed in the file `resolvers`. */
-async function configurationOn({ resolvers, options = '' }: { resolvers: string; options?: string }): Promise<string> {
+async function installedKubeletConfiguration({
+  resolvers,
+  options = '',
+}: {
+  resolvers: string;
+  options?: string;
+}): Promise<string> {
   const declaration = declare({ workers: 1, options });
   const node = declaration.nodes.find(({ name }) => name === mandate.node)!;
   const installed: FileSet[] = [];
@@ -51,6 +57,6 @@ test.each([
     'resolvConf: "/etc/pods.conf"',
   ],
 ])('which resolvers does the kubelet give to pods? %s', async (_, node, line) => {
-  const lines = (await configurationOn(node)).split('\n').filter((one) => one.startsWith('resolvConf'));
+  const lines = (await installedKubeletConfiguration(node)).split('\n').filter((one) => one.startsWith('resolvConf'));
   expect(lines).toEqual(line === undefined ? [] : [line]);
 });

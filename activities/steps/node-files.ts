@@ -73,7 +73,7 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
       const digest = filesDigest(spec);
       const rotations = await store.rotations.list(mandate.cluster);
       const installed = await files.readManifest(spec);
-      if (installed?.digest === digest && isFresh(installed, { declaration, mandate, rotations })) {
+      if (installed?.digest === digest && needsNoRenewal(installed, { declaration, mandate, rotations })) {
         const damage = await files.damage();
         if (damage.every(({ set }) => set !== spec.component)) return;
       }
@@ -151,7 +151,10 @@ interface FreshnessInput {
 }
 
 /** Whether the installed certificates need no renewal (C-03). An interrupted attempt may have renewed them already. */
-function isFresh({ certificates }: Manifest, { declaration, mandate: { node }, rotations }: FreshnessInput): boolean {
+function needsNoRenewal(
+  { certificates }: Manifest,
+  { declaration, mandate: { node }, rotations }: FreshnessInput,
+): boolean {
   const at = new Date().toISOString();
   return whyRenew({ certificates, node, at, rotations, ...lifetimesOf(declaration) }) === undefined;
 }

@@ -24,10 +24,10 @@ export function obsoleteImage(
   replaced: ReplacedContainer | undefined,
   listed: readonly ListedContainer[],
 ): string | undefined {
-  const oldest = replaced && readLabels(replaced.labels).previousImage;
+  const candidateImage = replaced && readLabels(replaced.labels).previousImage;
   const isKept = (one: Pick<ListedContainer, 'image' | 'labels'>) =>
-    one.image === oldest || readLabels(one.labels).previousImage === oldest;
-  return oldest === undefined || listed.some(isKept) ? undefined : oldest;
+    one.image === candidateImage || readLabels(one.labels).previousImage === candidateImage;
+  return candidateImage === undefined || listed.some(isKept) ? undefined : candidateImage;
 }
 
 interface ImageCleanup {

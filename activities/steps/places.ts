@@ -9,7 +9,7 @@ import { nodeAt, nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { ComponentMandate, NodeMandate } from '../contracts/mandates.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
-import type { LocalPort } from '../node/connection.ts';
+import type { LocalPortResult } from '../node/connection.ts';
 import type { NodeDocker } from '../node/docker.ts';
 import type { NodeFiles } from '../node/files.ts';
 import type { NodeHost } from '../node/machine.ts';
@@ -30,7 +30,7 @@ export interface NodePlace {
   /** Pulls an image on the node, with the declared login for its registry. */
   pull: (image: string) => Promise<void>;
   /** Connects to a port that is reachable only from the node itself. */
-  openLocalPort: (port: number) => Promise<LocalPort>;
+  openLocalPort: (port: number) => Promise<LocalPortResult>;
   machine: NodeHost;
   /** Unmet requirements of the node, as sentences. */
   preflight: () => Promise<string[]>;

@@ -36,11 +36,11 @@ function shutdownWaitSeconds({ declaration }: NodePlace): number {
  * waits for the command. The reboot limit is long because a reboot_command may block until the machine is back. The boot check limit is
  * short because the check is repeated anyway.
  */
-const limitSeconds = { reboot: 1800, check: 60 };
+const defaultCommandTimeoutSeconds = { reboot: 1800, check: 60 };
 
 export function rebootActivities(ports: RebootPorts): RebootActivities {
   const { places, fence, store, pause } = ports;
-  const update = (mandate: NodeMandate, record: RebootRecord) =>
+  const updateReboot = (mandate: NodeMandate, record: RebootRecord) =>
     store.reboots.update(mandate.cluster, mandate.node, record, mandate);
 
   /** If an earlier attempt may have requested the reboot before its worker crashed, waits to see whether the machine goes down. */
@@ -69,7 +69,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       const { told } = record.postponed ?? {};
       const hasRebooted = told !== undefined && told.bootId !== bootId;
       const begun = hasRebooted ? told : { bootId, at: new Date().toISOString() };
-      if ((await update(mandate, { ...record, begun })) === 'taken back' || hasRebooted) return;
+      if ((await updateReboot(mandate, { ...record, begun })) === 'taken back' || hasRebooted) return;
       await deleteOnDeletePods(ports, place);
       try {
         await requestReboot(place, bootId);
@@ -78,7 +78,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
         if (await isDownOrRebooted(place, bootId)) return;
         const because =
           error instanceof CkeError ? describeOnOneLine(error.complaint) : 'the command that reboots it failed';
-        await update(mandate, postponedRebootRecord({ ...record, begun }, { because, needs: 'person' }));
+        await updateReboot(mandate, postponedRebootRecord({ ...record, begun }, { because, needs: 'person' }));
         // The recorded postponement schedules the next attempt, so Temporal must not retry.
         throw error instanceof CkeError ? new CkeError({ ...error.complaint, remedy: 'never' }) : error;
       }
@@ -93,15 +93,15 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       const limit = bootTimeoutSeconds(place.declaration);
       if (await hasBooted(place, begun)) await store.reboots.conclude(mandate.cluster, mandate.node, mandate);
       else if (Date.now() - Date.parse(begun.at) > limit * 1000 && !(await isDownOrRebooted(place, begun.bootId)))
-        await update(mandate, postponedRebootRecord(record, { because: stillUpMessage(limit), needs: 'person' }));
-      else await update(mandate, { ...record, begun: { ...begun, askedAt: new Date().toISOString() } });
+        await updateReboot(mandate, postponedRebootRecord(record, { because: stillUpMessage(limit), needs: 'person' }));
+      else await updateReboot(mandate, { ...record, begun: { ...begun, askedAt: new Date().toISOString() } });
     },
 
     async postponeReboot({ because, ...mandate }) {
       const record = await store.reboots.get(mandate.cluster, mandate.node);
       if (record === undefined || isPostponed(record)) return;
       await fence.mayAct(mandate);
-      await update(mandate, postponedRebootRecord(record, { because }));
+      await updateReboot(mandate, postponedRebootRecord(record, { because }));
     },
   };
 }
@@ -136,7 +136,7 @@ export async function requireRebootCommand(
 const stillUpMessage = (seconds: number): string =>
   `the machine was still up ${seconds} s after the reboot was requested`;
 
-const notThere = (): string => 'not there';
+const unreachableBootId = (): string => 'not there';
 
 /**
  * Deletes the node's pods that belong to DaemonSets with the OnDelete strategy, so that the pods come back updated after the reboot. The
@@ -171,7 +171,7 @@ function postponedRebootRecord(
 
 /** Whether the machine is down, or has booted since it had this boot id. */
 const isDownOrRebooted = async ({ machine }: NodePlace, bootId: string): Promise<boolean> =>
-  (await machine.bootId().catch(notThere)) !== bootId;
+  (await machine.bootId().catch(unreachableBootId)) !== bootId;
 
 /**
  * Runs the declared reboot command, with the node's address as its last argument. If no command is declared, runs `systemctl reboot` on
@@ -187,7 +187,7 @@ async function requestReboot(place: NodePlace, bootId: string): Promise<void> {
   await runCommand([...reboot.reboot_command, node.address], {
     field: 'reboot.reboot_command',
     machine: node.name,
-    timeoutSeconds: reboot.command_timeout_seconds || limitSeconds.reboot,
+    timeoutSeconds: reboot.command_timeout_seconds || defaultCommandTimeoutSeconds.reboot,
     timeoutField: 'reboot.command_timeout_seconds',
     retries: reboot.command_retries,
     intervalSeconds: reboot.command_interval,
@@ -197,8 +197,8 @@ async function requestReboot(place: NodePlace, bootId: string): Promise<void> {
 
 /** Whether the machine is up, and has booted since it had this boot id. */
 async function hasNewBootId({ machine }: NodePlace, bootId: string): Promise<boolean> {
-  const currentBootId = await machine.bootId().catch(notThere);
-  return currentBootId !== notThere() && currentBootId !== bootId;
+  const currentBootId = await machine.bootId().catch(unreachableBootId);
+  return currentBootId !== unreachableBootId() && currentBootId !== bootId;
 }
 
 async function hasBooted(place: NodePlace, { at, bootId }: NonNullable<RebootRecord['begun']>): Promise<boolean> {
@@ -207,7 +207,7 @@ async function hasBooted(place: NodePlace, { at, bootId }: NonNullable<RebootRec
   const since = String(Math.floor(Date.parse(at) / 1000));
   const output = await runCommand([...reboot.boot_check_command, place.node.address, since], {
     field: 'reboot.boot_check_command',
-    timeoutSeconds: reboot.command_timeout_seconds || limitSeconds.check,
+    timeoutSeconds: reboot.command_timeout_seconds || defaultCommandTimeoutSeconds.check,
     retries: 0,
     intervalSeconds: 0,
   }).catch(() => '');

@@ -8,19 +8,19 @@ import { viewRepairs } from '../../cluster/repair.ts';
 import { repairActivities } from './repairs.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-repairs-'));
-const calls = join(directory, 'calls');
+const callLogPath = join(directory, 'calls');
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Creates a script that logs its call and then runs the shell code in `rest`. */
-function program(name: string, rest = ''): string {
+function writeScript(name: string, rest = ''): string {
   const path = join(directory, name);
-  writeFileSync(path, `#!/bin/sh\necho "${name} $1" >>${calls}\n${rest}\n`);
+  writeFileSync(path, `#!/bin/sh\necho "${name} $1" >>${callLogPath}\n${rest}\n`);
   chmodSync(path, 0o755);
   return path;
 }
 
-const loggedCalls = () => (existsSync(calls) ? readFileSync(calls, 'utf8').trim().split('\n') : []);
-beforeEach(() => rmSync(calls, { force: true }));
+const loggedCalls = () => (existsSync(callLogPath) ? readFileSync(callLogPath, 'utf8').trim().split('\n') : []);
+beforeEach(() => rmSync(callLogPath, { force: true }));
 
 const address = '10.9.9.9';
 const mandate = { cluster: 'demo', revision: 1, epoch: 7, node: address };
@@ -32,7 +32,7 @@ interface Programs {
 }
 
 /** The repair activities for a single repair entry. `record` returns the current state of that entry. */
-function repairOf({ check, command = program('reset'), success }: Programs, overrides: Partial<RepairRecord> = {}) {
+function repairOf({ check, command = writeScript('reset'), success }: Programs, overrides: Partial<RepairRecord> = {}) {
   const operation = [
     `operation: reset, health_check_command: [${check}], repair_steps: [{repair_command: [${command}]}]`,
     ...(success === undefined ? [] : [`success_command: [${success}]`]),
@@ -63,7 +63,7 @@ function repairOf({ check, command = program('reset'), success }: Programs, over
 }
 
 test('if the machine is healthy, no repair command is run and the repair succeeds', async () => {
-  const repair = repairOf({ check: program('check', 'echo true'), success: program('success') });
+  const repair = repairOf({ check: writeScript('check', 'echo true'), success: writeScript('success') });
   await repair.checkRepair(mandate);
   expect(loggedCalls()).toEqual([`check ${address}`, `success ${address}`]);
   expect(repair.record().over).toMatchObject({ result: 'succeeded' });
@@ -73,7 +73,7 @@ test.each([
   ['prints false', 'echo false'],
   ['fails', 'exit 255'],
 ])('if the health check %s, the machine is marked for repair', async (_what, rest) => {
-  const repair = repairOf({ check: program('check', rest) });
+  const repair = repairOf({ check: writeScript('check', rest) });
   await repair.checkRepair(mandate);
   expect(repair.record()).toMatchObject({ unhealthyAt: expect.any(String) as string });
   expect(repair.record().over).toBeUndefined();
@@ -95,14 +95,14 @@ test('if the health check can’t be run after a repair command, the problem is 
   const repair = repairOf({ check }, { command: { at: new Date().toISOString() } });
   await expect(repair.checkRepair(mandate)).rejects.toThrow('health_check_command failed');
   expect(repair.view()).toMatchObject({ stage: 'repairing', needs: 'person' });
-  program('late');
+  writeScript('late');
   await repair.checkRepair(mandate);
   expect(repair.view()?.because).toContain('the command of step 1 of 1 began');
   expect(repair.view()).not.toHaveProperty('needs');
 });
 
 test('a command is recorded before it runs, and is not run again after a crash of the worker', async () => {
-  const repair = repairOf({ check: program('check'), command: program('reset') });
+  const repair = repairOf({ check: writeScript('check'), command: writeScript('reset') });
   await repair.repairMachine(mandate);
   expect(repair.record().command).toMatchObject({
     at: expect.any(String) as string,
@@ -110,15 +110,15 @@ test('a command is recorded before it runs, and is not run again after a crash o
   });
   await repair.repairMachine(mandate);
   expect(loggedCalls()).toEqual([`reset ${address}`]);
-  const afterCrash = repairOf({ check: program('check') }, { command: { at: new Date().toISOString() } });
+  const afterCrash = repairOf({ check: writeScript('check') }, { command: { at: new Date().toISOString() } });
   await afterCrash.repairMachine(mandate);
   expect(loggedCalls()).toEqual([`reset ${address}`]);
 });
 
 test('a command that fails ends the repair, and its last output is recorded', async () => {
   const repair = repairOf({
-    check: program('check'),
-    command: program('reset', 'echo no power >&2; exit 3'),
+    check: writeScript('check'),
+    command: writeScript('reset', 'echo no power >&2; exit 3'),
   });
   await expect(repair.repairMachine(mandate)).rejects.toThrow('repair_command failed');
   expect(repair.record().over?.because).toContain('exit code 3: no power');
@@ -127,7 +127,7 @@ test('a command that fails ends the repair, and its last output is recorded', as
 });
 
 test('if the drain is abandoned, the repair is postponed', async () => {
-  const repair = repairOf({ check: program('check') }, { unhealthyAt: new Date().toISOString() });
+  const repair = repairOf({ check: writeScript('check') }, { unhealthyAt: new Date().toISOString() });
   await repair.postponeRepair({ ...mandate, because: '1 pod is left on it' });
   expect(repair.record().postponed).toMatchObject({ times: 1, because: '1 pod is left on it' });
   expect(repair.record().unhealthyAt).toBeUndefined();

@@ -44,7 +44,7 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
       const { address, operation } = found;
       await fence.mayAct(mandate);
       const healthy = await isHealthy(operation, address).catch(async (error: unknown) => {
-        await updateRepair(mandate, address, (record) => postponeUncheckedRepair(record, describeError(error)));
+        await updateRepair(mandate, address, (record) => postponeForUnrunnableCheck(record, describeError(error)));
         throw error;
       });
       if (!healthy) {
@@ -110,7 +110,7 @@ function requeuedRepairRecord(record: RepairRecord, postponed: Postponement): Re
  * Postpones a repair whose health check can't be run, because the machine's health is then unknown. If a repair command has already run,
  * the repair stays in progress (see `hasTurn`); otherwise it is requeued, and other repairs may go first.
  */
-function postponeUncheckedRepair(record: RepairRecord, because: string): RepairRecord {
+function postponeForUnrunnableCheck(record: RepairRecord, because: string): RepairRecord {
   const postponed = { ...nextPostponement(record.postponed, because), needs: 'person' as const };
   return record.command ? { ...record, postponed } : requeuedRepairRecord(record, postponed);
 }

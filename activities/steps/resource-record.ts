@@ -1,6 +1,6 @@
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { countAttempt, type AppliedResource, type ResourceRefusal } from '../../cluster/resources/user/applied.ts';
-import { isKept, isSelfDeleting } from '../../cluster/resources/user/definition.ts';
+import { isExemptFromPruning, isSelfDeleting } from '../../cluster/resources/user/definition.ts';
 import type { ResourceOutcome } from '../kubernetes/resources.ts';
 import type { FilledResource } from './filled-resource.ts';
 
@@ -17,7 +17,7 @@ export interface ApplyAttempt {
  * know that the object must be kept.
  */
 export function recordBeforeAttempt(object: KubernetesObject): AppliedResource {
-  return { apiVersion: object.apiVersion, ...(isKept(object) && { kept: true }) };
+  return { apiVersion: object.apiVersion, ...(isExemptFromPruning(object) && { kept: true }) };
 }
 
 /** Builds an object's record after an attempt to apply the object. */

@@ -70,7 +70,7 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
     async deleteResources({ keys, ...mandate }) {
       const { cluster } = mandate;
       const { declaration } = await declarations.get(cluster, mandate.revision);
-      const [defined, applied] = await Promise.all([
+      const [definedRevisions, applied] = await Promise.all([
         store.resources.revisions(cluster),
         store.resources.applied(cluster),
       ]);
@@ -79,7 +79,7 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
       const toDelete = keys.flatMap((key) => {
         const record = applied.get(key);
         // Somebody may have defined the object again since the step was planned.
-        return record === undefined || defined.has(key) ? [] : [{ key, record }];
+        return record === undefined || definedRevisions.has(key) ? [] : [{ key, record }];
       });
       const outcomes = await mapWithConcurrency(toDelete, maxConcurrentRequests, async ({ key, record }) => {
         if (record.kept) return [key, 'forget'] as const;

@@ -7,7 +7,7 @@ import type { OwnCredentials } from '../credentials.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
 import type { Fence } from '../fence.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
-import type { SigningAnswer, OpenRequest } from '../kubernetes/signing-requests.ts';
+import type { SigningAnswer, PendingRequest } from '../kubernetes/signing-requests.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
 import { mapWithConcurrency } from '../concurrency.ts';
 import type { Vault } from '../vault/vault.ts';
@@ -59,7 +59,7 @@ export function signingActivities({
 }
 
 async function answerTo(
-  { asked }: OpenRequest,
+  { asked }: PendingRequest,
   { vault, declaration }: { vault: Pick<Vault, 'sign'>; declaration: Declaration },
 ): Promise<SigningAnswer> {
   if (asked.state === 'unreadable') return { failed: `the request can't be read: ${asked.because}` };

@@ -5,7 +5,7 @@ import { ensureRole, ensureUser, type Grant } from '../etcd/grants.ts';
 import { type PersonRole, personRoles } from '../vault/person-roles.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys, clusterOfKey, rootPrefix } from './keys.ts';
-import { newUser, personOf } from './people.ts';
+import { newEtcdUserName, personOf } from './people.ts';
 
 /** Manages people's permissions in the management etcd. etcd identifies a user by the common name of the client certificate. */
 export interface Access {
@@ -18,7 +18,7 @@ export interface Access {
    * Returns the state of etcd's authentication. While it is `off`, every certificate signed by the manager's CA has all permissions.
    * `no roles` means that `setUp` was never called for this etcd, so the etcd's owner is responsible for authentication.
    */
-  state(): Promise<Authentication>;
+  state(): Promise<EtcdAuthState>;
   /** Enables etcd's authentication. */
   enableAuth(): Promise<void>;
   /**
@@ -41,7 +41,7 @@ export interface Access {
   revoke(person: string): Promise<'ended' | 'unknown' | 'open'>;
 }
 
-export type Authentication = 'on' | 'off' | 'no roles';
+export type EtcdAuthState = 'on' | 'off' | 'no roles';
 
 const etcdRole = (role: PersonRole | 'worker'): string => `cke-${role}`;
 
@@ -77,7 +77,7 @@ function grantsOf(role: PersonRole, clusters: readonly string[]): Grant[] {
     case 'operator':
       return [{ may: 'Read', prefix: rootPrefix }, ...clusters.flatMap(operatorGrants)];
     case 'administrator':
-      return [...grantsOf('operator', clusters), ...clusters.map(loginKeysGrant)];
+      return [...grantsOf('operator', clusters), ...clusters.map(sshKeyRotationsGrant)];
   }
 }
 
@@ -89,16 +89,16 @@ function operatorGrants(cluster: string): Grant[] {
 }
 
 /** Write access to the records of SSH key rotations. Only administrators can rotate the key. */
-const loginKeysGrant = (cluster: string): Grant => ({ may: 'Readwrite', prefix: clusterKeys(cluster).loginKeys });
+const sshKeyRotationsGrant = (cluster: string): Grant => ({ may: 'Readwrite', prefix: clusterKeys(cluster).loginKeys });
 
 export function storeAccess(connection: StoreConnection): Access {
   const auth: EtcdGateway['auth'] = (call) => connection.write((client) => call(client.auth));
   /** Sends a read-only call to etcd's auth API. Unlike `auth`, tries the next etcd member if a member does not answer. */
-  const read: EtcdGateway['auth'] = (call) => connection.read((client) => call(client.auth));
-  const users = async () => (await read((client) => client.userList())).users;
+  const readAuth: EtcdGateway['auth'] = (call) => connection.read((client) => call(client.auth));
+  const users = async () => (await readAuth((client) => client.userList())).users;
   const usersOf = async (person: string) => (await users()).filter((user) => personOf(user) === person);
   const rolesOf = async (user: string) =>
-    (await users()).includes(user) ? (await read((client) => client.userGet({ name: user }))).roles : [];
+    (await users()).includes(user) ? (await readAuth((client) => client.userGet({ name: user }))).roles : [];
 
   /** The clusters that a role may change: those that existed when the role was last granted. */
   const clustersOf = async (role: PersonRole) => {
@@ -129,8 +129,8 @@ export function storeAccess(connection: StoreConnection): Access {
     },
     async grantRole(person, role, clusters) {
       if (!(await hasOurRoles(auth))) return person;
-      const [user = newUser(person)] = await usersOf(person);
-      if (isManagerUser(await rolesOf(user))) throw reservedName(person);
+      const [user = newEtcdUserName(person)] = await usersOf(person);
+      if (isManagerUser(await rolesOf(user))) throw reservedNameError(person);
       const name = etcdRole(role);
       await ensureRole({ auth }, name, grantsOf(role, clusters));
       const previousRoles = await ensureUser({ auth }, user, [name]);
@@ -144,7 +144,7 @@ export function storeAccess(connection: StoreConnection): Access {
     },
     async rightsOf(user) {
       const roles = await rolesOf(user);
-      const found = await Promise.all(roles.map((role) => read((client) => client.roleGet({ role }))));
+      const found = await Promise.all(roles.map((role) => readAuth((client) => client.roleGet({ role }))));
       return found.flatMap(({ perm }) => perm);
     },
     async revoke(person) {
@@ -152,7 +152,7 @@ export function storeAccess(connection: StoreConnection): Access {
       const personUsers = await usersOf(person);
       if (personUsers.length === 0) return 'unknown';
       for (const name of personUsers) {
-        if (isManagerUser(await rolesOf(name))) throw reservedName(person);
+        if (isManagerUser(await rolesOf(name))) throw reservedNameError(person);
         await auth((client) => client.userDelete({ name }));
       }
       return (await state()) === 'on' ? 'ended' : 'open';
@@ -174,7 +174,7 @@ async function hasOurRoles(auth: EtcdGateway['auth']): Promise<boolean> {
   }
 }
 
-function reservedName(name: string): CkeError {
+function reservedNameError(name: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${name} is the name of a certificate of the manager itself`,

@@ -64,7 +64,7 @@ export interface ApprovalRequestOptions {
 
 const hour = 3_600_000;
 /** How long an expired question is still listed, for the history. */
-const keptMilliseconds = 90 * 24 * hour;
+const retentionMilliseconds = 90 * 24 * hour;
 
 const text = z.string();
 const answerSchema = z.object({
@@ -130,7 +130,7 @@ export function storeApprovals(connection: StoreConnection, epochs: Epochs, now:
   return {
     async list(cluster) {
       const found = await readValues(connection, clusterKeys(cluster).approvals, recordSchema);
-      const cutoff = now().getTime() - keptMilliseconds;
+      const cutoff = now().getTime() - retentionMilliseconds;
       const records = [...found.values()].map(({ value }) => value);
       return records
         .filter(({ expiresAt }) => Date.parse(expiresAt) > cutoff)

@@ -29,7 +29,7 @@ const backupsSchema: z.ZodType<BackupRecord> = z.object({
 });
 
 /** Maximum number of attempts. A change is retried on conflicts, since several backups may end at the same time. */
-const tries = 5;
+const maxAttempts = 5;
 
 export function storeBackups(connection: StoreConnection): BackupRecords {
   const read = (cluster: string) => readValue(connection, clusterKeys(cluster).backups, backupsSchema);
@@ -37,7 +37,7 @@ export function storeBackups(connection: StoreConnection): BackupRecords {
     get: async (cluster) => (await read(cluster))?.value ?? { kept: [] },
     async change(cluster, change) {
       const key = clusterKeys(cluster).backups;
-      for (let attempt = 0; attempt < tries; attempt += 1) {
+      for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
         const { value = { kept: [] }, version = '0' } = (await read(cluster)) ?? {};
         const changed = JSON.stringify(change(value));
         const done = await connection.commit((client) =>
@@ -47,7 +47,7 @@ export function storeBackups(connection: StoreConnection): BackupRecords {
       }
       throw new CkeError({
         code: 'StoreConflict',
-        message: `${cluster}: updating the list of backups conflicted with another update ${tries} times in a row`,
+        message: `${cluster}: updating the list of backups conflicted with another update ${maxAttempts} times in a row`,
         want: 'one change at a time; the next attempt reads the record again',
         remedy: 'retry',
       });

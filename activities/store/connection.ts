@@ -43,7 +43,7 @@ export interface StoreConnection {
 
 export function connectStore(options: StoreOptions): StoreConnection {
   const { endpoints, credentials, files, person, timeoutMs = 3_000 } = options;
-  const unavailable = (because: string): never => {
+  const throwUnavailable = (because: string): never => {
     throw unavailableError({ endpoints, files, because });
   };
   const clients = new Map<string, Etcd3>();
@@ -54,7 +54,7 @@ export function connectStore(options: StoreOptions): StoreConnection {
     clients.set(endpoint, cached);
     return cached;
   };
-  const preferred = (): string => endpointOrder[0] ?? unavailable('the settings name no endpoint');
+  const preferred = (): string => endpointOrder[0] ?? throwUnavailable('the settings name no endpoint');
   const reportFailure = (endpoint: string): void => {
     if (endpointOrder[0] === endpoint) endpointOrder.push(...endpointOrder.splice(0, 1));
   };
@@ -66,7 +66,7 @@ export function connectStore(options: StoreOptions): StoreConnection {
     } catch (error) {
       if (error instanceof EtcdPermissionDeniedError) throw person ? writeDenied(person) : managerRefused();
       reportFailure(endpoint);
-      return unavailable(classifyEtcdError(error).because);
+      return throwUnavailable(classifyEtcdError(error).because);
     }
   };
 
@@ -84,7 +84,7 @@ export function connectStore(options: StoreOptions): StoreConnection {
           reportFailure(endpoint);
         }
       }
-      return unavailable(because);
+      return throwUnavailable(because);
     },
     write,
     commit: async (transaction) => (await write((each) => transaction(each).commit())).succeeded,

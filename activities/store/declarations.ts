@@ -42,7 +42,7 @@ export interface StoredDeclaration {
   trust?: ClusterTrust;
 }
 
-export interface PutDeclaration {
+export interface PutDeclarationOptions {
   by: string;
   /** Who set the inventory template from which the text was generated. */
   templateBy?: string;
@@ -54,7 +54,7 @@ export interface PutDeclaration {
   expectedRevision?: number;
 }
 
-export type PutTrust = Required<Pick<PutDeclaration, 'by' | 'expectedRevision'>>;
+export type PutTrustOptions = Required<Pick<PutDeclarationOptions, 'by' | 'expectedRevision'>>;
 
 /** The declarations of each cluster. The last 50 revisions are kept. */
 export interface Declarations {
@@ -65,12 +65,12 @@ export interface Declarations {
    * @throws CkeError StoreConflict when `expectedRevision` is not the latest, or someone else wrote at the same time; ClusterDestroyed
    * while the cluster is being destroyed
    */
-  put(cluster: string, text: string, options: PutDeclaration): Promise<number>;
+  put(cluster: string, text: string, options: PutDeclarationOptions): Promise<number>;
   /**
    * Stores a new revision that has the text of the latest revision and the given trusted CAs.
    * @throws CkeError StoreConflict when `expectedRevision` is not the latest
    */
-  putTrust(cluster: string, trust: ClusterTrust, options: PutTrust): Promise<number>;
+  putTrust(cluster: string, trust: ClusterTrust, options: PutTrustOptions): Promise<number>;
   /** Returns undefined if the revision never existed or was deleted. A destroyed cluster has no latest revision. */
   get(cluster: string, revision: number | 'latest'): Promise<StoredDeclaration | undefined>;
   /** Names of all clusters, sorted. Destroyed clusters are omitted. */
@@ -107,7 +107,7 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
       const destruction = await readDestruction(connection, cluster);
       if (destruction !== undefined && destruction.value.finishedAt === undefined)
         throw clusterDestroyedError(cluster, destruction.value);
-      const pointer = await latestRevision(connection, cluster);
+      const pointer = await readLatestPointer(connection, cluster);
       const latest = pointer?.value.revision ?? 0;
       const previous = latest > 0 ? await readRevision(connection, cluster, latest) : undefined;
       const current = pointer?.value.destroyed ? 0 : latest;
@@ -126,7 +126,7 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
       });
     },
     async putTrust(cluster, trust, { by, expectedRevision }) {
-      const pointer = await latestRevision(connection, cluster);
+      const pointer = await readLatestPointer(connection, cluster);
       const latest = pointer?.value.revision ?? 0;
       if (expectedRevision !== latest) throw conflict(cluster, latest, expectedRevision);
       const previous = await readRevision(connection, cluster, latest);
@@ -137,7 +137,7 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
     },
     async get(cluster, revision) {
       if (revision !== 'latest') return readRevision(connection, cluster, revision);
-      const pointer = await latestRevision(connection, cluster);
+      const pointer = await readLatestPointer(connection, cluster);
       return pointer && !pointer.value.destroyed
         ? readRevision(connection, cluster, pointer.value.revision)
         : undefined;
@@ -167,7 +167,7 @@ async function commitRevision(
   { next, version, destruction }: Commit,
 ): Promise<number> {
   const { revision } = next;
-  const value = valueOf(next);
+  const value = serializeRevision(next);
   if (Buffer.byteLength(value) > maxValueBytes) throw tooLong(cluster, Buffer.byteLength(value));
   const keys = clusterKeys(cluster);
   const done = await connection.commit((client) =>
@@ -190,13 +190,13 @@ async function commitRevision(
   return revision;
 }
 
-function valueOf(stored: StoredDeclaration): string {
+function serializeRevision(stored: StoredDeclaration): string {
   const plain = JSON.stringify(stored);
   if (Buffer.byteLength(plain) <= maxValueBytes) return plain;
   return JSON.stringify({ ...stored, text: { gzip: gzipSync(stored.text).toString('base64') } });
 }
 
-function latestRevision(
+function readLatestPointer(
   connection: StoreConnection,
   cluster: string,
 ): Promise<Stored<z.infer<typeof pointerSchema>> | undefined> {
@@ -226,7 +226,7 @@ async function listClusters(connection: StoreConnection): Promise<string[]> {
     );
     const cluster = clusterOfKey(kvs[0]?.key.toString() ?? '');
     if (cluster === undefined) return clusters;
-    const pointer = await latestRevision(connection, cluster);
+    const pointer = await readLatestPointer(connection, cluster);
     if (pointer !== undefined && !pointer.value.destroyed) clusters.push(cluster);
     start = prefixRangeEnd(clusterKeys(cluster).prefix);
   }

@@ -36,7 +36,7 @@ const schema = z.object({
 const pointerSchema = z.object({ revision: z.int().positive() });
 const approvalAnswerSchema = z.object({ answer: z.unknown().optional() });
 
-const attempts = 5;
+const maxAttempts = 5;
 /** etcd allows at most 128 operations in a transaction. */
 const maxApprovalDeletes = 100;
 
@@ -53,11 +53,11 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
 
     async begin(cluster, { by, data }) {
       const keys = clusterKeys(cluster);
-      for (let attempt = 0; attempt < attempts; attempt++) {
+      for (let attempt = 0; attempt < maxAttempts; attempt++) {
         const existing = await readDestruction(connection, cluster);
         if (existing !== undefined && existing.value.finishedAt === undefined) return existing.value;
         const pointer = await readValue(connection, keys.latestDeclaration, pointerSchema);
-        if (pointer === undefined) throw neverDeclared(cluster);
+        if (pointer === undefined) throw neverDeclaredError(cluster);
         const epoch = await readValue(connection, keys.epoch, z.int().nonnegative());
         const { revision } = pointer.value;
         const left = existing?.value.left;
@@ -86,7 +86,7 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
     async conclude(cluster, { left, epoch }) {
       const keys = clusterKeys(cluster);
       const existing = await readDestruction(connection, cluster);
-      if (existing?.value.epoch !== epoch) throw superseded(cluster, epoch);
+      if (existing?.value.epoch !== epoch) throw supersededError(cluster, epoch);
       if (existing.value.finishedAt !== undefined) return existing.value;
       const ended = { ...existing.value, finishedAt: now().toISOString(), left };
       const unansweredKeys = await unansweredApprovalKeys(connection, cluster);
@@ -105,7 +105,7 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
             ...(left.length === 0 ? [client.delete().prefix(keys.records)] : []),
           ),
       );
-      if (!done) throw superseded(cluster, epoch);
+      if (!done) throw supersededError(cluster, epoch);
       return ended;
     },
   };
@@ -142,7 +142,7 @@ export function clusterDestroyedError(cluster: string, { by, at, finishedAt }: D
   });
 }
 
-function superseded(cluster: string, epoch: number): CkeError {
+function supersededError(cluster: string, epoch: number): CkeError {
   return new CkeError({
     code: 'Fenced',
     message: `${cluster}: this destruction was superseded by another order to destroy the cluster`,
@@ -151,7 +151,7 @@ function superseded(cluster: string, epoch: number): CkeError {
   });
 }
 
-function neverDeclared(cluster: string): CkeError {
+function neverDeclaredError(cluster: string): CkeError {
   return new CkeError({
     code: 'DeclarationMissing',
     message: `${cluster} has no declaration: there is nothing to destroy`,

@@ -20,7 +20,7 @@ export interface Epochs {
 }
 
 const epochSchema = z.int().nonnegative();
-const attempts = 5;
+const maxAttempts = 5;
 
 export function storeEpochs(connection: StoreConnection, now: () => Date): Epochs {
   const read = (cluster: string) => readValue(connection, clusterKeys(cluster).epoch, epochSchema);
@@ -28,7 +28,7 @@ export function storeEpochs(connection: StoreConnection, now: () => Date): Epoch
   return {
     async acquire(cluster) {
       const key = clusterKeys(cluster).epoch;
-      for (let attempt = 0; attempt < attempts; attempt++) {
+      for (let attempt = 0; attempt < maxAttempts; attempt++) {
         const found = await read(cluster);
         const next = nextEpoch(found?.value, now());
         const done = await connection.commit((client) =>
@@ -44,7 +44,7 @@ export function storeEpochs(connection: StoreConnection, now: () => Date): Epoch
       throw new CkeError({
         code: 'StoreConflict',
         message: `${cluster}: other operations keep taking over this cluster concurrently`,
-        got: `${attempts} attempts, all of which conflicted with another operation`,
+        got: `${maxAttempts} attempts, all of which conflicted with another operation`,
         remedy: 'retry',
       });
     },

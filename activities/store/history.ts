@@ -64,7 +64,7 @@ const entrySchema: z.ZodType<HistoryEntry> = z.object({
   report: reportSchema,
 });
 
-export function storeHistory(connection: StoreConnection): History {
+export function createHistoryStore(connection: StoreConnection): History {
   return {
     async append(cluster, entry) {
       const keys = clusterKeys(cluster);

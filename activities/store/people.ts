@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
  * name of the person's certificates. Because of the random suffix, a person whose logins were revoked gets a different name next time, so
  * the old certificates remain invalid.
  */
-export function newUser(person: string): string {
+export function newEtcdUserName(person: string): string {
   return `${person}.${randomBytes(4).toString('hex')}`;
 }
 

@@ -4,7 +4,7 @@ import type { StoreConnection } from './connection.ts';
 import { fencedError, type Epochs } from './epoch.ts';
 import { clusterKeys } from './keys.ts';
 import { storePauses, type Pause } from './pause.ts';
-import { postponementSchema, withoutDelay } from './postponement.ts';
+import { postponementSchema, withPostponementEnded } from './postponement.ts';
 import { readValue } from './value.ts';
 
 /** The reboot queue. Steps only update existing entries, so that a cancelled reboot stays cancelled. */
@@ -31,13 +31,13 @@ export interface Reboots {
   resume(cluster: string): Promise<void>;
 }
 
-const bootAtTimeSchema = z.object({ at: z.iso.datetime(), bootId: z.string() });
+const timeAndBootIdSchema = z.object({ at: z.iso.datetime(), bootId: z.string() });
 
 export const storedRebootSchema = z.object({
   by: z.string(),
   at: z.iso.datetime(),
-  begun: bootAtTimeSchema.extend({ askedAt: z.iso.datetime().exactOptional() }).exactOptional(),
-  postponed: postponementSchema.extend({ told: bootAtTimeSchema.exactOptional() }).exactOptional(),
+  begun: timeAndBootIdSchema.extend({ askedAt: z.iso.datetime().exactOptional() }).exactOptional(),
+  postponed: postponementSchema.extend({ told: timeAndBootIdSchema.exactOptional() }).exactOptional(),
 });
 
 export function storeReboots(connection: StoreConnection, epochs: Epochs, now: () => Date): Reboots {
@@ -69,7 +69,8 @@ export function storeReboots(connection: StoreConnection, epochs: Epochs, now: (
       const key = clusterKeys(cluster).reboot(node);
       for (;;) {
         const found = await readValue(connection, key, storedRebootSchema);
-        const wanted = found === undefined ? { by, at: now().toISOString() } : withoutDelay(found.value, now());
+        const wanted =
+          found === undefined ? { by, at: now().toISOString() } : withPostponementEnded(found.value, now());
         if (wanted === found?.value) return wanted;
         const done = await connection.commit((client) =>
           client.if(key, 'Mod', '==', found?.version ?? 0).then(client.put(key).value(JSON.stringify(wanted))),

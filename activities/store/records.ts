@@ -1,7 +1,7 @@
 import type { DeleteBuilder, Etcd3, PutBuilder } from 'etcd3';
 import { z } from 'zod';
 import { canonicalJson } from '../../cluster/canonical.ts';
-import { issuedCertificateSchema, rotationSchema } from '../certificate-schemas.ts';
+import { issuedCertificateSchema, reissueOrderSchema } from '../certificate-schemas.ts';
 import { components, type Component } from '../../cluster/components/component.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type {
@@ -125,14 +125,18 @@ const reloadedCertificatesSchema = z.object({
   certificates: z.array(issuedCertificateSchema),
 });
 
-type Operations = (client: Etcd3) => (PutBuilder | DeleteBuilder)[];
+type TransactionOperations = (client: Etcd3) => (PutBuilder | DeleteBuilder)[];
 
 export function storeRecords(connection: StoreConnection, epochs: Epochs): Records {
   const getEtcdRecord = async (cluster: string): Promise<VersionedEtcdRecord> => {
     const found = await readValue(connection, clusterKeys(cluster).etcdRecord, etcdRecordSchema);
     return found ? { record: found.value, version: found.version } : { record: { state: 'never' }, version: '0' };
   };
-  const fencedWrite = async (cluster: string, { epoch }: { epoch: number }, operations: Operations): Promise<void> => {
+  const fencedWrite = async (
+    cluster: string,
+    { epoch }: { epoch: number },
+    operations: TransactionOperations,
+  ): Promise<void> => {
     const done = await connection.commit((client) =>
       client.if(clusterKeys(cluster).epoch, 'Value', '==', String(epoch)).then(...operations(client)),
     );
@@ -226,7 +230,7 @@ async function readAll(connection: StoreConnection, cluster: string): Promise<Cl
     ...(rebootPause && { rebootPause: parseValue(rebootPause.key, rebootPause.text, pauseSchema) }),
     repairs: byNode(keys.repair, storedRepairSchema),
     ...(repairPause && { repairPause: parseValue(repairPause.key, repairPause.text, pauseSchema) }),
-    rotations: rotations === undefined ? [] : parseValue(rotations.key, rotations.text, z.array(rotationSchema)),
+    rotations: rotations === undefined ? [] : parseValue(rotations.key, rotations.text, z.array(reissueOrderSchema)),
     takenUp: Object.fromEntries(reloadedByComponent.filter(([, byName]) => Object.keys(byName).length > 0)),
     ...(encryption && { encryption: parseValue(encryption.key, encryption.text, encryptionSchema) }),
   };

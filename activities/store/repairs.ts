@@ -5,7 +5,7 @@ import type { StoreConnection } from './connection.ts';
 import type { Epochs } from './epoch.ts';
 import { clusterKeys } from './keys.ts';
 import { storePauses, type Pause } from './pause.ts';
-import { postponementSchema, withoutDelay } from './postponement.ts';
+import { postponementSchema, withPostponementEnded } from './postponement.ts';
 import { readValue, readValues } from './value.ts';
 
 /** The repair queue, with one entry per machine address. Entries of finished repairs stay until a person deletes them. */
@@ -82,14 +82,14 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
       const found = await read(cluster, address);
       const wanted = next(found?.value);
       if (wanted === undefined) return undefined;
-      const done = await connection.commit((client) => {
+      const committed = await connection.commit((client) => {
         const unchanged = client.if(key, 'Mod', '==', found?.version ?? 0);
         const guarded = epoch === undefined ? unchanged : unchanged.and(keys.epoch, 'Value', '==', String(epoch));
         return guarded.then(
           wanted === 'delete' ? client.delete().key(key) : client.put(key).value(JSON.stringify(wanted)),
         );
       });
-      if (done) return wanted === 'delete' ? found?.value : wanted;
+      if (committed) return wanted === 'delete' ? found?.value : wanted;
       if (epoch !== undefined) await epochs.assertCurrent(cluster, epoch);
     }
   };
@@ -102,7 +102,7 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
       const target = { cluster, address: request.address };
       const written = await compareAndSwap(target, (existing) => {
         if (existing === undefined || existing.over) return newEntry(request);
-        return isSameRepair(existing, request) ? withoutDelay(existing, now()) : undefined;
+        return isSameRepair(existing, request) ? withPostponementEnded(existing, now()) : undefined;
       });
       return written ?? (await get(cluster, request.address)) ?? newEntry(request);
     },

@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import type { ReissueOrder } from '../../cluster/certificates/expiry.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { rotationSchema } from '../certificate-schemas.ts';
+import { reissueOrderSchema } from '../certificate-schemas.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { readValue } from './value.ts';
 
 /** Stores people's requests ("orders") to renew certificates. A completed order stays recorded, but has no further effect. */
-export interface Rotations {
+export interface ReissueOrderStore {
   /** All recorded orders. */
   list(cluster: string): Promise<ReissueOrder[]>;
   /**
@@ -19,8 +19,8 @@ export interface Rotations {
 
 const attempts = 10;
 
-export function storeRotations(connection: StoreConnection): Rotations {
-  const read = (cluster: string) => readValue(connection, clusterKeys(cluster).rotations, z.array(rotationSchema));
+export function storeReissueOrders(connection: StoreConnection): ReissueOrderStore {
+  const read = (cluster: string) => readValue(connection, clusterKeys(cluster).rotations, z.array(reissueOrderSchema));
   return {
     list: async (cluster) => (await read(cluster))?.value ?? [],
     async ask(cluster, order) {

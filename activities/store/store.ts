@@ -11,7 +11,7 @@ import type { Destructions } from './destructions.ts';
 import { storeEncryption, type EncryptionRecords } from './encryption.ts';
 import { storeEpochs } from './epoch.ts';
 import type { Epochs } from './epoch.ts';
-import { storeHistory } from './history.ts';
+import { createHistoryStore } from './history.ts';
 import type { History } from './history.ts';
 import { storeHostKeys } from './host-keys.ts';
 import type { HostKeys } from './host-keys.ts';
@@ -33,10 +33,10 @@ import { storeRepairs } from './repairs.ts';
 import type { Repairs } from './repairs.ts';
 import { storeResources } from './resources.ts';
 import type { Resources } from './resources.ts';
-import { storeRotations } from './rotations.ts';
-import type { Rotations } from './rotations.ts';
+import { storeReissueOrders } from './rotations.ts';
+import type { ReissueOrderStore } from './rotations.ts';
 import { watchIntent } from './watch.ts';
-import type { WatchIntent } from './watch.ts';
+import type { WatchIntentOptions } from './watch.ts';
 
 /**
  * Access to the management etcd, which holds each cluster's desired state and this program's records below `cke/<cluster>/`. Every call
@@ -53,7 +53,7 @@ export interface Store {
   reboots: Reboots;
   repairs: Repairs;
   resources: Resources;
-  rotations: Rotations;
+  rotations: ReissueOrderStore;
   encryption: EncryptionRecords;
   backups: BackupRecords;
   inventory: InventoryRecords;
@@ -63,7 +63,7 @@ export interface Store {
   approvals: ApprovalRecords;
   hostKeys: HostKeys;
   /** Watches a cluster for changes that people request. Resolves when the signal is aborted. Never throws. */
-  watch(watch: WatchIntent): Promise<void>;
+  watch(watch: WatchIntentOptions): Promise<void>;
   close(): void;
 }
 
@@ -83,11 +83,11 @@ export function createStore(options: StoreOptions & { now?: () => Date }): Store
     reboots: storeReboots(connection, epochs, now),
     repairs: storeRepairs(connection, epochs, now),
     resources: storeResources(connection, epochs),
-    rotations: storeRotations(connection),
+    rotations: storeReissueOrders(connection),
     encryption: storeEncryption(connection),
     backups: storeBackups(connection),
     inventory: storeInventory(connection, now),
-    history: storeHistory(connection),
+    history: createHistoryStore(connection),
     issued: storeIssued(connection),
     loginKeys: storeLoginKeys(connection),
     approvals: storeApprovals(connection, epochs, now),

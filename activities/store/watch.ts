@@ -10,7 +10,7 @@ export interface IntentChange {
   because: string;
 }
 
-export interface WatchIntent {
+export interface WatchIntentOptions {
   cluster: string;
   onChange: (change: IntentChange) => void;
   /** Aborting this signal ends the watch. */
@@ -23,7 +23,7 @@ export interface WatchIntent {
  */
 export async function watchIntent(
   connection: StoreConnection,
-  { cluster, onChange, signal }: WatchIntent,
+  { cluster, onChange, signal }: WatchIntentOptions,
 ): Promise<void> {
   const keys = clusterKeys(cluster);
   const changeByKey = new Map<string, IntentChange>([

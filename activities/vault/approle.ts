@@ -26,7 +26,7 @@ export async function ensureAppRole(
     })),
     ...(await ensureWritten(call, {
       path: `auth/approle/role/${name}`,
-      body: { ...appRole(name), ...appRoleCidrSettings(bound) },
+      body: { ...appRoleSettings(name), ...appRoleCidrSettings(bound) },
       what: `wrote the AppRole ${name}`,
     })),
   ];
@@ -40,7 +40,7 @@ export const workerTokenSettings = {
 };
 
 /** Settings of the worker's AppRole. The secret-id has a TTL, and the worker replaces the secret-id long before it expires. */
-function appRole(policy: string) {
+function appRoleSettings(policy: string) {
   return {
     ...workerTokenSettings,
     bind_secret_id: true,
@@ -71,14 +71,15 @@ function appRoleCidrSettings({ boundCidrs }: LoginNetworks) {
   return boundCidrs.length === 0 ? {} : { ...tokenCidrSettings({ boundCidrs }), secret_id_bound_cidrs: withMasks };
 }
 
-const methods = z.object({ data: z.object({ 'approle/': z.object({ accessor: z.string() }) }) });
+const authMethodsAnswer = z.object({ data: z.object({ 'approle/': z.object({ accessor: z.string() }) }) });
 
 /**
  * Unlocks the AppRole, which Vault locks after repeated failed logins. Does nothing if the token may not unlock it; the operator
  * then has to wait 15 minutes for the lock to expire.
  */
 export async function unlockAppRole({ client, token }: OperatorCall, roleId: string): Promise<void> {
-  const accessor = (await client.read({ path: 'sys/auth', token, shape: methods }))?.data['approle/'].accessor ?? '';
+  const accessor =
+    (await client.read({ path: 'sys/auth', token, shape: authMethodsAnswer }))?.data['approle/'].accessor ?? '';
   const path = `sys/locked-users/${accessor}/unlock/${roleId}`;
   await client.write({ path, token, body: {}, shape: ignoredAnswer }).catch((error: unknown) => {
     if (!(error instanceof CkeError) || error.complaint.code !== 'VaultDenied') throw error;

@@ -57,7 +57,7 @@ export function vaultClientOptionsOf({ addresses, ca_file, cert_file, key_file }
 export function createVaultClient(options: VaultClientOptions): VaultClient {
   const { addresses, caFile, certFile, keyFile, deadline = 10_000 } = options;
   const tls = {
-    ...(caFile !== undefined && { ca: readAuthority(caFile) }),
+    ...(caFile !== undefined && { ca: readCaFile(caFile) }),
     ...(certFile !== undefined && { cert: readClientFile('cert_file', certFile) }),
     ...(keyFile !== undefined && { key: readClientFile('key_file', keyFile) }),
   };
@@ -84,7 +84,7 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
     method: Method,
     { path, token, body }: Attempt,
   ): Promise<{ answer: unknown } | { error: CkeError; election: boolean }> {
-    let worstError: CkeError | undefined;
+    let errorToReport: CkeError | undefined;
     let election = false;
     for (const server of servers.toSorted((a, b) => Number(b === preferred) - Number(a === preferred))) {
       try {
@@ -96,12 +96,12 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
         if (failure.failed === 'refusal' && failure.status === 404 && method !== 'POST')
           return { answer: new NotFoundAnswer({ data: failure.data }) };
         const serverError = vaultError(failure, { address: server.address, path, caFile });
-        worstError = worstError?.complaint.code === 'VaultSealed' ? worstError : serverError;
-        if (mayTryNextServer(failure, method) === 'no') return { error: worstError, election: false };
+        errorToReport = errorToReport?.complaint.code === 'VaultSealed' ? errorToReport : serverError;
+        if (mayTryNextServer(failure, method) === 'no') return { error: errorToReport, election: false };
         election ||= servers.length > 1 && hasNoActiveServer(failure);
       }
     }
-    return { error: worstError ?? noServers(), election };
+    return { error: errorToReport ?? noServers(), election };
   }
 
   async function call<T>(
@@ -209,16 +209,16 @@ function requireHttps(address: string): string {
   });
 }
 
-function readAuthority(caFile: string): string {
+function readCaFile(caFile: string): string {
   try {
     const text = readFileSync(caFile, 'utf8');
-    requireAuthorities(text, Date.now());
+    requireValidCaCertificates(text, Date.now());
     return text;
   } catch (error) {
     throw new CkeError({
       code: 'SettingsInvalid',
       message: `${caFile}: the CA of Vault cannot be used`,
-      got: error instanceof NotAnAuthority ? error.message : 'the file cannot be read',
+      got: error instanceof InvalidCaFileError ? error.message : 'the file cannot be read',
       want: 'a file with PEM certificates of CAs that are valid now',
       fix: 'correct vault.ca_file in the settings',
       remedy: 'never',
@@ -240,19 +240,19 @@ function readClientFile(field: 'cert_file' | 'key_file', path: string): string {
   }
 }
 
-class NotAnAuthority extends Error {}
+class InvalidCaFileError extends Error {}
 
 /** Validates a CA file. Node.js silently skips the parts that it can't parse, and connections would then fail with a misleading error. */
-function requireAuthorities(text: string, now: number): void {
+function requireValidCaCertificates(text: string, now: number): void {
   const beginMarkers = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
   const completePems = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
-  if (beginMarkers.length === 0) throw new NotAnAuthority('there is no certificate in the file');
-  if (completePems.length < beginMarkers.length) throw new NotAnAuthority('a certificate in the file is truncated');
+  if (beginMarkers.length === 0) throw new InvalidCaFileError('there is no certificate in the file');
+  if (completePems.length < beginMarkers.length) throw new InvalidCaFileError('a certificate in the file is truncated');
   for (const pem of completePems) {
     const certificate = readCertificate(pem);
-    if (!certificate.ca) throw new NotAnAuthority('a certificate in the file is not a CA certificate');
+    if (!certificate.ca) throw new InvalidCaFileError('a certificate in the file is not a CA certificate');
     if (certificate.validToDate.getTime() < now)
-      throw new NotAnAuthority(`a CA certificate in the file expired on ${certificate.validTo}`);
+      throw new InvalidCaFileError(`a CA certificate in the file expired on ${certificate.validTo}`);
   }
 }
 
@@ -260,7 +260,7 @@ function readCertificate(pem: string): X509Certificate {
   try {
     return new X509Certificate(pem);
   } catch {
-    throw new NotAnAuthority('a certificate in the file is damaged');
+    throw new InvalidCaFileError('a certificate in the file is damaged');
   }
 }
 

@@ -53,7 +53,7 @@ function clusterDirectory({ directory, cluster }: CredentialsLocation): string {
 
 async function readValue({ path, cluster, mode }: { path: string; cluster: string; mode: 'any' | 'owner-only' }) {
   await using file = await open(path, 'r').catch((error: unknown) => {
-    throw unreadable(error, { path, cluster });
+    throw unreadableFileError(error, { path, cluster });
   });
   const bits = (await file.stat()).mode & 0o777;
   if (mode === 'owner-only' && (bits & 0o177) !== 0) throw insecureFileModeError(path, bits);
@@ -69,7 +69,7 @@ async function writeValue(path: string, value: string): Promise<void> {
   await rename(tempPath, path);
 }
 
-function unreadable(error: unknown, { path, cluster }: { path: string; cluster: string }): CkeError {
+function unreadableFileError(error: unknown, { path, cluster }: { path: string; cluster: string }): CkeError {
   const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
   if (code === 'ENOENT') return notInitialised(cluster, `${path} does not exist`);
   return new CkeError({

@@ -2,10 +2,10 @@ import { z } from 'zod';
 import { ensureWritten } from './kms-access.ts';
 import { presentMounts, type OperatorCall } from './mounts.ts';
 import { authorityMount, kubeconfigRolePrefix, signingRolePrefix } from './paths.ts';
-import { kubeconfigSeconds, containsAdminGroupName, preparedRoles } from './roles.ts';
+import { kubeconfigMaxTtlSeconds, containsAdminGroupName, rolesWrittenByInit } from './roles.ts';
 
-const names = z.object({ data: z.object({ keys: z.array(z.string()) }) });
-const limits = z.object({
+const roleListSchema = z.object({ data: z.object({ keys: z.array(z.string()) }) });
+const roleLimitsSchema = z.object({
   data: z.object({ max_ttl: z.number(), not_after: z.string().nullish(), organization: z.array(z.string()).nullish() }),
 });
 
@@ -13,7 +13,7 @@ const limits = z.object({
 export async function ensureRoles(call: OperatorCall): Promise<string[]> {
   const present = await presentMounts(call);
   const written: string[] = [];
-  for (const { authority, name, parameters: body } of preparedRoles) {
+  for (const { authority, name, parameters: body } of rolesWrittenByInit) {
     const mount = authorityMount(call.cluster, authority);
     if (!present.has(`${mount}/`)) continue;
     written.push(...(await ensureWritten(call, { path: `${mount}/roles/${name}`, body, what: name })));
@@ -22,18 +22,18 @@ export async function ensureRoles(call: OperatorCall): Promise<string[]> {
 }
 
 /**
- * Deletes PKI roles that are not in `preparedRoles`, except those that the worker may write. The deleted roles were written by an older
- * release, or by somebody with a copy of the worker's login. Returns what was done.
+ * Deletes PKI roles that are not in `rolesWrittenByInit`, except those that the worker may write. The deleted roles were written by an
+ * older release, or by somebody with a copy of the worker's login. Returns what was done.
  */
 export async function dropOtherRoles({ client, token, cluster }: OperatorCall): Promise<string[]> {
   let dropped = 0;
-  for (const authority of new Set(preparedRoles.map((role) => role.authority))) {
+  for (const authority of new Set(rolesWrittenByInit.map((role) => role.authority))) {
     const mount = authorityMount(cluster, authority);
-    const prepared = preparedRoles.filter((role) => role.authority === authority).map(({ name }) => name);
-    const found = (await client.list({ path: `${mount}/roles`, token, shape: names }))?.data.keys ?? [];
+    const prepared = rolesWrittenByInit.filter((role) => role.authority === authority).map(({ name }) => name);
+    const found = (await client.list({ path: `${mount}/roles`, token, shape: roleListSchema }))?.data.keys ?? [];
     for (const name of found.filter((one) => !prepared.includes(one))) {
       const path = `${mount}/roles/${name}`;
-      const role = authority === 'kubernetes' ? await client.read({ path, token, shape: limits }) : undefined;
+      const role = authority === 'kubernetes' ? await client.read({ path, token, shape: roleLimitsSchema }) : undefined;
       if (role !== undefined && workerMayWrite(name, role.data)) continue;
       await client.remove({ path, token });
       dropped += 1;
@@ -43,8 +43,11 @@ export async function dropOtherRoles({ client, token, cluster }: OperatorCall): 
 }
 
 /** Whether the worker's policy allows writing this role; see policy.ts. */
-function workerMayWrite(name: string, { max_ttl, not_after, organization }: z.infer<typeof limits>['data']): boolean {
+function workerMayWrite(
+  name: string,
+  { max_ttl, not_after, organization }: z.infer<typeof roleLimitsSchema>['data'],
+): boolean {
   if (not_after) return false;
-  if (name.startsWith(kubeconfigRolePrefix)) return max_ttl === kubeconfigSeconds;
+  if (name.startsWith(kubeconfigRolePrefix)) return max_ttl === kubeconfigMaxTtlSeconds;
   return name.startsWith(signingRolePrefix) && max_ttl === 0 && !organization?.some(containsAdminGroupName);
 }

@@ -5,17 +5,17 @@ import { TransportFailure } from './transport.ts';
 const secretRequest = { address: 'https://vault.example:8200', path: 'cke/demo/secrets/data/ssh' };
 const issueRequest = { ...secretRequest, path: 'cke/demo/ca-kubernetes/issue/kubelet-cp-1' };
 
-function refusal(statusCode: number, ...errors: unknown[]) {
+function httpError(statusCode: number, ...errors: unknown[]) {
   return Object.assign(new Error('hvs.secret'), { response: { statusCode, body: { errors } } });
 }
 
 test.each([
-  ['sealed', refusal(503, 'Vault is sealed'), 'VaultSealed', 'retry', /sealed/],
-  ['no active node', refusal(503, 'local node not active'), 'VaultFailed', 'retry', /refused/],
-  ['a token that is not valid', refusal(403, 'permission denied'), 'VaultDenied', 'never', /denied access to cke/],
-  ['a bad request', refusal(400, 'hvs.secret is bad'), 'VaultFailed', 'never', /refused cke/],
-  ['too many requests', refusal(429), 'VaultFailed', 'retry', /refused/],
-  ['a redirect', refusal(307), 'VaultFailed', 'retry', /redirects to another address/],
+  ['sealed', httpError(503, 'Vault is sealed'), 'VaultSealed', 'retry', /sealed/],
+  ['no active node', httpError(503, 'local node not active'), 'VaultFailed', 'retry', /refused/],
+  ['a token that is not valid', httpError(403, 'permission denied'), 'VaultDenied', 'never', /denied access to cke/],
+  ['a bad request', httpError(400, 'hvs.secret is bad'), 'VaultFailed', 'never', /refused cke/],
+  ['too many requests', httpError(429), 'VaultFailed', 'retry', /refused/],
+  ['a redirect', httpError(307), 'VaultFailed', 'retry', /redirects to another address/],
   ['connection refused', new TransportFailure('connecting', 'ECONNREFUSED'), 'VaultUnreachable', 'retry', /reached/],
   [
     'an unknown CA',
@@ -33,7 +33,7 @@ test.each([
 });
 
 test('when a PKI role refuses a request, Vault’s error message is reported on one printable line', () => {
-  const failure = failureOf(refusal(400, 'common name x\nnot allowed by this role'));
+  const failure = failureOf(httpError(400, 'common name x\nnot allowed by this role'));
   expect(vaultError(failure, issueRequest).complaint.got).toBe('HTTP 400: common name x not allowed by this role');
 });
 
@@ -41,10 +41,10 @@ test.each([
   ['GET', new TransportFailure('waiting', 'deadline'), 'yes'],
   ['POST', new TransportFailure('waiting', 'deadline'), 'no'],
   ['POST', new TransportFailure('connecting', 'ECONNREFUSED'), 'yes'],
-  ['POST', refusal(503, 'Vault is sealed'), 'yes'],
-  ['POST', refusal(307), 'yes'],
-  ['POST', refusal(500), 'no'],
-  ['GET', refusal(403), 'no'],
+  ['POST', httpError(503, 'Vault is sealed'), 'yes'],
+  ['POST', httpError(307), 'yes'],
+  ['POST', httpError(500), 'no'],
+  ['GET', httpError(403), 'no'],
 ])('a %s request that fails with %s: may another server be tried? %s', (method, rejection, expected) => {
   expect(mayTryNextServer(failureOf(rejection), method)).toBe(expected);
 });

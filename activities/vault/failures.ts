@@ -73,7 +73,7 @@ function flagsFor({ address, caFile }: VaultRequestTarget): string {
 }
 
 function unreachable(reason: string, where: VaultRequestTarget): Complaint {
-  const known = reasons[reason];
+  const known = connectionFailureTexts[reason];
   return {
     code: 'VaultUnreachable',
     message: `Vault at ${where.address} cannot be reached`,
@@ -88,7 +88,7 @@ const wrongAuthority = {
   fix: 'in the settings, point vault.ca_file to the CA that signed Vault’s certificate',
 };
 
-const reasons: Record<string, { got: string; fix?: string }> = {
+const connectionFailureTexts: Record<string, { got: string; fix?: string }> = {
   deadline: { got: 'no answer within the deadline' },
   ECONNREFUSED: { got: 'connection refused' },
   ECONNRESET: { got: 'it closed the connection' },

@@ -9,7 +9,7 @@ import type { SecretCall } from './secrets.ts';
 
 type Secret = Record<string, unknown>;
 
-interface Update<T extends Secret> extends ValueChange<T> {
+interface SecretUpdate<T extends Secret> extends ValueChange<T> {
   name: SecretName;
   shape: z.ZodType<T>;
 }
@@ -19,7 +19,7 @@ function secretLocation({ client, token, cluster }: SecretCall, name: SecretName
 }
 
 /** Replaces a secret with `next(present value)`, by check-and-set. Returns `kept` if nothing had to be written. */
-export async function updateSecret<T extends Secret>(call: SecretCall, { name, ...update }: Update<T>) {
+export async function updateSecret<T extends Secret>(call: SecretCall, { name, ...update }: SecretUpdate<T>) {
   return (await updateValue({ ...secretLocation(call, name), ...update })).done;
 }
 

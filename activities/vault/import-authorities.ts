@@ -5,8 +5,8 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { OperatorCall } from './mounts.ts';
 import { authorityMount } from './paths.ts';
 
-const engines = z.object({ data: z.record(z.string(), z.object({ type: z.string() })) });
-const listed = z.object({ data: z.object({ keys: z.array(z.string()) }) });
+const mountsAnswer = z.object({ data: z.record(z.string(), z.object({ type: z.string() })) });
+const keyListAnswer = z.object({ data: z.object({ keys: z.array(z.string()) }) });
 const issuerAnswer = z.object({
   data: z.object({ issuer_id: z.string(), issuer_name: z.string(), key_id: z.string() }),
 });
@@ -27,7 +27,7 @@ const ckeMount = (authority: Authority): string => `cke/ca-${authority}`;
  * @throws CkeError InvalidRequest when a CA is missing, or when the cluster already has CAs of its own
  */
 export async function authoritiesToMove({ client, token, cluster }: OperatorCall): Promise<Authority[]> {
-  const mounts = (await client.read({ path: 'sys/mounts', token, shape: engines }))?.data ?? {};
+  const mounts = (await client.read({ path: 'sys/mounts', token, shape: mountsAnswer }))?.data ?? {};
   const isPkiMount = (mount: string) => mounts[`${mount}/`]?.type === 'pki';
   const atCkeMounts = authorities.filter((authority) => isPkiMount(ckeMount(authority)));
   const atClusterMounts = authorities.filter((authority) => isPkiMount(authorityMount(cluster, authority)));
@@ -72,7 +72,7 @@ export async function adoptAuthority({ client, token, cluster }: OperatorCall, a
   const issuer = (await client.read({ path: `${mount}/issuer/default`, token, shape: issuerAnswer }))?.data;
   if (issuer === undefined) throw refused(`${mount} has no CA`, 'check that this is the Vault that CKE uses');
   if (issuer.issuer_name !== '') return;
-  const roles = await client.list({ path: `${mount}/roles`, token, shape: listed });
+  const roles = await client.list({ path: `${mount}/roles`, token, shape: keyListAnswer });
   for (const role of roles?.data.keys ?? []) await client.remove({ path: `${mount}/roles/${role}`, token });
   await client.write({
     path: `${mount}/key/${issuer.key_id}`,

@@ -11,12 +11,12 @@ import { secretsMount } from './paths.ts';
 import { encryptionSecret, serviceAccountSecret, sshSecret } from './secrets.ts';
 
 /** The KV version 1 mount of CKE (Cybozu Kubernetes Engine). It holds the secrets `ssh` and `k8s`. */
-const ckeSecrets = 'cke/secrets';
+const ckeSecretsMount = 'cke/secrets';
 
 /** Name of CKE's own AppRole and policy. They give access to everything below `cke/`, which includes all our clusters. */
 const ckeIdentity = 'cke';
 
-const texts = z.object({ data: z.record(z.string(), z.string()) });
+const stringMapResponseSchema = z.object({ data: z.record(z.string(), z.string()) });
 
 export interface CkeImport {
   /** PEM of the key that signs CKE's service-account tokens. CKE stores this key in its etcd, not in Vault. */
@@ -31,7 +31,7 @@ export interface CkeImport {
  * changed.
  */
 export async function importFromCke(call: OperatorCall, { serviceAccountKey }: CkeImport): Promise<string[]> {
-  const pair = pairOf(serviceAccountKey);
+  const pair = keyPairOf(serviceAccountKey);
   const toMove = await authoritiesToMove(call);
   const [encryption, ssh] = [await encryptionKeysOfCke(call), await sshKeysOfCke(call)];
   const present = await presentMounts(call);
@@ -50,12 +50,12 @@ export async function importFromCke(call: OperatorCall, { serviceAccountKey }: C
 }
 
 async function encryptionKeysOfCke({ client, token }: OperatorCall): Promise<z.infer<typeof encryptionSecret>> {
-  const stored = await client.read({ path: `${ckeSecrets}/k8s`, token, shape: texts });
+  const stored = await client.read({ path: `${ckeSecretsMount}/k8s`, token, shape: stringMapResponseSchema });
   const aescbc = tryParseJson(stored?.data['aescbc'] ?? '');
   const keys = encryptionSecret.shape.keys.safeParse(isMapping(aescbc) ? aescbc['keys'] : undefined);
   if (keys.success) return { provider: 'aescbc', keys: keys.data };
-  throw refused({
-    message: `${ckeSecrets}/k8s has no usable keys for encryption at rest`,
+  throw importError({
+    message: `${ckeSecretsMount}/k8s has no usable keys for encryption at rest`,
     want: 'an entry aescbc with the JSON {"keys": [{"name": …, "secret": …}]}, where each secret is 32 bytes in base64',
     fix: 'check that this is the Vault that CKE uses',
   });
@@ -63,7 +63,7 @@ async function encryptionKeysOfCke({ client, token }: OperatorCall): Promise<z.i
 
 /** Reads CKE's SSH keys, by node address. CKE stores the default key under the empty string; we store it under `default`. */
 async function sshKeysOfCke({ client, token }: OperatorCall): Promise<Record<string, string>> {
-  const stored = await client.read({ path: `${ckeSecrets}/ssh`, token, shape: texts });
+  const stored = await client.read({ path: `${ckeSecretsMount}/ssh`, token, shape: stringMapResponseSchema });
   const entries = Object.entries(stored?.data ?? {});
   return Object.fromEntries(entries.map(([address, key]) => [address === '' ? 'default' : address, key]));
 }
@@ -88,7 +88,7 @@ async function storeUnlessDifferent<T extends Record<string, unknown>>(
 ): Promise<string[]> {
   const next = async (present: T | undefined) => {
     if (present === undefined || canonicalJson(present) === canonicalJson(value)) return value;
-    throw refused({
+    throw importError({
       message: `${call.cluster} already has a secret ${name} with different content`,
       fix: 'import under a cluster name that has not been initialised yet',
     });
@@ -109,7 +109,7 @@ async function removeCkeAccess({ client, token }: OperatorCall): Promise<string[
   return changes;
 }
 
-function pairOf(pem: string): z.infer<typeof serviceAccountSecret> {
+function keyPairOf(pem: string): z.infer<typeof serviceAccountSecret> {
   try {
     const key = createPrivateKey(pem);
     return {
@@ -117,7 +117,7 @@ function pairOf(pem: string): z.infer<typeof serviceAccountSecret> {
       private_key: String(key.export({ type: 'pkcs8', format: 'pem' })),
     };
   } catch {
-    throw refused({
+    throw importError({
       message: 'the given signing key for service-account tokens is not a private key',
       fix: 'read the key from the etcd of CKE: etcdctl get --print-value-only /cke/service-account/key',
     });
@@ -132,6 +132,6 @@ function tryParseJson(text: string): unknown {
   }
 }
 
-function refused(complaint: { message: string; want?: string; fix: string }): CkeError {
+function importError(complaint: { message: string; want?: string; fix: string }): CkeError {
   return new CkeError({ code: 'InvalidRequest', ...complaint, remedy: 'never' });
 }

@@ -161,7 +161,7 @@ function requireUsableKey(address: string, key: string): void {
     code: 'InvalidRequest',
     message: `the SSH private key for ${address === 'default' ? 'the nodes' : address} cannot be used`,
     want: 'a private key without a passphrase: the worker logs in with it unattended',
-    ...(/^-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/m.test(key) ? pkcs8Advice : otherKeyAdvice(parsedKey)),
+    ...(/^-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/m.test(key) ? pkcs8Advice : nonPkcs8KeyAdvice(parsedKey)),
     remedy: 'never',
   });
 }
@@ -175,7 +175,7 @@ const pkcs8Advice = {
   fix: `ssh-keygen -p -N '' -f FILE converts the file; if it reports "invalid format", create a new key: ${newKeyAdvice}`,
 };
 
-function otherKeyAdvice(parsed: unknown): Pick<Complaint, 'got' | 'fix'> {
+function nonPkcs8KeyAdvice(parsed: unknown): Pick<Complaint, 'got' | 'fix'> {
   if (parsed !== undefined && !(parsed instanceof Error))
     return { got: 'a public key', fix: 'pass the private key instead; it usually has the same file name without .pub' };
   const hasPassphrase = parsed instanceof Error && /passphrase/.test(parsed.message);

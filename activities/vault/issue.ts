@@ -28,7 +28,7 @@ export interface IssuedPair {
   issued: IssuedCertificate;
 }
 
-const answer = z.object({
+const issueAnswer = z.object({
   data: z.object({ certificate: z.string(), private_key: z.string(), ca_chain: z.array(z.string()).optional() }),
 });
 
@@ -48,7 +48,7 @@ interface IssueContext {
  * is missing or wrong, the worker writes the role (if its policy allows that) and tries again.
  * @throws CkeError VaultFailed when Vault does not issue the certificate; also VaultSealed, VaultUnreachable, VaultDenied
  */
-export function createIssue({ client, withToken }: { client: VaultClient; withToken: WithToken }) {
+export function createIssueCertificate({ client, withToken }: { client: VaultClient; withToken: WithToken }) {
   const caches = { issuers: new Map<string, string>(), warned: new Set<string>() };
   return ({ cluster, request }: IssueRequest): Promise<IssuedPair> =>
     withToken(cluster, (token) => issue({ client, token, cluster, request, ...caches }));
@@ -91,7 +91,7 @@ async function tryOnce(context: IssueContext, path: string): Promise<Outcome> {
       path: `${authorityMount(cluster, request.authority)}/${path}`,
       token,
       body: issueParameters(request),
-      shape: answer,
+      shape: issueAnswer,
     });
     const pair = pairOf(data, request);
     const differences = [...differencesFromRequest(pair, request), ...(await issuerMismatch(context, pair))];
@@ -134,7 +134,7 @@ function issueParameters({ commonName, dnsNames, ipAddresses, lifetimeHours }: C
 }
 
 function pairOf(
-  { certificate, private_key, ca_chain = [] }: z.infer<typeof answer>['data'],
+  { certificate, private_key, ca_chain = [] }: z.infer<typeof issueAnswer>['data'],
   request: CertificateRequest,
 ) {
   const intermediates = ca_chain.filter((pem) => {

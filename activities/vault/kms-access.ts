@@ -9,7 +9,7 @@ import { kmsLoginMount, kmsLoginRolePath, kmsPolicyName, transitKeyPath, transit
 import { ruleText } from './policy.ts';
 
 const ignoredAnswer = z.unknown();
-const methods = z.object({ data: z.record(z.string(), z.unknown()) });
+const authMethodsAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
 const dataAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
 
 /**
@@ -81,7 +81,7 @@ export async function ensureCertificateMethod(
   mount: string,
   description: string,
 ): Promise<string[]> {
-  const present = await client.read({ path: 'sys/auth', token, shape: methods });
+  const present = await client.read({ path: 'sys/auth', token, shape: authMethodsAnswer });
   if (present?.data[`${mount}/`] !== undefined) return [];
   await client.write({ path: `sys/auth/${mount}`, token, body: { type: 'cert', description }, shape: ignoredAnswer });
   return [`enabled the login ${mount}`];

@@ -53,12 +53,12 @@ async function compareTrust(call: SecretCall, issuers?: readonly string[]): Prom
   const authority = { ...call, authority: kmsPluginAuthority };
   const names = issuers ?? (await listIssuers(authority));
   const wanted = await Promise.all(names.map((name) => readIssuer(authority, name)));
-  const trusted = new Set(certificatesOf(stored.data.certificate));
+  const trusted = new Set(splitPemBundle(stored.data.certificate));
   const lacking = names.filter((_, index) => !trusted.has(withoutWhitespace(wanted[index] ?? '')));
   return { lacking, surplus: trusted.size - (names.length - lacking.length), wanted };
 }
 
-const certificatesOf = (bundle: string): string[] =>
+const splitPemBundle = (bundle: string): string[] =>
   (bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/gu) ?? []).map(withoutWhitespace);
 
 /** Removes whitespace from PEM, because the same certificate may be stored with different line breaks. */

@@ -13,7 +13,7 @@ export interface ValueCall<T> {
   shape: z.ZodType<T>;
 }
 
-const attempts = 20;
+const maxAttempts = 20;
 
 /** Returns the latest value and its version number, or undefined if the value was never written or is deleted. */
 export async function readVaultValue<T>(call: ValueCall<T>): Promise<{ value: T; version: number } | undefined> {
@@ -62,7 +62,7 @@ export async function updateValue<T extends Record<string, unknown>>(
       await client.write({ path, token, body, shape: z.unknown() });
       return { value, done: 'written' };
     } catch (error) {
-      const mayRetry = error instanceof CkeError && error.complaint.code === 'VaultFailed' && attempt < attempts;
+      const mayRetry = error instanceof CkeError && error.complaint.code === 'VaultFailed' && attempt < maxAttempts;
       if (!mayRetry) throw error;
       await sleep(200);
     }

@@ -3,10 +3,10 @@ import { type Complaint, CkeError } from '../../cluster/errors.ts';
 import { newLoginText } from '../new-login-text.ts';
 import type { VaultClient } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
-import { certificateLogin, identityName } from './paths.ts';
+import { certificateLoginMount, identityName } from './paths.ts';
 
-const session = z.object({ auth: z.object({ client_token: z.string(), lease_duration: z.number().positive() }) });
-const renewal = z.object({ auth: z.object({ lease_duration: z.number().positive() }) });
+const loginResponse = z.object({ auth: z.object({ client_token: z.string(), lease_duration: z.number().positive() }) });
+const renewalResponse = z.object({ auth: z.object({ lease_duration: z.number().positive() }) });
 
 /**
  * Milliseconds to wait before refused credentials are tried again. Vault locks an AppRole for 15 minutes after five refused logins that
@@ -76,12 +76,14 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
     const last = refused.get(cluster);
     if (last?.asked === requestJson && now() < last.until) throw last.error;
     try {
-      const answer = await client.write({ ...request, shape: session });
+      const answer = await client.write({ ...request, shape: loginResponse });
       return sessionOf(answer.auth.client_token, answer.auth.lease_duration);
     } catch (error) {
       if (isDenied(error)) throw new CkeError(loginsLocked(cluster));
-      if (!isRefused(error)) throw error;
-      const loginError = new CkeError(person ? personRefused(cluster, person) : loginRefused(cluster, request.path));
+      if (!isInvalidCredentials(error)) throw error;
+      const loginError = new CkeError(
+        person ? personLoginRefused(cluster, person) : loginRefused(cluster, request.path),
+      );
       refused.set(cluster, { asked: requestJson, error: loginError, until: now() + backOffMs });
       throw loginError;
     }
@@ -95,7 +97,7 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
 
   const renew = async (cluster: string, { token }: Session): Promise<Session> => {
     try {
-      const answer = await client.write({ path: 'auth/token/renew-self', token, body: {}, shape: renewal });
+      const answer = await client.write({ path: 'auth/token/renew-self', token, body: {}, shape: renewalResponse });
       return sessionOf(token, answer.auth.lease_duration);
     } catch (error) {
       if (!isDenied(error)) throw error;
@@ -103,7 +105,7 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
     }
   };
 
-  const entryOf = (cluster: string) => sessions.get(cluster) ?? cacheSession(cluster, login(cluster));
+  const cachedOrNewSession = (cluster: string) => sessions.get(cluster) ?? cacheSession(cluster, login(cluster));
 
   /** Replaces the cached session `entry` with a new session, unless another caller has just replaced `entry`. */
   const replaceSession = (cluster: string, entry: Promise<Session>, open: () => Promise<Session>): Promise<Session> => {
@@ -112,7 +114,7 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
   };
 
   const freshEntry = async (cluster: string): Promise<{ entry: Promise<Session> }> => {
-    const entry = entryOf(cluster);
+    const entry = cachedOrNewSession(cluster);
     const cached = await entry;
     if (now() < cached.renewAt) return { entry };
     return {
@@ -141,7 +143,7 @@ function requestOf(cluster: string, credentials: AppRoleCredentials | 'certifica
   if (credentials !== 'certificate')
     return { path: 'auth/approle/login', body: { role_id: credentials.roleId, secret_id: credentials.secretId } };
   const body = cluster === anyCluster ? {} : { name: identityName(cluster) };
-  return { path: `auth/${certificateLogin}/login`, body };
+  return { path: `auth/${certificateLoginMount}/login`, body };
 }
 
 function isDenied(error: unknown): boolean {
@@ -149,7 +151,7 @@ function isDenied(error: unknown): boolean {
 }
 
 /** Whether Vault rejected the credentials as unknown (HTTP 400). A locked AppRole causes HTTP 403 instead, which `isDenied` detects. */
-function isRefused(error: unknown): boolean {
+function isInvalidCredentials(error: unknown): boolean {
   return error instanceof CkeError && error.complaint.code === 'VaultFailed' && error.complaint.remedy === 'never';
 }
 
@@ -168,7 +170,7 @@ function roleDeniedComplaint(cluster: string, { name, role }: Person): Complaint
   };
 }
 
-function personRefused(cluster: string, person: Person): Complaint {
+function personLoginRefused(cluster: string, person: Person): Complaint {
   return {
     code: 'VaultDenied',
     message: `Vault refused the login of ${person.name} for ${cluster}`,

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { type LoginNetworks, tokenCidrSettings, workerTokenSettings } from './approle.ts';
 import { ensureCertificateMethod, ensureWritten } from './kms-access.ts';
 import type { OperatorCall } from './mounts.ts';
-import { certificateLogin, identityName } from './paths.ts';
+import { certificateLoginMount, identityName } from './paths.ts';
 
 interface CertificateLogin extends LoginNetworks {
   /** File of the CA that signs the manager's certificates. */
@@ -22,9 +22,9 @@ export async function ensureManagerLogin(
 ): Promise<string[]> {
   const name = identityName(call.cluster);
   return [
-    ...(await ensureCertificateMethod(call, certificateLogin, 'cke: workers and cke-client')),
+    ...(await ensureCertificateMethod(call, certificateLoginMount, 'cke: workers and cke-client')),
     ...(await ensureWritten(call, {
-      path: `auth/${certificateLogin}/certs/${name}`,
+      path: `auth/${certificateLoginMount}/certs/${name}`,
       body: {
         certificate: readFileSync(caFile, 'utf8').trim(),
         allowed_common_names: allowedCommonNames(certFile),

@@ -27,13 +27,13 @@ export interface Lifetimes {
   lifetimeHours: number;
 }
 
-const engines = z.object({ data: z.record(z.string(), z.object({ type: z.string() })) });
+const mountListAnswer = z.object({ data: z.record(z.string(), z.object({ type: z.string() })) });
 const ignoredAnswer = z.unknown();
 
 /** Enables the AppRole method, the six PKI mounts with their roots, and the KV mounts. Returns what was changed. */
 export async function ensureMounts(call: OperatorCall, lifetimes: Lifetimes): Promise<string[]> {
   const { client, token } = call;
-  const methods = await client.read({ path: 'sys/auth', token, shape: engines });
+  const methods = await client.read({ path: 'sys/auth', token, shape: mountListAnswer });
   const present = await presentMounts(call);
   const changes: string[] = [];
   if (methods?.data['approle/'] === undefined) {
@@ -49,7 +49,7 @@ export async function ensureMounts(call: OperatorCall, lifetimes: Lifetimes): Pr
 
 /** Paths of all mounts, each with a slash at its end. */
 export async function presentMounts({ client, token }: OperatorCall): Promise<ReadonlySet<string>> {
-  const mounts = await client.read({ path: 'sys/mounts', token, shape: engines });
+  const mounts = await client.read({ path: 'sys/mounts', token, shape: mountListAnswer });
   return new Set(Object.keys(mounts?.data ?? {}));
 }
 

@@ -5,11 +5,11 @@ import { CkeError } from '../../cluster/errors.ts';
 
 /** Path prefix of a cluster's mounts. No other cluster's policy gives access to paths below this prefix. */
 function clusterMount(cluster: string): string {
-  requireName(cluster);
+  requireValidClusterName(cluster);
   return `cke/${cluster}`;
 }
 
-function requireName(cluster: string): void {
+function requireValidClusterName(cluster: string): void {
   if (isDnsLabel(cluster)) return;
   throw new CkeError({
     code: 'InvalidRequest',
@@ -73,7 +73,7 @@ export function resourceSecretPath(cluster: string, { namespace, name }: { names
 
 /** The mount of the transit engine that wraps the data keys of a cluster's Secrets. */
 export function transitMount(cluster: string): string {
-  requireName(cluster);
+  requireValidClusterName(cluster);
   return transitMountOf(cluster);
 }
 
@@ -84,7 +84,7 @@ export function transitKeyPath(cluster: string, action?: 'rotate' | 'config'): s
 
 /** Mount of the KMS plugin's login, below `auth/`. */
 export function kmsLoginMount(cluster: string): string {
-  requireName(cluster);
+  requireValidClusterName(cluster);
   return kmsLoginMountOf(cluster);
 }
 
@@ -99,7 +99,7 @@ export function kmsPolicyName(cluster: string): string {
 }
 
 /** Mount at which workers and cke-client log in by client certificate, below `auth/`. */
-export const certificateLogin = 'cke-manager';
+export const certificateLoginMount = 'cke-manager';
 
 /** The name of a cluster's policy, of its AppRole, and of its login by certificate. */
 export function identityName(cluster: string): string {

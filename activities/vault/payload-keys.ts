@@ -25,13 +25,13 @@ interface KeyUpdate {
 /** Returns the namespace's keys, and creates the first key if there is none. Needs an operator's token. */
 export function ensurePayloadKeys(call: NamespaceCall): Promise<KeyUpdate> {
   const fresh = newKey();
-  return updatePayloadKeys(call, (present) => present ?? withKey(fresh, {}));
+  return updatePayloadKeys(call, (present) => present ?? withCurrentKey(fresh, {}));
 }
 
 /** Creates a new key and makes it the current encryption key. Old keys are kept to decrypt older payloads. Needs an operator's token. */
 export function rotatePayloadKey(call: NamespaceCall): Promise<KeyUpdate> {
   const fresh = newKey();
-  return updatePayloadKeys(call, (present) => withKey(fresh, present?.keys ?? {}));
+  return updatePayloadKeys(call, (present) => withCurrentKey(fresh, present?.keys ?? {}));
 }
 
 async function updatePayloadKeys(
@@ -58,6 +58,6 @@ function newKey(): NewKey {
   return { id: randomBytes(6).toString('hex'), secret: randomBytes(32).toString('base64') };
 }
 
-function withKey({ id, secret }: NewKey, others: PayloadKeys['keys']): PayloadKeys {
+function withCurrentKey({ id, secret }: NewKey, others: PayloadKeys['keys']): PayloadKeys {
   return { current: id, keys: { ...others, [id]: secret } };
 }

@@ -17,7 +17,7 @@ import {
 } from './policy.ts';
 import { type PersonRole, personRoles } from './person-roles.ts';
 import { revokeAppRoleLogins, type RevokedLogins } from './revoke-access.ts';
-import { ownEtcdUsers } from './roles.ts';
+import { reservedEtcdUsers } from './roles.ts';
 
 /** Name of a person's AppRole. Cluster names have no dot, so this name can't collide with the AppRole of another cluster's worker. */
 const appRoleOf = (cluster: string, person: string): string => `${identityName(cluster)}.${person}`;
@@ -44,7 +44,7 @@ function operatorRules(cluster: string): Rule[] {
   return [
     ...issuingRules(authorityMount(cluster, 'kubernetes'), 'admin-*'),
     kubeconfigRoleRule(cluster),
-    ...issuingRules(authorityMount(cluster, 'etcd-client'), 'etcd-user-*', ownEtcdUsers),
+    ...issuingRules(authorityMount(cluster, 'etcd-client'), 'etcd-user-*', reservedEtcdUsers),
     ...userSecretRules(cluster),
   ];
 }
@@ -72,11 +72,11 @@ export interface PersonLogin {
   namespace: string;
 }
 
-const policyOf = (cluster: string, role: PersonRole): string => `${identityName(cluster)}.${role}`;
+const policyNameOf = (cluster: string, role: PersonRole): string => `${identityName(cluster)}.${role}`;
 
 /** Creates or updates the policy of a role. Returns what was done. */
 function ensurePolicy(call: OperatorCall, role: PersonRole, namespace: string): Promise<string[]> {
-  const name = policyOf(call.cluster, role);
+  const name = policyNameOf(call.cluster, role);
   const body = { policy: rulesOf(role, { cluster: call.cluster, namespace }).map(ruleText).join('') };
   return ensureWritten(call, { path: `sys/policies/acl/${name}`, body, what: `wrote the policy ${name}` });
 }
@@ -86,7 +86,7 @@ export async function updatePolicies(call: OperatorCall, { namespace }: { namesp
   const { client, token, cluster } = call;
   const changes: string[] = [];
   for (const role of personRoles) {
-    const path = `sys/policies/acl/${policyOf(cluster, role)}`;
+    const path = `sys/policies/acl/${policyNameOf(cluster, role)}`;
     const exists = (await client.read({ path, token, shape: z.unknown() })) !== undefined;
     if (exists) changes.push(...(await ensurePolicy(call, role, namespace)));
   }
@@ -106,7 +106,7 @@ export async function makePersonLogin(call: OperatorCall, login: PersonLogin): P
   await ensurePolicy(call, login.role, login.namespace);
   const role = {
     ...workerTokenSettings,
-    token_policies: [policyOf(cluster, login.role)],
+    token_policies: [policyNameOf(cluster, login.role)],
     token_type: 'service',
     secret_id_ttl: login.days * 86_400,
   };
@@ -116,19 +116,24 @@ export async function makePersonLogin(call: OperatorCall, login: PersonLogin): P
   return { roleId: id?.data.role_id ?? '', secretId: data.secret_id };
 }
 
-const listed = z.object({ data: z.object({ keys: z.array(z.string()) }) });
+const keyListAnswer = z.object({ data: z.object({ keys: z.array(z.string()) }) });
 
 /** Lists the clusters for which a person has a Vault login. This includes clusters that are not declared yet or were destroyed. */
 export async function clustersOfPerson(
   { client, token }: Pick<OperatorCall, 'client' | 'token'>,
   person: string,
 ): Promise<string[]> {
-  const found = await client.list({ path: 'auth/approle/role', token, shape: listed, whenRefused: mayNotList });
+  const found = await client.list({
+    path: 'auth/approle/role',
+    token,
+    shape: keyListAnswer,
+    whenRefused: listDeniedComplaint,
+  });
   const owners = (found?.data.keys ?? []).map((appRole) => /^cke-([^.]+)\.([^.]+)$/u.exec(appRole) ?? []);
   return owners.flatMap(([, cluster, owner]) => (cluster !== undefined && owner === person ? [cluster] : []));
 }
 
-const mayNotList: Complaint = {
+const listDeniedComplaint: Complaint = {
   code: 'VaultDenied',
   message: 'this token may not list the AppRoles of Vault; nothing was changed',
   want: 'a token with the "list" capability on auth/approle/role',

@@ -13,21 +13,21 @@ import {
   signingRolePrefix,
   transitKeyPath,
 } from './paths.ts';
-import { administratorGroups, kubeconfigSeconds } from './roles.ts';
+import { administratorGroups, kubeconfigMaxTtlSeconds } from './roles.ts';
 
 /**
  * Maps request parameters to the values that a rule allows or refuses. An empty list matches any value. The key `*` stands for all other
  * parameters. A `*` at the beginning or the end of a value matches any text.
  */
-type Fields = Readonly<Record<string, readonly string[]>>;
+type ParameterValues = Readonly<Record<string, readonly string[]>>;
 
 /** A rule of a policy. A request must contain all `required` fields. It may contain only `allowed` fields, and no `refused` fields. */
 export interface Rule {
   path: string;
   capabilities: readonly string[];
   required?: readonly string[];
-  allowed?: Fields;
-  refused?: Fields;
+  allowed?: ParameterValues;
+  refused?: ParameterValues;
 }
 
 /**
@@ -83,7 +83,7 @@ export function ruleText({ path, capabilities, required, allowed, refused }: Rul
   return `path "${path}" {\n  capabilities = ${JSON.stringify(capabilities)}\n${parameters}}\n`;
 }
 
-function fieldsText(kind: 'allowed' | 'denied', fields: Fields | undefined): string {
+function fieldsText(kind: 'allowed' | 'denied', fields: ParameterValues | undefined): string {
   if (fields === undefined) return '';
   const lines = Object.entries(fields).map(
     ([field, values]) => `    ${JSON.stringify(field)} = ${JSON.stringify(values)}\n`,
@@ -116,7 +116,7 @@ export function kubeconfigRoleRule(cluster: string): Rule {
     path: `${authorityMount(cluster, 'kubernetes')}/roles/${kubeconfigRolePrefix}*`,
     capabilities: ['create', 'update'],
     required: ['max_ttl'],
-    allowed: { max_ttl: [`${kubeconfigSeconds}`], '*': [] },
+    allowed: { max_ttl: [`${kubeconfigMaxTtlSeconds}`], '*': [] },
     refused: { not_after: [] },
   };
 }

@@ -4,7 +4,7 @@ import { resourceSecretPath } from './paths.ts';
 import type { SecretCall } from './secrets.ts';
 
 /** Identifies a user-defined Secret by its namespace and name in Kubernetes. */
-export interface SecretPlace {
+export interface SecretRef {
   namespace: string;
   name: string;
 }
@@ -15,7 +15,7 @@ const contentSchema = z.object({ data: z.record(z.string(), z.string()) });
 /** Reads the data of a Secret from Vault. Returns undefined if no data are stored. */
 export async function readResourceSecret(
   { client, token, cluster }: SecretCall,
-  secretRef: SecretPlace,
+  secretRef: SecretRef,
 ): Promise<{ data: Record<string, string>; version: number } | undefined> {
   const path = resourceSecretPath(cluster, secretRef);
   const found = await readVaultValue({ client, token, path, shape: contentSchema });
@@ -25,7 +25,7 @@ export async function readResourceSecret(
 /** Stores the data of a Secret, unless the same data are already stored. Returns the stored version. */
 export async function writeResourceSecret(
   call: SecretCall,
-  secretRef: SecretPlace,
+  secretRef: SecretRef,
   data: Record<string, string>,
 ): Promise<number> {
   const { client, token, cluster } = call;
@@ -38,7 +38,7 @@ export async function writeResourceSecret(
 /** Deletes all versions of a Secret's data from Vault. Does nothing if there are none. */
 export async function removeResourceSecret(
   { client, token, cluster }: SecretCall,
-  secretRef: SecretPlace,
+  secretRef: SecretRef,
 ): Promise<void> {
   await client.remove({ path: resourceSecretPath(cluster, secretRef).replace('/data/', '/metadata/'), token });
 }

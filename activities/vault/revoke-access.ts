@@ -36,10 +36,10 @@ export async function revokeAppRoleLogins(call: OperatorCall, appRole: string): 
 
 async function listTokens({ client, token }: OperatorCall): Promise<string[]> {
   const path = 'auth/token/accessors';
-  return (await client.list({ path, token, shape: listing, whenRefused: mayNotList }))?.data.keys ?? [];
+  return (await client.list({ path, token, shape: listing, whenRefused: tokenListDenied }))?.data.keys ?? [];
 }
 
-const mayNotList: Complaint = {
+const tokenListDenied: Complaint = {
   code: 'VaultDenied',
   message: 'this token may not list the tokens of Vault; nothing was changed',
   want: 'the capabilities list and sudo for auth/token/accessors, and update for auth/token/revoke-accessor',

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { certificateKinds } from '../../cluster/certificates/certificate.ts';
-import { requestFor } from '../../test/integration/vault-requests.ts';
-import { preparedRoles, roleName } from './roles.ts';
+import { requestForKind } from '../../test/integration/vault-requests.ts';
+import { rolesWrittenByInit, roleName } from './roles.ts';
 
 test.each(certificateKinds)(
   '%s: the PKI role allows the subject and usages in the certificate catalogue, and no others',
   (kind) => {
-    const request = requestFor(kind);
-    const role = preparedRoles.find(({ name }) => name === roleName(request));
+    const request = requestForKind(kind);
+    const role = rolesWrittenByInit.find(({ name }) => name === roleName(request));
     const { organizations, usages, commonName, ipAddresses } = request;
     expect(role).toMatchObject({
       authority: request.authority,
@@ -24,7 +24,7 @@ test.each(certificateKinds)(
 );
 
 test('only the etcd root and administrator roles limit the lifetime that can be requested', () => {
-  const limited = preparedRoles.flatMap(({ name, parameters }) =>
+  const limited = rolesWrittenByInit.flatMap(({ name, parameters }) =>
     parameters.max_ttl === 0 ? [] : [`${name}: ${parameters.max_ttl / 3600} h`],
   );
   expect(limited).toEqual(['etcd-root: 2 h', 'admin-system-masters: 48 h', 'admin-cke-administrators: 48 h']);

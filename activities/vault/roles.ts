@@ -31,7 +31,7 @@ export function containsAdminGroupName(group: string): boolean {
 }
 
 /** `max_ttl` of each role for kubeconfigs. */
-export const kubeconfigSeconds = adminDefaults.maximumTtlHours * 3600;
+export const kubeconfigMaxTtlSeconds = adminDefaults.maximumTtlHours * 3600;
 
 /** What a role lets Vault put into a certificate. */
 interface RoleLimits {
@@ -76,7 +76,7 @@ const roleLimitsByKind: Readonly<Record<Exclude<CertificateKind, 'admin'>, RoleL
 };
 
 /** etcd users that don't belong to applications. */
-export const ownEtcdUsers = Object.values(roleLimitsByKind).flatMap(({ authority, commonName }) =>
+export const reservedEtcdUsers = Object.values(roleLimitsByKind).flatMap(({ authority, commonName }) =>
   authority === 'etcd-client' && commonName !== undefined ? [commonName] : [],
 );
 
@@ -88,7 +88,7 @@ const kubeconfigLimits = (organizations: readonly string[]): RoleLimits => ({
 });
 
 /** The roles that `cke-client init` writes: one per kind, and one per group of administrators. */
-export const preparedRoles = [
+export const rolesWrittenByInit = [
   ...Object.entries(roleLimitsByKind).map(([kind, allowed]) => ({
     name: nameOfKind(kind),
     ...roleDefinition(allowed),

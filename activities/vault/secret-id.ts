@@ -4,12 +4,12 @@ import type { VaultClient } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
 import { identityName } from './paths.ts';
 
-const day = 86_400;
+const secondsPerDay = 86_400;
 
 /** A secret-id is valid for 30 days. Vault caps this at its maximum lease TTL, which is 32 days by default. */
-export const secretIdSeconds = 30 * day;
+export const secretIdSeconds = 30 * secondsPerDay;
 
-export interface RenewSecretId {
+export interface RenewSecretIdRequest {
   client: VaultClient;
   /** Token of the cluster's own AppRole. The renewal needs no operator token. */
   token: string;
@@ -25,7 +25,7 @@ export interface RenewSecretId {
 }
 
 const freshSecretId = z.object({ data: z.object({ secret_id: z.string() }) });
-const loggedIn = z.object({ auth: z.object({ client_token: z.string() }) });
+const loginAnswer = z.object({ auth: z.object({ client_token: z.string() }) });
 const secretIdLookupAnswer = z.object({ data: z.object({ creation_time: z.string(), expiration_time: z.string() }) });
 
 /**
@@ -34,7 +34,7 @@ const secretIdLookupAnswer = z.object({ data: z.object({ creation_time: z.string
  * simply expires.
  * @throws CkeError Vault…, and VaultDenied for a cluster that was initialised by an older release
  */
-export async function renewSecretId(request: RenewSecretId): Promise<'kept' | 'renewed'> {
+export async function renewSecretId(request: RenewSecretIdRequest): Promise<'kept' | 'renewed'> {
   const { client, token, cluster, credentials, save, when } = request;
   const role = `auth/approle/role/${identityName(cluster)}`;
   const old = { secret_id: credentials.secretId };
@@ -42,13 +42,13 @@ export async function renewSecretId(request: RenewSecretId): Promise<'kept' | 'r
   const fresh = await client.write({ path: `${role}/secret-id`, token, body: {}, shape: freshSecretId });
   const newCredentials = { roleId: credentials.roleId, secretId: fresh.data.secret_id };
   const login = { role_id: newCredentials.roleId, secret_id: newCredentials.secretId };
-  await client.write({ path: 'auth/approle/login', body: login, shape: loggedIn });
+  await client.write({ path: 'auth/approle/login', body: login, shape: loginAnswer });
   await save(newCredentials);
   if (when === 'now') await client.write({ path: `${role}/secret-id/destroy`, token, body: old, shape: z.unknown() });
   return 'renewed';
 }
 
-async function isDue({ client, token, credentials }: RenewSecretId, path: string): Promise<boolean> {
+async function isDue({ client, token, credentials }: RenewSecretIdRequest, path: string): Promise<boolean> {
   const body = { secret_id: credentials.secretId };
   const found = secretIdLookupAnswer.safeParse(await client.write({ path, token, body, shape: z.unknown() }));
   return !found.success || secretIdExpiresSoon(found.data.data, Date.now());
@@ -63,14 +63,14 @@ export function secretIdExpiresSoon(
   now: number,
 ): boolean {
   const lifetimeMs = Date.parse(end) - Date.parse(made);
-  return Date.parse(end) - now < Math.max(lifetimeMs / 3, 2 * day * 1000);
+  return Date.parse(end) - now < Math.max(lifetimeMs / 3, 2 * secondsPerDay * 1000);
 }
 
 /**
  * Used instead of `renewSecretId` when this machine logs in to Vault with a client certificate.
  * @throws CkeError InvalidRequest if `when` is `now`
  */
-export function skipSecretIdRenewal(when: RenewSecretId['when']): 'kept' {
+export function skipSecretIdRenewal(when: RenewSecretIdRequest['when']): 'kept' {
   if (when === 'due') return 'kept';
   throw new CkeError({
     code: 'InvalidRequest',

@@ -22,7 +22,7 @@ export interface SignRequest {
   issuer?: string;
 }
 
-const answer = z.object({ data: z.object({ certificate: z.string() }) });
+const signResponse = z.object({ data: z.object({ certificate: z.string() }) });
 
 /**
  * Signs a CertificateSigningRequest with the cluster's Kubernetes CA, and returns the certificate as PEM. Only the names are taken from
@@ -54,7 +54,7 @@ async function sign({ client, token, signRequest }: { client: VaultClient; token
   const roleBody = { ...role, organization: request.organizations.join(',') };
   await client.write({ path: `${mount}/roles/${name}`, token, body: roleBody, shape: z.unknown() });
   const body = { csr, exclude_cn_from_sans: true, ttl: `${seconds}s` };
-  const { data } = await client.write({ path: `${mount}/sign/${name}`, token, body, shape: answer });
+  const { data } = await client.write({ path: `${mount}/sign/${name}`, token, body, shape: signResponse });
   const differences = differencesFromApproved(data.certificate, signRequest);
   if (differences.length > 0)
     throw new CkeError({

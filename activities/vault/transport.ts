@@ -43,9 +43,9 @@ export interface TransportOptions {
   connectDeadline: number;
 }
 
-const answerLimit = 4 * 1024 * 1024;
+const maxAnswerBytes = 4 * 1024 * 1024;
 const tooLong = () => new TransportFailure('waiting', 'answer too long');
-const staleConnection = new Set(['ECONNRESET', 'EPIPE']);
+const staleConnectionCodes = new Set(['ECONNRESET', 'EPIPE']);
 
 /**
  * Creates an HTTPS client for node-vault. The built-in client of node-vault sends the token along when it follows a redirect, and has no
@@ -70,13 +70,16 @@ export function createTransport({ tls: files, deadline, connectDeadline }: Trans
 
 class StaleConnection extends TransportFailure {}
 
-interface Exchange {
+interface ExchangeOptions {
   agent: Agent;
   deadline: number;
   connectDeadline: number;
 }
 
-function exchange(options: TransportRequest, { agent, deadline, connectDeadline }: Exchange): Promise<TransportAnswer> {
+function exchange(
+  options: TransportRequest,
+  { agent, deadline, connectDeadline }: ExchangeOptions,
+): Promise<TransportAnswer> {
   const url = new URL(options.uri);
   const payload =
     options.json === undefined || options.json === true ? undefined : Buffer.from(JSON.stringify(options.json));
@@ -100,7 +103,7 @@ function exchange(options: TransportRequest, { agent, deadline, connectDeadline 
     request.on('error', (error) => fail(codeOf(error)));
     request.on('response', (response) => {
       hasResponse = true;
-      readStreamWithLimit(response, { mostBytes: answerLimit, tooLong }).then(
+      readStreamWithLimit(response, { mostBytes: maxAnswerBytes, tooLong }).then(
         (bytes) => {
           clearTimers();
           resolve({ statusCode: statusOf(response), body: parse(bytes.toString()), request: { path: url.pathname } });
@@ -125,7 +128,7 @@ function onConnected(request: ClientRequest, on: { connecting: () => void; conne
 }
 
 function failureOf(request: ClientRequest, phase: RequestPhase, reason: string): TransportFailure {
-  const stale = request.reusedSocket && staleConnection.has(reason);
+  const stale = request.reusedSocket && staleConnectionCodes.has(reason);
   return stale ? new StaleConnection('connecting', reason) : new TransportFailure(phase, reason);
 }
 

@@ -5,7 +5,7 @@ import { listIssuers, readAuthorityBundle } from './authority.ts';
 import { createVaultClient } from './client.ts';
 import type { VaultClientOptions } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
-import { createIssue } from './issue.ts';
+import { createIssueCertificate } from './issue.ts';
 import type { IssuedPair, IssueRequest } from './issue.ts';
 import { ensureEncryptionKey, readEncryptionConfiguration, readFirstCiphers } from './encryption-keys.ts';
 import { ensureLoginTrust, loginDrift } from './kms-login.ts';
@@ -24,9 +24,9 @@ import {
   sshSecret,
   type BucketCredentials,
 } from './secrets.ts';
-import { readResourceSecret, removeResourceSecret, writeResourceSecret, type SecretPlace } from './resource-secrets.ts';
+import { readResourceSecret, removeResourceSecret, writeResourceSecret, type SecretRef } from './resource-secrets.ts';
 import { refuseToSaveCredentials, renewSecretId, skipSecretIdRenewal } from './secret-id.ts';
-import type { RenewSecretId } from './secret-id.ts';
+import type { RenewSecretIdRequest } from './secret-id.ts';
 import { singleFlightByCluster } from './single-flight.ts';
 import { readSshKeys, type SshKeys } from './ssh-keys.ts';
 import { tidyAuthority } from './tidy.ts';
@@ -101,17 +101,17 @@ export interface Vault {
   bucketCredentials(request: { cluster: string; entry: string }): Promise<BucketCredentials>;
   /** The data of a user's Secret in base64, and the version number in Vault. Undefined if no data are stored. */
   resourceSecret(
-    request: { cluster: string } & SecretPlace,
+    request: { cluster: string } & SecretRef,
   ): Promise<{ data: Record<string, string>; version: number } | undefined>;
   /** Stores the data of a user's Secret. Returns the version number in Vault. */
-  storeResourceSecret(request: { cluster: string; data: Record<string, string> } & SecretPlace): Promise<number>;
-  removeResourceSecret(request: { cluster: string } & SecretPlace): Promise<void>;
+  storeResourceSecret(request: { cluster: string; data: Record<string, string> } & SecretRef): Promise<number>;
+  removeResourceSecret(request: { cluster: string } & SecretRef): Promise<void>;
   /** Payload keys of a Temporal namespace; undefined before the first init. */
   payloadKeys(request: { cluster: string; namespace: string }): Promise<PayloadKeys | undefined>;
   /** Makes Vault delete expired certificates of an authority. */
   tidy(request: { cluster: string; authority: Authority }): Promise<void>;
   /** Replaces the AppRole secret-id with which this machine logs in for the cluster. */
-  renewSecretId(request: { cluster: string; when: RenewSecretId['when'] }): Promise<'kept' | 'renewed'>;
+  renewSecretId(request: { cluster: string; when: RenewSecretIdRequest['when'] }): Promise<'kept' | 'renewed'>;
 }
 
 /**
@@ -131,7 +131,7 @@ export function createVault({
     withToken(cluster, (token) => requireSecret({ client, token, cluster }, { name: 'ssh', shape: sshSecret })),
   );
   return {
-    issue: createIssue({ client, withToken }),
+    issue: createIssueCertificate({ client, withToken }),
     sign: createSign({ client, withToken }),
     authorityBundle: ({ cluster, authority, issuers }) =>
       withToken(cluster, (token) => readAuthorityBundle({ client, token, cluster, authority }, issuers)),

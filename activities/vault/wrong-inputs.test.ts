@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import { run } from '../../lab/command.ts';
-import { lifetimeHours } from '../../client/options.ts';
+import { kubeconfigLifetimeHours } from '../../client/options.ts';
 import { loadSettings } from '../settings.ts';
 import { createVaultClient } from './client.ts';
 import { encryptionSecret } from './secrets.ts';
@@ -35,7 +35,7 @@ function complaintOf(call: () => unknown): CkeError['complaint'] {
   throw new Error('expected a CkeError, but the call succeeded');
 }
 
-function settingsWith(vault: string): string {
+function writeSettingsFile(vault: string): string {
   const file = tempPath('cke.yaml');
   const etcd = 'etcd: { endpoints: ["https://10.0.0.5:2379"], ca_file: a, cert_file: b, key_file: c }';
   const temporal = 'temporal: { address: "127.0.0.1:7233" }';
@@ -65,13 +65,13 @@ describe('an unsafe Vault address is refused', () => {
     ['the metadata service, in IPv6', 'https://[fe80::a9fe:a9fe]', /link-local/],
     ['the metadata service, by name', 'https://metadata.google.internal', /link-local/],
   ])('%s', (_what, vault, expected) => {
-    const complaint = complaintOf(() => loadSettings(settingsWith(vault)));
+    const complaint = complaintOf(() => loadSettings(writeSettingsFile(vault)));
     expect(complaint.got).toMatch(expected);
     expect(JSON.stringify(complaint)).not.toContain('hunter22');
   });
 
   test('a safe address is accepted', () => {
-    expect(loadSettings(settingsWith(address)).vault.addresses).toEqual([address]);
+    expect(loadSettings(writeSettingsFile(address)).vault.addresses).toEqual([address]);
   });
 });
 
@@ -116,5 +116,5 @@ describe('a name that would escape its path in Vault is refused', () => {
 });
 
 test.each(['49h', '876000h', '0m', '-1h', '1y', ''])('the kubeconfig lifetime %j is refused', (text) => {
-  expect(() => lifetimeHours(text)).toThrow();
+  expect(() => kubeconfigLifetimeHours(text)).toThrow();
 });

@@ -156,11 +156,11 @@ async function checkChange(
 async function confirmNodeRemoval(removed: string[]): Promise<void> {
   const removalText = `${removed.join(', ')} will be taken out of the cluster`;
   const answer = await askPerson(`${removalText}. Type yes to go on: `);
-  if (answer === undefined) throw unconfirmed(`${removalText}, and there is no terminal to ask for confirmation`);
-  if (answer.toLowerCase() !== 'yes') throw unconfirmed(`${removalText}, and the answer was not yes`);
+  if (answer === undefined) throw notConfirmedError(`${removalText}, and there is no terminal to ask for confirmation`);
+  if (answer.toLowerCase() !== 'yes') throw notConfirmedError(`${removalText}, and the answer was not yes`);
 }
 
-function unconfirmed(message: string): CkeError {
+function notConfirmedError(message: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `nothing was changed: ${message}`,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  rotateWorkflowId,
+  renewalWorkflowId,
   renewalProgress,
   type RotateCertificates,
   type RenewalProgress,
@@ -29,7 +29,7 @@ export async function rotateCertificates(session: Session, options: RotateOption
   const by = operatorName(session);
   const handle = await startCampaign<RotateCertificates, RenewalProgress>(client, 'rotateCertificates', {
     cluster,
-    workflowId: rotateWorkflowId(cluster, scope),
+    workflowId: renewalWorkflowId(cluster, scope),
     input: { cluster, by, ...scope },
     summary: `rotate certificates of ${cluster}`,
   });

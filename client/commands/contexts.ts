@@ -29,7 +29,7 @@ export function contextsText(contexts: Context[], now: number): string {
   if (contexts.length === 0) return 'You have not logged in to a manager.\nNext: cke-client login FILE';
   const rows = contexts.map((context) => {
     const { name, current, settings } = context;
-    return [current ? '*' : '', name, endText(context, now), settings];
+    return [current ? '*' : '', name, expiryText(context, now), settings];
   });
   const damaged = contexts.flatMap((context) =>
     'complaint' in context ? [`\n\n${describeComplaint(context.complaint)}`] : [],
@@ -37,7 +37,7 @@ export function contextsText(contexts: Context[], now: number): string {
   return `${table({ columns: ['', 'name', 'ends in', 'settings'], rows })}${damaged.join('')}`;
 }
 
-function endText(context: Context, now: number): string {
+function expiryText(context: Context, now: number): string {
   if ('complaint' in context) return 'damaged';
   const remainingMs = Date.parse(context.validUntil) - now;
   return remainingMs > 0 ? duration(remainingMs) : 'ended';

@@ -3,7 +3,7 @@ import { commands } from '../../cluster/node-needs/lack.ts';
 import type { NodeView } from '../../cluster/view.ts';
 import { checkLine, type CheckResult } from '../checks.ts';
 import { plain } from '../paint.ts';
-import { runtimeChecks, supportCheck, verdict } from './doctor.ts';
+import { runtimeChecks, supportCheck, doctorSummary } from './doctor.ts';
 
 const now = Date.parse('2026-12-18T17:00:00Z');
 const nodesRunning = (version: string): NodeView[] => [
@@ -26,7 +26,7 @@ test('a version past its end of support causes a warning with a fix, not a failu
       '       fix    kubernetes_version: 1.35.12  # one minor at a time',
     ].join('\n'),
   );
-  expect(verdict([result])).toBe('All is well, except for 1 warning.');
+  expect(doctorSummary([result])).toBe('All is well, except for 1 warning.');
 });
 
 test.each([
@@ -42,7 +42,7 @@ test.each([
 test('if no API server is observed, support is not checked and the verdict is still good', () => {
   const result = supportCheck([], now);
   expect(checkLine(result, plain)).toBe('-    kubernetes          not checked: no API server was observed');
-  expect(verdict([result])).toBe('All is well.');
+  expect(doctorSummary([result])).toBe('All is well.');
 });
 
 test('if there are both failures and warnings, the verdict reports only the failures', () => {
@@ -51,7 +51,7 @@ test('if there are both failures and warnings, the verdict reports only the fail
     state: 'bad',
     complaint: { code: 'VaultSealed', message: 'sealed', remedy: 'retry' },
   };
-  expect(verdict([supportCheck(nodesRunning('v1.34.4'), now), bad])).toBe('1 check bad.');
+  expect(doctorSummary([supportCheck(nodesRunning('v1.34.4'), now), bad])).toBe('1 check bad.');
 });
 
 test('old container runtimes cause a single warning with the command to upgrade them, and no failure', () => {
@@ -63,6 +63,6 @@ test('old container runtimes cause a single warning with the command to upgrade 
       '       fix    cke-client nodes prepare cluster.yaml --upgrade-runtime',
     ].join('\n'),
   ]);
-  expect(verdict(results)).toBe('All is well, except for 1 warning.');
+  expect(doctorSummary(results)).toBe('All is well, except for 1 warning.');
   expect(runtimeChecks([])).toEqual([]);
 });

@@ -11,7 +11,7 @@ import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { type ClusterOptions, namedCluster, type OutputOptions } from '../options.ts';
 import { count, print } from '../output.ts';
 import { paintFor } from '../paint.ts';
-import { kmsChecks, pluginChecks } from '../kms-checks.ts';
+import { kmsChecks, kmsPluginChecks } from '../kms-checks.ts';
 import { askView } from '../look.ts';
 import { checkManagerCertificates } from '../manager-certificates.ts';
 import { missingSearchAttributes } from '../search-attributes.ts';
@@ -38,12 +38,12 @@ export async function runDoctor(options: DoctorOptions): Promise<ExitCode> {
   const settingsOk = report(await runCheck('settings', async () => (clientSettings(options), path)));
   if (settingsOk) await inSession(options, (session) => examineServers(session, options, report));
   if (options.output !== 'table') print({ data: results, format: options.output, asText: () => '' });
-  if (options.output === 'table') stdout.write(`${verdict(results)}\n`);
+  if (options.output === 'table') stdout.write(`${doctorSummary(results)}\n`);
   return results.some(({ state }) => state === 'bad') ? exitCodes.attention : exitCodes.ok;
 }
 
 /** Returns the summary line that ends the output. Warnings are counted, but don't change the exit code. */
-export function verdict(results: CheckResult[]): string {
+export function doctorSummary(results: CheckResult[]): string {
   const bad = results.filter(({ state }) => state === 'bad').length;
   if (bad > 0) return `${count(bad, 'check')} bad.`;
   const warnings = results.filter((result) => result.state === 'ok' && result.warning !== undefined).length;
@@ -146,7 +146,7 @@ export async function checkNodes(session: Session, cluster: string): Promise<Che
     ...nodeResults,
     supportCheck(observedNodes, Date.now()),
     ...runtimeChecks(oldRuntimes),
-    ...(await pluginChecks(observedNodes)),
+    ...(await kmsPluginChecks(observedNodes)),
   ];
 }
 

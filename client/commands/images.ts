@@ -58,7 +58,7 @@ async function pullImages(
   await requireWorker(client);
   const handle = await startCampaign<PullImages, ImagesProgress>(client, 'pullImages', {
     cluster: input.cluster,
-    workflowId: imagesWorkflowId(input.cluster, digestOf(input)),
+    workflowId: imagesWorkflowId(input.cluster, hashOfImageList(input)),
     input,
     summary: `pull images on ${count(input.nodes.length, 'node')}`,
   });
@@ -76,7 +76,11 @@ async function pullImages(
     printedDone = progress?.done ?? printedDone;
     if (!options.wait && progress !== undefined) {
       const { cluster } = input;
-      print({ data: { cluster, ...progress }, format: options.output, asText: () => begunText(cluster, given?.file) });
+      print({
+        data: { cluster, ...progress },
+        format: options.output,
+        asText: () => pullStartedText(cluster, given?.file),
+      });
       return exitCodes.ok;
     }
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
@@ -85,7 +89,7 @@ async function pullImages(
   return exitCodes.detached;
 }
 
-function begunText(cluster: string, file: string | undefined): string {
+function pullStartedText(cluster: string, file: string | undefined): string {
   const command = `cke-client images pull ${file === undefined ? '' : `${shellWord(file)} `}--cluster ${cluster}`;
   return `${cluster}: images are being pulled.\nNext: ${command} shows the progress`;
 }
@@ -101,7 +105,7 @@ async function progressOf(handle: Pick<WorkflowHandle, 'query'>): Promise<Images
 }
 
 /** Hashes the images for the workflow id, so that repeating the command with the same images finds the running workflow. */
-function digestOf({ images }: PullImages): string {
+function hashOfImageList({ images }: PullImages): string {
   return createHash('sha256').update(canonicalJson(images)).digest('hex').slice(0, 8);
 }
 

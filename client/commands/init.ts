@@ -116,7 +116,7 @@ async function prepareVault(
     namespace,
     kmsFrom: options.kmsFrom,
     boundCidrs: options.boundCidr,
-    declaredLifetime: () => declaredLifetime(session, cluster),
+    declaredLifetime: () => declaredLifetimeHours(session, cluster),
     ...(options.sshKey !== undefined && { sshPrivateKey: readPrivateKeyFile(options.sshKey) }),
     sshPrivateKeysByAddress: Object.fromEntries(
       Object.entries(options.sshKeyFor).map(([address, file]) => [address, readPrivateKeyFile(file)]),
@@ -148,7 +148,7 @@ async function ensureSshKey(
 }
 
 /** Returns the certificate lifetime that the declaration sets, in hours, or 0 if the cluster has no declaration yet. */
-async function declaredLifetime(session: Session, cluster: string): Promise<number> {
+async function declaredLifetimeHours(session: Session, cluster: string): Promise<number> {
   const stored = await session.store().declarations.get(cluster, 'latest');
   return stored === undefined ? 0 : declarationOf(cluster, stored).certificates.lifetime_hours;
 }

@@ -123,7 +123,7 @@ async function createPersonLogins(
   options: VaultTokenOptions,
   login: PersonLogin,
 ): Promise<Map<string, AppRoleCredentials>> {
-  if (!isDnsLabel(login.person) || login.person.length > longestName) throw invalidPersonName(login.person);
+  if (!isDnsLabel(login.person) || login.person.length > maxNameLength) throw invalidPersonName(login.person);
   const token = await vaultToken(options);
   const client = createVaultClient(vaultClientOptionsOf(settings.vault));
   const logins = new Map<string, AppRoleCredentials>();
@@ -143,14 +143,14 @@ function rolesUnsupported(): CkeError {
 }
 
 /** A certificate's common name has at most 64 characters, and consists of the person's name plus a random suffix of 9 characters. */
-const longestName = 55;
+const maxNameLength = 55;
 
 function invalidPersonName(person: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: 'the person’s name is not valid in Vault or in a certificate',
     got: JSON.stringify(person.slice(0, 80)),
-    want: `up to ${longestName} lower-case letters, digits and hyphens`,
+    want: `up to ${maxNameLength} lower-case letters, digits and hyphens`,
     remedy: 'never',
   });
 }

@@ -16,7 +16,7 @@ const nodes = ['--control-planes', '10.0.0.1', '--workers', '10.0.0.2'];
 
 test('a file that can’t be written completely is removed', () => {
   const file = join(directory, 'full.yaml');
-  const words = [
+  const commandLine = [
     execPath,
     clientScript,
     'new',
@@ -29,7 +29,9 @@ test('a file that can’t be written completely is removed', () => {
     '--no-host-keys',
   ];
   // A file size limit of 0 simulates a full disk: the file is created, but writing to it fails.
-  const { stderr, status } = spawnSync('sh', ['-c', 'ulimit -f 0; exec "$@"', 'sh', ...words], { encoding: 'utf8' });
+  const { stderr, status } = spawnSync('sh', ['-c', 'ulimit -f 0; exec "$@"', 'sh', ...commandLine], {
+    encoding: 'utf8',
+  });
   expect(stderr).toMatch(/full\.yaml cannot be written/);
   expect(status).toBe(1);
   expect(existsSync(file)).toBe(false);
@@ -55,9 +57,9 @@ test('if the file name follows a list of addresses, the error says where to put 
 });
 
 test('if invalid flags prevent writing the file, the suggested fix is to rerun with other flags', async () => {
-  const words = ['-', '--name', 'prod', '--control-planes', 'a,b,c', '--workers', '10.0.0.2', '--ssh-user', 'cke'];
+  const args = ['-', '--name', 'prod', '--control-planes', 'a,b,c', '--workers', '10.0.0.2', '--ssh-user', 'cke'];
   const errorText = await newCommand()
-    .parseAsync(words, { from: 'user' })
+    .parseAsync(args, { from: 'user' })
     .then(() => 'nothing is wrong', explainFailure);
   expect(errorText).toMatch(/nothing was written[^]*fix +run cke-client new again, with other flags or answers$/);
 });

@@ -29,7 +29,7 @@ export async function writeDeclaration(argument: string | undefined, options: Ne
 }
 
 async function write(file: string, options: NewOptions): Promise<void> {
-  if (existsSync(file)) throw notWritten(file, 'the file already exists, and is not overwritten');
+  if (existsSync(file)) throw cannotWriteError(file, 'the file already exists, and is not overwritten');
   const cluster = await clusterOf(options);
   const draft = newDeclaration(cluster);
   const { parsing } = draft;
@@ -124,13 +124,13 @@ function writeNew(file: string, text: string): void {
   } catch (error) {
     // Removes an incomplete file, which would block the next attempt.
     if (descriptor !== undefined) rmSync(file, { force: true });
-    throw notWritten(file, describeFileError(error, 'written'));
+    throw cannotWriteError(file, describeFileError(error, 'written'));
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 
-function notWritten(file: string, got: string): CkeError {
+function cannotWriteError(file: string, got: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${file} cannot be written`,

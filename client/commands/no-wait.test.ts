@@ -4,7 +4,7 @@ import { startCampaign } from '../campaign.ts';
 import { program } from '../program.ts';
 import { inSession, type Session } from '../session.ts';
 import { parsedLine } from '../testing/parsed-line.ts';
-import { typedCommands } from '../testing/typed-commands.ts';
+import { argumentsOfCalls } from '../testing/typed-commands.ts';
 
 vi.mock('../session.ts');
 vi.mock('../campaign.ts');
@@ -77,7 +77,7 @@ test.each<[string, object[], string]>([
     expect(printed).toContain(`\nNext: ${watchCommand}`);
     if (queryResults.length > 1)
       expect(campaign.queryCount(), 'the command polls until the work has begun').toBe(queryResults.length);
-    for (const words of typedCommands(watchCommand)) await parsedLine(words);
+    for (const words of argumentsOfCalls(watchCommand)) await parsedLine(words);
   },
 );
 

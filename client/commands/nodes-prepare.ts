@@ -5,7 +5,7 @@ import { declaredNode } from '../declared-node.ts';
 import type { DrainPorts } from '../drained-node.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { hostKeyLines, pinnedHostKeys } from '../first-contact.ts';
-import { type FileOptions, missingFile } from '../given-file.ts';
+import { type FileOptions, throwMissingFile } from '../given-file.ts';
 import { offerHostKeys } from '../host-keys-in-file.ts';
 import type { ConnectionOptions, OutputOptions, YesOptions } from '../options.ts';
 import { count, print } from '../output.ts';
@@ -42,7 +42,7 @@ function fileAndNames(
   otherArguments: string[],
   { file }: FileOptions,
 ): { file: string; names: string[] } {
-  if (file === undefined) return { file: first ?? missingFile(), names: otherArguments };
+  if (file === undefined) return { file: first ?? throwMissingFile(), names: otherArguments };
   return { file, names: first === undefined ? [] : [first, ...otherArguments] };
 }
 
@@ -78,11 +78,13 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   // Offer to declare host keys only for nodes that were reached. An unreachable node may be a replaced machine with a new host key, and
   // declaring the stored key would lock that machine out.
   const reached = prepared.filter(({ state }) => state !== 'unknown').map(({ node }) => node);
-  const undeclared = declaration.nodes.filter(({ name, ssh }) => reached.includes(name) && ssh.host_key === undefined);
-  const pinnedKeys = await pinnedHostKeys(session, declaration.name, undeclared);
+  const nodesWithoutHostKey = declaration.nodes.filter(
+    ({ name, ssh }) => reached.includes(name) && ssh.host_key === undefined,
+  );
+  const pinnedKeys = await pinnedHostKeys(session, declaration.name, nodesWithoutHostKey);
   // `--yes` does not confirm host keys, because a person has to verify them.
-  const isDeclared = options.yes !== true && (await offerHostKeys(given, pinnedKeys)) === 'written';
-  const hostKeys = isDeclared ? new Map<string, string>() : pinnedKeys;
+  const wereKeysWritten = options.yes !== true && (await offerHostKeys(given, pinnedKeys)) === 'written';
+  const hostKeys = wereKeysWritten ? new Map<string, string>() : pinnedKeys;
   print({
     data: prepared.map((one) => withHostKey(one, hostKeys.get(one.node))),
     format: options.output,
@@ -110,7 +112,7 @@ const withHostKey = (one: PreparedNode, hostKey: string | undefined): NodeWithHo
   hostKey === undefined ? one : { ...one, hostKey };
 
 /** Returns the host key lines that the user should add to `cluster.yaml`, so that no other server can impersonate these nodes. */
-function missingHostKeys(nodes: NodeWithHostKey[], file: string): string[] {
+function hostKeyAdviceLines(nodes: NodeWithHostKey[], file: string): string[] {
   const keys = nodes.flatMap(({ node, hostKey }): [string, string][] =>
     hostKey === undefined ? [] : [[node, hostKey]],
   );
@@ -136,7 +138,7 @@ export function preparedText(
 ): string {
   const ready = nodes.filter(({ state }) => state === 'ready').length;
   const summary = [
-    ...missingHostKeys(nodes, file),
+    ...hostKeyAdviceLines(nodes, file),
     `${ready} of ${count(nodes.length, 'node')} ready for Kubernetes.`,
   ].join('\n');
   const keyFlag = sshKey === undefined ? '' : ` --ssh-key ${shellWord(sshKey)}`;

@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { rebootWorkflowId, type RebootOrder, type RebootProgress } from '../../workflows/contracts.ts';
+import { rebootWorkflowId, type RebootNodeRequest, type RebootProgress } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { declaredNode } from '../declared-node.ts';
@@ -41,8 +41,8 @@ export async function askForReboots(session: Session, names: string[], options: 
 }
 
 /** Starts the workflow that records the reboot request of one node. */
-export const startReboot = (client: Client, request: RebootOrder) =>
-  startCampaign<RebootOrder, RebootProgress>(client, 'rebootNode', {
+export const startReboot = (client: Client, request: RebootNodeRequest) =>
+  startCampaign<RebootNodeRequest, RebootProgress>(client, 'rebootNode', {
     cluster: request.cluster,
     workflowId: rebootWorkflowId(request.cluster, request.node),
     input: request,

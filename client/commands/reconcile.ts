@@ -63,7 +63,7 @@ export async function followTicket({ session, cluster, ticket, wait, output }: T
   if (result.ended !== 'done') return exitCodes[result.ended];
   const { report } = result;
   print({ data: report, format: output, asText: (data) => reportText(data, paintFor()) });
-  if (output === 'table') stdout.write(`${nextText(report.outcome, result.took)}\n`);
+  if (output === 'table') stdout.write(`${durationAndNextCommandText(report.outcome, result.took)}\n`);
   return exitCodeOf(report);
 }
 
@@ -71,7 +71,7 @@ function requestedText(cluster: string, ticket: number): string {
   return `reconcile requested (ticket ${ticket}).\nNext: cke-client status --watch --cluster ${cluster}`;
 }
 
-function nextText(outcome: string, took: number): string {
+function durationAndNextCommandText(outcome: string, took: number): string {
   const next = outcome === 'converged' ? 'cke-client status' : 'cke-client status; cke-client why NODE';
   return `Took ${duration(took)}. Next: ${next}`;
 }

@@ -14,7 +14,7 @@ import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
 import { print } from '../output.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
-import { isOver, repairsOf, waitUntilRepaired } from './repairs.ts';
+import { isRepairFinished, repairsOf, waitUntilRepaired } from './repairs.ts';
 
 type AddOptions = ClusterOptions & OutputOptions & WaitOptions & { operation: string; machineType?: string };
 
@@ -23,10 +23,10 @@ export async function askForRepairs(session: Session, names: string[], options: 
   const declaration = await acceptedDeclaration(session, cluster);
   const { operation } = options;
   const machineType = chooseMachineType(declaration, options);
-  const machines = [...new Set(names.map((name) => machineOf(declaration, name)))];
+  const machines = [...new Set(names.map((name) => resolveMachineName(declaration, name)))];
   const before = await repairsOf(session, cluster);
   // Check for conflicts with unfinished repairs before starting any workflow: a new workflow replaces the machine's current one.
-  for (const one of before.filter((known) => machines.includes(known.machine) && !isOver(known)))
+  for (const one of before.filter((known) => machines.includes(known.machine) && !isRepairFinished(known)))
     requireSameRepair({ cluster, machine: one.machine }, one, { operation, machineType });
   const client = await session.temporal();
   const by = operatorName(session);
@@ -50,7 +50,7 @@ export const startRepair = (client: Client, request: RepairOrder) =>
   });
 
 /** Resolves a node name or IP address to a machine name. Any IP address is accepted; a name must be declared, to catch typos. */
-function machineOf(declaration: Declaration, name: string): string {
+function resolveMachineName(declaration: Declaration, name: string): string {
   return isIP(name) === 0 ? declaredNode(declaration, name).name : machineName(declaration, name);
 }
 

@@ -25,7 +25,7 @@ export async function listRepairs(session: Session, options: Options): Promise<v
 export async function waitForRepairs(session: Session, names: string[], options: ClusterOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
-  const unfinished = (await repairsOf(session, cluster)).filter((one) => !isOver(one));
+  const unfinished = (await repairsOf(session, cluster)).filter((one) => !isRepairFinished(one));
   const named = names.map((name) => machineName(declaration, machineAddress(declaration, name)));
   const machines = names.length > 0 ? named : unfinished.map(({ machine }) => machine);
   await waitUntilRepaired(session, { cluster, machines, before: [] });
@@ -57,7 +57,7 @@ export async function cancelRepairs(session: Session, names: string[], options: 
 export async function deleteRepairs(session: Session, names: string[], options: Options): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
-  const finished = (await repairsOf(session, cluster)).filter(isOver).map(({ machine }) => machine);
+  const finished = (await repairsOf(session, cluster)).filter(isRepairFinished).map(({ machine }) => machine);
   const deleted: string[] = [];
   for (const name of names.length > 0 ? names : finished) {
     const entry = await session.store().repairs.delete(cluster, machineAddress(declaration, name));
@@ -67,7 +67,8 @@ export async function deleteRepairs(session: Session, names: string[], options: 
   print({ data: { cluster, deleted }, format: options.output, asText });
 }
 
-export const isOver = ({ stage }: RepairView): boolean => ['succeeded', 'failed', 'cancelled'].includes(stage);
+export const isRepairFinished = ({ stage }: RepairView): boolean =>
+  ['succeeded', 'failed', 'cancelled'].includes(stage);
 
 export async function repairsOf(session: Session, cluster: string): Promise<RepairView[]> {
   const declaration = await acceptedDeclaration(session, cluster);
@@ -104,7 +105,7 @@ export async function waitUntilRepaired(
   { cluster, machines, before }: AwaitedRepairs,
 ): Promise<void> {
   const finishedBeforeRequest = (one: RepairView) =>
-    before.some((old) => isOver(old) && old.address === one.address && old.at === one.at);
+    before.some((old) => isRepairFinished(old) && old.address === one.address && old.at === one.at);
   const listCurrent = async () => (await repairsOf(session, cluster)).filter((one) => !finishedBeforeRequest(one));
   const cancelled = await waitForQueuedMachines({
     session,
@@ -113,7 +114,7 @@ export async function waitUntilRepaired(
       (await listCurrent()).map((one) => ({
         ...one,
         name: one.machine,
-        ...(isOver(one) && { state: 'over' as const }),
+        ...(isRepairFinished(one) && { state: 'over' as const }),
       })),
     workflowId: (machine) => repairWorkflowId(cluster, machine),
     outcomeText: () => Promise.resolve('its entry was deleted'),

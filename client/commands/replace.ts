@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { declarationWithoutTrust, judgeEdit } from '../../activities/declarations.ts';
+import { declarationWithoutTrust, requireValidEdit } from '../../activities/declarations.ts';
 import { problemText } from '../../cluster/declaration/problem-text.ts';
 import { replaceNodeText } from '../../cluster/declaration/replace-node.ts';
 import { CkeError } from '../../cluster/errors.ts';
@@ -91,7 +91,7 @@ async function prepareReplacement(
   const text = replaceNodeText(change);
   const file = 'the changed declaration';
   const accepted = declarationWithoutTrust(cluster, before);
-  const wished = judgeEdit({ cluster, latest: before, text });
+  const wished = requireValidEdit({ cluster, latest: before, text });
   const problems = await changeProblems(session, { accepted, wished });
   if (problems.length > 0)
     throw new CkeError({

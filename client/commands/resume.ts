@@ -10,11 +10,11 @@ type ResumeOptions = ClusterOptions & OutputOptions & { node?: string };
 /** `cke-client resume`: ends the pause of a cluster or of a node, and wakes the cluster's workflow. */
 export async function resumeClusterOrNode(session: Session, options: ResumeOptions): Promise<void> {
   return options.node === undefined
-    ? resume(session, options)
+    ? resumeCluster(session, options)
     : resumeNode(session, { ...options, node: options.node });
 }
 
-async function resume(session: Session, options: ResumeOptions): Promise<void> {
+async function resumeCluster(session: Session, options: ResumeOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const store = session.store();
   const pause = await store.pauses.get(cluster);

@@ -96,7 +96,7 @@ async function follow(handle: Handle, { cluster, of, options }: FollowedRotation
       print({ data: progress, format: options.output, asText: () => endText({ cluster, of, progress }) });
       return exitCodes.ok;
     }
-    if (!options.wait && poll.progress !== undefined && isUnderWay(poll.progress)) {
+    if (!options.wait && poll.progress !== undefined && hasBegunOrIsWaiting(poll.progress)) {
       print({ data: poll.progress, format: options.output, asText: () => begunText(cluster, of) });
       return exitCodes.ok;
     }
@@ -120,7 +120,7 @@ async function pollRotation(handle: Handle): Promise<{ state: 'running' | 'ended
 }
 
 /** Whether the rotation has begun, or has reported why it must wait. A waiting rotation begins automatically later. */
-const isUnderWay = ({ stage, missing }: RotationProgress) => stage !== 'beginning' || missing.length > 0;
+const hasBegunOrIsWaiting = ({ stage, missing }: RotationProgress) => stage !== 'beginning' || missing.length > 0;
 
 /** Suggests `status`, not `rotate-ca`, to follow the rotation: `rotate-ca` would start a new rotation if this one has ended. */
 const begunText = (cluster: string, ca: Rotatable) =>

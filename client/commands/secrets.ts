@@ -19,7 +19,7 @@ type RotateOptions = SecretsOptions & WaitOptions;
 
 const pollMilliseconds = 1000;
 
-interface SecretsSituation {
+interface EncryptionStatus {
   cluster: string;
   encryption?: EncryptionRecord;
   /** The reason why the key change is waiting. Absent if no change is running, or if no worker answers. */
@@ -32,10 +32,10 @@ interface SecretsSituation {
  */
 export async function showEncryption(session: Session, options: SecretsOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
-  print({ data: await situationOf(session, cluster), format: options.output, asText });
+  print({ data: await readEncryptionStatus(session, cluster), format: options.output, asText });
 }
 
-async function situationOf(session: Session, cluster: string): Promise<SecretsSituation> {
+async function readEncryptionStatus(session: Session, cluster: string): Promise<EncryptionStatus> {
   const encryption = (await session.store().encryption.get(cluster))?.value;
   const because = encryption?.change === undefined ? undefined : await queryWaitReason(session, cluster);
   return { cluster, ...(encryption && { encryption }), ...(because !== undefined && { because }) };
@@ -54,7 +54,7 @@ async function queryWaitReason(session: Session, cluster: string): Promise<strin
   }
 }
 
-function asText({ cluster, encryption, because }: SecretsSituation): string {
+function asText({ cluster, encryption, because }: EncryptionStatus): string {
   if (encryption === undefined)
     return `${cluster}: Secrets are written with the key that cke-client init created; the key was never changed.`;
   const { change } = encryption;
@@ -80,7 +80,7 @@ export async function rotateKey(session: Session, options: RotateOptions): Promi
     summary: `${cluster}: another key for Secrets`,
   });
   const exitCode = options.wait ? await followKeyChange(session, { cluster, handle }) : await waitUntilRecorded(handle);
-  print({ data: await situationOf(session, cluster), format: options.output, asText });
+  print({ data: await readEncryptionStatus(session, cluster), format: options.output, asText });
   return exitCode;
 }
 
@@ -102,7 +102,7 @@ async function followKeyChange(
   let lastLine = '';
   while (!detached.aborted) {
     if ((await requireNotFailed(handle)) === 'completed') return exitCodes.ok;
-    const { encryption, because } = await situationOf(session, cluster);
+    const { encryption, because } = await readEncryptionStatus(session, cluster);
     const stage = encryption?.change === undefined ? 'beginning' : stageLine(encryption.change);
     const line = because === undefined || stage.includes(because) ? stage : `${stage} (${because})`;
     if (line !== lastLine) stderr.write(`${line}\n`);

@@ -25,7 +25,7 @@ type RotateOptions = ClusterOptions & OutputOptions & VaultTokenOptions;
  * `cke-client ssh rotate-key`: replaces the SSH key for the nodes. The nodes accept the old and the new key until the new key works
  * everywhere. Repeating the command resumes an interrupted rotation. Exits with 3 if an operator has to fix a server.
  */
-export async function rotateLoginKey(session: Session, options: RotateOptions): Promise<ExitCode> {
+export async function runSshKeyRotation(session: Session, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const token = await vaultToken(options);
   const vaultAccess = { client: createVaultClient(vaultClientOptionsOf(session.settings.vault)), token, cluster };

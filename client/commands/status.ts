@@ -15,7 +15,7 @@ import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print, rendered } from '../output.ts';
 import { abortOnCtrlC } from '../interrupt.ts';
 import { paintFor } from '../paint.ts';
-import { askOperation, type Retry } from '../retries.ts';
+import { describeOperation, type Retry } from '../retries.ts';
 import { askView } from '../look.ts';
 import { askProgress, askRotationProgress, askStatus } from '../requests.ts';
 import type { Session } from '../session.ts';
@@ -24,7 +24,7 @@ import { stdout } from '../terminal.ts';
 
 type StatusOptions = ClusterOptions & OutputOptions & { watch?: true };
 
-const WATCH_MS = 2000;
+const refreshMilliseconds = 2000;
 
 /**
  * The output of `status`. It combines stored records, workflow state and an observation of the nodes. If one of these sources does not
@@ -81,7 +81,7 @@ async function watchStatus(session: Session, { cluster, format }: WatchOptions):
   while (!stopped.aborted) {
     const text = rendered({ data: await situationOf(session, cluster), format, asText });
     stdout.replaceScreen(text);
-    await sleep(WATCH_MS, undefined, { signal: stopped }).catch(() => undefined);
+    await sleep(refreshMilliseconds, undefined, { signal: stopped }).catch(() => undefined);
   }
   return exitCodes.ok;
 }
@@ -99,7 +99,7 @@ async function situationOf(session: Session, cluster: string): Promise<ClusterSi
   const rotations = await Promise.all(
     openRotations(declaration?.trust).map((one) => askRotation(session, cluster, one)),
   );
-  const link = webUi(session, cluster);
+  const link = webUiLink(session, cluster);
   const version = 'view' in fromTemporal ? runningVersion(fromTemporal.view) : undefined;
   return {
     cluster,
@@ -135,7 +135,7 @@ async function askTemporal(session: Session, cluster: string) {
   const [status, progress, operation, view] = await Promise.all([
     askStatus(client, cluster).catch(noteFailure('state of the cluster')),
     askProgress(client, cluster).catch(noteFailure('progress')),
-    askOperation(client, cluster).catch(noteFailure('steps being retried')),
+    describeOperation(client, cluster).catch(noteFailure('steps being retried')),
     askView(client, cluster).catch(noteFailure('nodes')),
   ]);
   const running = status?.state === 'reconciling' ? progress : undefined;
@@ -148,7 +148,7 @@ async function askTemporal(session: Session, cluster: string) {
   };
 }
 
-function webUi({ settings: { temporal } }: Session, cluster: string): string | undefined {
+function webUiLink({ settings: { temporal } }: Session, cluster: string): string | undefined {
   if (temporal.ui === undefined) return undefined;
   const id = encodeURIComponent(`cluster/${cluster}`);
   return `${temporal.ui.replace(/\/$/u, '')}/namespaces/${temporal.namespace}/workflows/${id}`;
@@ -157,10 +157,10 @@ function webUi({ settings: { temporal } }: Session, cluster: string): string | u
 export function statusExitCode(situation: ClusterSituation): ExitCode {
   const { status, unknown, retries, destruction, backups, inventory, view } = situation;
   if (destruction?.finishedAt !== undefined) return destruction.left?.length ? exitCodes.attention : exitCodes.ok;
-  const canRestore = backups?.failed === undefined && backups?.drill?.outcome !== 'failed';
+  const backupsOk = backups?.failed === undefined && backups?.drill?.outcome !== 'failed';
   const inventoryOk = inventory === undefined || needsNoAction(inventory);
   const queuesOk = ![...(view?.reboots ?? []), ...(view?.repairs ?? [])].some(waitsForPerson);
-  const noProblems = unknown.length === 0 && retries.length === 0 && canRestore && inventoryOk && queuesOk;
+  const noProblems = unknown.length === 0 && retries.length === 0 && backupsOk && inventoryOk && queuesOk;
   // The last operation's report may be outdated: since then a node may have lost power, or an API server may have stopped.
   const isHealthy = view !== undefined && isClusterHealthy(view);
   return noProblems && isHealthy && status?.lastReport?.outcome === 'converged' ? exitCodes.ok : exitCodes.attention;

@@ -26,16 +26,17 @@ export async function validate(
   return parsing.outcome === 'refused' ? exitCodes.failed : exitCodes.ok;
 }
 
-interface Validated {
+interface ValidatedFile {
   file: string;
   /** Whether the file sets `kubernetes_version`. */
   version: ReturnType<typeof peekNameAndVersion>['version'];
 }
 
-const noDeclaration = (file: string) => `${file} is not the declaration of a cluster. To create one, run: cke-client new`;
+const notADeclarationMessage = (file: string) =>
+  `${file} is not the declaration of a cluster. To create one, run: cke-client new`;
 
 /** The text output: warnings, problems, and what to do next. */
-function validationText(parsing: DeclarationParseResult, { file, version }: Validated): string {
+function validationText(parsing: DeclarationParseResult, { file, version }: ValidatedFile): string {
   const warnings = parsing.warnings.map((warning) => `warning: ${problemText(warning, file)}`);
   const verdict =
     parsing.outcome === 'refused' ? refusedLines(parsing, file) : acceptedLines(parsing, { file, version });
@@ -43,7 +44,7 @@ function validationText(parsing: DeclarationParseResult, { file, version }: Vali
 }
 
 function refusedLines({ problems }: DeclarationParseResult & { outcome: 'refused' }, file: string): string[] {
-  if (problems[0]?.code === notADeclarationCode) return [noDeclaration(file)];
+  if (problems[0]?.code === notADeclarationCode) return [notADeclarationMessage(file)];
   const described = problems.map((problem) => problemText(problem, file));
   return [
     ...described,
@@ -53,7 +54,7 @@ function refusedLines({ problems }: DeclarationParseResult & { outcome: 'refused
 
 function acceptedLines(
   { declaration, warnings }: DeclarationParseResult & { outcome: 'accepted' },
-  { file, version }: Validated,
+  { file, version }: ValidatedFile,
 ): string[] {
   const { name, kubernetes_version } = declaration;
   const nodes = [

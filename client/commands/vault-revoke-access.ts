@@ -32,7 +32,7 @@ export async function revokeAccess(session: Session, options: RevokeOptions): Pr
   const revoked = await revokeAppRoleLogins(vaultAccess, identityName(cluster));
   const { credentials } = await ensureCredentials(vaultAccess, undefined);
   await writeAppRoleCredentials({ directory, cluster }, credentials);
-  stdout.write(endedText(cluster, revoked));
+  stdout.write(revokedText(cluster, revoked));
 }
 
 /**
@@ -57,11 +57,11 @@ async function revokePersonLogins(session: Session, person: string, options: Rev
   const isLockedOut =
     userOutcome === 'ended' || (userOutcome === 'open' && session.settings.vault.cert_file !== undefined);
   if (isLockedOut) stdout.write(`management etcd and Temporal: deleted the user ${person}\n`);
-  if (found === 0) throw noOwnLogin(person, isLockedOut ? '' : 'nothing was changed: ');
+  if (found === 0) throw noPersonalLoginError(person, isLockedOut ? '' : 'nothing was changed: ');
   if (!isLockedOut) stdout.write(`${person}'s login file still gives access to Temporal and the management etcd.\n`);
 }
 
-function noOwnLogin(person: string, prefix: string): CkeError {
+function noPersonalLoginError(person: string, prefix: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${prefix}${person} has no login to Vault of their own`,
@@ -87,7 +87,7 @@ Type yes to go on: `;
   });
 }
 
-function endedText(cluster: string, { secretIds, tokens }: RevokedLogins): string {
+function revokedText(cluster: string, { secretIds, tokens }: RevokedLogins): string {
   return `${cluster}: ended ${secretIds} secret-ids and ${tokens} tokens; this machine has a new secret-id.
 Certificates issued with a revoked login stay valid. If an attacker may have one, run: cke-client certificates rotate-ca kubernetes
 `;

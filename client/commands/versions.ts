@@ -5,7 +5,7 @@ import {
   newestMinor,
   type Minor,
 } from '../../cluster/declaration/minors.ts';
-import { newRuntimes } from '../../cluster/node-needs/old-runtimes.ts';
+import { requiredRuntimesText } from '../../cluster/node-needs/old-runtimes.ts';
 import { daysUntil, endOfSupportText } from '../../cluster/support.ts';
 import type { OutputOptions } from '../options.ts';
 import { print, table } from '../output.ts';
@@ -35,10 +35,10 @@ export function supportedVersions(now: number): SupportedVersion[] {
 }
 
 function needsOf({ cgroup1, oldRuntime }: Minor): string[] {
-  const runtime = `${newRuntimes}; older runtimes still work, but Kubernetes ${minorRefusingOldRuntimes} refuses them`;
+  const runtime = `${requiredRuntimesText}; older runtimes still work, but Kubernetes ${minorRefusingOldRuntimes} refuses them`;
   return [
     ...(cgroup1 === 'if told so' ? ['cgroup version 2, unless kubelet has failCgroupV1: false'] : []),
-    ...(oldRuntime === 'refused' ? [newRuntimes] : []),
+    ...(oldRuntime === 'refused' ? [requiredRuntimesText] : []),
     ...(oldRuntime === 'loses support' ? [runtime] : []),
   ];
 }

@@ -12,7 +12,7 @@ export async function printLink(session: Session): Promise<void> {
   const { settings } = session;
   const { ui, codec_server: codec } = settings.temporal;
   if (ui === undefined || codec === undefined)
-    throw noWebUi(ui === undefined ? 'temporal.ui' : 'temporal.codec_server');
+    throw missingSettingError(ui === undefined ? 'temporal.ui' : 'temporal.codec_server');
   const key = await openPayloadKeyring({ settings, vault: session.vault() }).latest();
   const address = codecAddress(codec);
   const forwardCommand = sshForwardCommand(settings.ssh, [ui, address]);
@@ -25,16 +25,16 @@ export async function printLink(session: Session): Promise<void> {
 export const codecAddress = (codec: string): string => `http://${codec.replace(/^0\.0\.0\.0:/u, '127.0.0.1:')}`;
 
 /** The ssh command that forwards the manager's loopback ports to this machine, so that a local browser can open `addresses`. */
-export function sshForwardCommand(machine: string | undefined, addresses: string[]): string | undefined {
+export function sshForwardCommand(sshDestination: string | undefined, addresses: string[]): string | undefined {
   const ports = addresses.flatMap((address) => {
     const { hostname, port } = new URL(address);
     return ['127.0.0.1', 'localhost'].includes(hostname) ? [port] : [];
   });
-  if (machine === undefined || ports.length === 0) return undefined;
-  return ['ssh -N', ...ports.map((port) => `-L ${port}:127.0.0.1:${port}`), machine].join(' ');
+  if (sshDestination === undefined || ports.length === 0) return undefined;
+  return ['ssh -N', ...ports.map((port) => `-L ${port}:127.0.0.1:${port}`), sshDestination].join(' ');
 }
 
-function noWebUi(setting: string): CkeError {
+function missingSettingError(setting: string): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
     message: `the settings do not say where the Web UI is: ${setting} is missing`,

@@ -72,6 +72,8 @@ test('a node can also be given by its address', () => {
 test('a node that is no longer declared, but not cleaned yet, is also explained', () => {
   const gone = { ...view.nodes[1]!, name: 'cp-9', address: '10.0.0.19', role: 'control-plane' as const };
   const explanation = explanationOf('cp-9', { ...view, leaving: [gone] }, undefined);
-  expect(explanationText(explanation)).toContain('The node was removed from the declaration, but is not cleaned up yet.');
+  expect(explanationText(explanation)).toContain(
+    'The node was removed from the declaration, but is not cleaned up yet.',
+  );
   expect(explanationText(explanation)).not.toContain('as declared.');
 });

@@ -5,7 +5,7 @@ import {
   subcommandPaths,
   withLeadingSpace,
   shellQuoted,
-  type Word,
+  type CompletionWord,
 } from './tree.ts';
 
 export const bashScript = ({
@@ -43,4 +43,4 @@ function commandCase({ words, flags, argument, path }: CommandWords): string {
   return `      ${shellQuoted(withLeadingSpace(path))}) ${assignments} ;;`;
 }
 
-const joinWords = (words: Word[]): string => words.map(({ word }) => word).join(' ');
+const joinWords = (words: CompletionWord[]): string => words.map(({ word }) => word).join(' ');

@@ -4,7 +4,7 @@ import {
   type FlagValue,
   subcommandPaths,
   withLeadingSpace,
-  type Word,
+  type CompletionWord,
 } from './tree.ts';
 
 export const fishScript = ({
@@ -35,7 +35,8 @@ complete -c cke-client -f -a '(__cke_client)'
 const completeFiles = '__fish_complete_path $current';
 
 function valueCase({ flag, value }: FlagValue): string {
-  const command = typeof value === 'string' ? argumentOf(value) : `printf '%s\\n' ${value.map(quoted).join(' ')}`;
+  const command =
+    typeof value === 'string' ? completeArgumentCommand(value) : `printf '%s\\n' ${value.map(quoted).join(' ')}`;
   return `    case ${flag}\n      ${command}`;
 }
 
@@ -44,14 +45,14 @@ function commandCase({ words, flags, argument, path }: CommandWords): string {
           if string match -q -- '-*' $current
             ${printWordsCommand(flags)}
           else
-            ${words.length === 0 ? argumentOf(argument) : printWordsCommand(words)}
+            ${words.length === 0 ? completeArgumentCommand(argument) : printWordsCommand(words)}
           end`;
 }
 
-const argumentOf = (argument: 'file' | 'other'): string => (argument === 'file' ? completeFiles : 'true');
+const completeArgumentCommand = (argument: 'file' | 'other'): string => (argument === 'file' ? completeFiles : 'true');
 
 /** A command that prints each word, then a tab and the word's description. */
-const printWordsCommand = (words: Word[]): string =>
+const printWordsCommand = (words: CompletionWord[]): string =>
   `printf '%s\\n' ${words.map(({ word, description }) => quoted(`${word}\t${description}`)).join(' ')}`;
 
 const quoted = (text: string): string => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;

@@ -1,6 +1,6 @@
 import type { Command, Option } from 'commander';
 
-export interface Word {
+export interface CompletionWord {
   word: string;
   description: string;
 }
@@ -10,8 +10,8 @@ export interface CommandWords {
   /** The command's words, such as `nodes prepare`; empty for cke-client itself. */
   path: string;
   /** The command's subcommands, or the allowed values of its argument. */
-  words: Word[];
-  flags: Word[];
+  words: CompletionWord[];
+  flags: CompletionWord[];
   /** `file` if the command takes a file name as a positional argument. */
   argument: 'file' | 'other';
 }

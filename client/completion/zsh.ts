@@ -5,7 +5,7 @@ import {
   subcommandPaths,
   withLeadingSpace,
   shellQuoted,
-  type Word,
+  type CompletionWord,
 } from './tree.ts';
 
 export const zshScript = ({ commands, values }: CompletionTree): string => `#compdef cke-client
@@ -40,5 +40,5 @@ function commandCase({ words, flags, argument, path }: CommandWords): string {
 }
 
 /** Formats each word as `word:description`, the form that zsh's _describe expects. */
-const describeEntries = (words: Word[]): string =>
+const describeEntries = (words: CompletionWord[]): string =>
   words.map(({ word, description }) => shellQuoted(`${word}:${description.replaceAll(':', '\\:')}`)).join(' ');

@@ -10,16 +10,16 @@ import { addonPin } from './stored-addons.ts';
 import type { Definitions } from './given-resources.ts';
 
 const timeoutMilliseconds = 30_000;
-const mostBytes = 20_000_000;
+const maxDownloadBytes = 20_000_000;
 
 /**
  * Reads the objects of all add-ons. Refuses manifests that don't match their declared SHA-256.
  * @throws CkeError InvalidRequest if a source is unreadable, is empty or has the wrong SHA-256, or if two add-ons contain the same object
  */
 export async function readAddons(addons: readonly Addon[]): Promise<Map<ResourceKey, KubernetesObject>> {
-  const sets = await Promise.all(addons.map(async (addon) => ({ addon, objects: await objectsOf(addon) })));
+  const objectsPerAddon = await Promise.all(addons.map(async (addon) => ({ addon, objects: await objectsOf(addon) })));
   const all = new Map<ResourceKey, KubernetesObject>();
-  for (const { addon, objects } of sets)
+  for (const { addon, objects } of objectsPerAddon)
     for (const [key, object] of objects) {
       const other = all.get(key);
       if (other !== undefined)
@@ -57,7 +57,8 @@ async function bytesOf(addon: Addon): Promise<Buffer> {
     const response = await fetch(addon.source, { signal: AbortSignal.timeout(timeoutMilliseconds) });
     if (!response.ok) throw new Error(`status ${response.status}`);
     const bytes = Buffer.from(await response.arrayBuffer());
-    if (bytes.length > mostBytes) throw new Error(`${bytes.length} bytes; the limit is ${mostBytes} bytes`);
+    if (bytes.length > maxDownloadBytes)
+      throw new Error(`${bytes.length} bytes; the limit is ${maxDownloadBytes} bytes`);
     return bytes;
   } catch (error) {
     const got = error instanceof Error ? error.message : String(error);

@@ -90,11 +90,14 @@ function problemsOf({ apiVersion, kind, metadata }: Mapping): string[] {
     problems.push(`metadata.name: want a name without slashes, got ${valuePreview(name)}${nameHint(metadata)}`);
   if (namespace !== undefined && !(typeof namespace === 'string' && isDnsLabel(namespace)))
     problems.push(`metadata.namespace: want lower-case letters, digits and hyphens, got ${valuePreview(namespace)}`);
-  const stringMapProblems = [...textProblems(metadata, 'labels'), ...textProblems(metadata, 'annotations')];
-  return [...problems, ...stringMapProblems, ...serviceProblems(metadata)];
+  const stringMapProblems = [
+    ...stringMapProblemsOf(metadata, 'labels'),
+    ...stringMapProblemsOf(metadata, 'annotations'),
+  ];
+  return [...problems, ...stringMapProblems, ...issueAnnotationProblems(metadata)];
 }
 
-function serviceProblems({ annotations }: Mapping): string[] {
+function issueAnnotationProblems({ annotations }: Mapping): string[] {
   const service = isMapping(annotations) ? annotations[issueAnnotation] : undefined;
   if (typeof service !== 'string' || isDnsLabel(service)) return [];
   return [`metadata.annotations.${issueAnnotation}: want the name of a Service, got ${valuePreview(service)}`];
@@ -103,7 +106,7 @@ function serviceProblems({ annotations }: Mapping): string[] {
 const nameHint = ({ generateName }: Mapping): string =>
   generateName === undefined ? '' : '; generateName would create a new object on every apply, so set a name instead';
 
-function textProblems(metadata: Mapping, field: 'labels' | 'annotations'): string[] {
+function stringMapProblemsOf(metadata: Mapping, field: 'labels' | 'annotations'): string[] {
   const stringMap = metadata[field];
   if (stringMap === undefined || stringMap === null) return [];
   if (!isMapping(stringMap)) return [`metadata.${field}: want a mapping of strings, got ${typeOf(stringMap)}`];

@@ -25,14 +25,14 @@ export type Definitions = ReadonlyMap<ResourceKey, { resource: StoredResource; r
 export function splitSecret(object: KubernetesObject): { object: KubernetesObject; content?: Record<string, string> } {
   if (!isSecret(object)) return { object };
   const { data, stringData, ...rest } = object;
-  const encodedStringData = Object.entries(textsOf(stringData)).map(([key, value]) => [
+  const encodedStringData = Object.entries(toStringRecord(stringData)).map(([key, value]) => [
     key,
     Buffer.from(value).toString('base64'),
   ]);
-  return { object: rest, content: { ...textsOf(data), ...Object.fromEntries(encodedStringData) } };
+  return { object: rest, content: { ...toStringRecord(data), ...Object.fromEntries(encodedStringData) } };
 }
 
-function textsOf(value: unknown): Record<string, string> {
+function toStringRecord(value: unknown): Record<string, string> {
   if (typeof value !== 'object' || value === null) return {};
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, String(one ?? '')]));
 }

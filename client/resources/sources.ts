@@ -17,7 +17,7 @@ export interface GivenResources {
 }
 
 /** Maximum size of an object in bytes. It is below the request size limit of the management etcd. */
-const largestObject = 1_000_000;
+const maxObjectBytes = 1_000_000;
 
 /**
  * Reads objects from files, from all `.yaml`, `.yml` and `.json` files below directories, and from standard input (`-`).
@@ -37,8 +37,8 @@ export function parseResourceTexts(
   const parsed = texts.map((one) => readDocuments(one.text, one.name));
   const all = parsed.flatMap(({ objects }) => objects);
   const problems = [...parsed.flatMap((one: ParsedDocuments) => one.problems), ...duplicates(all), ...tooLarge(all)];
-  if (problems.length > 0) throw refused(problems);
-  if (all.length === 0) throw refused([`${sources.join(', ')}: no objects were found`]);
+  if (problems.length > 0) throw invalidResourcesError(problems);
+  if (all.length === 0) throw invalidResourcesError([`${sources.join(', ')}: no objects were found`]);
   return {
     objects: new Map(all.map(({ object }) => [keyOf(object), definitionOf(object)])),
     notes: parsed.flatMap(({ notes }) => notes),
@@ -52,7 +52,7 @@ const nameOf = (file: string): string => (file === '-' ? 'standard input' : file
 async function filesOf(source: string): Promise<string[]> {
   if (source === '-') return [source];
   const found = await stat(source).catch(() => undefined);
-  if (found === undefined) throw refused([`${source}: there is no such file or directory`]);
+  if (found === undefined) throw invalidResourcesError([`${source}: there is no such file or directory`]);
   if (!found.isDirectory()) return [source];
   const files = await readdir(source, { recursive: true });
   return files
@@ -64,7 +64,7 @@ async function filesOf(source: string): Promise<string[]> {
 async function textOf(file: string): Promise<string> {
   if (file === '-') return text(stdin);
   const bytes = await readFile(file).catch((error: unknown) => {
-    throw refused([`${file}: ${describeFileError(error, 'read')}`]);
+    throw invalidResourcesError([`${file}: ${describeFileError(error, 'read')}`]);
   });
   const decoded = utf16Decoded(bytes);
   return typeof decoded === 'string' ? decoded : bytes.toString('utf8');
@@ -81,15 +81,15 @@ function duplicates(all: FoundObject[]): string[] {
 function tooLarge(all: FoundObject[]): string[] {
   return all.flatMap(({ object, where }) => {
     const bytes = Buffer.byteLength(JSON.stringify(object));
-    return bytes > largestObject
-      ? [`${where}: ${object.kind} ${object.metadata.name} has ${bytes} bytes; the limit is ${largestObject} bytes`]
+    return bytes > maxObjectBytes
+      ? [`${where}: ${object.kind} ${object.metadata.name} has ${bytes} bytes; the limit is ${maxObjectBytes} bytes`]
       : [];
   });
 }
 
 const maxProblemsShown = 50;
 
-function refused(problems: string[]): CkeError {
+function invalidResourcesError(problems: string[]): CkeError {
   const omittedNote = problems.length > maxProblemsShown ? [`and ${problems.length - maxProblemsShown} more`] : [];
   return new CkeError({
     code: 'InvalidRequest',

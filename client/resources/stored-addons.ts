@@ -8,9 +8,9 @@ import type { Definitions } from './given-resources.ts';
  * Returns the annotation value that records an add-on's version on each of its objects. The value is a digest of the add-on's `sha256` and
  * `images`, followed by the number of objects.
  */
-export function addonPin({ sha256, images }: Pick<Addon, 'sha256' | 'images'>, objects: number): string {
+export function addonPin({ sha256, images }: Pick<Addon, 'sha256' | 'images'>, objectCount: number): string {
   const digest = createHash('sha256').update(canonicalJson({ sha256, images })).digest('hex');
-  return `${digest.slice(0, 32)}-${objects}`;
+  return `${digest.slice(0, 32)}-${objectCount}`;
 }
 
 /**

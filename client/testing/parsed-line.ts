@@ -16,7 +16,7 @@ export async function parsedLine(args: readonly string[]): Promise<ParsedLine> {
     command.copyInheritedSettings(cke);
     if (!hasOwnAction(command)) continue;
     command.action(() => {
-      parsed = { command: pathOf(command), args: command.processedArgs, options: command.opts() };
+      parsed = { command: fullCommandName(command), args: command.processedArgs, options: command.opts() };
     });
   }
   await cke.parseAsync(args, { from: 'user' });
@@ -37,7 +37,7 @@ export const hasOwnAction = (command: Command): boolean =>
   command.commands.length === 0 || groupsWithAction.includes(command.name());
 
 /** Returns a command's full name without `cke-client`, e.g. `nodes prepare`. */
-export function pathOf(command: Command): string {
+export function fullCommandName(command: Command): string {
   const { parent } = command;
-  return parent === null || parent.parent === null ? command.name() : `${pathOf(parent)} ${command.name()}`;
+  return parent === null || parent.parent === null ? command.name() : `${fullCommandName(parent)} ${command.name()}`;
 }

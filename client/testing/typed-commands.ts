@@ -1,5 +1,5 @@
 /** Returns the arguments of each call of `program` in a shell line. Handles quotes, comments, pipes and redirections. */
-export function typedCommands(line: string, program = 'cke-client'): string[][] {
+export function argumentsOfCalls(line: string, program = 'cke-client'): string[][] {
   const commands: string[][] = [[]];
   const parts = /(\s+)|(^|(?<=\s))#.*|([|&;<>()]+)|((?:'[^']*'|"[^"]*"|[^\s'"|&;<>()])+)/gu;
   for (const [, , , separator, word] of line.matchAll(parts)) {

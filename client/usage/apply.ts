@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { withFile } from '../given-file.ts';
-import { withLost } from '../lost-machines.ts';
+import { withLostOption } from '../lost-machines.ts';
 import { withCluster, withExamples, withOutput, withWait, withYes } from '../options.ts';
 import { lazyAction } from './action.ts';
 
@@ -12,7 +12,7 @@ export function applyCommand(): Command {
     .action(lazyAction(async () => (await import('../commands/apply.ts')).apply));
   withYes(command, 'do not ask before removing nodes or trusting the host keys of new control planes');
   withWait(command, { habit: 'waits', help: 'return as soon as the declaration is accepted' });
-  return withExamples(withOutput(withCluster(withFile(withLost(command)))), [
+  return withExamples(withOutput(withCluster(withFile(withLostOption(command)))), [
     'cke-client apply cluster.yaml',
     'cke-client apply cluster.yaml --no-wait',
     'cke-client apply --plan plan.json',

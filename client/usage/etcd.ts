@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
 import { snapshotArgument } from '../arguments.ts';
-import { withLost } from '../lost-machines.ts';
+import { withLostOption } from '../lost-machines.ts';
 import { durationHours, withCluster, withDryRun, withExamples, withOutput, withWait, withYes } from '../options.ts';
 import { withConfirm } from '../typed-name.ts';
 import { lazySessionAction } from './action.ts';
@@ -56,13 +56,13 @@ function etcdRestoreCommand(): Command {
     .description('restore etcd from a snapshot; only if its quorum is permanently lost')
     .argument(
       '<snapshot>',
-      "a location listed by cke-client etcd backups: machine:/path on a Temporal worker, or s3://bucket/key",
+      'a location listed by cke-client etcd backups: machine:/path on a Temporal worker, or s3://bucket/key',
       snapshotArgument,
     )
     .option('--accept-loss', 'accept that everything written after the snapshot is lost')
     .action(lazySessionAction(async () => (await import('../commands/etcd-restore.ts')).restoreEtcd));
   withWait(command, { habit: 'waits', help: 'return as soon as the request is recorded' });
-  return withExamples(withOutput(withCluster(withConfirm(withDryRun(withLost(command))))), [
+  return withExamples(withOutput(withCluster(withConfirm(withDryRun(withLostOption(command))))), [
     'cke-client etcd backups',
     'cke-client etcd restore s3://backups/prod/2026-01-01T00-00-00-000Z-revision-4711.db --dry-run',
     'cke-client etcd restore bastion:/var/lib/cke/snapshots/prod/2026-01-01T00-00-00-000Z-revision-4711.db --accept-loss',
@@ -77,7 +77,7 @@ function etcdRecoverCommand(): Command {
     .action(lazySessionAction(async () => (await import('../commands/etcd-recover.ts')).recoverEtcd));
   withYes(command, 'do not ask before the API servers stop');
   withWait(command, { habit: 'waits', help: 'return as soon as the request is recorded' });
-  return withExamples(withOutput(withCluster(withDryRun(withLost(command)))), [
+  return withExamples(withOutput(withCluster(withDryRun(withLostOption(command)))), [
     'cke-client etcd recover --from cp-1 --dry-run',
     'cke-client etcd recover --from cp-1',
   ]);

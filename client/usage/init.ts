@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { networkArgument } from '../arguments.ts';
-import { tokenNote, withConfig, withExamples, withOutput } from '../options.ts';
+import { vaultTokenNote, withConfig, withExamples, withOutput } from '../options.ts';
 import { withVaultToken } from '../vault-token.ts';
 import { lazyAction } from './action.ts';
 
@@ -8,7 +8,7 @@ export function initCommand(): Command {
   const command = new Command('init')
     .summary("prepare Vault, the worker's credentials and Temporal for a cluster")
     .description(
-      `prepare Vault, the worker's credentials and Temporal for a cluster; safe to run again\n\n${tokenNote}`,
+      `prepare Vault, the worker's credentials and Temporal for a cluster; safe to run again\n\n${vaultTokenNote}`,
     )
     .argument('<name>', 'name of the cluster, as in its declaration')
     .option('--ssh-key <file>', "private key for the nodes' SSH login (default: the stored key, or a new one)")

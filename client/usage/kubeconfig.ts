@@ -2,7 +2,7 @@ import { Command, Option } from 'commander';
 import { adminDefaults } from '../../cluster/certificates/catalogue.ts';
 import { administratorsGroup } from '../../cluster/declaration/defaults.ts';
 import { apiAddressArgument } from '../arguments.ts';
-import { lifetimeHours, withCluster, withExamples } from '../options.ts';
+import { kubeconfigLifetimeHours, withCluster, withExamples } from '../options.ts';
 import { lazySessionAction } from './action.ts';
 
 export function kubeconfigCommand(): Command {
@@ -17,7 +17,7 @@ export function kubeconfigCommand(): Command {
     )
     .addOption(
       new Option('--ttl <duration>', 'how long the certificate is valid, 48h at most')
-        .argParser(lifetimeHours)
+        .argParser(kubeconfigLifetimeHours)
         .default(adminDefaults.ttlHours, '2h'),
     )
     .option('--server <url>', 'address of the API server (default: the first control plane)', apiAddressArgument)

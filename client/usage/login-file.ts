@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { personRoles } from '../../activities/vault/person-roles.ts';
-import { durationHours, tokenNote, withConfig, withExamples } from '../options.ts';
+import { durationHours, vaultTokenNote, withConfig, withExamples } from '../options.ts';
 import { withVaultToken } from '../vault-token.ts';
 import { lazyAction } from './action.ts';
 
 /** The longest lifetime of a login that Vault allows, in days. */
-const longestDays = 30;
+const maxTtlDays = 30;
 
 export function loginFileCommand(): Command {
   const command = new Command('login-file')
@@ -14,7 +14,7 @@ export function loginFileCommand(): Command {
       `print a file for cke-client login, which lets somebody use this manager from another machine
 
 The file contains a new certificate and new Vault credentials, which expire after --ttl. Anyone who has the file has the
-permissions of its role. Without --role, the file grants all permissions. ${tokenNote}`,
+permissions of its role. Without --role, the file grants all permissions. ${vaultTokenNote}`,
     )
     .argument('<person>', 'name of the person, for the certificate')
     .addOption(new Option('--role <role>', 'what the person may do (default: administrator)').choices(personRoles))
@@ -30,7 +30,7 @@ permissions of its role. Without --role, the file grants all permissions. ${toke
     .addOption(
       new Option('--ttl <duration>', 'how long the login is valid, in whole days')
         .argParser(wholeDays)
-        .default(longestDays, `${longestDays}d`),
+        .default(maxTtlDays, `${maxTtlDays}d`),
     )
     .option('--ca <directory>', "directory with ca.crt and ca.key of the manager's own CA", '/ca')
     .option(
@@ -47,6 +47,6 @@ permissions of its role. Without --role, the file grants all permissions. ${toke
 
 function wholeDays(text: string): number {
   const days = durationHours(text) / 24;
-  if (Number.isInteger(days) && days <= longestDays) return days;
-  throw new InvalidArgumentError(`want whole days, ${longestDays}d at most.`);
+  if (Number.isInteger(days) && days <= maxTtlDays) return days;
+  throw new InvalidArgumentError(`want whole days, ${maxTtlDays}d at most.`);
 }

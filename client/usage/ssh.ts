@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { hostKeyArgument } from '../arguments.ts';
-import { tokenNote, withCluster, withExamples, withOutput } from '../options.ts';
+import { vaultTokenNote, withCluster, withExamples, withOutput } from '../options.ts';
 import { withVaultToken } from '../vault-token.ts';
 import { lazySessionAction } from './action.ts';
 
@@ -15,9 +15,9 @@ function rotateSshKeyCommand(): Command {
   const command = new Command('rotate-key')
     .summary('replace the SSH key that logs in to the nodes')
     .description(
-      `replace the SSH key that logs in to the nodes: add a new key, test it, switch to it, and remove the old key\n\n${tokenNote}`,
+      `replace the SSH key that logs in to the nodes: add a new key, test it, switch to it, and remove the old key\n\n${vaultTokenNote}`,
     )
-    .action(lazySessionAction(async () => (await import('../commands/ssh-rotate-key.ts')).rotateLoginKey));
+    .action(lazySessionAction(async () => (await import('../commands/ssh-rotate-key.ts')).runSshKeyRotation));
   return withExamples(withOutput(withCluster(withVaultToken(command))), [
     'cke-client ssh rotate-key',
     'cke-client ssh rotate-key --vault-token-stdin < ~/.vault-token',

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { tokenNote, withCluster, withConfig, withExamples, withYes } from '../options.ts';
+import { vaultTokenNote, withCluster, withConfig, withExamples, withYes } from '../options.ts';
 import { withVaultToken } from '../vault-token.ts';
 import { lazySessionAction } from './action.ts';
 
@@ -28,7 +28,7 @@ function revokeAccessCommand(): Command {
 
 Use this command if a secret-id may have been stolen. The thief may have created more secret-ids, which rotate-secret-id does not revoke.
 
-${tokenNote}`,
+${vaultTokenNote}`,
     )
     .action(lazySessionAction(async () => (await import('../commands/vault-revoke-access.ts')).revokeAccess));
   command.option(
@@ -46,7 +46,7 @@ function rotatePayloadKeyCommand(): Command {
   const command = new Command('rotate-payload-key')
     .summary('encrypt payloads for Temporal with a new key')
     .description(
-      `encrypt payloads for Temporal with a new key; old keys are kept, to decrypt old payloads\n\n${tokenNote}`,
+      `encrypt payloads for Temporal with a new key; old keys are kept, to decrypt old payloads\n\n${vaultTokenNote}`,
     )
     .action(lazySessionAction(async () => (await import('../commands/vault.ts')).runPayloadKeyRotation));
   return withExamples(withConfig(withVaultToken(command)), ['cke-client vault rotate-payload-key']);

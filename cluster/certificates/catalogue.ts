@@ -25,14 +25,14 @@ export type NodeCertificateKind =
   'etcd-server' | 'etcd-peer' | 'apiserver' | 'controller-manager' | 'scheduler' | 'kubelet';
 
 /** Longest lifetime, in hours (ten years): no certificate outlives its CA. */
-const longestHours = 87_600;
+const maxLifetimeHours = 87_600;
 
 type CertificateSettings = Pick<Declaration, 'certificates' | 'service_subnet' | 'options' | 'trust'>;
 
 /** Kinds of certificates that name a person, an application or a Service. The caller has to pass that name. */
-type NamedKind = 'admin' | 'etcd-user' | 'webhook';
+type CallerNamedKind = 'admin' | 'etcd-user' | 'webhook';
 
-type ClientKind = Exclude<CertificateKind, NodeCertificateKind | NamedKind>;
+type ClientKind = Exclude<CertificateKind, NodeCertificateKind | CallerNamedKind>;
 
 export type CatalogueEntry =
   | { kind: NodeCertificateKind; declaration: CertificateSettings; node: NodeDeclaration }
@@ -82,7 +82,7 @@ function identityRequest(entry: CatalogueEntry): CertificateRequest {
     case 'admin':
       return adminCertificate(entry);
     default:
-      return { ...clientCertificate(clients[entry.kind]), kind: entry.kind, ...lifetimeOf(entry) };
+      return { ...clientCertificate(clientIdentities[entry.kind]), kind: entry.kind, ...lifetimeOf(entry) };
   }
 }
 
@@ -92,7 +92,7 @@ interface Identity {
   organizations?: string[];
 }
 
-const clients: Record<ClientKind, Identity> = {
+const clientIdentities: Record<ClientKind, Identity> = {
   'apiserver-etcd-client': { authority: 'etcd-client', commonName: 'kube-apiserver' },
   'etcd-root': { authority: 'etcd-client', commonName: 'root' },
   /**
@@ -171,10 +171,12 @@ function webhookCertificate({ service, ...entry }: Extract<CatalogueEntry, { kin
  */
 function etcdUserCertificate(entry: Extract<CatalogueEntry, { kind: 'etcd-user' }>): CertificateRequest {
   const { user, declaration, ttlHours = declaration.certificates.lifetime_hours } = entry;
-  const isReserved = Object.values(clients).some((one) => one.authority === 'etcd-client' && one.commonName === user);
+  const isReserved = Object.values(clientIdentities).some(
+    (one) => one.authority === 'etcd-client' && one.commonName === user,
+  );
   if (isReserved) throw invalidSubjectNameError(user, 'a name that is not root, kube-apiserver or etcd-rivers');
   requireSubjectName(user);
-  if (!(ttlHours > 0 && ttlHours <= longestHours)) throw lifetimeOutOfBounds(ttlHours, longestHours);
+  if (!(ttlHours > 0 && ttlHours <= maxLifetimeHours)) throw lifetimeOutOfBounds(ttlHours, maxLifetimeHours);
   const identity: Identity = { authority: 'etcd-client', commonName: user };
   return { ...clientCertificate(identity), kind: 'etcd-user', ...shortLifetime(ttlHours) };
 }

@@ -112,7 +112,7 @@ function validateNoMastersGroup({ organizations }: SigningRequest): string | und
 function validateClientUsages({ usages }: SigningRequest): string | undefined {
   const allowed = ['client auth', 'digital signature', 'key encipherment'];
   const forbidden = usages.find((usage) => !allowed.includes(usage));
-  if (forbidden !== undefined) return `usage "${forbidden}" is not allowed, only ${listed(allowed)}`;
+  if (forbidden !== undefined) return `usage "${forbidden}" is not allowed, only ${quotedList(allowed)}`;
   return usages.includes('client auth') ? undefined : 'usage "client auth" is missing';
 }
 
@@ -123,12 +123,12 @@ function exactUsagesValidator(purpose: 'client auth' | 'server auth') {
   return ({ usages }: SigningRequest): string | undefined =>
     required.every((usage) => usages.includes(usage)) && usages.every((usage) => allowed.includes(usage))
       ? undefined
-      : `usages are ${listed(usages)}, but must be ${listed(required)}, with or without "key encipherment"`;
+      : `usages are ${quotedList(usages)}, but must be ${quotedList(required)}, with or without "key encipherment"`;
 }
 
 function validateNodeSubject({ commonName, organizations }: SigningRequest): string | undefined {
   if (organizations.join() !== 'system:nodes')
-    return `organizations are ${listed(organizations)}, but must be "system:nodes" alone`;
+    return `organizations are ${quotedList(organizations)}, but must be "system:nodes" alone`;
   return commonName.startsWith('system:node:')
     ? undefined
     : `common name "${commonName}" does not begin with system:node:`;
@@ -146,5 +146,5 @@ function validateServerSans({ dnsNames, ipAddresses, emailAddresses, uris }: Sig
   return dnsNames.length + ipAddresses.length > 0 ? undefined : 'the request has no DNS name and no IP address';
 }
 
-const listed = (values: string[]): string =>
+const quotedList = (values: string[]): string =>
   values.length === 0 ? 'none' : values.map((one) => `"${one}"`).join(', ');

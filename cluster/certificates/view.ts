@@ -72,8 +72,8 @@ function viewComponent(
   { node, component }: { node: string; component: Component },
 ): CertificateView[] {
   const seen = observation.nodes[node];
-  const label = seen?.state === 'observed' ? seen.containers[component]?.spec : undefined;
-  const files = parseSpec(label ?? '')?.files ?? [];
+  const specText = seen?.state === 'observed' ? seen.containers[component]?.spec : undefined;
+  const files = parseSpec(specText ?? '')?.files ?? [];
   const { renewBeforeHours } = lifetimesOf(declaration);
   return heldCertificates(observation, node, component).map(({ generation = 1, ...certificate }) => {
     const file = files.find((each) => 'certificate' in each && each.certificate.kind === certificate.kind);

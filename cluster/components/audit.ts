@@ -3,7 +3,7 @@ import { bind } from './container.ts';
 import { textFile } from './files.ts';
 import type { BindMount, FileSpec } from './spec.ts';
 
-const policy = '/etc/kubernetes/apiserver/audit-policy.yaml';
+const policyPath = '/etc/kubernetes/apiserver/audit-policy.yaml';
 
 /** Returns the API server's audit flags. A log file is rotated at 100 MB; at most 10 old files are kept, for at most 30 days. */
 export function auditArgs({ audit_log_enabled, audit_log_path }: KubeApiOptions): string[] {
@@ -11,14 +11,14 @@ export function auditArgs({ audit_log_enabled, audit_log_path }: KubeApiOptions)
   const rotation = ['--audit-log-maxage=30', '--audit-log-maxbackup=10', '--audit-log-maxsize=100'];
   return [
     `--audit-log-path=${audit_log_path}`,
-    `--audit-policy-file=${policy}`,
+    `--audit-policy-file=${policyPath}`,
     ...(audit_log_path === '-' ? [] : rotation),
   ];
 }
 
 /** Returns the audit policy file. (CKE put a digest into the file name to detect changes. This program compares the file's content.) */
 export function auditFiles({ audit_log_enabled, audit_log_policy }: KubeApiOptions): FileSpec[] {
-  return audit_log_enabled ? [textFile(policy, audit_log_policy)] : [];
+  return audit_log_enabled ? [textFile(policyPath, audit_log_policy)] : [];
 }
 
 /**

@@ -42,8 +42,8 @@ function textOf({ files }: ComponentSpec, suffix: string): string {
 }
 
 describe('what a node runs', () => {
-  const disabled = declare(options('kube-proxy', 'disable: true'));
-  const everywhere = declare(options('etcd-rivers', 'on_workers: true'));
+  const withoutKubeProxy = declare(options('kube-proxy', 'disable: true'));
+  const withEtcdRiversOnWorkers = declare(options('etcd-rivers', 'on_workers: true'));
   test.each([
     ['a control plane: everything', declare(), 0, components],
     [
@@ -53,8 +53,8 @@ describe('what a node runs', () => {
       components.filter((one) => one !== 'vault-kms'),
     ],
     ['a worker: proxy to the API, kubelet, kube-proxy', declare(), 1, ['rivers', 'kubelet', 'kube-proxy']],
-    ['a worker without kube-proxy', disabled, 1, ['rivers', 'kubelet']],
-    ['a worker with the proxy to etcd', everywhere, 1, ['rivers', 'etcd-rivers', 'kubelet', 'kube-proxy']],
+    ['a worker without kube-proxy', withoutKubeProxy, 1, ['rivers', 'kubelet']],
+    ['a worker with the proxy to etcd', withEtcdRiversOnWorkers, 1, ['rivers', 'etcd-rivers', 'kubelet', 'kube-proxy']],
   ])('%s', (_, declaration, index, expected) => {
     const node = declaration.nodes[index];
     expect(node && componentsOf(declaration, node)).toEqual(expected);

@@ -93,20 +93,20 @@ const corruptionArgs = [
   '--strict-reconfig-check=true',
 ];
 
-const settledCluster = '--initial-cluster=settled=';
+const settledFlagPrefix = '--initial-cluster=settled=';
 
 /**
  * Whether the spec text belongs to a `settled` member. Such a member exits with an error if its data directory is empty, instead of
  * bootstrapping a cluster (W-06).
  */
-export const isSettledSpec = (spec: string): boolean => spec.includes(settledCluster);
+export const isSettledSpec = (spec: string): boolean => spec.includes(settledFlagPrefix);
 
 /**
  * A settled member gets an `--initial-cluster` that does not list the member itself. etcd ignores the flag if the data directory has data,
  * but if the directory is empty, etcd can't find itself in the list and refuses to start (W-06).
  */
 function initialArgs({ address }: NodeDeclaration, membership: EtcdMembershipSpec): string[] {
-  if (membership.start === 'settled') return [`${settledCluster}${peerUrl(loopback(address))}`];
+  if (membership.start === 'settled') return [`${settledFlagPrefix}${peerUrl(loopback(address))}`];
   return [
     `--initial-cluster=${initialCluster(membership.members)}`,
     `--initial-cluster-token=${membership.token}`,

@@ -52,7 +52,7 @@ function valueText(value: unknown): string {
  * enough, because our files are block-style YAML or HAProxy configurations.
  */
 function textDrift(current: string, wanted: string): string {
-  const [change = ''] = listDrift('', contentLines(current), contentLines(wanted), nameOfLine);
+  const [change = ''] = listDrift('', contentLines(current), contentLines(wanted), keyOfLine);
   const text = change.replace(/^: /, '');
   return text.replaceAll(/(^|, )([\w.-]+): (.*?) → \2: /g, '$1$2 $3 → ');
 }
@@ -64,7 +64,7 @@ function contentLines(text: string): string[] {
     .filter((line) => line !== '');
 }
 
-function nameOfLine(line: string): string {
+function keyOfLine(line: string): string {
   const [first = '', second = ''] = line.split(/[:\s]+/);
   return first === 'server' || first === 'timeout' ? `${first} ${second}` : first;
 }

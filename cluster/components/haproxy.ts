@@ -4,7 +4,7 @@ import type { ServiceParams } from '../declaration/service-options.ts';
 import { fileRootMount, type ContainerParts } from './container.ts';
 import { endpoint } from './endpoint.ts';
 
-interface ProxyConfiguration {
+interface ProxyOptions {
   /** Name of the proxy in HAProxy's log. */
   name: string;
   /** The port on 127.0.0.1 on which the proxy listens. */
@@ -20,9 +20,9 @@ interface ProxyConfiguration {
 }
 
 /** Returns an HAProxy container that reads all its settings from the given file. */
-export const proxyContainer = (configuration: string): ContainerParts => ({
+export const proxyContainer = (configPath: string): ContainerParts => ({
   binary: 'haproxy',
-  args: ['-db', '-f', configuration],
+  args: ['-db', '-f', configPath],
   extraArgs: 'into its configuration',
   mounts: [fileRootMount('/etc/rivers')],
 });
@@ -41,7 +41,7 @@ export const proxyContainer = (configuration: string): ContainerParts => ({
  * No log target is configured, because each event would be logged twice. In the foreground, HAProxy already reports on standard error when
  * an upstream goes down or comes up.
  */
-export function proxyConfiguration(proxy: ProxyConfiguration): string {
+export function proxyConfiguration(proxy: ProxyOptions): string {
   const { name, listen, upstreams, upstreamPort, check } = proxy;
   const settings = settingsOf(proxy);
   // Servers don't inherit `tcp-ut` from `default-server`.
@@ -93,11 +93,11 @@ export function proxyConfiguration(proxy: ProxyConfiguration): string {
   ].join('\n');
 }
 
-function clientCertificateOption({ certificate }: ProxyConfiguration['check']): string {
+function clientCertificateOption({ certificate }: ProxyOptions['check']): string {
   return certificate === undefined ? '' : ` crt ${certificate}`;
 }
 
-function settingsOf({ check, params: { extra_args } }: ProxyConfiguration) {
+function settingsOf({ check, params: { extra_args } }: ProxyOptions) {
   const keepAlive = flagValue(extra_args, 'dial-keep-alive') ?? '2s';
   return {
     interval: flagValue(extra_args, 'check-interval') ?? check.interval,

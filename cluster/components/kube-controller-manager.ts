@@ -7,7 +7,7 @@ import { authorityFile, certificatePair, kubeconfigFile, tokenSignerFile } from 
 
 const directory = '/etc/kubernetes/controller-manager';
 const kubeconfig = `${directory}/kubeconfig`;
-const pair = `${directory}/controller-manager`;
+const keyPairBasePath = `${directory}/controller-manager`;
 
 /**
  * The kube-controller-manager of a control plane. One certificate is both its client certificate and the serving certificate of its health
@@ -29,7 +29,7 @@ export const kubeControllerManager: ComponentDefinition = {
       files: [
         authorityFile(`${directory}/ca.crt`, 'kubernetes', declaration),
         kubeconfigFile(kubeconfig, declaration, certificate),
-        ...certificatePair(pair, certificate),
+        ...certificatePair(keyPairBasePath, certificate),
         tokenSignerFile(`${directory}/service-account.key`, declaration),
       ],
     };
@@ -46,8 +46,8 @@ function args({ name, service_subnet }: Declaration): string[] {
     `--root-ca-file=${directory}/ca.crt`,
     `--service-account-private-key-file=${directory}/service-account.key`,
     `--service-cluster-ip-range=${service_subnet}`,
-    `--tls-cert-file=${pair}.crt`,
-    `--tls-private-key-file=${pair}.key`,
+    `--tls-cert-file=${keyPairBasePath}.crt`,
+    `--tls-private-key-file=${keyPairBasePath}.key`,
     '--tls-min-version=VersionTLS12',
     '--use-service-account-credentials=true',
   ];

@@ -10,7 +10,7 @@ import { kubeconfigFile, textFile } from './files.ts';
 
 const directory = '/etc/kubernetes/proxy';
 const kubeconfig = `${directory}/kubeconfig`;
-const configuration = `${directory}/config.yml`;
+const configPath = `${directory}/config.yml`;
 
 /** kube-proxy runs on every node, unless the declaration disables it. */
 export const kubeProxy: ComponentDefinition = {
@@ -24,7 +24,7 @@ export const kubeProxy: ComponentDefinition = {
     return {
       container: {
         binary: 'kube-proxy',
-        args: [`--config=${configuration}`],
+        args: [`--config=${configPath}`],
         mounts: [fileRootMount('/etc/kubernetes'), bind('/lib/modules', { access: 'ro', source_kind: 'created' })],
         tmpfs: ['/run'],
         // In the published image `iptables` is a wrapper that writes to the root filesystem. On its first call, the wrapper points its
@@ -35,7 +35,7 @@ export const kubeProxy: ComponentDefinition = {
       root: '/etc/kubernetes',
       files: [
         kubeconfigFile(kubeconfig, declaration, certificateRequest({ kind: 'kube-proxy', declaration })),
-        textFile(configuration, proxyConfig(options, declaration, node)),
+        textFile(configPath, proxyConfig(options, declaration, node)),
       ],
     };
   },

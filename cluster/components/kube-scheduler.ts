@@ -8,7 +8,7 @@ import { certificatePair, kubeconfigFile, textFile } from './files.ts';
 const directory = '/etc/kubernetes/scheduler';
 const kubeconfig = `${directory}/kubeconfig`;
 const configuration = `${directory}/config.yml`;
-const pair = `${directory}/scheduler`;
+const keyPairBasePath = `${directory}/scheduler`;
 
 /**
  * The kube-scheduler of a control plane. One certificate is both its client certificate and the serving certificate of its health port.
@@ -33,8 +33,8 @@ export const kubeScheduler: ComponentDefinition = {
           `--authentication-kubeconfig=${kubeconfig}`,
           `--authorization-kubeconfig=${kubeconfig}`,
           `--config=${configuration}`,
-          `--tls-cert-file=${pair}.crt`,
-          `--tls-private-key-file=${pair}.key`,
+          `--tls-cert-file=${keyPairBasePath}.crt`,
+          `--tls-private-key-file=${keyPairBasePath}.key`,
           '--tls-min-version=VersionTLS12',
         ],
         mounts: [fileRootMount('/etc/kubernetes')],
@@ -42,7 +42,7 @@ export const kubeScheduler: ComponentDefinition = {
       root: '/etc/kubernetes',
       files: [
         kubeconfigFile(kubeconfig, declaration, certificate),
-        ...certificatePair(pair, certificate),
+        ...certificatePair(keyPairBasePath, certificate),
         textFile(configuration, config),
       ],
     };

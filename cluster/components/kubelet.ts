@@ -49,7 +49,7 @@ export const kubelet: ComponentDefinition = {
         ...certificatePair(paths.pair, certificate),
         kubeconfigFile(paths.kubeconfig, declaration, certificate),
         textFile(paths.configuration, kubeletConfigText(options, node)),
-        ...loginFiles(registries),
+        ...registryLoginFiles(registries),
       ],
     };
   },
@@ -58,7 +58,7 @@ export const kubelet: ComponentDefinition = {
 /**
  * Gives the kubelet the credentials of the private registries. No pod then needs a pull secret for them, including the cluster DNS pods.
  */
-function loginFiles(registries: PrivateRegistry[]): FileSpec[] {
+function registryLoginFiles(registries: PrivateRegistry[]): FileSpec[] {
   if (registries.length === 0) return [];
   return [{ path: `${paths.home}/.docker/config.json`, mode: '0600', content: 'registry-logins', registries }];
 }

@@ -7,8 +7,8 @@ import { certificatePair, textFile } from './files.ts';
 import type { BindMount } from './spec.ts';
 
 const directory = '/etc/kubernetes/vault-kms';
-const authority = `${directory}/vault-ca.crt`;
-const pair = `${directory}/client`;
+const vaultCaPath = `${directory}/vault-ca.crt`;
+const clientCertificateBasePath = `${directory}/client`;
 
 /** The host directory of the plugin's socket. A reboot removes the directory, and Docker recreates it. */
 export const kmsSocketDirectory = '/run/cke-kms';
@@ -53,8 +53,8 @@ export const vaultKms: ComponentDefinition = {
           '--auth-method=cert',
           `--cert-mount=${kmsLoginMountOf(name)}`,
           `--cert-role=${kmsRoleName}`,
-          `--cert-file=${pair}.crt`,
-          `--cert-key=${pair}.key`,
+          `--cert-file=${clientCertificateBasePath}.crt`,
+          `--cert-key=${clientCertificateBasePath}.key`,
           `--transit-mount=${transitMountOf(name)}`,
           `--transit-key=${transitKeyName}`,
           `--socket=${kmsEndpoint}`,
@@ -62,14 +62,14 @@ export const vaultKms: ComponentDefinition = {
           `--health-port=${ports.kmsHealth}`,
           '--disable-v1=true',
         ],
-        env: vault.ca === undefined ? {} : { VAULT_CACERT: authority },
+        env: vault.ca === undefined ? {} : { VAULT_CACERT: vaultCaPath },
         mounts: [fileRootMount('/etc/kubernetes'), kmsSocketMount('rw')],
         tmpfs: ['/tmp'],
       },
       root: '/etc/kubernetes',
       files: [
-        ...certificatePair(pair, certificateRequest({ kind: 'vault-kms', declaration })),
-        ...(vault.ca === undefined ? [] : [textFile(authority, vault.ca)]),
+        ...certificatePair(clientCertificateBasePath, certificateRequest({ kind: 'vault-kms', declaration })),
+        ...(vault.ca === undefined ? [] : [textFile(vaultCaPath, vault.ca)]),
       ],
     };
   },

@@ -8,7 +8,7 @@ export function blockYaml(value: Json): string {
 }
 
 function lines(value: Collection): string[] {
-  if (Array.isArray(value)) return value.flatMap((item) => nested(item, '- '));
+  if (Array.isArray(value)) return value.flatMap((item) => listItemLines(item, '- '));
   return Object.entries(value).flatMap(([key, inner]) => {
     const name = scalar(key);
     if (isInline(inner)) return [`${name}: ${scalar(inner)}`];
@@ -16,7 +16,7 @@ function lines(value: Collection): string[] {
   });
 }
 
-function nested(item: Json, prefix: string): string[] {
+function listItemLines(item: Json, prefix: string): string[] {
   if (isInline(item)) return [prefix + scalar(item)];
   return lines(item).map((line, index) => (index === 0 ? prefix : '  ') + line);
 }

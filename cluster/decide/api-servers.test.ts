@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { toEnrolledNode } from '../declaration/enrolled.ts';
-import { converged, declare, declared, requireObservedNode } from './testing/fleet.ts';
+import { converged, declare, requireDeclaredNode, requireObservedNode } from './testing/fleet.ts';
 import { planReasons, steps } from './testing/decided.ts';
 import {
   all,
@@ -19,11 +19,11 @@ import {
 } from './testing/situations.ts';
 
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
-const unobserved: Change = (facts) => {
+const kubernetesUnobservable: Change = (facts) => {
   facts.observation.kubernetes = { state: 'unobservable', because: 'no API server answers that it is ready' };
   return facts;
 };
-const noApiServers = all(unobserved, missingContainer('kube-apiserver', ...controlPlanes));
+const noApiServers = all(kubernetesUnobservable, missingContainer('kube-apiserver', ...controlPlanes));
 
 test.each<[question: string, change: Change, expected: string[]]>([
   [
@@ -111,7 +111,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
   ],
   [
     'an API server is outdated and unhealthy, and Kubernetes can’t be observed: it is left alone, since it may still get clients',
-    all(outdated('kube-apiserver', 'cp-3'), unhealthy('kube-apiserver', 'cp-3'), unobserved),
+    all(outdated('kube-apiserver', 'cp-3'), unhealthy('kube-apiserver', 'cp-3'), kubernetesUnobservable),
     [],
   ],
   [
@@ -135,7 +135,11 @@ test.each<[question: string, change: Change, expected: string[]]>([
   ],
   [
     'all API servers are outdated and keep crashing: none can be withdrawn, but they are still replaced one at a time',
-    all(outdated('kube-apiserver', ...controlPlanes), crashLooping('kube-apiserver', ...controlPlanes), unobserved),
+    all(
+      outdated('kube-apiserver', ...controlPlanes),
+      crashLooping('kube-apiserver', ...controlPlanes),
+      kubernetesUnobservable,
+    ),
     ['run kube-apiserver on cp-1'],
   ],
   [
@@ -143,7 +147,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
     all(
       outdated('kube-apiserver', ...controlPlanes),
       crashLooping('kube-apiserver', ...controlPlanes),
-      unobserved,
+      kubernetesUnobservable,
       setAsideStep('run-component', 'cp-1', 'kube-apiserver', 'ImageMissing'),
     ),
     ['run kube-apiserver on cp-2'],
@@ -262,6 +266,6 @@ test('a control plane is lost for good: missing containers on other nodes are st
   const { kubernetes, records } = facts.observation;
   if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');
   kubernetes.nodes = kubernetes.nodes.filter(({ name }) => name !== 'cp-3');
-  records.nodes = { 'cp-3': toEnrolledNode(declared(facts, 'cp-3')) };
+  records.nodes = { 'cp-3': toEnrolledNode(requireDeclaredNode(facts, 'cp-3')) };
   expect(steps(facts).join()).toContain('run kubelet on worker-1');
 });

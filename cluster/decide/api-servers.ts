@@ -5,7 +5,7 @@ import { minorOf, parseVersion, type Version } from '../declaration/versions.ts'
 import type { Step } from '../steps/step.ts';
 import { kubernetesNode } from '../view.ts';
 import { lacksApproval } from './approvals.ts';
-import { firstReason, type Block, type Blocks } from './blocks.ts';
+import { combineBlocks, type Block, type Blocks } from './blocks.ts';
 import { isControlPlaneHeld } from './leases.ts';
 import { excludedFromKeyChange } from './encryption.ts';
 import { mayOthersBeReady, endpointSteps, isReadyEndpoint } from './api-endpoints.ts';
@@ -21,7 +21,7 @@ import {
   type Placement,
 } from './facts.ts';
 import { hasWantedSpec, runTarget } from './placement.ts';
-import { recoverInTurn } from './recovering-api-servers.ts';
+import { delayFailingApiServers } from './recovering-api-servers.ts';
 import { heldBy, holdBack, rollOut } from './rollout.ts';
 import { isOlderMinor, componentVersionsIn, whySkewTooLarge } from './version-skew.ts';
 import { apiServerDowngradeBlocker } from './api-server-downgrade.ts';
@@ -38,16 +38,16 @@ export const apiServers =
     const downgradeBlocker = apiServerDowngradeBlocker(facts);
     if (downgradeBlocker)
       return { ...nothing, steps: endpointSteps(facts, all, undefined), blockers: [downgradeBlocker] };
-    const blockNewSpec = firstReason(facts, blocks.newSpec);
-    const blockReplacement = firstReason(facts, blocks.replacement);
-    const blockRecovery = firstReason(facts, blocks.recovery);
+    const blockNewSpec = combineBlocks(facts, blocks.newSpec);
+    const blockReplacement = combineBlocks(facts, blocks.replacement);
+    const blockRecovery = combineBlocks(facts, blocks.recovery);
     const outdated = all.filter((one) => one.condition === 'healthy' && one.drift !== undefined && !one.aside);
     const replaceable = outdated.filter((one) => blockNewSpec(one) === undefined);
     const recoveryBlocked = all.filter((one) => one.condition === 'failing' && blockRecovery(one) !== undefined);
-    const recovery = recoverInTurn(facts, { all, leftAlone: recoveryBlocked, blockNewSpec });
+    const recovery = delayFailingApiServers(facts, { all, leftAlone: recoveryBlocked, blockNewSpec });
     const handled = [...outdated, ...recoveryBlocked, ...recovery.delayed];
     const rollout = rollOut(
-      all.filter((one) => !handled.includes(one) && hasVoterOrRuns(facts, one)),
+      all.filter((one) => !handled.includes(one) && hasVoterOrContainer(facts, one)),
       { atOnce: 1, atLeast: 0, blockNewSpec },
     );
     const unblocked = replaceable.filter((one) => blockReplacement(one) === undefined);
@@ -67,7 +67,7 @@ export const apiServers =
 function replaceNext(facts: Facts, all: Placement[], unblocked: Placement[]): Contribution {
   const next = unblocked.find((one) => !isReadyEndpoint(facts, one)) ?? unblocked[0];
   if (next === undefined) return { ...nothing, steps: endpointSteps(facts, all, undefined) };
-  const replacement = replace(facts, next);
+  const replacement = replacementStep(facts, next);
   // The API server stays in the endpoints while its replacement awaits approval, or a control plane is paused, rebooted or repaired.
   const isDeferred = isControlPlaneHeld(facts) || lacksApproval(facts, replacement);
   const steps = endpointSteps(facts, all, isDeferred || hasSingleControlPlane(facts) ? undefined : next);
@@ -82,7 +82,7 @@ const awaitingWithdrawalReason =
  * The API server of a new control plane starts only after its etcd member has become a voter: until then, the node's addition may still
  * be undone.
  */
-function hasVoterOrRuns({ observation: { etcd } }: Facts, { node, container }: Placement): boolean {
+function hasVoterOrContainer({ observation: { etcd } }: Facts, { node, container }: Placement): boolean {
   if (container !== undefined || etcd.state !== 'observed') return true;
   return etcd.members.some((member) => member.node === node.name && member.role === 'voter');
 }
@@ -180,7 +180,7 @@ function mayBeStopped(facts: Facts, next: Placement): boolean {
   return hasSingleControlPlane(facts) ? !mayOthersBeReady(facts, next) : !isReadyEndpoint(facts, next);
 }
 
-function replace(facts: Facts, next: Placement): Step {
+function replacementStep(facts: Facts, next: Placement): Step {
   const disruption = hasSingleControlPlane(facts) ? 'outage' : 'restart';
   return { kind: 'run-component', component: 'kube-apiserver', targets: [runTarget(next)], disruption };
 }

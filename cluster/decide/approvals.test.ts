@@ -33,7 +33,7 @@ function declare(version: string, required: ApprovalReason[], labels = ''): Decl
 const newVersion = '1.34.4';
 const oldVersion = '1.34.3';
 
-function running(declaration: Declaration, name: string, component: Component): ContainerObservation {
+function runningContainer(declaration: Declaration, name: string, component: Component): ContainerObservation {
   const node = declaration.nodes.find((one) => one.name === name);
   if (node === undefined) throw new Error(name);
   const membership = { start: 'settled', directory: 'm-1' } as const;
@@ -49,7 +49,9 @@ function observed(deployed: Declaration): Observation {
     state: 'observed',
     preflight: 'passed',
     etcdDirectory: 'intact',
-    containers: Object.fromEntries(components.map((component) => [component, running(deployed, name, component)])),
+    containers: Object.fromEntries(
+      components.map((component) => [component, runningContainer(deployed, name, component)]),
+    ),
   });
   const all: Component[] = [
     'rivers',
@@ -109,7 +111,7 @@ function observed(deployed: Declaration): Observation {
 }
 
 /** Approval facts in which every request has the given `state`. The fingerprint of a request is its subject in readable text. */
-function answered(state: ApprovalState, revision = 7): ApprovalFacts {
+function approvalsInState(state: ApprovalState, revision = 7): ApprovalFacts {
   return { revision, fingerprintOf: subjectText, stateOf: () => state };
 }
 
@@ -124,7 +126,7 @@ const kinds = (steps: Step[]) => steps.map(({ kind }) => kind);
 
 describe('an upgrade that a person has to approve', () => {
   const desired = declare(newVersion, ['version-upgrade'], ', labels: { a: b }');
-  const plan = decide(facts(desired, answered({ state: 'open' })));
+  const plan = decide(facts(desired, approvalsInState({ state: 'open' })));
 
   test('needs a single approval for all Kubernetes components, which names the old and the new version', () => {
     expect(plan.pending).toMatchObject([
@@ -150,7 +152,7 @@ describe('an upgrade that a person has to approve', () => {
   });
 
   test('also needs approval to recreate a missing API server with a newer version than the other API servers run', () => {
-    const withoutApiServer = facts(desired, answered({ state: 'open' }));
+    const withoutApiServer = facts(desired, approvalsInState({ state: 'open' }));
     const seen = withoutApiServer.observation.nodes['n-2'];
     if (seen?.state === 'observed') delete seen.containers['kube-apiserver'];
     const { pending, steps } = decide(withoutApiServer);
@@ -186,13 +188,13 @@ describe('an upgrade that a person has to approve', () => {
   });
 
   test('begins once it is approved: the API server is withdrawn first', () => {
-    const approved = decide(facts(desired, answered({ state: 'approved' })));
+    const approved = decide(facts(desired, approvalsInState({ state: 'approved' })));
     expect(approved.pending).toBeUndefined();
     expect(kinds(approved.steps)).toContain('update-api-endpoints');
   });
 
   test('a step names its risk, and the approval that allows it', () => {
-    const withdrawn = facts(desired, answered({ state: 'approved' }));
+    const withdrawn = facts(desired, approvalsInState({ state: 'approved' }));
     const { kubernetes } = withdrawn.observation;
     if (kubernetes.state === 'observed')
       kubernetes.apiEndpoints = { ready: ['10.0.0.12', '10.0.0.13'], notReady: ['10.0.0.11'] };
@@ -202,7 +204,9 @@ describe('an upgrade that a person has to approve', () => {
   });
 
   test('is not carried out if it is rejected, and the plan says who rejected it and why', () => {
-    const rejected = decide(facts(desired, answered({ state: 'rejected', by: 'bob', reason: 'not on Friday' })));
+    const rejected = decide(
+      facts(desired, approvalsInState({ state: 'rejected', by: 'bob', reason: 'not on Friday' })),
+    );
     expect(kinds(rejected.steps)).not.toContain('run-component');
     expect(rejected.blockers.map(({ because }) => because)).toContain(
       'upgrade: kubernetes, v1.34.3 → v1.34.4 was rejected by bob: not on Friday',
@@ -213,7 +217,7 @@ describe('an upgrade that a person has to approve', () => {
     const relaxed = declare(newVersion, []);
     const policy = { required_for: ['version-upgrade' as const], expire_after_hours: 24, by_another_person: true };
     const planWithPolicyChange = (state: ApprovalState) => {
-      const baseFacts = facts(relaxed, answered({ state: 'open' }));
+      const baseFacts = facts(relaxed, approvalsInState({ state: 'open' }));
       const stateOf = (fingerprint: string) =>
         fingerprint.includes('change-approvals') ? state : { state: 'open' as const };
       return decide({ ...baseFacts, approvals: { revision: 2, fingerprintOf: subjectText, stateOf, policy } });
@@ -233,7 +237,7 @@ describe('an upgrade that a person has to approve', () => {
   });
 
   test('needs no approval if the policy does not list version-upgrade', () => {
-    const ungated = decide(facts(declare(newVersion, []), answered({ state: 'open' })));
+    const ungated = decide(facts(declare(newVersion, []), approvalsInState({ state: 'open' })));
     expect(ungated.pending).toBeUndefined();
     expect(kinds(ungated.steps)).toContain('update-api-endpoints');
   });
@@ -241,7 +245,7 @@ describe('an upgrade that a person has to approve', () => {
   test('changing only the image registry is not an upgrade', () => {
     const mirrored = { ...declare(oldVersion, ['version-upgrade']) };
     mirrored.images = { ...mirrored.images, 'kube-apiserver': 'registry.example.com/kube-apiserver:v1.34.3' };
-    const moved = decide(facts(mirrored, answered({ state: 'open' })));
+    const moved = decide(facts(mirrored, approvalsInState({ state: 'open' })));
     expect(moved.pending).toBeUndefined();
     expect(kinds(moved.steps)).toContain('update-api-endpoints');
   });
@@ -249,7 +253,8 @@ describe('an upgrade that a person has to approve', () => {
 
 describe('the fingerprint of an approval request', () => {
   const upgrade = (labels: string, revision: number) =>
-    decide(facts(declare(newVersion, ['version-upgrade'], labels), answered({ state: 'open' }, revision))).pending?.[0];
+    decide(facts(declare(newVersion, ['version-upgrade'], labels), approvalsInState({ state: 'open' }, revision)))
+      .pending?.[0];
 
   test('stays the same after an unrelated change', () => {
     expect(upgrade(', labels: { a: b }', 7)?.fingerprint).toBe(upgrade('', 7)?.fingerprint);
@@ -263,24 +268,24 @@ describe('the fingerprint of an approval request', () => {
 describe('approvals for removing or stopping nodes', () => {
   const desired = declare(oldVersion, ['worker-removal', 'control-plane-removal', 'outage']);
   const because = 'it has left the declaration';
-  const open = facts(desired, answered({ state: 'open' }));
+  const unansweredFacts = facts(desired, approvalsInState({ state: 'open' }));
   const targets = [{ node: 'w-9', because }];
   const drain: Step = { kind: 'drain-node', before: 'departure', targets, disruption: 'drain' };
   const remove: Step = { kind: 'remove-node', targets, disruption: 'none' };
 
   test('draining and removing a node need a single approval', () => {
-    const { steps, pending } = askForApproval(open, [drain, remove]);
+    const { steps, pending } = askForApproval(unansweredFacts, [drain, remove]);
     expect(steps).toEqual([]);
     expect(pending).toMatchObject([{ kind: 'remove-node', target: 'w-9', to: 'gone', risk: 'worker-removal' }]);
   });
 
   test('each node needs its own approval, and approved nodes proceed without waiting for the rest', () => {
     const approvals: ApprovalFacts = {
-      ...answered({ state: 'open' }),
+      ...approvalsInState({ state: 'open' }),
       stateOf: (fingerprint) => ({ state: fingerprint.includes('w-8') ? 'approved' : 'open' }),
     };
     const both = { ...drain, targets: ['w-8', 'w-9'].map((node) => ({ node, because })) };
-    const { steps, pending } = askForApproval({ ...open, approvals }, [both]);
+    const { steps, pending } = askForApproval({ ...unansweredFacts, approvals }, [both]);
     expect(steps).toMatchObject([{ kind: 'drain-node', targets: [{ node: 'w-8' }], risk: 'worker-removal' }]);
     expect(pending).toMatchObject([{ target: 'w-9' }]);
   });
@@ -293,14 +298,16 @@ describe('approvals for removing or stopping nodes', () => {
       manner: 'healthy-voter',
       disruption: 'restart',
     };
-    expect(askForApproval(open, [member]).pending).toMatchObject([{ target: 'n-3', risk: 'control-plane-removal' }]);
-    expect(askForApproval(open, [{ ...member, manner: 'learner' }]).pending).toEqual([]);
+    expect(askForApproval(unansweredFacts, [member]).pending).toMatchObject([
+      { target: 'n-3', risk: 'control-plane-removal' },
+    ]);
+    expect(askForApproval(unansweredFacts, [{ ...member, manner: 'learner' }]).pending).toEqual([]);
   });
 
   test('the approval request for an outage names the container that will be stopped', () => {
     const target = { node: 'n-1', because: 'args changed', containerId: 'a'.repeat(64) };
     const stop: Step = { kind: 'restart-etcd-member', target, disruption: 'outage' };
-    expect(askForApproval(open, [stop]).pending).toMatchObject([{ risk: 'outage', from: 'aaaaaaaaaaaa' }]);
-    expect(askForApproval(open, [{ ...stop, disruption: 'restart' }]).pending).toEqual([]);
+    expect(askForApproval(unansweredFacts, [stop]).pending).toMatchObject([{ risk: 'outage', from: 'aaaaaaaaaaaa' }]);
+    expect(askForApproval(unansweredFacts, [{ ...stop, disruption: 'restart' }]).pending).toEqual([]);
   });
 });

@@ -15,7 +15,7 @@ export interface ApprovalCheck {
   blockers: Blocker[];
 }
 
-type Answer =
+type TargetApproval =
   | { answer: 'yes'; risk?: ApprovalReason; approvals: string[] }
   | { answer: 'open'; questions: PendingApproval[] }
   | { answer: 'no'; blocker: Blocker };
@@ -44,7 +44,7 @@ function checkStepApproval(facts: Facts, step: Step): ApprovalCheck {
   const answers = targets.map((target) => ({ target, ...answerFor(facts, step, target) }));
   const risky = answers.some((one) => one.answer !== 'yes' || one.risk !== undefined);
   return {
-    steps: risky ? [...allowedParts(step, answers), ...startWithOldSpec(facts, step, answers)] : [step],
+    steps: risky ? [...stepsForAllowedTargets(step, answers), ...startWithOldSpec(facts, step, answers)] : [step],
     pending: answers.flatMap((one) => (one.answer === 'open' ? one.questions : [])),
     blockers: answers.flatMap((one) => (one.answer === 'no' ? [one.blocker] : [])),
   };
@@ -55,7 +55,7 @@ function targetsOf(step: Step): Target[] {
   return 'targets' in step && step.kind !== 'bootstrap-etcd' ? step.targets : [];
 }
 
-function answerFor(facts: Facts, step: Step, target: Target): Answer {
+function answerFor(facts: Facts, step: Step, target: Target): TargetApproval {
   const { revision, fingerprintOf, stateOf } = facts.approvals ?? noApprovalAnswers;
   const risks = risksOf(step, target, facts);
   const policy = policyInForce(facts).required_for;
@@ -80,7 +80,7 @@ function answerFor(facts: Facts, step: Step, target: Target): Answer {
 export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): ApprovalPolicy {
   const { approvals: declared } = facts.declaration;
   const previous = facts.approvals?.policy;
-  const change = policyChange(facts);
+  const change = weakerPolicyRequest(facts);
   if (previous === undefined || change === undefined || stateOfChange(facts, change) === 'approved') return declared;
   return {
     ...declared,
@@ -93,15 +93,15 @@ export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): 
  * Returns the open request to approve a weaker approval policy. The list is empty if the declared policy is not weaker, or if the request
  * was already answered.
  */
-export function openPolicyChange(facts: Facts): PendingApproval[] {
-  const change = policyChange(facts);
+export function pendingPolicyChange(facts: Facts): PendingApproval[] {
+  const change = weakerPolicyRequest(facts);
   return change !== undefined && stateOfChange(facts, change) === 'open' ? [change] : [];
 }
 
 const stateOfChange = ({ approvals = noApprovalAnswers }: Pick<Facts, 'approvals'>, { fingerprint }: PendingApproval) =>
   approvals.stateOf(fingerprint).state;
 
-function policyChange({ declaration, approvals = noApprovalAnswers }: Pick<Facts, 'declaration' | 'approvals'>) {
+function weakerPolicyRequest({ declaration, approvals = noApprovalAnswers }: Pick<Facts, 'declaration' | 'approvals'>) {
   const { policy: previous, revision, fingerprintOf } = approvals;
   if (previous?.by_another_person !== true) return undefined;
   const [before, after] = [previous, declaration.approvals].map(policyRequirements);
@@ -147,7 +147,7 @@ function rejectionBlocker(request: PendingApproval, { by, reason }: { by: string
 }
 
 /** Keeps only the allowed targets of a step, and returns one step for each combination of risk and approvals. */
-function allowedParts(step: Step, answers: (Answer & { target: Target })[]): Step[] {
+function stepsForAllowedTargets(step: Step, answers: (TargetApproval & { target: Target })[]): Step[] {
   const approved = answers.filter((one) => one.answer === 'yes');
   const groups = Object.values(Object.groupBy(approved, ({ risk, approvals }) => `${risk} ${approvals.join()}`));
   return groups.flatMap((group = []): Step[] => {
@@ -168,7 +168,7 @@ function allowedParts(step: Step, answers: (Answer & { target: Target })[]): Ste
  * While the replacement of a stopped container waits for approval, the container is started with its old spec: an unanswered approval
  * request must not cause an outage.
  */
-function startWithOldSpec(facts: Facts, step: Step, answers: (Answer & { target: Target })[]): Step[] {
+function startWithOldSpec(facts: Facts, step: Step, answers: (TargetApproval & { target: Target })[]): Step[] {
   const component = step.kind === 'restart-etcd-member' ? 'etcd' : step.kind === 'run-component' && step.component;
   if (!component) return [];
   const waiting = answers.flatMap(({ answer, target: { node } }) => (answer === 'yes' ? [] : [node]));

@@ -15,15 +15,15 @@ export interface Blocks {
 }
 
 /** Combines blocks into one check that returns the first reason to wait. Blocks are evaluated lazily: most decisions never need them. */
-export function firstReason(facts: Facts, blocks: Block[]): ReturnType<Block> {
+export function combineBlocks(facts: Facts, blocks: Block[]): ReturnType<Block> {
   let checks: ReturnType<Block>[] | undefined;
-  return (one) => {
+  return (placement) => {
     checks ??= blocks.map((block) => block(facts));
-    return checks.reduce<string | undefined>((found, check) => found ?? check(one), undefined);
+    return checks.reduce<string | undefined>((found, check) => found ?? check(placement), undefined);
   };
 }
 
 /** Converts blocks to the limits that `rollOut` takes. */
 export function limitsOf(facts: Facts, { newSpec, replacement }: Blocks): Omit<RolloutLimits, 'atOnce'> {
-  return { blockNewSpec: firstReason(facts, newSpec), blockReplacement: firstReason(facts, replacement) };
+  return { blockNewSpec: combineBlocks(facts, newSpec), blockReplacement: combineBlocks(facts, replacement) };
 }

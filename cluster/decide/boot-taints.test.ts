@@ -24,7 +24,7 @@ test.each([
     stopped('kubelet', 'worker-1'),
     undefined,
   ],
-])('%s', (_question, declaredOptions, change, expectedFirstAction) => {
+])('%s', (_title, declaredOptions, change, expectedFirstAction) => {
   const { steps } = decide(change(converged(declare(declaredOptions === '' ? {} : { options: declaredOptions }))));
   const targets = steps.flatMap((step) => ('component' in step && step.component === 'kubelet' ? step.targets : []));
   expect(targets.map((target) => ('first' in target ? target.first : undefined))).toEqual([expectedFirstAction]);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterView, EtcdView } from '../view.ts';
-import { judgeLostMachines, judgeObservedChange } from './change-rules.ts';
+import { lostMachinesProblems, controlPlaneRemovalProblems } from './change-rules.ts';
 import { declare } from './testing/fleet.ts';
 
 const withControlPlanes = (count: number, without: string[] = []) => {
@@ -10,7 +10,7 @@ const withControlPlanes = (count: number, without: string[] = []) => {
     .slice(0, count);
   return { ...all, nodes: [...wanted, ...all.nodes.filter(({ control_plane }) => !control_plane)] };
 };
-const rolling = (declaration: ReturnType<typeof declare>) => ({
+const withRollingReplace = (declaration: ReturnType<typeof declare>) => ({
   ...declaration,
   update_strategy: { ...declaration.update_strategy, rolling_replace: true },
 });
@@ -28,7 +28,7 @@ const three = ['cp-1', 'cp-2', 'cp-3'];
 const five = [...three, 'cp-4', 'cp-5'];
 
 describe('whether the current state of etcd allows a change of control planes', () => {
-  test.each<[question: string, change: Parameters<typeof judgeObservedChange>[0], says: RegExp | undefined]>([
+  test.each<[question: string, change: Parameters<typeof controlPlaneRemovalProblems>[0], says: RegExp | undefined]>([
     [
       '5 → 3 is accepted when all members are in sync',
       { accepted: withControlPlanes(5), wished: withControlPlanes(3), etcd: etcdView(five) },
@@ -67,7 +67,7 @@ describe('whether the current state of etcd allows a change of control planes', 
       'with rolling_replace, replacing a second control plane is accepted before the first replacement has begun',
       {
         accepted: withControlPlanes(3, ['cp-1']),
-        wished: rolling(withControlPlanes(3, ['cp-1', 'cp-2'])),
+        wished: withRollingReplace(withControlPlanes(3, ['cp-1', 'cp-2'])),
         etcd: etcdView(three),
       },
       undefined,
@@ -104,7 +104,7 @@ describe('whether the current state of etcd allows a change of control planes', 
       undefined,
     ],
   ])('%s', (_question, change, expected) => {
-    const problems = judgeObservedChange(change).map(({ got, hint }) => `${got}; ${hint}`);
+    const problems = controlPlaneRemovalProblems(change).map(({ got, hint }) => `${got}; ${hint}`);
     if (expected === undefined) expect(problems).toEqual([]);
     else expect(problems.join('\n')).toMatch(expected);
   });
@@ -115,7 +115,7 @@ describe('replacing all control planes at once after their machines are lost', (
   const nodesOf = (reachableNames: string[]) =>
     three.map((name) => ({ name, reachable: reachableNames.includes(name) ? 'yes' : { because: 'silent' } }));
   const judge = (lost: string[], etcd: EtcdView, reachableNames: string[] = []) =>
-    judgeLostMachines({
+    lostMachinesProblems({
       accepted,
       wished,
       lost,

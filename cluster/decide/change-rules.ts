@@ -19,7 +19,7 @@ type Members = Extract<EtcdView, { state: 'observed' }>['members'];
  * Checks a change that removes control planes against the observed state of etcd (D-05, D-08). The returned problems include the member
  * counts. If there is no problem, the change may be accepted.
  */
-export function judgeObservedChange({ accepted, wished, etcd }: ObservedChange): Problem[] {
+export function controlPlaneRemovalProblems({ accepted, wished, etcd }: ObservedChange): Problem[] {
   const desiredNames = controlPlaneNames(wished);
   const leaving = controlPlanes(accepted).filter(({ name }) => !desiredNames.includes(name));
   if (leaving.length === 0) return [];
@@ -32,7 +32,7 @@ export function judgeObservedChange({ accepted, wished, etcd }: ObservedChange):
     );
   const voters = etcd.members.filter(({ role }) => role === 'voter');
   return [
-    ...marginProblems(voters, names),
+    ...failureToleranceProblems(voters, names),
     ...singleMemberProblems(voters, desiredNames),
     ...currentMajorityProblems({ accepted, wished }, voters),
   ];
@@ -51,7 +51,7 @@ interface LostMachines {
  * has no quorum, a person confirms that the machines are gone, and none of the machines responds. etcd is then restored onto the new
  * control planes.
  */
-export function judgeLostMachines({ accepted, wished, view, lost }: LostMachines): Problem[] {
+export function lostMachinesProblems({ accepted, wished, view, lost }: LostMachines): Problem[] {
   const names = lost.join(', ');
   if (view.etcd.state === 'observed')
     return refusal(`${names} given up as lost`, 'etcd without a quorum', 'etcd has its quorum: leave out --lost');
@@ -89,7 +89,7 @@ function currentMajorityProblems({ accepted, wished }: Omit<ObservedChange, 'etc
  * D-05: a member that is in sync must not be removed while a remaining member is out of sync, because etcd could not tolerate another
  * failure.
  */
-function marginProblems(voters: Members, leaving: string[]): Problem[] {
+function failureToleranceProblems(voters: Members, leaving: string[]): Problem[] {
   const down = voters.filter(({ node, sync }) => sync !== 'synced' && !leaving.includes(node));
   const healthy = voters.filter(({ node, sync }) => sync === 'synced' && leaving.includes(node));
   if (down.length === 0 || healthy.length === 0) return [];

@@ -1,6 +1,6 @@
 import type { Component } from '../components/component.ts';
 import type { Plan } from '../plan.ts';
-import { askForApproval, openPolicyChange } from './approvals.ts';
+import { askForApproval, pendingPolicyChange } from './approvals.ts';
 import { withoutClashes } from './clashes.ts';
 import {
   apiServers,
@@ -14,7 +14,7 @@ import type { Blocks } from './blocks.ts';
 import { departures } from './departing.ts';
 import { reportDnsHealth } from './dns.ts';
 import { withoutStepsOnPausedNodes } from './leases.ts';
-import { pendingExclusionApprovals, secretsEncryption } from './encryption.ts';
+import { pendingExclusionApprovals, reportEncryptionMismatch } from './encryption.ts';
 import { decideEtcd } from './etcd.ts';
 import { etcdEndpoints } from './etcd-endpoints.ts';
 import { combine, type Contribution, type Facts, type PhaseRule } from './facts.ts';
@@ -24,7 +24,7 @@ import {
   kubelets,
   kubeProxies,
   rollOutLeaderElected,
-  untilOthersRun,
+  untilOtherInstancesAreHealthy,
 } from './kubernetes-components.ts';
 import { kubernetesObservability } from './observability.ts';
 import { cniConfigurations, kubernetesObjects, nodeAttributes, readiness } from './node-attributes.ts';
@@ -53,7 +53,7 @@ import { untilDrained } from './upgrade-drains.ts';
 
 /** No component may be newer than an API server (S-02), and API servers are replaced first (S-03). */
 const afterApiServers: Blocks = { newSpec: [untilApiServersAreUpgraded], replacement: [untilApiServersAreDone] };
-const oneAtATime: Blocks = { ...afterApiServers, replacement: [untilApiServersAreDone, untilOthersRun] };
+const oneAtATime: Blocks = { ...afterApiServers, replacement: [untilApiServersAreDone, untilOtherInstancesAreHealthy] };
 
 const beforeEtcd: Rules<BeforeEtcd> = {
   // 1. Report nodes that can't be reached, so that the cluster is not reported as converged.
@@ -71,7 +71,7 @@ const beforeEtcd: Rules<BeforeEtcd> = {
   // 7. Stop containers that a node should not run. Stop an API server only while all declared API servers are healthy (A-01).
   unexpectedComponents,
   // 8. Report when Secrets are not encrypted as declared.
-  secretsEncryption,
+  reportEncryptionMismatch,
 };
 
 // 9. `decideEtcd`: change or restart one member at a time, while all others are in sync (I-03, E-06).
@@ -117,11 +117,11 @@ export function decide(input: Facts): Plan {
   // Copy `setAside` (the failed steps): lookups are cached by array identity, and the caller may append to its array between decisions.
   const facts: Facts = { ...input, setAside: [...input.setAside], looked: new Map() };
   const etcd = decideEtcd(facts);
-  const leaving = departures(facts);
+  const departureWork = departures(facts);
   const work = combine([
     ...evaluate(beforeEtcd, facts),
     etcd,
-    leaving,
+    departureWork,
     ...(etcd.serves === 'yes' ? evaluate(afterEtcdIsAvailable, facts) : []),
   ]);
   // 18. Repair a machine once all other steps on it are done, or have failed.
@@ -140,13 +140,13 @@ export function decide(input: Facts): Plan {
     blockers: approvalCheck.blockers,
     waits: unpaused.waits,
     pending: [
-      ...openPolicyChange(facts),
+      ...pendingPolicyChange(facts),
       ...(facts.approvals?.ofCampaigns ?? []),
       ...approvalCheck.pending,
       ...pendingExclusionApprovals(facts),
       ...(etcd.serves === 'yes' ? pendingDeletionApprovals(facts) : []),
     ],
-    notes: [...leaving.notes, ...repairing.notes, ...rebooting.notes, ...unpaused.notes],
+    notes: [...departureWork.notes, ...repairing.notes, ...rebooting.notes, ...unpaused.notes],
   });
 }
 

@@ -31,7 +31,8 @@ function departingWorker(
   return { ...facts, declaration };
 }
 
-const onWorker = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => line.includes('worker-2'));
+const stepsOnDepartingWorker = (facts: Facts) =>
+  summarizeSteps(decide(facts), facts).filter((line) => line.includes('worker-2'));
 const notReadyFor =
   (seconds: number): Change =>
   (facts) => {
@@ -105,7 +106,7 @@ describe('a node that was removed from the declaration', () => {
       ['remove-node worker-2'],
     ],
   ])('%s', (_question, facts, steps) => {
-    expect(onWorker(facts)).toEqual(steps);
+    expect(stepsOnDepartingWorker(facts)).toEqual(steps);
   });
 
   test('the plan names the pod that can’t be evicted, and why', () => {
@@ -117,7 +118,7 @@ describe('a node that was removed from the declaration', () => {
   test('after ten minutes the drain is reported as a blocker, and the evictions continue', () => {
     const since = '2025-12-31T23:40:00Z';
     const overdue = departingWorker({ pods, refused: pods, since, at: '2025-12-31T23:59:20Z' });
-    expect(onWorker(overdue)).toEqual(['drain-node worker-2 (drain)']);
+    expect(stepsOnDepartingWorker(overdue)).toEqual(['drain-node worker-2 (drain)']);
     expect(decide(overdue).blockers.map(({ because }) => because)).toEqual([
       expect.stringMatching(/not drained after 1200 s \(the limit is 600 s\): 1 pods? .*default\/echo-1/),
     ]);
@@ -136,17 +137,17 @@ describe('a node that was removed from the declaration', () => {
   test('nothing is removed while Kubernetes can’t be observed', () => {
     const facts = departingWorker();
     facts.observation.kubernetes = { state: 'unobservable', because: 'no API server answers' };
-    expect(onWorker(facts)).toEqual([]);
+    expect(stepsOnDepartingWorker(facts)).toEqual([]);
   });
 });
 
 describe('the Kubernetes components of a leaving control plane whose etcd member is not removed yet', () => {
   const leaving = () => resized({ from: 5, to: 3, leaves: ['cp-4', 'cp-5'] });
-  const stops = (facts: Facts) =>
+  const stopStepsOnCp4 = (facts: Facts) =>
     summarizeSteps(decide(facts), facts).filter((line) => line.includes('cp-4') && line.startsWith('stop'));
 
   test('they are removed when no client is routed to the node and the declared API servers are healthy', () => {
-    expect(stops(leaving())).toEqual([
+    expect(stopStepsOnCp4(leaving())).toEqual([
       expect.stringContaining('kube-apiserver'),
       expect.stringContaining('kube-controller-manager'),
       expect.stringContaining('kube-scheduler'),
@@ -158,5 +159,5 @@ describe('the Kubernetes components of a leaving control plane whose etcd member
     ['a declared API server is unhealthy', unhealthy('kube-apiserver', 'cp-2')],
     ['a declared control plane is unreachable', unreachable('cp-2')],
     ['the removal of the control plane needs approval', requiringApproval],
-  ])('no container is stopped: %s', (_, change) => expect(stops(change(leaving()))).toEqual([]));
+  ])('no container is stopped: %s', (_, change) => expect(stopStepsOnCp4(change(leaving()))).toEqual([]));
 });

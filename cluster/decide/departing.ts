@@ -17,7 +17,7 @@ const evictionPauseSeconds = 5;
 const overdueEvictionPauseSeconds = 30;
 
 /** Seconds that a drain may take, as set in the declaration's `reboot` or `repair` section. */
-export function drainSeconds(limits: EvictionLimits | undefined): number {
+export function drainTimeoutSeconds(limits: EvictionLimits | undefined): number {
   return limits?.eviction_timeout_seconds ?? 600;
 }
 
@@ -35,7 +35,9 @@ export function isDeparted({ observation }: Pick<Facts, 'observation'>, node: st
  * reachable again, and blocks no other work until then.
  */
 export function departures(facts: Facts): Contribution & { notes: string[] } {
-  const stages = Object.entries(facts.observation.departing ?? {}).map(([name, one]) => departure(facts, name, one));
+  const stages = Object.entries(facts.observation.departing ?? {}).map(([name, one]) =>
+    nextDepartureStage(facts, name, one),
+  );
   const actions = stages.filter(isDepartureAction);
   const targets = (kind: DepartureAction['kind']): Target[] =>
     actions.filter((act) => act.kind === kind).map(({ target }) => target);
@@ -70,9 +72,9 @@ export type DepartureStage = { blockers?: Blocker[] } & (
 const isDepartureAction = (stage: DepartureStage): stage is DepartureAction & { blockers?: Blocker[] } =>
   'target' in stage;
 
-function departure(facts: Facts, name: string, { seen }: DepartingNode): DepartureStage {
+function nextDepartureStage(facts: Facts, name: string, { seen }: DepartingNode): DepartureStage {
   const { observation } = facts;
-  if (observation.kubernetes.state !== 'observed') return held(name, `Kubernetes can't be observed`);
+  if (observation.kubernetes.state !== 'observed') return heldStage(name, `Kubernetes can't be observed`);
   const nodeObject = kubernetesNode(observation, name);
   const drainStage =
     nodeObject !== undefined && mayBeDrained(observation, nodeObject, seen) ? nextDrainStage(facts, name) : undefined;
@@ -80,7 +82,7 @@ function departure(facts: Facts, name: string, { seen }: DepartingNode): Departu
   const because = 'it has left the declaration';
   if (seen.state === 'observed') {
     const whyNot = whyNotWithdrawn(facts, name) ?? whyEtcdBlocksRemoval(observation, name);
-    return whyNot === undefined ? { kind: 'remove-node', target: { node: name, because } } : held(name, whyNot);
+    return whyNot === undefined ? { kind: 'remove-node', target: { node: name, because } } : heldStage(name, whyNot);
   }
   if (nodeObject)
     return { kind: 'delete-node-object', target: { node: name, because: `${because}, and can't be reached` } };
@@ -127,7 +129,7 @@ export function nextDrainStage(
   if (record === undefined || !cordoned) return { kind: 'drain-node', target: { node: name, because: reason } };
   if (pods.length === 0) return undefined;
   const spent = secondsBetween(record.since, at);
-  const limit = drainSeconds(limits);
+  const limit = drainTimeoutSeconds(limits);
   const overdueBlockers = spent > limit ? [overdueDrainBlocker({ facts, name, pods, record, spent, limit })] : [];
   const pause = Math.max(
     overdueBlockers.length > 0 ? overdueEvictionPauseSeconds : evictionPauseSeconds,
@@ -138,11 +140,11 @@ export function nextDrainStage(
   const waits =
     overdueBlockers.length > 0
       ? []
-      : pods.slice(0, 20).map((pod) => ({ on: pod, because: reasonOf(record, pod, name) }));
+      : pods.slice(0, 20).map((pod) => ({ on: pod, because: whyPodRemains(record, pod, name) }));
   return { kind: 'wait', waits, blockers: overdueBlockers };
 }
 
-function reasonOf({ refused }: DrainRecord, pod: string, node: string): string {
+function whyPodRemains({ refused }: DrainRecord, pod: string, node: string): string {
   const refusal = refused.find((one) => one.pod === pod);
   return refusal ? `not evicted from ${node} yet: ${refusal.because}` : `it is terminating on ${node}`;
 }
@@ -159,7 +161,7 @@ interface OverdueDrain {
 }
 
 function overdueDrainBlocker({ facts, name, pods, record, spent, limit }: OverdueDrain): Blocker {
-  const podReasons = pods.slice(0, 5).map((pod) => `${pod}: ${reasonOf(record, pod, name)}`);
+  const podReasons = pods.slice(0, 5).map((pod) => `${pod}: ${whyPodRemains(record, pod, name)}`);
   return {
     gate: 'drain',
     code: 'NotHealthy',
@@ -171,7 +173,7 @@ function overdueDrainBlocker({ facts, name, pods, record, spent, limit }: Overdu
   };
 }
 
-function held(node: string, because: string): DepartureStage {
+function heldStage(node: string, because: string): DepartureStage {
   return {
     kind: 'held',
     held: [{ gate: 'departure', node, component: 'kubelet', because: `${node} is leaving the cluster: ${because}` }],

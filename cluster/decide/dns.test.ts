@@ -65,7 +65,8 @@ test.each([
   expect(blocker?.fix).toMatch(/kubectl --namespace kube-system rollout restart daemonset node-dns$/);
 });
 
-const missingProgram = 'plugin type="bridge" failed (add): failed to find plugin "bridge" in path [/opt/cni/bin]';
+const missingCniBinaryError =
+  'plugin type="bridge" failed (add): failed to find plugin "bridge" in path [/opt/cni/bin]';
 
 test.each<[string, Partial<UnreadyPod>, RegExp]>([
   ['keeps crashing', {}, /^kubectl --namespace kube-system logs cluster-dns-1 --all-containers --previous$/],
@@ -77,7 +78,7 @@ test.each<[string, Partial<UnreadyPod>, RegExp]>([
   ['runs and is not ready', { state: 'running' }, /^kubectl --namespace kube-system logs cluster-dns-1/],
   [
     'lacks a CNI plug-in binary',
-    { state: 'creating', because: missingProgram },
+    { state: 'creating', because: missingCniBinaryError },
     /^on worker-1: docker run .*cni-plugins/,
   ],
 ])('a CoreDNS pod that %s for ten minutes is a blocker, with the reason and a fix', (_, change, fix) => {
@@ -107,7 +108,7 @@ test('the cluster is converged if the DNS cache is missing only on a node that i
 });
 
 test('if a third-party CNI binary is missing, the fix points to the network plug-in', () => {
-  const unready = pod({ state: 'creating', because: missingProgram.replaceAll('"bridge"', '"calico"') });
+  const unready = pod({ state: 'creating', because: missingCniBinaryError.replaceAll('"bridge"', '"calico"') });
   expect(planWith({ cluster: { ready: 0, wanted: 2, idle: unready } }).blockers[0]?.fix).toMatch(
     /network plug-in on worker-1/,
   );

@@ -51,7 +51,7 @@ export const reportDnsHealth: PhaseRule = ({ declaration, observation }) => {
     const { idle } = dns[part];
     if (idle === undefined) continue;
     const { name, trouble } = dnsWorkloads[part];
-    const because = describeIdlePod(idle);
+    const because = describeUnreadyPod(idle);
     if (secondsBetween(idle.since, at) < dnsGraceSeconds) waits.push({ on: name, because, until: 'started' });
     else
       blockers.push({
@@ -64,7 +64,7 @@ export const reportDnsHealth: PhaseRule = ({ declaration, observation }) => {
   return { ...nothing, waits, blockers };
 };
 
-function describeIdlePod({ name, node, state, because }: UnreadyPod): string {
+function describeUnreadyPod({ name, node, state, because }: UnreadyPod): string {
   if (state === 'missing') return `a pod of ${name} is missing: ${because}`;
   return `pod ${name}${node === undefined ? '' : ` on ${node}`}: ${because}`;
 }

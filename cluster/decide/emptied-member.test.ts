@@ -19,13 +19,13 @@ const withPolicy =
     ...facts,
     declaration: { ...facts.declaration, approvals: { ...facts.declaration.approvals, required_for } },
   });
-const emptied = (change: Change = noChange) =>
+const factsWithEmptiedVoter = (change: Change = noChange) =>
   all(stopped('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('empty', 'cp-2'), change)(resized({ from: 3, to: 3 }));
 const memberSteps = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => /etcd-member/.test(line));
 
 describe('a voter whose data directory was emptied (W-05)', () => {
   test('is not started; recreating it needs approval, and the plan shows both the blocker and the request', () => {
-    const { steps, blockers, pending = [] } = decide(emptied());
+    const { steps, blockers, pending = [] } = decide(factsWithEmptiedVoter());
     expect(steps.filter(({ kind }) => kind.includes('etcd'))).toEqual([]);
     expect(blockers.map(({ gate }) => gate)).toEqual(['W-05']);
     expect(pending).toMatchObject([
@@ -34,7 +34,7 @@ describe('a voter whose data directory was emptied (W-05)', () => {
   });
 
   test('is removed when the policy requires no approval', () => {
-    expect(memberSteps(emptied(withPolicy([])))).toEqual(['remove-etcd-member cp-2']);
+    expect(memberSteps(factsWithEmptiedVoter(withPolicy([])))).toEqual(['remove-etcd-member cp-2']);
   });
 
   test.each([{ leaves: ['cp-1'], to: 3 }, { to: 5 }])('is removed even while a learner is joining: %o', (resize) => {
@@ -54,7 +54,7 @@ describe('a voter whose data directory was emptied (W-05)', () => {
     ['its data directory is intact again', etcdDirectory('intact', 'cp-2')],
     ['its data directory could not be inspected', etcdDirectory('unknown', 'cp-2')],
   ])('stays when %s', (_, change) => {
-    const { pending = [], steps } = decide(emptied(all(withPolicy([]), change)));
+    const { pending = [], steps } = decide(factsWithEmptiedVoter(all(withPolicy([]), change)));
     expect(steps.filter(({ kind }) => kind === 'remove-etcd-member')).toEqual([]);
     expect(pending).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import type { EvictionLimits } from '../declaration/maintenance.ts';
 import { podsLeft } from '../drain.ts';
 import { kubernetesNode } from '../view.ts';
-import { nextDrainStage, drainSeconds } from './departing.ts';
+import { nextDrainStage, drainTimeoutSeconds } from './departing.ts';
 import type { Facts } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 
@@ -29,7 +29,7 @@ export function decideDrain(facts: Facts, name: string, { limits, whyNot }: Drai
     (stage && 'it takes pods');
   if (because === undefined) return { next: 'machine' };
   const { since = facts.observation.at, asked = 1 } = facts.observation.records.drains?.[name] ?? {};
-  const isOverdue = secondsBetween(since, facts.observation.at) > drainSeconds(limits);
+  const isOverdue = secondsBetween(since, facts.observation.at) > drainTimeoutSeconds(limits);
   // Giving up deletes the drain's record, so the reason includes the drain's start time.
   if (isOverdue && asked > (limits?.evict_retries ?? 0))
     return { next: 'give up', because: `drained since ${since} without success: ${because}` };

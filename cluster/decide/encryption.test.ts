@@ -4,7 +4,7 @@ import { canonicalJson } from '../canonical.ts';
 import { componentSpec } from '../components/component-spec.ts';
 import { nodeNamed } from '../declaration/nodes.ts';
 import { excludedNodes } from '../encryption/exclusion.ts';
-import { ciphersOf, type EncryptionRecord, type KeyChangeStage } from '../encryption/key-change.ts';
+import { apiServerCiphers, type EncryptionRecord, type KeyChangeStage } from '../encryption/key-change.ts';
 import { cipherRolloutState } from '../encryption/cipher-rollout.ts';
 import { subjectText } from '../approval.ts';
 import { decide } from './decide.ts';
@@ -21,7 +21,10 @@ const recordAt = (stage?: KeyChangeStage): EncryptionRecord => ({
 });
 
 /** A cluster with this encryption record. Each API server is configured for the corresponding record in `configured`. */
-function cluster(record: EncryptionRecord, configured: EncryptionRecord[] = [record, record, record]): Facts {
+function clusterWithEncryption(
+  record: EncryptionRecord,
+  configured: EncryptionRecord[] = [record, record, record],
+): Facts {
   const facts = converged();
   facts.observation.records.encryption = record;
   controlPlanes.forEach((name, index) => configureApiServer(facts, name, configured[index] ?? record));
@@ -32,7 +35,7 @@ function configureApiServer({ declaration, observation }: Facts, name: string, r
   const [seen, node] = [observation.nodes[name], nodeNamed(declaration, name)];
   const container = seen?.state === 'observed' ? seen.containers['kube-apiserver'] : undefined;
   if (container === undefined || node === undefined) throw new Error(name);
-  const ciphers = ciphersOf(record);
+  const ciphers = apiServerCiphers(record);
   container.spec = canonicalJson(componentSpec({ declaration, node, component: 'kube-apiserver', ciphers }));
 }
 
@@ -45,16 +48,16 @@ const approved: ApprovalFacts = {
 function rolloutState({ declaration, observation }: Facts, excluded: string[] = []) {
   const record = observation.records.encryption;
   if (record === undefined) throw new Error('no record');
-  return cipherRolloutState({ declaration, observation, ciphers: ciphersOf(record), without: excluded });
+  return cipherRolloutState({ declaration, observation, ciphers: apiServerCiphers(record), without: excluded });
 }
 
 describe('reconciliation follows the encryption record', () => {
   test('nothing is done when no key change is in progress', () => {
-    expect(decide(cluster(recordAt()))).toMatchObject({ steps: [], blockers: [], waits: [] });
+    expect(decide(clusterWithEncryption(recordAt()))).toMatchObject({ steps: [], blockers: [], waits: [] });
   });
 
   test('a new key is added: one API server is marked not ready, then replaced, and the step names the keys', () => {
-    const facts = cluster(recordAt('adding'), [recordAt(), recordAt(), recordAt()]);
+    const facts = clusterWithEncryption(recordAt('adding'), [recordAt(), recordAt(), recordAt()]);
     expect(summarizeSteps(decide(facts), facts)).toEqual(['endpoints ready cp-2 cp-3 | not ready cp-1']);
     const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1'])(facts);
     expect(summarizeSteps(decide(withdrawn), withdrawn)).toEqual(['run kube-apiserver on cp-1 (restart)']);
@@ -63,7 +66,9 @@ describe('reconciliation follows the encryption record', () => {
 
   test('the stages "leading" and "rewriting" need the same configuration, so no API server is replaced between them', () => {
     expect(
-      decide(cluster(recordAt('rewriting'), [recordAt('leading'), recordAt('leading'), recordAt('leading')])).steps,
+      decide(
+        clusterWithEncryption(recordAt('rewriting'), [recordAt('leading'), recordAt('leading'), recordAt('leading')]),
+      ).steps,
     ).toEqual([]);
   });
 
@@ -75,7 +80,7 @@ describe('reconciliation follows the encryption record', () => {
   ])(
     'provider %s is declared: a blocker asks for a key rotation only if another provider is in use',
     (declared, reasons) => {
-      const facts = cluster(recordAt());
+      const facts = clusterWithEncryption(recordAt());
       if (declared !== undefined)
         facts.declaration = { ...facts.declaration, secrets_encryption: { provider: declared } };
       const { blockers } = decide(facts);
@@ -85,7 +90,7 @@ describe('reconciliation follows the encryption record', () => {
   );
 
   test('provider none is declared while Secrets are encrypted: API servers keep the key until the key change is complete', () => {
-    const facts = cluster(recordAt());
+    const facts = clusterWithEncryption(recordAt());
     facts.declaration = { ...facts.declaration, secrets_encryption: { provider: 'none' } };
     const { steps, blockers } = decide(facts);
     expect(steps).toEqual([]);
@@ -97,23 +102,23 @@ describe('reconciliation follows the encryption record', () => {
 
 describe('a stage of a key change', () => {
   test('is complete when all API servers have the keys of that stage', () => {
-    expect(rolloutState(cluster(recordAt('leading')))).toEqual({ state: 'complete' });
+    expect(rolloutState(clusterWithEncryption(recordAt('leading')))).toEqual({ state: 'complete' });
   });
 
   test.each<[question: string, facts: () => Facts, because: string]>([
     [
       'an API server has the keys of the previous stage',
-      () => cluster(recordAt('leading'), [recordAt('leading'), recordAt('adding'), recordAt('leading')]),
+      () => clusterWithEncryption(recordAt('leading'), [recordAt('leading'), recordAt('adding'), recordAt('leading')]),
       'the API server on cp-2 needs other keys',
     ],
     [
       'an API server is unhealthy',
-      () => unhealthy('kube-apiserver', 'cp-3')(cluster(recordAt('leading'))),
+      () => unhealthy('kube-apiserver', 'cp-3')(clusterWithEncryption(recordAt('leading'))),
       'the API server on cp-3 is not healthy yet',
     ],
     [
       'a control plane can’t be observed',
-      () => unreachable('cp-2')(cluster(recordAt('leading'))),
+      () => unreachable('cp-2')(clusterWithEncryption(recordAt('leading'))),
       "cp-2 can't be observed",
     ],
   ])('is not complete when %s', (_, facts, because) => {
@@ -121,7 +126,9 @@ describe('a stage of a key change', () => {
   });
 
   test('is complete even if a worker node is off', () => {
-    expect(rolloutState(unreachable('worker-2')(cluster(recordAt('leading'))))).toEqual({ state: 'complete' });
+    expect(rolloutState(unreachable('worker-2')(clusterWithEncryption(recordAt('leading'))))).toEqual({
+      state: 'complete',
+    });
   });
 });
 
@@ -131,7 +138,7 @@ describe('a control plane is off while the key is changed', () => {
       endpoints(
         ['cp-1', 'cp-3'],
         ['cp-2'],
-      )(cluster(recordAt(stage), [recordAt(before), recordAt(before), recordAt(before)])),
+      )(clusterWithEncryption(recordAt(stage), [recordAt(before), recordAt(before), recordAt(before)])),
     );
 
   test('no API server is stopped, and an approval request names the unreachable node', () => {

@@ -9,7 +9,7 @@ import { nothing, type Facts, type PhaseRule } from './facts.ts';
  * Reports when Secrets are not encrypted with the declared provider. API servers follow the stored encryption record, not the declaration,
  * and are updated one by one when the record changes. The record changes only when a person starts a key change (`secrets rotate-key`).
  */
-export const secretsEncryption: PhaseRule = ({ declaration, observation: { records } }) => {
+export const reportEncryptionMismatch: PhaseRule = ({ declaration, observation: { records } }) => {
   const declared = declaration.secrets_encryption?.provider;
   const { encryption, etcd } = records;
   if (declared === undefined || encryption?.change !== undefined || etcd.state !== 'done') return nothing;

@@ -8,7 +8,7 @@ import {
   usableNode,
   type Contribution,
   type Facts,
-  type Held,
+  type HeldWork,
 } from './facts.ts';
 
 /**
@@ -22,28 +22,28 @@ export function bootstrapEtcd(facts: Facts): Contribution {
   if (refusal) return { ...nothing, blockers: [refusal] };
   const unusable = missingControlPlanes(facts);
   if (unusable.length > 0) return { ...nothing, blockers: [missingControlPlanesBlocker(unusable, etcd)] };
-  const waiting = nodes.filter(({ name }) => !isReady(facts, name)).map(({ name }) => name);
+  const waiting = nodes.filter(({ name }) => !isUsableAndPrepared(facts, name)).map(({ name }) => name);
   if (waiting.length > 0) return { ...nothing, held: waiting.map(notPrepared) };
   if (facts.setAside.some(({ step }) => step === 'bootstrap-etcd')) return nothing;
   const restore = etcd.state === 'never' ? undefined : etcd.restore;
-  const targets = nodes.map(({ name }) => ({ node: name, because: reasonOf(etcd) }));
+  const targets = nodes.map(({ name }) => ({ node: name, because: bootstrapReason(etcd) }));
   if (restore === undefined) return { ...nothing, steps: [{ kind: 'bootstrap-etcd', targets, disruption: 'none' }] };
   return { ...nothing, steps: [{ kind: 'bootstrap-etcd', targets, restore: restore.place, disruption: 'outage' }] };
 }
 
-function reasonOf(record: EtcdRecord): string {
+function bootstrapReason(record: EtcdRecord): string {
   if (record.state === 'never') return 'the cluster has no etcd yet';
   return record.restore === undefined
     ? 'its bootstrap was interrupted'
     : `${record.restore.by} has ordered a restore from a snapshot`;
 }
 
-function isReady(facts: Facts, name: string): boolean {
+function isUsableAndPrepared(facts: Facts, name: string): boolean {
   const seen = usableNode(facts, name);
   return seen !== undefined && isPrepared(seen);
 }
 
-const notPrepared = (node: string): Held => ({
+const notPrepared = (node: string): HeldWork => ({
   gate: 'etcd-bootstrap',
   node,
   component: 'etcd',

@@ -3,7 +3,7 @@ import type { EtcdMember } from '../observation.ts';
 import { etcdEndpoints } from './etcd-endpoints.ts';
 import { converged } from './testing/fleet.ts';
 
-const [one, two, three, four] = ['10.0.0.11', '10.0.0.12', '10.0.0.13', '10.0.0.21'];
+const [one, two, three, foreignAddress] = ['10.0.0.11', '10.0.0.12', '10.0.0.13', '10.0.0.21'];
 
 interface Case {
   /** The title of the test. */
@@ -52,7 +52,7 @@ const cases: Case[] = [
   },
   {
     words: 'an address that somebody else added is removed',
-    before: { ready: [one, two, three, four], notReady: [] },
+    before: { ready: [one, two, three, foreignAddress], notReady: [] },
     after: { ready: [one, two, three], notReady: [] },
   },
   {

@@ -11,7 +11,7 @@ import { isRunning, runTarget } from './placement.ts';
 import { whyUnproven } from './rollout.ts';
 import { componentVersionsIn, whySkewTooLarge } from './version-skew.ts';
 
-type Observed = Extract<EtcdObservation, { state: 'observed' }>;
+type ObservedEtcd = Extract<EtcdObservation, { state: 'observed' }>;
 
 /**
  * Whether the member on a node may be restarted (I-03, A-06). With one or two control planes, a restart causes an outage. A user who
@@ -44,32 +44,34 @@ export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
   if (next === undefined) return nothing;
   const verdict = mayRestartMember(declaration, etcd, next.node.name);
   const because =
-    verdict.kind === 'allowed' ? (whyNotRestartMember(etcd, members, next) ?? whyTooNew(facts)) : verdict.because;
+    verdict.kind === 'allowed'
+      ? (whyNotRestartMember(etcd, members, next) ?? whyVersionTooNew(facts))
+      : verdict.because;
   if (because !== undefined)
     return {
       ...nothing,
       held: outdated.map(({ node }) => ({ gate: 'I-03', node: node.name, component: 'etcd', because })),
     };
-  return { ...nothing, steps: [restart(etcd, next)] };
+  return { ...nothing, steps: [restartStep(etcd, next)] };
 }
 
 /**
  * Why the declared etcd version must not be deployed yet: a running member would be too many minor versions behind that version (S-05).
  */
-function whyTooNew({ declaration, observation, readImage }: Facts): string | undefined {
+function whyVersionTooNew({ declaration, observation, readImage }: Facts): string | undefined {
   const to = versionOfImage(declaration.images.etcd);
   return to && whySkewTooLarge(to, componentVersionsIn(observation, readImage));
 }
 
-function restart(etcd: Observed, next: Placement): Step {
+function restartStep(etcd: ObservedEtcd, next: Placement): Step {
   const disruption: Disruption = etcd.members.length <= 2 ? 'outage' : 'restart';
   return { kind: 'restart-etcd-member', target: runTarget(next), disruption };
 }
 
-const memberOf = (etcd: Observed, { node }: Placement): EtcdMember | undefined =>
+const memberOf = (etcd: ObservedEtcd, { node }: Placement): EtcdMember | undefined =>
   etcd.members.find((member) => member.node === node.name);
 
-function restartOrder(etcd: Observed, one: Placement): number {
+function restartOrder(etcd: ObservedEtcd, one: Placement): number {
   const member = memberOf(etcd, one);
   if (member?.role === 'learner') return -1;
   if (member === undefined || member.sync === 'unsynced') return 0;
@@ -84,7 +86,7 @@ function restartOrder(etcd: Observed, one: Placement): number {
  * A learner, or a member that is known to be out of sync, waits only while the new spec is failing or still starting elsewhere
  * (`whyUnproven`). A member that can't be observed does not get this exception, since it may be in sync.
  */
-function whyNotRestartMember(etcd: Observed, members: Placement[], next: Placement): string | undefined {
+function whyNotRestartMember(etcd: ObservedEtcd, members: Placement[], next: Placement): string | undefined {
   const member = memberOf(etcd, next);
   const unproven = whyUnproven(members.filter((one) => one !== next));
   if (unproven !== undefined) return unproven;

@@ -22,13 +22,13 @@ function withoutQuorum(facts: Facts, stopped: string[]): Facts {
 const memberSteps = (facts: Facts): string[] => steps(facts).filter((step) => step.includes('etcd-member'));
 
 /** A cluster whose declared etcd version differs from the running one. */
-function upgrading(required: Facts['declaration']['approvals']['required_for']): Facts {
+function upgrading(approvalRequiredFor: Facts['declaration']['approvals']['required_for']): Facts {
   const facts = converged(declare());
   const { declaration } = facts;
   const images = { ...declaration.images, etcd: declaration.images.etcd.replace(/:v[\d.]+/, ':v3.6.99') };
   return {
     ...facts,
-    declaration: { ...declaration, images, approvals: { ...declaration.approvals, required_for: required } },
+    declaration: { ...declaration, images, approvals: { ...declaration.approvals, required_for: approvalRequiredFor } },
   };
 }
 

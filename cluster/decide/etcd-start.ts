@@ -22,22 +22,24 @@ import { crashLoopBlocker, whyUnproven } from './rollout.ts';
  * existing data and cannot bootstrap a cluster. A member that has lost its directory counts as failed: starting it would lose writes or
  * bootstrap a second cluster. This rule needs no quorum, since starting members can restore the quorum.
  */
-export function startStopped(facts: Facts, members: Placement[]): Contribution {
+export function startStoppedMembers(facts: Facts, members: Placement[]): Contribution {
   const down = members.filter((one) => !isRunning(one.condition) && hasMembership(facts, one));
   const directoryBlockers = down.flatMap((one) => dataDirectoryBlocker(facts, one, members) ?? []);
   const intact = down.filter((one) => dataDirectoryBlocker(facts, one, members) === undefined);
   const unproven = whyUnproven(members);
   // While the wanted spec is failing on another node, a member keeps its old spec, which has worked.
   const isLeftToDocker = (one: Placement) => unproven !== undefined && mayRecover(one);
-  const toStart = intact.filter((one) => mayStartAgain(one) && one.aside === undefined && !isLeftToDocker(one));
+  const toStart = intact.filter(
+    (one) => mayStartWithWantedSpec(one) && one.aside === undefined && !isLeftToDocker(one),
+  );
   return {
     ...nothing,
     steps: toStart.map((one) =>
-      unproven !== undefined && mayStartUnchanged(one) ? startUnchanged(one) : startAgain(one),
+      unproven !== undefined && mayStartUnchanged(one) ? startUnchanged(one) : startWithWantedSpec(one),
     ),
     blockers: [
       ...directoryBlockers,
-      ...intact.filter((one) => !mayStartAgain(one) && isCrashLoop(one)).map(crashLoopBlocker),
+      ...intact.filter((one) => !mayStartWithWantedSpec(one) && isCrashLoop(one)).map(crashLoopBlocker),
     ],
   };
 }
@@ -65,7 +67,7 @@ function hasMembership({ observation }: Facts, { node }: Placement): boolean {
  * A member that keeps crashing with the wanted spec is left alone, since the same spec would crash again. A crashing member with a
  * different spec is recreated.
  */
-function mayStartAgain(one: Placement): boolean {
+function mayStartWithWantedSpec(one: Placement): boolean {
   if (one.condition === 'restarting') return !hasWantedSpec(one);
   return ['absent', 'stopped', 'dead'].includes(one.condition);
 }
@@ -74,13 +76,13 @@ function mayStartAgain(one: Placement): boolean {
  * Returns the step that starts a member with the wanted spec. A container that already has this spec and is not dead is only started, so
  * the step names no container id to replace. The activity checks the data directory again.
  */
-function startAgain(one: Placement): Step {
+function startWithWantedSpec(one: Placement): Step {
   const target = runTarget(one);
   const { because } = startTarget(one);
-  const mayStart = hasWantedSpec(one) && one.condition !== 'dead';
+  const keepsContainer = hasWantedSpec(one) && one.condition !== 'dead';
   return {
     kind: 'restart-etcd-member',
-    target: mayStart ? { node: target.node, because } : target,
+    target: keepsContainer ? { node: target.node, because } : target,
     disruption: 'none',
   };
 }

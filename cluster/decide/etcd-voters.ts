@@ -16,8 +16,9 @@ export function reportUnsyncedVoters(voters: EtcdMember[], placements: Placement
     const who = member.node ?? member.id;
     const what = member.sync === 'unknown' ? 'not observable' : 'not in sync';
     const because = `the etcd member on ${who} is ${what} (${member.because ?? 'no reason given'}); ${synced} of ${voters.length} voters are in sync`;
-    const isSilent = (one: Placement) => member.sync === 'unknown' && one.condition === 'silent' && !isCrashLoop(one);
-    if (placements.some((one) => one.node.name === member.node && (isComingUp(one) || isSilent(one))))
+    const didNotRespondInTime = (one: Placement) =>
+      member.sync === 'unknown' && one.condition === 'silent' && !isCrashLoop(one);
+    if (placements.some((one) => one.node.name === member.node && (isComingUp(one) || didNotRespondInTime(one))))
       waits.push({ on: `etcd on ${who}`, because, until: 'started' });
     else blockers.push(unsyncedBlocker(member, because));
   }

@@ -20,7 +20,7 @@ import {
 } from './testing/situations.ts';
 
 const etcdSteps = (facts: Facts) => summarizeSteps(decide(facts), facts).filter((line) => line.includes('etcd'));
-const gates = (facts: Facts) =>
+const blockerSummaries = (facts: Facts) =>
   decide(facts).blockers.map(({ gate, node }) => (node === undefined ? gate : `${gate} ${node}`));
 const quorumLost: Change = (facts) => {
   facts.observation.etcd = { state: 'unobservable', because: 'no member answers' };
@@ -79,7 +79,7 @@ describe('members that have stopped', () => {
     (state) => {
       const facts = all(stopped('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory(state, 'cp-2'))(converged());
       expect(etcdSteps(facts)).toEqual([]);
-      expect(gates(facts)).toEqual(['W-05 cp-2']);
+      expect(blockerSummaries(facts)).toEqual(['W-05 cp-2']);
     },
   );
 
@@ -91,7 +91,7 @@ describe('members that have stopped', () => {
       etcdDirectory('empty', 'cp-2'),
     )(converged());
     expect(etcdSteps(facts)).toEqual([]);
-    expect(gates(facts)).toEqual(['W-05 cp-2']);
+    expect(blockerSummaries(facts)).toEqual(['W-05 cp-2']);
   });
 
   test('a stopped member with the wanted spec is started as it is: its container is not replaced', () => {
@@ -109,7 +109,7 @@ describe('a lost quorum', () => {
   test('the plan has no steps, and reports the lost quorum as a blocker', () => {
     const facts = quorumLost(converged());
     expect(decide(facts).steps).toEqual([]);
-    expect(gates(facts)).toContain('I-01');
+    expect(blockerSummaries(facts)).toContain('I-01');
   });
 
   test('the plan waits if the members have just started', () => {
@@ -177,7 +177,7 @@ describe('members with an outdated spec', () => {
       etcdDirectory('intact', 'cp-2'),
     )(facts);
     expect(etcdSteps(facts)).toEqual([]);
-    expect(gates(facts)).toContain('crash-loop cp-2');
+    expect(blockerSummaries(facts)).toContain('crash-loop cp-2');
     expect(decide(facts).blockers.find(({ gate }) => gate === 'crash-loop')?.because).toContain(
       'unknown flag: --no-such-flag',
     );

@@ -4,7 +4,7 @@ import { bootstrapEtcd } from './etcd-bootstrap.ts';
 import { maintainEtcd } from './etcd-maintenance.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 import { changeMembership } from './membership.ts';
-import { startUndeclaredMembers, startStopped } from './etcd-start.ts';
+import { startUndeclaredMembers, startStoppedMembers } from './etcd-start.ts';
 import { alarmBlockers, isComingUp, reportUnsyncedVoters } from './etcd-voters.ts';
 import type { EtcdRecord } from '../observation.ts';
 import { combine, nothing, placements, type Contribution, type Facts, type Placement } from './facts.ts';
@@ -23,7 +23,7 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   if (records.etcd.state !== 'done') return { ...bootstrapEtcd(facts), serves: 'no' };
   const members = placements(facts, 'etcd', controlPlanes(facts.declaration));
   const settled = members.filter(({ node }) => records.etcd.state === 'done' && isSettled(records.etcd, node.name));
-  const start = startStopped(facts, settled);
+  const start = startStoppedMembers(facts, settled);
   if (etcd.state === 'unobservable')
     return {
       ...combine([start, startUndeclaredMembers(facts), reportUnobservableEtcd(etcd.because, members, start)]),
@@ -33,9 +33,9 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   const serves = voters.filter(({ sync }) => sync === 'synced').length > voters.length / 2 ? 'yes' : 'no';
   const maintenance = start.steps.length > 0 || serves === 'no' ? nothing : maintainEtcd(facts, settled);
   const membership = start.steps.length > 0 || serves === 'no' ? nothing : changeMembership(facts, etcd, members);
-  const staying = voters.filter((member) => !isUndeclaredMember(facts, member));
+  const declaredVoters = voters.filter((member) => !isUndeclaredMember(facts, member));
   // Unsynced voters that are no longer declared are reported only while etcd has no quorum, because then their votes are needed.
-  const unsynced = reportUnsyncedVoters(serves === 'yes' ? staying : voters, members);
+  const unsynced = reportUnsyncedVoters(serves === 'yes' ? declaredVoters : voters, members);
   const alreadyBlocked = new Set(start.blockers.map(({ node }) => node));
   return {
     ...combine([start, ...(serves === 'no' ? [startUndeclaredMembers(facts)] : []), maintenance, membership, unsynced]),

@@ -35,7 +35,7 @@ export interface Facts {
   /** The recorded answers to approval requests. If this field is absent, every step that needs approval waits. */
   approvals?: ApprovalFacts;
   /** Compares a container with the wanted spec. A caller that compares the same containers repeatedly may pass a caching function. */
-  compare?: Compare;
+  compare?: CompareSpec;
   /** Reads the image from a container's spec label. A caller may pass a caching function. */
   readImage?: typeof imageFromSpecLabel;
   /** A cache of `placements` for one decision, since many rules need the same results. decide() begins with an empty map. */
@@ -45,7 +45,10 @@ export interface Facts {
 export type PlacementCache = Map<Component, Map<NodeDeclaration, Placement | undefined>>;
 
 /** How the spec in a container's label differs from the wanted spec; undefined when they are equal. */
-export type Compare = (wanted: Parameters<typeof componentSpec>[0], label: string | undefined) => string | undefined;
+export type CompareSpec = (
+  wanted: Parameters<typeof componentSpec>[0],
+  label: string | undefined,
+) => string | undefined;
 
 /** The steps, blockers and waits that one rule adds to the plan. */
 export interface Contribution {
@@ -53,11 +56,11 @@ export interface Contribution {
   blockers: Blocker[];
   waits: Wait[];
   /** Work that waits for other work. Reported as a wait while the plan makes progress, and as a blocker otherwise. */
-  held: Held[];
+  held: HeldWork[];
 }
 
 /** Work on one component of a node that waits for other work. */
-export interface Held {
+export interface HeldWork {
   /** The id of the rule or check that delays the work, such as `A-01`. */
   gate: string;
   node: string;
@@ -86,14 +89,14 @@ export function imageOf({ readImage = imageFromSpecLabel }: Facts, container: Co
   return readImage(container?.spec);
 }
 
-const asideByNode = memoByIdentity((all: SetAside[]) => Map.groupBy(all, ({ node }) => node));
+const failedStepsByNode = memoByIdentity((all: SetAside[]) => Map.groupBy(all, ({ node }) => node));
 
 /**
  * Returns the steps that have failed on a node in this operation. If `node` is undefined, returns the failed steps that belong to no
  * single node.
  */
 export function setAsideOn({ setAside }: Pick<Facts, 'setAside'>, node: string | undefined): SetAside[] {
-  return setAside.length === 0 ? setAside : (asideByNode(setAside).get(node) ?? []);
+  return setAside.length === 0 ? setAside : (failedStepsByNode(setAside).get(node) ?? []);
 }
 
 /** The node as observed, or undefined when it can't be reached or could not be prepared. */
@@ -179,7 +182,7 @@ function differenceOf(facts: Facts, observed: ObservedContainer): Pick<Placement
   if (drift !== undefined) return { drift };
   const { node, component, container, seen } = observed;
   const { declaration, observation } = facts;
-  const why =
+  const reinstallReason =
     seen.damage?.[component] ??
     whyRenew({
       certificates: heldCertificates(observation, node.name, component),
@@ -188,14 +191,15 @@ function differenceOf(facts: Facts, observed: ObservedContainer): Pick<Placement
       ...lifetimesOf(declaration),
       ...(observation.records.rotations && { rotations: observation.records.rotations }),
     });
-  if (why === undefined) return { drift: undefined };
+  if (reinstallReason === undefined) return { drift: undefined };
   const reloadFailed = setAsideOn(facts, node.name).some(
     (entry) => entry.step === 'renew-certificates' && entry.component === component && entry.code === 'NotHealthy',
   );
-  if (certificateReloadMethod(component) === 'restart' || !isRunning(conditionOf(container))) return { drift: why };
+  if (certificateReloadMethod(component) === 'restart' || !isRunning(conditionOf(container)))
+    return { drift: reinstallReason };
   return reloadFailed
-    ? { drift: `${why}, and the component still uses the old certificate` }
-    : { drift: undefined, renewal: why };
+    ? { drift: `${reinstallReason}, and the component still uses the old certificate` }
+    : { drift: undefined, renewal: reinstallReason };
 }
 
 function driftOf(

@@ -23,14 +23,14 @@ export interface ForecastRound {
 const maxForecastRounds = 20;
 const maxForecastNodeRounds = 4_000;
 
-function roundsFor({ declaration }: Facts): number {
+function maxRoundsFor({ declaration }: Facts): number {
   return Math.max(2, Math.min(maxForecastRounds, Math.floor(maxForecastNodeRounds / declaration.nodes.length)));
 }
 
 /** Forecasts the next rounds by assuming that each step succeeds. The first round is the plan itself, and is left out. Pure. */
 export function forecast(facts: Facts): Forecast {
   const approvals = { ...noApprovalAnswers, ...facts.approvals, stateOf: () => ({ state: 'approved' as const }) };
-  const maxRounds = roundsFor(facts);
+  const maxRounds = maxRoundsFor(facts);
   const rounds: ForecastRound[] = [];
   const seen = new Set<string>();
   let { observation } = facts;
@@ -46,7 +46,7 @@ export function forecast(facts: Facts): Forecast {
     for (const step of plan.steps) observation = predict(step, { declaration: facts.declaration, observation });
     plan = decide({ ...facts, observation, approvals });
   }
-  return forecastFrom(rounds, endOf(plan));
+  return forecastFrom(rounds, endReasonOf(plan));
 }
 
 const forecastFrom = (rounds: ForecastRound[], ends: string): Forecast => ({ rounds: rounds.slice(1), ends });
@@ -62,7 +62,7 @@ function roundOf({ phase, steps }: Plan): ForecastRound {
   };
 }
 
-function endOf({ blockers, waits }: Plan): string {
+function endReasonOf({ blockers, waits }: Plan): string {
   const [blocker] = blockers;
   if (blocker) return `then the operation is blocked: ${blocker.because}`;
   const [wait] = waits;

@@ -62,14 +62,17 @@ describe('changing a frozen field, which must not change under a running kubelet
     ['qosReserved', '{memory: 50%}', 'nothing'],
     ['systemReservedCgroup', '/a', 'nothing'],
     ['kubeReservedCgroup', '/a', 'nothing'],
-  ])('a change of %s is refused; the problem names the path, the old and new value, and the nodes', (field, value, before) => {
-    const [problem, ...rest] = problemsOf({}, { options: config(`${field}: ${value}`) });
-    expect(rest).toEqual([]);
-    expect(problem).toMatch(new RegExp(`^frozen-field /options/kubelet/config/${field}: `));
-    expect(problem).toContain(`${field} ${before} → `);
-    expect(problem).toContain('cp-1, w-1, w-2');
-    expect(problem).toMatch(/drain the node.*remove the node and add it again/);
-  });
+  ])(
+    'a change of %s is refused; the problem names the path, the old and new value, and the nodes',
+    (field, value, before) => {
+      const [problem, ...rest] = problemsOf({}, { options: config(`${field}: ${value}`) });
+      expect(rest).toEqual([]);
+      expect(problem).toMatch(new RegExp(`^frozen-field /options/kubelet/config/${field}: `));
+      expect(problem).toContain(`${field} ${before} → `);
+      expect(problem).toContain('cp-1, w-1, w-2');
+      expect(problem).toMatch(/drain the node.*remove the node and add it again/);
+    },
+  );
 
   test.each<[question: string, from: DeclarationOptions, to: DeclarationOptions, path: string, on: RegExp]>([
     [

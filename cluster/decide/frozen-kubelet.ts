@@ -20,7 +20,7 @@ interface FrozenField {
  * Frozen fields: kubelet settings that can't change while the kubelet runs, because its pods were started with the old values. (The
  * original Cybozu CKE keeps the old values of these fields instead of refusing the change.)
  */
-const frozen: FrozenField[] = [
+const frozenFields: FrozenField[] = [
   { field: 'kubeletCgroups', flag: 'kubelet-cgroups', kubeletDefault: 'nothing' },
   { field: 'systemCgroups', flag: 'system-cgroups', kubeletDefault: 'nothing' },
   { field: 'cgroupRoot', flag: 'cgroup-root', kubeletDefault: 'nothing' },
@@ -43,7 +43,7 @@ interface FrozenChange {
   to: string;
 }
 
-interface Change {
+interface DeclarationChange {
   /** The current declaration. */
   accepted: Declaration;
   /** The new declaration, which is being validated. */
@@ -51,7 +51,7 @@ interface Change {
 }
 
 /** Whether a change touches a frozen field of any node. Only then do kubelets have to be observed. */
-export function changesFrozenFields(change: Change): boolean {
+export function changesFrozenFields(change: DeclarationChange): boolean {
   return frozenChanges(change).length > 0;
 }
 
@@ -60,7 +60,10 @@ export function changesFrozenFields(change: Change): boolean {
  * new value, as in CKE. This covers a kubelet that was never started, is stopped, or is in a crash loop (which the old value may have
  * caused).
  */
-export function judgeFrozenFields({ view, ...change }: Change & { view: Pick<ClusterView, 'nodes'> }): Problem[] {
+export function judgeFrozenFields({
+  view,
+  ...change
+}: DeclarationChange & { view: Pick<ClusterView, 'nodes'> }): Problem[] {
   const stopped = new Set(view.nodes.filter(isKubeletStopped).map(({ name }) => name));
   const refused = frozenChanges(change).filter(({ node }) => !stopped.has(node));
   const groups = Map.groupBy(refused, ({ steps, from, to }) => canonicalJson([steps, from, to]));
@@ -78,13 +81,13 @@ function refusal({ steps, field, from, to }: FrozenChange, nodes: string): Probl
   return problemAt(steps, to, { code: 'frozen-field', want: from, hint });
 }
 
-function frozenChanges({ accepted, wished }: Change): FrozenChange[] {
+function frozenChanges({ accepted, wished }: DeclarationChange): FrozenChange[] {
   const before = new Map(accepted.nodes.map((node) => [node.name, node]));
   return wished.nodes.flatMap((node, index) => {
     const old = before.get(node.name);
     if (old === undefined) return [];
     const [current, wanted] = [optionsOf(accepted, old).kubelet, optionsOf(wished, node).kubelet];
-    return frozen.flatMap((one) => {
+    return frozenFields.flatMap((one) => {
       const from = declaredValue(current, one) ?? one.kubeletDefault;
       const to = declaredValue(wanted, one) ?? one.kubeletDefault;
       if (from === to) return [];
@@ -107,7 +110,11 @@ function declaredValue({ extra_args, config }: KubeletSettings, { field, flag }:
 }
 
 /** Path of the field in the declaration: in the node's pool, or in the options of all nodes. */
-function declarationPathOf({ accepted, wished }: Change, node: NodeDeclaration, frozenField: FrozenField): PathStep[] {
+function declarationPathOf(
+  { accepted, wished }: DeclarationChange,
+  node: NodeDeclaration,
+  frozenField: FrozenField,
+): PathStep[] {
   const layers = [accepted, wished].flatMap((declaration) => poolOf(declaration, node)?.kubelet ?? []);
   const inPool = layers.some((kubelet) => declaredValue(kubelet, frozenField) !== undefined);
   const index = wished.pools.findIndex(({ name }) => name === node.pool);

@@ -3,7 +3,7 @@ import { canonicalJson } from '../canonical.ts';
 import { componentSpec } from '../components/component-spec.ts';
 import { nodeNamed } from '../declaration/nodes.ts';
 import type { Cipher } from '../encryption/cipher.ts';
-import { ciphersOf, type EncryptionRecord, type KeyChangeStage } from '../encryption/key-change.ts';
+import { apiServerCiphers, type EncryptionRecord, type KeyChangeStage } from '../encryption/key-change.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { planReasons, steps } from './testing/decided.ts';
@@ -20,11 +20,11 @@ import {
 
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 
-const change = (to: Cipher, stage: KeyChangeStage) => ({ stage, to, by: 'ann', since: '2026-01-01T00:00:00Z' });
-const settled: EncryptionRecord = { generation: 1, settled: ['kms v1'] };
-const before: EncryptionRecord = { generation: 1, settled: ['secretbox key-1'] };
-const adding: EncryptionRecord = { ...before, change: change('kms v1', 'adding') };
-const droppingKms: EncryptionRecord = { ...settled, change: change('secretbox key-2', 'dropping') };
+const keyChange = (to: Cipher, stage: KeyChangeStage) => ({ stage, to, by: 'ann', since: '2026-01-01T00:00:00Z' });
+const onKms: EncryptionRecord = { generation: 1, settled: ['kms v1'] };
+const onSecretbox: EncryptionRecord = { generation: 1, settled: ['secretbox key-1'] };
+const addingKms: EncryptionRecord = { ...onSecretbox, change: keyChange('kms v1', 'adding') };
+const droppingKms: EncryptionRecord = { ...onKms, change: keyChange('secretbox key-2', 'dropping') };
 
 /**
  * The facts of a cluster whose stored encryption record is `record`. `given` is the record whose ciphers the API servers run with.
@@ -43,7 +43,7 @@ function cluster(record: EncryptionRecord, { given = record, encryption = vaultK
       declaration: facts.declaration,
       node,
       component: 'kube-apiserver',
-      ciphers: ciphersOf(given),
+      ciphers: apiServerCiphers(given),
     } as const;
     server.spec = canonicalJson(componentSpec(wanted));
   }
@@ -54,40 +54,40 @@ const secretboxEncryption = '{provider: secretbox}';
 
 describe('the KMS plugin', () => {
   test('needs no step when everything is as declared', () => {
-    expect(decide(cluster(settled))).toMatchObject({ steps: [], blockers: [], waits: [] });
+    expect(decide(cluster(onKms))).toMatchObject({ steps: [], blockers: [], waits: [] });
   });
 
   test('once declared, is started on every control plane before the encryption changes', () => {
-    const facts = missingContainer('vault-kms', ...controlPlanes)(cluster(before));
+    const facts = missingContainer('vault-kms', ...controlPlanes)(cluster(onSecretbox));
     expect(steps(facts)).toEqual(['run vault-kms on cp-1 cp-2 cp-3']);
   });
 
   test('gets a new spec on one control plane first', () => {
-    expect(steps(outdated('vault-kms', ...controlPlanes)(cluster(settled)))).toEqual([
-      'run vault-kms on cp-1 (restart)',
-    ]);
+    expect(steps(outdated('vault-kms', ...controlPlanes)(cluster(onKms)))).toEqual(['run vault-kms on cp-1 (restart)']);
   });
 
   test('fails to log in to Vault: the plan waits without a blocker, and no API server is changed', () => {
-    const facts = crashLooping('vault-kms', 'cp-1')(cluster(settled));
+    const facts = crashLooping('vault-kms', 'cp-1')(cluster(onKms));
     const plan = decide(facts);
     expect(plan).toMatchObject({ steps: [], blockers: [] });
     expect(plan.waits.map(({ on }) => on)).toEqual(['vault-kms on cp-1']);
   });
 
   test('is started when it has stopped', () => {
-    expect(steps(stopped('vault-kms', 'cp-2')(cluster(settled)))).toEqual(['start vault-kms on cp-2']);
+    expect(steps(stopped('vault-kms', 'cp-2')(cluster(onKms)))).toEqual(['start vault-kms on cp-2']);
   });
 });
 
 describe('an API server that needs the KMS plugin', () => {
   test('is replaced when the plugin of its node is logged in', () => {
     const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1']);
-    expect(steps(withdrawn(cluster(adding, { given: before })))).toEqual(['run kube-apiserver on cp-1 (restart)']);
+    expect(steps(withdrawn(cluster(addingKms, { given: onSecretbox })))).toEqual([
+      'run kube-apiserver on cp-1 (restart)',
+    ]);
   });
 
   test('stays in the endpoints until the plugin is logged in, and the plan names the plugin', () => {
-    const facts = crashLooping('vault-kms', ...controlPlanes)(cluster(adding, { given: before }));
+    const facts = crashLooping('vault-kms', ...controlPlanes)(cluster(addingKms, { given: onSecretbox }));
     expect(steps(facts)).toEqual([]);
     expect(planReasons(facts)).toContain(
       'waiting for vault-kms on cp-1: it is restarting; its last log line: Error: unknown flag',
@@ -95,7 +95,7 @@ describe('an API server that needs the KMS plugin', () => {
   });
 
   test('is not created until the plugin is logged in', () => {
-    const facts = all(missingContainer('kube-apiserver', 'cp-2'), crashLooping('vault-kms', 'cp-2'))(cluster(settled));
+    const facts = all(missingContainer('kube-apiserver', 'cp-2'), crashLooping('vault-kms', 'cp-2'))(cluster(onKms));
     expect(steps(facts).filter((line) => line.includes('run kube-apiserver'))).toEqual([]);
     expect(planReasons(facts)).toContain('waiting for vault-kms on cp-2');
   });
@@ -104,20 +104,20 @@ describe('an API server that needs the KMS plugin', () => {
     const bare = all(
       missingContainer('kube-apiserver', ...controlPlanes),
       missingContainer('vault-kms', ...controlPlanes),
-    )(cluster(settled));
+    )(cluster(onKms));
     expect(steps(bare)).toEqual(['run vault-kms on cp-1 cp-2 cp-3']);
-    const withPlugins = missingContainer('kube-apiserver', ...controlPlanes)(cluster(settled));
+    const withPlugins = missingContainer('kube-apiserver', ...controlPlanes)(cluster(onKms));
     expect(steps(withPlugins)).toContain('run kube-apiserver on cp-1 cp-2 cp-3');
   });
 
   test('keeps running while the plugin is down, because it already has its keys', () => {
-    expect(steps(missingContainer('vault-kms', 'cp-2')(cluster(settled)))).toEqual(['run vault-kms on cp-2']);
+    expect(steps(missingContainer('vault-kms', 'cp-2')(cluster(onKms)))).toEqual(['run vault-kms on cp-2']);
   });
 });
 
 describe('switching away from the kms provider', () => {
   test('the plugin stays while Secrets are written through it, even though it is no longer declared', () => {
-    const facts = cluster(settled, { encryption: secretboxEncryption });
+    const facts = cluster(onKms, { encryption: secretboxEncryption });
     expect(steps(facts)).toEqual([]);
     expect(planReasons(facts)).toContain('Secrets are still written with kms, and secretbox is declared');
   });
@@ -126,7 +126,7 @@ describe('switching away from the kms provider', () => {
     const facts = all(
       missingContainer('vault-kms', 'cp-1'),
       missingContainer('kube-apiserver', 'cp-1'),
-    )(cluster(settled, { encryption: secretboxEncryption }));
+    )(cluster(onKms, { encryption: secretboxEncryption }));
     expect(steps(facts).join()).not.toContain('run kube-apiserver on cp-1');
     expect(planReasons(facts)).toContain('declare it again, with provider kms, until');
   });
@@ -135,7 +135,7 @@ describe('switching away from the kms provider', () => {
     const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1']);
     const facts = withdrawn(
       cluster(droppingKms, {
-        given: { ...droppingKms, change: change('secretbox key-2', 'rewriting') },
+        given: { ...droppingKms, change: keyChange('secretbox key-2', 'rewriting') },
         encryption: secretboxEncryption,
       }),
     );
@@ -149,7 +149,7 @@ describe('switching away from the kms provider', () => {
 
   test('a plugin that is no longer declared is not recreated, even if its spec is outdated', () => {
     const facts = patchContainers('vault-kms', ['cp-1'], { spec: '{}' })(
-      cluster(settled, { encryption: secretboxEncryption }),
+      cluster(onKms, { encryption: secretboxEncryption }),
     );
     expect(steps(facts)).toEqual([]);
   });

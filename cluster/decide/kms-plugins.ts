@@ -2,7 +2,7 @@ import { shouldRunComponent } from '../components/component-spec.ts';
 import type { NodeDeclaration } from '../declaration/declaration.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import { kmsServerCipher } from '../encryption/cipher.ts';
-import { ciphersOf } from '../encryption/key-change.ts';
+import { apiServerCiphers } from '../encryption/key-change.ts';
 import { configuredCiphers } from '../encryption/cipher-rollout.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import type { Block } from './blocks.ts';
@@ -29,17 +29,17 @@ const asWait = ({ node = '', because }: Blocker): Wait => ({ on: `vault-kms on $
  * Secret.
  */
 export const untilKmsPluginServes: Block = (facts) => (server) => {
-  if (hasWantedSpec(server) || !isPluginWanted(facts)) return undefined;
+  if (hasWantedSpec(server) || !doCiphersNeedPlugin(facts)) return undefined;
   const { node } = server;
   const [plugin] = placements(facts, 'vault-kms', [node]);
   if (plugin?.condition === 'healthy' && hasWantedSpec(plugin)) return undefined;
   const lastLine = plugin?.container?.lastLog?.at(-1);
   const state = plugin === undefined ? 'it is not there' : (plugin.drift ?? describeContainerHealth(plugin));
   const logSuffix = lastLine === undefined ? '' : `; its last log line: ${lastLine}`;
-  return `waiting for vault-kms on ${node.name}: ${state}${logSuffix}${isDeclared(facts, node) ? '' : vaultUndeclaredHint}`;
+  return `waiting for vault-kms on ${node.name}: ${state}${logSuffix}${isPluginDeclared(facts, node) ? '' : vaultUndeclaredHint}`;
 };
 
-const isDeclared = ({ declaration }: Facts, node: NodeDeclaration): boolean =>
+const isPluginDeclared = ({ declaration }: Facts, node: NodeDeclaration): boolean =>
   shouldRunComponent(declaration, node, 'vault-kms');
 
 /** Vault's address is only in the declaration; without it the plugin can't be recreated. */
@@ -50,9 +50,9 @@ const vaultUndeclaredHint =
 export function isPluginInUse(facts: Facts, node: NodeDeclaration): boolean {
   const server = usableNode(facts, node.name)?.containers['kube-apiserver'];
   const ciphers = server && configuredCiphers(server);
-  return (node.control_plane && isPluginWanted(facts)) || (ciphers?.split(',').includes(kmsServerCipher) ?? false);
+  return (node.control_plane && doCiphersNeedPlugin(facts)) || (ciphers?.split(',').includes(kmsServerCipher) ?? false);
 }
 
-function isPluginWanted({ observation: { records } }: Facts): boolean {
-  return records.encryption !== undefined && ciphersOf(records.encryption).includes(kmsServerCipher);
+function doCiphersNeedPlugin({ observation: { records } }: Facts): boolean {
+  return records.encryption !== undefined && apiServerCiphers(records.encryption).includes(kmsServerCipher);
 }

@@ -32,10 +32,10 @@ export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contri
   );
   const unregistered = running.filter(({ node }) => kubernetesNode(facts.observation, node.name) === undefined);
   const targets = [
-    ...unregistered.filter(isOlderThan(registrationSeconds)).map(restartOf('its Node object is gone')),
+    ...unregistered.filter(hasRunLongerThan(registrationSeconds)).map(restartOf('its Node object is gone')),
     ...running
       .filter(({ node }) => registeredTooLate(facts, node.name))
-      .filter(isOlderThan(csiNodeBackoffSeconds))
+      .filter(hasRunLongerThan(csiNodeBackoffSeconds))
       .map(restartOf('it registered its node too late to initialize its CSINode')),
   ];
   return {
@@ -43,7 +43,7 @@ export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contri
     steps:
       targets.length === 0 ? [] : [{ kind: 'run-component', component: 'kubelet', targets, disruption: 'restart' }],
     waits: unregistered
-      .filter((one) => !isOlderThan(registrationSeconds)(one))
+      .filter((one) => !hasRunLongerThan(registrationSeconds)(one))
       .map(({ node }) => ({ on: node.name, because: 'its kubelet has not registered it yet', until: 'started' })),
   };
 }
@@ -54,7 +54,7 @@ function registeredTooLate({ observation }: Facts, name: string): boolean {
   return secondsBetween(node.readySince ?? observation.at, observation.at) <= restartWindowSeconds;
 }
 
-const isOlderThan =
+const hasRunLongerThan =
   (seconds: number) =>
   ({ container }: Placement): boolean =>
     (container?.upSeconds ?? 0) > seconds;

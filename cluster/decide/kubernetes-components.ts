@@ -3,7 +3,7 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import { memoByIdentity } from '../memo.ts';
 import { someApiServerServes } from './api-servers.ts';
-import { firstReason, limitsOf, type Block, type Blocks } from './blocks.ts';
+import { combineBlocks, limitsOf, type Block, type Blocks } from './blocks.ts';
 import { afterBootTaints } from './boot-taints.ts';
 import { combine, nothing, placements, type Facts, type PhaseRule, type Placement } from './facts.ts';
 import { kubeletRegistration } from './kubelet-registration.ts';
@@ -44,7 +44,7 @@ export const rollOutLeaderElected = (
   );
 
 /** a running instance is replaced only while all others are healthy, so that one of them can take over the leader lease. */
-export const untilOthersRun: Block =
+export const untilOtherInstancesAreHealthy: Block =
   (facts) =>
   ({ component, node: { name } }) => {
     const all = placements(facts, component, controlPlanes(facts.declaration));
@@ -62,7 +62,7 @@ export const kubelets = (blocks: Blocks & { drain: Block[] }): PhaseRule =>
     const all = placements(facts, 'kubelet', declaration.nodes);
     const atOnce = declaration.update_strategy.max_concurrent_updates;
     const contribution = combine([
-      upgradeDrains(facts, { kubelets: all, blockReplacement: firstReason(facts, blocks.drain) }),
+      upgradeDrains(facts, { kubelets: all, blockReplacement: combineBlocks(facts, blocks.drain) }),
       rollOutByPool(declaration, all.filter(mayUpdate(facts)), { atOnce, ...limitsOf(facts, blocks) }),
       kubeletRegistration(facts, all),
     ]);

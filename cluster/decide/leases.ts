@@ -26,17 +26,17 @@ export function isControlPlaneHeld(facts: Facts): boolean {
  */
 export function withoutStepsOnPausedNodes(facts: Facts, steps: Step[]): FilteredSteps {
   const leases = Object.entries(facts.observation.records.leases ?? {});
-  const protectsControlPlane = isControlPlaneHeld(facts);
-  if (leases.length === 0 && !protectsControlPlane) return { steps, waits: [], notes: [] };
-  const names = new Set(leases.map(([node]) => node));
+  const mustNotDisruptControlPlanes = isControlPlaneHeld(facts);
+  if (leases.length === 0 && !mustNotDisruptControlPlanes) return { steps, waits: [], notes: [] };
+  const pausedNodes = new Set(leases.map(([node]) => node));
   const remaining = steps.flatMap((step): Step[] => {
     // Repairs are exempt. The repair rule checks the other control planes itself, and a repair may be needed to recover a machine that
     // failed to reboot.
-    if (protectsControlPlane && step.kind !== 'repair-machine' && disruptsControlPlane(facts, step)) return [];
-    if (!nodesOf(step).some((node) => names.has(node))) return [step];
+    if (mustNotDisruptControlPlanes && step.kind !== 'repair-machine' && disruptsControlPlane(facts, step)) return [];
+    if (!nodesOf(step).some((node) => pausedNodes.has(node))) return [step];
     // A bootstrap needs all its members, so it is dropped entirely.
     if (!('targets' in step) || step.kind === 'bootstrap-etcd') return [];
-    const targets = (step.targets as Target[]).filter(({ node }) => !names.has(node));
+    const targets = (step.targets as Target[]).filter(({ node }) => !pausedNodes.has(node));
     return targets.length === 0 ? [] : [{ ...step, targets }];
   });
   const describePause = (node: string, { holder, at, because }: (typeof leases)[number][1]) =>

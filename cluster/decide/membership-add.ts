@@ -3,11 +3,11 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { mayAddLearner } from '../etcd/addition.ts';
 import { stableSeconds, votersOf } from '../etcd/quorum.ts';
 import { isPrepared, usableNode, type Contribution } from './facts.ts';
-import { held, hasFailedChange, reportRefusal, step, type MembershipContext } from './membership-change.ts';
+import { held, hasFailedMembershipStep, reportRefusal, step, type MembershipContext } from './membership-change.ts';
 import { hasMembershipEnded } from './membership-retire.ts';
 
 /** Adds an etcd member for each declared control plane that has none, one member at a time. */
-export function addMissing({ facts, etcd, record }: MembershipContext): Contribution | undefined {
+export function addMissingMember({ facts, etcd, record }: MembershipContext): Contribution | undefined {
   const controlPlaneNodes = controlPlanes(facts.declaration);
   const withoutMember = controlPlaneNodes.filter(({ name }) => !etcd.members.some(({ node }) => node === name));
   if (withoutMember.length === 0) return undefined;
@@ -17,7 +17,7 @@ export function addMissing({ facts, etcd, record }: MembershipContext): Contribu
     return (
       seen !== undefined &&
       isPrepared(seen) &&
-      !hasFailedChange(facts, name) &&
+      !hasFailedMembershipStep(facts, name) &&
       (membership === undefined || !hasMembershipEnded({ facts, etcd }, name, membership))
     );
   });

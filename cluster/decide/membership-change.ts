@@ -7,7 +7,7 @@ import type { Step } from '../steps/step.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
 
 /** Ids of the safety rules (docs/rules.md) whose refusals are temporary and usually end within seconds. */
-const temporaryRules = ['I-04', 'I-07', 'I-09'];
+const rulesWithTemporaryRefusals = ['I-04', 'I-07', 'I-09'];
 
 /** The input of every decision about etcd membership. */
 export interface MembershipContext {
@@ -25,7 +25,7 @@ export function planMemberRemoval(
   { manner, because }: { manner: RemovalManner; because: string },
 ): Contribution {
   const node = memberLabel(member);
-  if (hasFailedChange(facts, node)) return nothing;
+  if (hasFailedMembershipStep(facts, node)) return nothing;
   if (manner === 'learner') {
     const recorded = member.node === undefined ? undefined : record.memberships[member.node];
     const verdict = mayRemoveLearner({ etcd, memberId: member.id, recorded });
@@ -42,7 +42,7 @@ const membershipStepKinds: Step['kind'][] = [
 ];
 
 /** Whether a step that changes the member on this node has failed in this operation. */
-export const hasFailedChange = ({ setAside }: Facts, node: string): boolean =>
+export const hasFailedMembershipStep = ({ setAside }: Facts, node: string): boolean =>
   setAside.some((entry) => entry.node === node && membershipStepKinds.includes(entry.step));
 
 type WithoutDisruption<S> = S extends Step ? Omit<S, 'disruption'> : never;
@@ -70,7 +70,8 @@ export const held = (node: string, because: string): Contribution => ({
  * done. Any other refusal is a blocker.
  */
 export function reportRefusal(node: string, verdict: Exclude<Verdict, { kind: 'allowed' }>): Contribution {
-  if (verdict.kind === 'refused' && temporaryRules.includes(verdict.rule)) return wait(node, verdict.because);
+  if (verdict.kind === 'refused' && rulesWithTemporaryRefusals.includes(verdict.rule))
+    return wait(node, verdict.because);
   return verdict.rule === 'I-15' ? held(node, verdict.because) : blocked(node, verdict);
 }
 

@@ -3,7 +3,7 @@ import { failureCause, mayRemoveFailedVoter } from '../etcd/removal.ts';
 import { usableNode, type Contribution } from './facts.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 import {
-  hasFailedChange,
+  hasFailedMembershipStep,
   reportRefusal,
   planMemberRemoval,
   step,
@@ -21,7 +21,7 @@ export const departedGraceSeconds = 10;
  * Removes failed members before any member is added (I-06). Being down is not enough (I-09): the member's node must also no longer be a
  * declared control plane.
  */
-export function removeFailed(input: MembershipContext): Contribution | undefined {
+export function removeFailedUndeclaredVoter(input: MembershipContext): Contribution | undefined {
   const { facts, etcd } = input;
   const failed = votersOf(etcd).filter((member) => member.sync !== 'synced' && isUndeclaredMember(facts, member));
   const [member] = failed.filter(({ node }) => node !== undefined);
@@ -48,7 +48,7 @@ export function removeVoterWithLostData({ facts, etcd, record }: MembershipConte
     const seen = sync === 'unsynced' && node !== undefined ? usableNode(facts, node) : undefined;
     if (node === undefined || seen === undefined || record.memberships[node]?.memberId !== id) return false;
     const gone = seen.etcdDirectory === 'absent' || seen.etcdDirectory === 'empty';
-    return gone && !isRunning(conditionOf(seen.containers.etcd)) && !hasFailedChange(facts, node);
+    return gone && !isRunning(conditionOf(seen.containers.etcd)) && !hasFailedMembershipStep(facts, node);
   });
   if (member?.node === undefined) return undefined;
   const failedSeconds = Math.floor(member.sinceSeconds ?? 0);

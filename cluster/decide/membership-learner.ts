@@ -6,7 +6,7 @@ import { nothing, usableNode, type Contribution, type Placement } from './facts.
 import {
   blocked,
   held,
-  hasFailedChange,
+  hasFailedMembershipStep,
   reportRefusal,
   planMemberRemoval,
   step,
@@ -33,7 +33,7 @@ export function advanceLearner(input: MembershipContext, learner: EtcdMember): C
       manner: 'learner',
       because: `${label} has not caught up in ${catchUpSeconds} s`,
     });
-  if (hasFailedChange(facts, node)) return nothing;
+  if (hasFailedMembershipStep(facts, node)) return nothing;
   const placement = input.members.find((one) => one.node.name === node);
   if (placement === undefined || usableNode(facts, node) === undefined)
     return held(node, `${node} can't be observed, so its learner is left unchanged for now`);
@@ -42,11 +42,11 @@ export function advanceLearner(input: MembershipContext, learner: EtcdMember): C
       ? wait(node, 'the learner has just been started')
       : step({ kind: 'add-etcd-member', target: { node, because: 'it was added and never started' } });
   if (learner.sync !== 'synced') return handleLaggingLearner(input, learner, placement);
-  const unproven = whyUnproven(input.members.filter((one) => one !== placement));
+  const whySpecIsUnproven = whyUnproven(input.members.filter((one) => one !== placement));
   if (membership.state === 'first-start')
-    return unproven === undefined
+    return whySpecIsUnproven === undefined
       ? step({ kind: 'settle-etcd-member', target: { node, because: 'it has caught up' } })
-      : held(node, unproven);
+      : held(node, whySpecIsUnproven);
   if (!isRunning(placement.condition) || placement.drift !== undefined)
     return wait(node, 'the learner is not running with its final spec yet');
   const verdict = mayPromote({
@@ -100,7 +100,7 @@ function handleUnrecordedLearner(input: MembershipContext, learner: EtcdMember):
     hasPendingAddition &&
     learner.node !== undefined &&
     learner.name === '' &&
-    !hasFailedChange(input.facts, learner.node)
+    !hasFailedMembershipStep(input.facts, learner.node)
   )
     return step({ kind: 'add-etcd-member', target: { node: learner.node, because: 'its addition was interrupted' } });
   return blocked(learner.node, {

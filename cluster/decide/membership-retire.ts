@@ -7,7 +7,7 @@ import type { MembershipContext } from './membership-change.ts';
 /** Cleans up the containers and data of members that were removed from etcd. An unreachable node is cleaned later. */
 export function cleanUpRemovedMembers({ facts, etcd, record }: MembershipContext): Step[] {
   return Object.entries(record.memberships).flatMap(([node, membership]): Step[] => {
-    if (!hasMembershipEnded({ facts, etcd }, node, membership) || !canBeReached(facts, node)) return [];
+    if (!hasMembershipEnded({ facts, etcd }, node, membership) || !canCleanUpNow(facts, node)) return [];
     const because = 'its member was removed from etcd';
     return [{ kind: 'retire-etcd-member', target: { node, because }, disruption: 'none' }];
   });
@@ -26,7 +26,7 @@ export function hasMembershipEnded(
   return state === 'removed' || memberId !== undefined || !isControlPlane(facts.declaration, node);
 }
 
-function canBeReached(facts: Facts, node: string): boolean {
+function canCleanUpNow(facts: Facts, node: string): boolean {
   if (facts.setAside.some((entry) => entry.node === node && entry.step === 'retire-etcd-member')) return false;
   const seen = facts.observation.departing?.[node]?.seen ?? usableNode(facts, node);
   return seen?.state === 'observed' && isPrepared(seen);

@@ -8,7 +8,7 @@ import { isUndeclaredMember } from './undeclared-member.ts';
 import {
   blocked,
   held,
-  hasFailedChange,
+  hasFailedMembershipStep,
   reportRefusal,
   planMemberRemoval,
   type MembershipContext,
@@ -30,11 +30,11 @@ export function removeSurplus(input: MembershipContext): Contribution | undefine
       because: `etcd has a member ${memberLabel(foreign)} (id ${foreign.id}) on no declared node: a person has to decide whether it is removed`,
     });
   const [next] = surplus.toSorted((a, b) => Number(a.leader === 'leader') - Number(b.leader === 'leader'));
-  if (next?.node === undefined || hasFailedChange(facts, next.node)) return undefined;
+  if (next?.node === undefined || hasFailedMembershipStep(facts, next.node)) return undefined;
   const notWithdrawn = whyNotWithdrawn(facts, next.node);
   if (notWithdrawn !== undefined) return held(next.node, notWithdrawn);
   // The member is checked as if it were a follower: the step moves leadership away first, and checks again.
-  const asFollower = { ...etcd, members: etcd.members.map((one) => (one === next ? follower(next) : one)) };
+  const asFollower = { ...etcd, members: etcd.members.map((one) => (one === next ? withoutLeadership(next) : one)) };
   const declaredNames = controlPlaneNames(facts.declaration);
   const verdict = mayRemoveHealthyVoter({
     etcd: asFollower,
@@ -48,7 +48,7 @@ export function removeSurplus(input: MembershipContext): Contribution | undefine
   return planMemberRemoval(input, next, { manner: 'healthy-voter', because });
 }
 
-const follower = (member: EtcdMember): EtcdMember => ({
+const withoutLeadership = (member: EtcdMember): EtcdMember => ({
   ...member,
   leader: member.leader === 'leader' ? 'follower' : member.leader,
 });

@@ -33,7 +33,7 @@ const unobservable: Change = (facts) => {
   facts.observation.etcd = { state: 'unobservable', because: 'no member answers' };
   return facts;
 };
-const settled = (change = {}) => all(learner('cp-4', change, { state: 'settled' }), settledContainer('cp-4'));
+const settledLearner = (change = {}) => all(learner('cp-4', change, { state: 'settled' }), settledContainer('cp-4'));
 
 const removed =
   (node: string): Change =>
@@ -312,21 +312,21 @@ test('a learner that has caught up is not recreated with a spec that crashes on 
 
 describe('a settled learner (one that runs without bootstrap flags)', () => {
   test('is promoted when it has been caught up for 2 s (I-07)', () => {
-    expect(memberSteps(settled({ sinceSeconds: 2 })(resized({ from: 3, to: 5 })))).toEqual([
+    expect(memberSteps(settledLearner({ sinceSeconds: 2 })(resized({ from: 3, to: 5 })))).toEqual([
       'promote-etcd-member cp-4',
     ]);
   });
 
   test('is not promoted when it has been caught up for only 1 s', () => {
-    expect(memberSteps(settled({ sinceSeconds: 1 })(resized({ from: 3, to: 5 })))).toEqual([]);
+    expect(memberSteps(settledLearner({ sinceSeconds: 1 })(resized({ from: 3, to: 5 })))).toEqual([]);
   });
 
   test('is not promoted while a voter is down: 2 of 4 would be no quorum', () => {
-    expect(memberSteps(all(settled(), unsynced('cp-2'))(resized({ from: 3, to: 5 })))).toEqual([]);
+    expect(memberSteps(all(settledLearner(), unsynced('cp-2'))(resized({ from: 3, to: 5 })))).toEqual([]);
   });
 
   test('gets no API server on its node before it is promoted', () => {
-    const facts = settled()(resized({ from: 3, to: 5 }));
+    const facts = settledLearner()(resized({ from: 3, to: 5 }));
     expect(summarizeSteps(decide(facts), facts).filter((line) => line.includes('kube-apiserver'))).toEqual([]);
   });
 });

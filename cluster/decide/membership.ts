@@ -1,7 +1,7 @@
 import { learnersOf, type ObservedEtcd } from '../etcd/quorum.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
-import { addMissing } from './membership-add.ts';
-import { removeVoterWithLostData, removeFailed } from './membership-failed.ts';
+import { addMissingMember } from './membership-add.ts';
+import { removeVoterWithLostData, removeFailedUndeclaredVoter } from './membership-failed.ts';
 import type { MembershipContext } from './membership-change.ts';
 import { advanceLearner } from './membership-learner.ts';
 import { cleanUpRemovedMembers } from './membership-retire.ts';
@@ -18,12 +18,12 @@ export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Plac
   const input = { facts, etcd, record, members };
   const cleanupSteps = cleanUpRemovedMembers(input);
   const [learner] = learnersOf(etcd);
-  const failed = removeFailed(input);
+  const failed = removeFailedUndeclaredVoter(input);
   const removesFailed = failed !== undefined && failed.steps.length > 0;
   const change =
     learner && !removesFailed
-      ? orRemoveVoterWithLostData(input, advanceLearner(input, learner))
-      : (failed ?? removeVoterWithLostData(input) ?? addMissing(input) ?? removeSurplus(input) ?? nothing);
+      ? withLostVoterFallback(input, advanceLearner(input, learner))
+      : (failed ?? removeVoterWithLostData(input) ?? addMissingMember(input) ?? removeSurplus(input) ?? nothing);
   return { ...change, steps: [...cleanupSteps, ...change.steps] };
 }
 
@@ -31,7 +31,7 @@ export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Plac
  * A learner may be waiting for a voter that has lost its data and can't come back. Plans the removal of that voter, unless a step is
  * planned for the learner or somebody else added the learner (I-13).
  */
-function orRemoveVoterWithLostData(input: MembershipContext, learnerResult: Contribution): Contribution {
+function withLostVoterFallback(input: MembershipContext, learnerResult: Contribution): Contribution {
   if (learnerResult.steps.length > 0 || learnerResult.blockers.some(({ gate }) => gate === 'I-13'))
     return learnerResult;
   return { ...learnerResult, steps: removeVoterWithLostData(input)?.steps ?? [] };

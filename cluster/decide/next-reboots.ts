@@ -46,7 +46,7 @@ export function nextReboots(facts: Facts, requests: WantedReboot[]): { names: st
   const { drains } = facts.observation.records;
   const active = requests.filter(({ stage }) => stage === 'draining' || stage === 'rebooting').map(({ name }) => name);
   const waiting = requests.filter(({ stage }) => stage === 'queued').map(({ name }) => name);
-  const drained = waiting.find((name) => drains?.[name] !== undefined);
+  const drainedForOtherWork = waiting.find((name) => drains?.[name] !== undefined);
   const queued = waiting.filter((name) => drains?.[name] === undefined);
   const workers = queued.filter((name) => !isControlPlane(declaration, name));
   const maxConcurrent = declaration.reboot?.max_concurrent_reboots ?? 1;
@@ -59,8 +59,11 @@ export function nextReboots(facts: Facts, requests: WantedReboot[]): { names: st
   }
   const [first] = queued;
   if (first === undefined)
-    return { names: [], because: drained === undefined ? '' : `${drained} is drained for other work` };
-  const because = whyNotReboot(facts, first);
+    return {
+      names: [],
+      because: drainedForOtherWork === undefined ? '' : `${drainedForOtherWork} is drained for other work`,
+    };
+  const because = whyNotRebootControlPlane(facts, first);
   return because === undefined ? { names: [first], because: `${first} first` } : { names: [], because };
 }
 
@@ -68,7 +71,7 @@ export function nextReboots(facts: Facts, requests: WantedReboot[]): { names: st
  * Why a control plane must not be rebooted now. Either another control plane is already out of service, so that etcd or the Kubernetes
  * API might become unavailable (A-07), or clients are still sent to this node's API server.
  */
-export function whyNotReboot(facts: Facts, name: string): string | undefined {
+export function whyNotRebootControlPlane(facts: Facts, name: string): string | undefined {
   const { etcd } = facts.observation;
   if (etcd.state !== 'observed') return `etcd can't be observed`;
   const behind = etcd.members.find(({ sync, role }) => sync !== 'synced' || role === 'learner');
@@ -77,7 +80,7 @@ export function whyNotReboot(facts: Facts, name: string): string | undefined {
   const serving = placements(facts, 'kube-apiserver', others).filter((one) => one.condition === 'healthy');
   const notServing = others.find((node) => !serving.some((one) => one.node === node));
   return (
-    whyOthersAreOut(facts, name) ??
+    whyAwaitOtherControlPlane(facts, name) ??
     (notServing && `the API server on ${notServing.name} does not serve`) ??
     whyAwaitEndpointRemoval(facts, name)
   );
@@ -87,7 +90,7 @@ const otherControlPlanes = ({ declaration }: Facts, name: string) =>
   controlPlanes(declaration).filter((node) => node.name !== name);
 
 /** Why this control plane has to wait: another control plane is paused, or is drained or down for a reboot or a repair. */
-export function whyOthersAreOut(facts: Facts, name: string): string | undefined {
+export function whyAwaitOtherControlPlane(facts: Facts, name: string): string | undefined {
   const { leases = {} } = facts.observation.records;
   const others = otherControlPlanes(facts, name);
   const paused = others.find((node) => leases[node.name] !== undefined);

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { overdueCertificates } from './overdue-certificates.ts';
 import { converged, requireObservedNode } from './testing/fleet.ts';
 
-const days = (count: number): string => new Date(Date.parse('2026-01-01T00:00:00Z') + count * 86_400_000).toISOString();
+const timeAfterDays = (count: number): string =>
+  new Date(Date.parse('2026-01-01T00:00:00Z') + count * 86_400_000).toISOString();
 
 /** `renew_before_hours` is 720 by default: thirty days. */
 test.each([
@@ -10,11 +11,13 @@ test.each([
   ['yes, once half of the renewal window has passed', 14, ['cp-1 etcd']],
 ])('is an expiring certificate reported as overdue? %s', (_, daysLeft, expected) => {
   const facts = converged();
-  facts.observation.at = days(0);
+  facts.observation.at = timeAfterDays(0);
   const container = requireObservedNode(facts, 'cp-1').containers.etcd;
   if (container === undefined) throw new Error('expected an etcd container on cp-1');
   for (const { containers } of Object.values(facts.observation.nodes).filter((node) => node.state === 'observed'))
     for (const one of Object.values(containers)) one.certificates = [];
-  container.certificates = [{ kind: 'etcd-server', serial: '1', notBefore: days(-300), notAfter: days(daysLeft) }];
+  container.certificates = [
+    { kind: 'etcd-server', serial: '1', notBefore: timeAfterDays(-300), notAfter: timeAfterDays(daysLeft) },
+  ];
   expect(overdueCertificates(facts).map(({ node, component }) => `${node} ${component}`)).toEqual(expected);
 });

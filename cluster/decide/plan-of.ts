@@ -1,8 +1,8 @@
 import type { Blocker, Phase, Plan, Wait } from '../plan.ts';
 import { phaseOf, type Step } from '../steps/step.ts';
-import type { Contribution, Facts, Held } from './facts.ts';
+import type { Contribution, Facts, HeldWork } from './facts.ts';
 import { overdueCertificates } from './overdue-certificates.ts';
-import { blockersByReason, waitsByReason } from './same-reason.ts';
+import { mergeBlockersByReason, mergeWaitsByReason } from './same-reason.ts';
 
 /** The steps that may begin now. `blockers` and `waits` say why the other steps were removed from the plan. */
 interface Decision extends Required<Pick<Plan, 'steps' | 'blockers' | 'waits' | 'pending' | 'notes'>> {
@@ -18,15 +18,15 @@ export function planOf(facts: Facts, decision: Decision): Plan {
   const { steps, found, pending, notes } = decision;
   const makesProgress = steps.length > 0 || found.waits.length > 0;
   const needsApproval = pending.length > 0;
-  const blockers = blockersByReason(
+  const blockers = mergeBlockersByReason(
     facts,
-    unique([
+    uniqueByReason([
       ...found.blockers,
       ...decision.blockers,
       ...(makesProgress || needsApproval ? [] : found.held.map(heldBlocker)),
     ]),
   );
-  const waits = waitsByReason(facts, [
+  const waits = mergeWaitsByReason(facts, [
     ...found.waits,
     ...decision.waits,
     ...(makesProgress ? found.held.map(heldWait) : needsApproval ? found.held.map(approvalWait) : []),
@@ -44,7 +44,7 @@ export function planOf(facts: Facts, decision: Decision): Plan {
 }
 
 /** The blocker for a change that is held back, when nothing else in the plan can unblock it. */
-function heldBlocker({ gate, node, component, because }: Held): Blocker {
+function heldBlocker({ gate, node, component, because }: HeldWork): Blocker {
   const fix = `cke-client why ${node}`;
   return {
     gate,
@@ -56,17 +56,17 @@ function heldBlocker({ gate, node, component, because }: Held): Blocker {
   };
 }
 
-const heldWait = ({ node, component, because }: Held): Wait => ({ on: `${component} on ${node}`, because });
+const heldWait = ({ node, component, because }: HeldWork): Wait => ({ on: `${component} on ${node}`, because });
 
-const approvalWait = (held: Held): Wait => ({ ...heldWait(held), until: 'approval' });
+const approvalWait = (held: HeldWork): Wait => ({ ...heldWait(held), until: 'approval' });
 
-function unique(blockers: Blocker[]): Blocker[] {
+function uniqueByReason(blockers: Blocker[]): Blocker[] {
   const seen = new Set<string>();
   return blockers.filter(({ because }) => !seen.has(because) && seen.add(because));
 }
 
 function phaseOfPlan({ steps, blockers, waits }: Pick<Plan, 'steps' | 'blockers' | 'waits'>): Phase {
-  const [first] = [...steps].sort((a, b) => order(a) - order(b));
+  const [first] = [...steps].sort((a, b) => phaseIndexOf(a) - phaseIndexOf(b));
   if (first !== undefined) return phaseOf(first);
   return waits.length > 0 || blockers.length > 0 ? 'waiting' : 'converged';
 }
@@ -86,4 +86,4 @@ const phases: Phase[] = [
   'reboots',
 ];
 
-const order = (step: Step): number => phases.indexOf(phaseOf(step));
+const phaseIndexOf = (step: Step): number => phases.indexOf(phaseOf(step));

@@ -13,7 +13,7 @@ type WithPools = Pick<Declaration, 'options' | 'pools'>;
 export function rollOutByPool(declaration: WithPools, placements: Placement[], limits: RolloutLimits): Contribution {
   const down = countDownContainers(placements);
   const contributions: Contribution[] = [];
-  for (const group of bySettings(declaration, placements)) {
+  for (const group of groupBySettings(declaration, placements)) {
     const plannedRestarts = contributions.reduce((sum, one) => sum + countPlannedRestarts(one), 0);
     const atOnce = limits.atOnce - plannedRestarts - (down - countDownContainers(group));
     contributions.push(rollOut(group, { ...limits, atOnce, ...(plannedRestarts > 0 && { atLeast: 0 }) }));
@@ -21,7 +21,7 @@ export function rollOutByPool(declaration: WithPools, placements: Placement[], l
   return combine(contributions);
 }
 
-function bySettings(declaration: WithPools, placements: Placement[]): Placement[][] {
+function groupBySettings(declaration: WithPools, placements: Placement[]): Placement[][] {
   const [first] = placements;
   if (first === undefined) return [];
   if (declaration.pools.length === 0) return [placements];

@@ -7,7 +7,7 @@ import { predictContainerRunning, predictContainerRemoved } from './predicted-no
 /** Seconds for which a predicted member is assumed to have been stable: more than any rule requires. */
 const stableSeconds = 3_600;
 
-const member = (node: string, address: string, role: EtcdMember['role']): EtcdMember => ({
+const predictedMember = (node: string, address: string, role: EtcdMember['role']): EtcdMember => ({
   id: `predicted-${node}`,
   name: address,
   peerUrls: [peerUrl(address)],
@@ -33,7 +33,7 @@ export function predictEtcdBootstrap(draft: Draft): void {
   observation.records.etcd = etcdRecord('first-start');
   for (const { name } of controlPlaneNodes) predictContainerRunning(draft, name, 'etcd');
   observation.records.etcd = etcdRecord('settled');
-  const members = controlPlaneNodes.map(({ name, address }) => member(name, address, 'voter'));
+  const members = controlPlaneNodes.map(({ name, address }) => predictedMember(name, address, 'voter'));
   observation.etcd = { state: 'observed', clusterId: 'predicted', members, authentication: 'disabled' };
 }
 
@@ -43,7 +43,7 @@ export function predictMemberAdded(draft: Draft, name: string): void {
   setMembership(draft, name, { directory: 'predicted', memberId: `predicted-${name}`, state: 'first-start' });
   changeMembers(draft, (members) => [
     ...members.filter((one) => one.node !== name),
-    member(name, node.address, 'learner'),
+    predictedMember(name, node.address, 'learner'),
   ]);
   predictContainerRunning(draft, name, 'etcd');
 }

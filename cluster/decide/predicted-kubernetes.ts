@@ -56,14 +56,14 @@ export function predictNodeAttributes(
   if (changes === undefined) return;
   nodeObjects.set(name, {
     ...live,
-    labels: changedMap(live.labels, changes.labels),
-    annotations: changedMap(live.annotations, changes.annotations),
+    labels: applyMergePatch(live.labels, changes.labels),
+    annotations: applyMergePatch(live.annotations, changes.annotations),
     taints: changes.taints ?? live.taints,
   });
   records.ownedAttributes[name] = changes.owned;
 }
 
-function changedMap(live: Record<string, string>, changes: Record<string, string | null>): Record<string, string> {
+function applyMergePatch(live: Record<string, string>, changes: Record<string, string | null>): Record<string, string> {
   const entries = Object.entries({ ...live, ...changes });
   return Object.fromEntries(entries.flatMap(([key, value]) => (value === null ? [] : [[key, value] as const])));
 }

@@ -39,12 +39,12 @@ export function predictContainerRunning(draft: Draft, name: string, component: C
   changeNode(draft, name, (seen) => ({
     ...seen,
     containers: { ...seen.containers, [component]: container },
-    damage: withoutKey(seen.damage, component),
+    damage: withoutComponent(seen.damage, component),
     ...(component === 'etcd' && { etcdDirectory: 'intact' as const }),
   }));
 }
 
-function withoutKey(damage: ObservedNode['damage'], component: Component): Partial<Record<Component, string>> {
+function withoutComponent(damage: ObservedNode['damage'], component: Component): Partial<Record<Component, string>> {
   const { [component]: _gone, ...rest } = damage ?? {};
   return rest;
 }

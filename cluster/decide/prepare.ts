@@ -21,8 +21,8 @@ export const prepare: PhaseRule = (facts) => {
   return { ...nothing, steps: [{ kind: 'prepare-nodes', targets, disruption: 'none' }] };
 };
 
-const enrolledAs = memoByIdentity(toEnrolledNode);
-const textOf: (node: EnrolledNode) => string = memoByIdentity(canonicalJson);
+const cachedEnrolledNode = memoByIdentity(toEnrolledNode);
+const cachedCanonicalJson: (node: EnrolledNode) => string = memoByIdentity(canonicalJson);
 
 /**
  * Whether the node's current address and user are recorded. They are needed to clean up the node after it is removed from the declaration.
@@ -30,5 +30,5 @@ const textOf: (node: EnrolledNode) => string = memoByIdentity(canonicalJson);
 function isOnRecord({ observation: { records } }: Facts, node: NodeDeclaration): boolean {
   if (records.nodes === undefined) return true;
   const recorded = records.nodes[node.name];
-  return recorded !== undefined && textOf(recorded) === textOf(enrolledAs(node));
+  return recorded !== undefined && cachedCanonicalJson(recorded) === cachedCanonicalJson(cachedEnrolledNode(node));
 }

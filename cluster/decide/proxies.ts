@@ -48,7 +48,7 @@ export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
       ? `can't determine whether API servers need etcd-rivers now: ${etcd.because}`
       : undefined;
   return ({ node: { name } }) => {
-    const recreating = proxies.find((one) => one.node.name !== name && isRecreated(one));
+    const recreating = proxies.find((one) => one.node.name !== name && isAwaitingRecreation(one));
     if (recreating !== undefined) return `waiting for etcd-rivers on ${recreating.node.name} to be recreated`;
     if (!servers.some((server) => server.node.name === name && ['healthy', 'silent'].includes(server.condition)))
       return etcdUnobservedReason;
@@ -68,7 +68,7 @@ function describeUnhealthyElsewhere(name: string, candidates: Placement[]): stri
   return unhealthy && `${unhealthy.component} on ${unhealthy.node.name} is not healthy`;
 }
 
-const isRecreated = (one: Placement): boolean =>
+const isAwaitingRecreation = (one: Placement): boolean =>
   one.drift !== undefined && !isRunning(one.condition) && one.aside === undefined;
 
 /**

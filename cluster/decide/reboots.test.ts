@@ -3,7 +3,7 @@ import { noApprovalAnswers } from '../approval.ts';
 import type { DrainPurpose, RebootRecord } from '../observation.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
-import { converged, declare, declared } from './testing/fleet.ts';
+import { converged, declare, requireDeclaredNode } from './testing/fleet.ts';
 import { summarizeSteps } from './testing/situations.ts';
 
 const at = '2026-01-01T00:00:00Z';
@@ -160,7 +160,7 @@ describe('a reboot does not wait for work that can’t continue now', () => {
 
   const mislabelled = () => {
     const clusterFacts = withRebootRequests('worker-1');
-    declared(clusterFacts, 'worker-4').labels = { rack: 'a' };
+    requireDeclaredNode(clusterFacts, 'worker-4').labels = { rack: 'a' };
     return clusterFacts;
   };
 

@@ -8,7 +8,12 @@ import { askForApproval } from './approvals.ts';
 import { decideDrain } from './emptying.ts';
 import { nothing, usableNode, type Contribution, type Facts } from './facts.ts';
 import { withoutStepsOnPausedNodes } from './leases.ts';
-import { nextReboots, kubernetesUnobservedReason, whyNotReboot, whyNoRebootMayBegin } from './next-reboots.ts';
+import {
+  nextReboots,
+  kubernetesUnobservedReason,
+  whyNotRebootControlPlane,
+  whyNoRebootMayBegin,
+} from './next-reboots.ts';
 import { conditionOf } from './placement.ts';
 import { secondsBetween } from './seconds-between.ts';
 import { withoutSetAside } from './set-aside.ts';
@@ -90,7 +95,7 @@ function continueRebootDrain(
   if (observation.kubernetes.state !== 'observed')
     return { waits: [{ on: `the reboot of ${name}`, because: kubernetesUnobservedReason }] };
   const runsEtcd = isControlPlane(declaration, name);
-  const whyNot = blockedReason ?? (runsEtcd ? whyNotReboot(facts, name) : undefined);
+  const whyNot = blockedReason ?? (runsEtcd ? whyNotRebootControlPlane(facts, name) : undefined);
   const drain = decideDrain(facts, name, { limits: declaration.reboot, whyNot });
   if (drain.next === 'machine') {
     const target = {

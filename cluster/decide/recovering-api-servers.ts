@@ -1,6 +1,6 @@
 import type { Wait } from '../plan.ts';
 import type { Block } from './blocks.ts';
-import { placements, type Facts, type Held, type Placement } from './facts.ts';
+import { placements, type Facts, type HeldWork, type Placement } from './facts.ts';
 import { mayRecover } from './placement.ts';
 import { holdBack } from './rollout.ts';
 import { whyNotWithdrawn } from './withdrawal.ts';
@@ -16,7 +16,7 @@ export const untilEtcdRiversServes: Block =
     return proxy?.condition === 'healthy' ? undefined : `waiting for etcd-rivers on ${node.name}`;
   };
 
-interface ApiServers {
+interface RecoveryInput {
   all: Placement[];
   /** API servers that the caller does not replace now. */
   leftAlone: Placement[];
@@ -27,7 +27,7 @@ interface Recovery {
   /** API servers that are not replaced yet. Each has an entry in `waits` or in `held`. */
   delayed: Placement[];
   waits: Wait[];
-  held: Held[];
+  held: HeldWork[];
 }
 
 /**
@@ -36,7 +36,7 @@ interface Recovery {
  * has restarted most often. Each is first withdrawn from the API endpoints. The withdrawal is skipped if no API server is healthy, because
  * the endpoints can't be written then (A-01, A-03).
  */
-export function recoverInTurn(facts: Facts, { all, leftAlone, blockNewSpec }: ApiServers): Recovery {
+export function delayFailingApiServers(facts: Facts, { all, leftAlone, blockNewSpec }: RecoveryInput): Recovery {
   const recovering = all.filter((one) => isFailingWithOldSpec(one) && !leftAlone.includes(one));
   const replaceable = recovering.filter((one) => blockNewSpec(one) === undefined);
   const [first] = replaceable.toSorted((a, b) => restarts(b) - restarts(a));
@@ -51,7 +51,7 @@ export function recoverInTurn(facts: Facts, { all, leftAlone, blockNewSpec }: Ap
   return recovery;
 }
 
-interface Turn {
+interface DelayInput {
   /** The API server to decide about. */
   one: Placement;
   /** The API server that is replaced first. */
@@ -59,7 +59,7 @@ interface Turn {
   all: Placement[];
 }
 
-function delayOf(facts: Facts, { one, first, all }: Turn): { as: 'wait' | 'hold'; because: string | undefined } {
+function delayOf(facts: Facts, { one, first, all }: DelayInput): { as: 'wait' | 'hold'; because: string | undefined } {
   const { name } = one.node;
   const isAnyHealthy = all.some(({ condition }) => condition === 'healthy');
   // A restart by Docker finishes without intervention, so it is reported as a wait and not as a blocker.

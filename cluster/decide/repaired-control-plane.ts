@@ -1,7 +1,7 @@
 import { controlPlanes } from '../declaration/nodes.ts';
 import { mayRestartVoter } from '../etcd/restart.ts';
 import { placements, type Facts } from './facts.ts';
-import { whyOthersAreOut, whyAwaitEndpointRemoval } from './next-reboots.ts';
+import { whyAwaitOtherControlPlane, whyAwaitEndpointRemoval } from './next-reboots.ts';
 
 /** Why a control plane may not be repaired now: the remaining control planes must form a quorum of etcd and serve the API. */
 export function whyNotRepairControlPlane(facts: Facts, name: string): string | undefined {
@@ -14,5 +14,5 @@ export function whyNotRepairControlPlane(facts: Facts, name: string): string | u
   if (verdict && verdict.kind !== 'allowed') return verdict.because;
   const hasOtherApiServer = placements(facts, 'kube-apiserver', others).some((one) => one.condition === 'healthy');
   const noApiServerReason = hasOtherApiServer ? undefined : 'no other API server serves';
-  return whyOthersAreOut(facts, name) ?? noApiServerReason ?? whyAwaitEndpointRemoval(facts, name);
+  return whyAwaitOtherControlPlane(facts, name) ?? noApiServerReason ?? whyAwaitEndpointRemoval(facts, name);
 }

@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest';
 import type { RebootRecord, RepairRecord } from '../observation.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
-import { converged, declare, declared } from './testing/fleet.ts';
+import { converged, declare, requireDeclaredNode } from './testing/fleet.ts';
 import { summarizeSteps } from './testing/situations.ts';
 
 const at = '2026-01-01T00:00:00Z';
 const secondsAgo = (seconds: number) => new Date(Date.parse(at) - seconds * 1000).toISOString();
 
-const step = {
+const defaultRepairStep = {
   repair_command: ['/power-cycle'],
   command_timeout_seconds: 30,
   command_retries: 0,
@@ -20,11 +20,11 @@ const limits = { eviction_timeout_seconds: 600, evict_retries: 0, evict_interval
 const commands = { health_check_command: ['/is-healthy'], success_command: [], success_command_timeout: 30 };
 const operation = (name: string, steps: object[]) => ({
   operation: name,
-  repair_steps: steps.map((one) => ({ ...step, ...one })),
+  repair_steps: steps.map((one) => ({ ...defaultRepairStep, ...one })),
   command_timeout_seconds: 30,
   ...commands,
 });
-const repair = {
+const repairSettings = {
   ...limits,
   max_concurrent_repairs: 1,
   repair_procedures: [
@@ -53,7 +53,7 @@ interface Situation {
   paused?: 'paused';
 }
 
-function facts(situation: Situation): Facts {
+function factsFor(situation: Situation): Facts {
   const {
     repairs,
     reboots = {},
@@ -92,12 +92,12 @@ function facts(situation: Situation): Facts {
   for (const member of etcd.members) if (unsynced.includes(member.node ?? '')) member.sync = 'unsynced';
   return {
     ...base,
-    declaration: { ...base.declaration, repair: { ...repair, max_concurrent_repairs: maxConcurrent } },
+    declaration: { ...base.declaration, repair: { ...repairSettings, max_concurrent_repairs: maxConcurrent } },
   };
 }
 
-const steps = (situation: Situation) => {
-  const clusterFacts = facts(situation);
+const plannedSteps = (situation: Situation) => {
+  const clusterFacts = factsFor(situation);
   return summarizeSteps(decide(clusterFacts), clusterFacts);
 };
 
@@ -150,7 +150,7 @@ describe('which machine is repaired next', () => {
       [],
     ],
   ])('%s', (_question, situation, expected) => {
-    expect(steps(situation).filter((line) => line.startsWith('check-repair'))).toEqual(expected);
+    expect(plannedSteps(situation).filter((line) => line.startsWith('check-repair'))).toEqual(expected);
   });
 });
 
@@ -212,12 +212,12 @@ describe('a machine that is not healthy', () => {
       ['uncordon-node worker-1'],
     ],
   ])('%s', (_question, situation, expected) => {
-    expect(steps(situation)).toEqual(expected);
+    expect(plannedSteps(situation)).toEqual(expected);
   });
 
   test('is repaired only after the ordinary reconcile step for its node has failed', () => {
-    const clusterFacts = facts({ repairs: { 'worker-1': unhealthy } });
-    declared(clusterFacts, 'worker-1').labels = { rack: 'a' };
+    const clusterFacts = factsFor({ repairs: { 'worker-1': unhealthy } });
+    requireDeclaredNode(clusterFacts, 'worker-1').labels = { rack: 'a' };
     expect(summarizeSteps(decide(clusterFacts), clusterFacts)).toEqual(['update-node-attributes worker-1']);
     const because = 'an admission webhook says no';
     const failedStep = {
@@ -232,13 +232,15 @@ describe('a machine that is not healthy', () => {
 
   test('no reboot begins during a repair', () => {
     const reboots = { 'worker-2': { by: 'a', at } };
-    const { steps: planned, notes } = decide(facts({ repairs: { 'worker-1': unhealthy }, reboots }));
+    const { steps: planned, notes } = decide(factsFor({ repairs: { 'worker-1': unhealthy }, reboots }));
     expect(planned.map(({ kind }) => kind)).toEqual(['repair-machine']);
     expect(notes).toEqual(['1 node is to be rebooted later: worker-1 is being repaired']);
   });
 
   test('an undeclared repair operation is reported, and delays no other repair', () => {
-    const { steps: planned, blockers } = decide(facts({ repairs: { 'worker-1': { operation: 'x' }, 'worker-2': {} } }));
+    const { steps: planned, blockers } = decide(
+      factsFor({ repairs: { 'worker-1': { operation: 'x' }, 'worker-2': {} } }),
+    );
     expect(planned).toMatchObject([{ kind: 'check-repair', targets: [{ node: 'worker-2' }] }]);
     expect(blockers).toMatchObject([
       {
@@ -254,7 +256,7 @@ describe('a machine that is not healthy', () => {
 });
 
 test('with `repair` in required_for, approval is requested once, before the first command', () => {
-  const base = facts({ repairs: { 'worker-1': unhealthy } });
+  const base = factsFor({ repairs: { 'worker-1': unhealthy } });
   const { approvals } = base.declaration;
   const needsApproval = {
     ...base,

@@ -45,7 +45,7 @@ export function repairs(facts: Facts, otherSteps: readonly Step[]): Contribution
   const parts: PartialContribution[] = [
     ...open
       .filter((record) => repairOperationOf(declaration, record) === undefined)
-      .map((record) => undeclaredOperation(facts, record)),
+      .map((record) => undeclaredOperationBlocker(facts, record)),
     ...requests.filter(({ record }) => hasTurn(record)).map((one) => continueRepair(facts, one, otherSteps)),
     ...next.map(({ machine, record: { by } }) => ({ steps: [checkStep(machine, `${by} wants it repaired`)] })),
   ];
@@ -93,7 +93,7 @@ function whyRepairMustWait(facts: Facts, machine: string, record: RepairRecord):
 function continueRepair(facts: Facts, repair: WantedRepair, otherSteps: readonly Step[]): PartialContribution {
   const { machine, record, operation } = repair;
   const { at, records } = facts.observation;
-  if (isHealthUnknown(record, at) || operation.repair_steps[record.step] === undefined)
+  if (isHealthCheckDue(record, at) || operation.repair_steps[record.step] === undefined)
     return { steps: [checkStep(machine, 'it was not healthy')] };
   if (record.command)
     return waitFor(
@@ -121,7 +121,7 @@ const reasonOf = ({ record, operation }: WantedRepair): string =>
   `${record.by} wants it repaired: ${operation.operation}, step ${record.step + 1} of ${operation.repair_steps.length}`;
 
 /** Whether the health check has to run again before anything else. */
-function isHealthUnknown({ command, unhealthyAt }: RepairRecord, at: string): boolean {
+function isHealthCheckDue({ command, unhealthyAt }: RepairRecord, at: string): boolean {
   if (unhealthyAt === undefined || (command?.endedAt !== undefined && unhealthyAt < command.endedAt)) return true;
   return secondsBetween(unhealthyAt, at) >= (command ? checkIntervalSeconds.watched : checkIntervalSeconds.waiting);
 }
@@ -155,7 +155,7 @@ const checkStep = (machine: string, because: string): Step => ({
   disruption: 'none',
 });
 
-function undeclaredOperation({ declaration }: Facts, record: RepairRecord): PartialContribution {
+function undeclaredOperationBlocker({ declaration }: Facts, record: RepairRecord): PartialContribution {
   const machine = machineName(declaration, record.address);
   const because = `${machine} can't be repaired: ${undeclaredRepairText(record)}`;
   const fix = `add the repair operation to the declaration and apply it, or run: cke-client repair cancel ${machine}`;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
-import { converged, declare, declareInstead, declared } from './testing/fleet.ts';
+import { converged, declare, declareInstead, requireDeclaredNode } from './testing/fleet.ts';
 import { steps } from './testing/decided.ts';
 import {
   all,
@@ -111,7 +111,7 @@ describe('what an operator reads', () => {
 describe('nodes in Kubernetes', () => {
   test('a label is declared: only that node is touched', () => {
     const facts = converged();
-    declared(facts, 'worker-2').labels = { tier: 'front' };
+    requireDeclaredNode(facts, 'worker-2').labels = { tier: 'front' };
     expect(steps(facts)).toEqual(['update-node-attributes worker-2']);
   });
 
@@ -124,7 +124,7 @@ describe('nodes in Kubernetes', () => {
 
   test('a declared taint is applied to its node', () => {
     const facts = converged();
-    declared(facts, 'worker-2').taints = [{ key: 'gpu', value: 'yes', effect: 'NoSchedule' }];
+    requireDeclaredNode(facts, 'worker-2').taints = [{ key: 'gpu', value: 'yes', effect: 'NoSchedule' }];
     expect(steps(facts)).toEqual(['update-node-attributes worker-2']);
   });
 

@@ -10,7 +10,7 @@ const namespace = '-/Namespace/-/web';
 const configMap = '-/ConfigMap/web/a';
 const deployment = 'apps/Deployment/web/a';
 
-function cluster(findings: Partial<ResourceFindings>, answer?: ApprovalState): Facts {
+function factsWithFindings(findings: Partial<ResourceFindings>, answer?: ApprovalState): Facts {
   const facts = converged();
   const { kubernetes } = facts.observation;
   if (kubernetes.state !== 'observed') throw new Error('unobservable');
@@ -28,19 +28,19 @@ const unwanted = (key: string, fate: 'delete' | 'keep' = 'delete') => ({ key, be
 
 describe('user-defined Kubernetes objects', () => {
   test('nothing is done when all objects match their definitions', () => {
-    expect(decide(cluster({}))).toMatchObject({ phase: 'converged', steps: [] });
+    expect(decide(factsWithFindings({}))).toMatchObject({ phase: 'converged', steps: [] });
   });
 
   test('objects that others depend on come first', () => {
     const { steps, phase } = decide(
-      cluster({ outdated: [deployment, configMap, namespace].map((key) => ({ key, because })) }),
+      factsWithFindings({ outdated: [deployment, configMap, namespace].map((key) => ({ key, because })) }),
     );
     expect(phase).toBe('kubernetes-objects');
     expect(steps).toMatchObject([{ kind: 'apply-resources', keys: [namespace, configMap, deployment] }]);
   });
 
   test('half of the nodes are not Ready: workloads wait, and other objects are applied', () => {
-    const facts = cluster({ outdated: [deployment, configMap].map((key) => ({ key, because })) });
+    const facts = factsWithFindings({ outdated: [deployment, configMap].map((key) => ({ key, because })) });
     const { kubernetes } = facts.observation;
     if (kubernetes.state === 'observed') for (const node of kubernetes.nodes.slice(0, 3)) node.ready = 'false';
     const { steps, waits } = decide(facts);
@@ -49,7 +49,7 @@ describe('user-defined Kubernetes objects', () => {
   });
 
   test('nodes are not Ready only because the pod network is missing: the network’s DaemonSet is still applied', () => {
-    const facts = cluster({ outdated: [{ key: 'apps/DaemonSet/kube-flannel/kube-flannel-ds', because }] });
+    const facts = factsWithFindings({ outdated: [{ key: 'apps/DaemonSet/kube-flannel/kube-flannel-ds', because }] });
     const { kubernetes } = facts.observation;
     if (kubernetes.state !== 'observed') throw new Error('unobservable');
     const readyMessage = 'container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady';
@@ -60,7 +60,7 @@ describe('user-defined Kubernetes objects', () => {
 
   test('a refused object is reported, and the other objects are still applied', () => {
     const { steps, blockers } = decide(
-      cluster({ refused: [{ key: deployment, because: 'no' }], outdated: [{ key: configMap, because }] }),
+      factsWithFindings({ refused: [{ key: deployment, because: 'no' }], outdated: [{ key: configMap, because }] }),
     );
     expect(steps).toMatchObject([{ keys: [configMap] }]);
     expect(blockers).toMatchObject([{ gate: 'resource-refused', because: 'Deployment web/a: no' }]);
@@ -68,32 +68,34 @@ describe('user-defined Kubernetes objects', () => {
 
   test('a hundred refused objects do not flood the report', () => {
     const refused = Array.from({ length: 100 }, (_, index) => ({ key: `${configMap}${index}`, because: 'no' }));
-    const { blockers } = decide(cluster({ refused }));
+    const { blockers } = decide(factsWithFindings({ refused }));
     expect(blockers).toHaveLength(21);
     expect(blockers.at(-1)?.because).toBe('80 more resources are refused');
   });
 
   test('objects without a definition are deleted in reverse order, once nothing is left to apply', () => {
     const gone = [unwanted(configMap), unwanted(deployment)];
-    expect(decide(cluster({ unwanted: gone })).steps).toMatchObject([
+    expect(decide(factsWithFindings({ unwanted: gone })).steps).toMatchObject([
       { kind: 'delete-resources', keys: [deployment, configMap] },
     ]);
-    const busy = decide(cluster({ unwanted: gone, outdated: [{ key: '-/ConfigMap/web/b', because }] }));
+    const busy = decide(factsWithFindings({ unwanted: gone, outdated: [{ key: '-/ConfigMap/web/b', because }] }));
     expect(busy.steps.map(({ kind }) => kind)).toEqual(['apply-resources']);
   });
 
   test('a namespace is deleted only after an approval', () => {
     const findings = { unwanted: [{ ...unwanted(namespace), deletedBy: 'alice' }, unwanted(configMap)] };
-    const unapproved = decide(cluster(findings));
+    const unapproved = decide(factsWithFindings(findings));
     expect(unapproved.steps).toMatchObject([{ keys: [configMap] }]);
     expect(unapproved.pending).toMatchObject([{ target: 'Namespace web', risk: 'data-loss', askedBy: 'alice' }]);
-    const [step, ...others] = decide(cluster(findings, { state: 'approved' })).steps;
+    const [step, ...others] = decide(factsWithFindings(findings, { state: 'approved' })).steps;
     expect(others).toEqual([]);
     expect(step).toMatchObject({ keys: [configMap, namespace], risk: 'data-loss', approvals: [expect.any(String)] });
   });
 
   test('a namespace is kept if its deletion is rejected, and the rejection is reported', () => {
-    const { steps, blockers } = decide(cluster({ unwanted: [unwanted(namespace)] }, { state: 'rejected', by: 'ann' }));
+    const { steps, blockers } = decide(
+      factsWithFindings({ unwanted: [unwanted(namespace)] }, { state: 'rejected', by: 'ann' }),
+    );
     expect(steps).toEqual([]);
     expect(blockers[0]?.because).toBe(
       'the definition of Namespace web was deleted, and ann rejected the deletion of the object',
@@ -101,13 +103,13 @@ describe('user-defined Kubernetes objects', () => {
   });
 
   test('an object that is marked to be kept is released from management without an approval', () => {
-    const { steps, pending } = decide(cluster({ unwanted: [unwanted(namespace, 'keep')] }));
+    const { steps, pending } = decide(factsWithFindings({ unwanted: [unwanted(namespace, 'keep')] }));
     expect(pending).toBeUndefined();
     expect(steps).toMatchObject([{ kind: 'delete-resources', keys: [namespace] }]);
   });
 
   test('kinds that can’t be listed are reported as unknown', () => {
-    const { phase, blockers } = decide(cluster({ unknown: [{ kind: '/ConfigMap', because: '503' }] }));
+    const { phase, blockers } = decide(factsWithFindings({ unknown: [{ kind: '/ConfigMap', because: '503' }] }));
     expect(phase).toBe('waiting');
     expect(blockers).toMatchObject([{ because: "resources of ConfigMap can't be observed: 503" }]);
   });

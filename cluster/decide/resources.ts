@@ -18,12 +18,19 @@ const maxReportedRefusals = 20;
 export const userResources: PhaseRule = (facts) => {
   const findings = findingsIn(facts);
   if (findings === undefined) return nothing;
-  const held = findings.outdated.filter(({ key }) => isWorkload(key) && !areMostNodesReady(facts));
-  const due = findings.outdated.filter((one) => !held.includes(one));
+  const waitingWorkloads = findings.outdated.filter(({ key }) => isWorkload(key) && !areMostNodesReady(facts));
+  const toApply = findings.outdated.filter((one) => !waitingWorkloads.includes(one));
   const waits: Wait[] =
-    held.length === 0 ? [] : [{ on: describeSome(held), because: 'at least half of the nodes are not Ready yet' }];
-  const steps: Step[] = due.length > 0 ? [applyResourcesStep(due)] : deleteResourcesSteps(facts, findings);
-  return { ...nothing, steps, waits, blockers: [...resourceBlockers(findings), ...rejections(facts, findings)] };
+    waitingWorkloads.length === 0
+      ? []
+      : [{ on: describeFirstAndCount(waitingWorkloads), because: 'at least half of the nodes are not Ready yet' }];
+  const steps: Step[] = toApply.length > 0 ? [applyResourcesStep(toApply)] : deleteResourcesSteps(facts, findings);
+  return {
+    ...nothing,
+    steps,
+    waits,
+    blockers: [...resourceBlockers(findings), ...rejectedDeletionBlockers(facts, findings)],
+  };
 };
 
 /**
@@ -54,13 +61,13 @@ function areMostNodesReady({ declaration, observation: { kubernetes } }: Facts):
 const lacksNetwork = ({ ready, readyMessage }: KubernetesNode): boolean =>
   ready === 'false' && readyMessage.includes('container runtime network not ready');
 
-function applyResourcesStep(due: ResourceFindings['outdated']): Step {
-  const reasons = Map.groupBy(due, ({ because }) => because);
+function applyResourcesStep(toApply: ResourceFindings['outdated']): Step {
+  const reasons = Map.groupBy(toApply, ({ because }) => because);
   const because = [...reasons]
     .slice(0, 3)
-    .map(([reason, objects]) => `${objects.length === 1 ? describeSome(objects) : objects.length}: ${reason}`)
+    .map(([reason, objects]) => `${objects.length === 1 ? describeFirstAndCount(objects) : objects.length}: ${reason}`)
     .join('; ');
-  const keys = inRankOrder(due.map(({ key }) => key)).slice(0, maxObjectsPerStep);
+  const keys = inRankOrder(toApply.map(({ key }) => key)).slice(0, maxObjectsPerStep);
   return { kind: 'apply-resources', keys, because, disruption: 'none' };
 }
 
@@ -104,7 +111,7 @@ function deletionApprovalRequests(
   );
 }
 
-function rejections(facts: Facts, findings: ResourceFindings): Blocker[] {
+function rejectedDeletionBlockers(facts: Facts, findings: ResourceFindings): Blocker[] {
   const { stateOf } = facts.approvals ?? noApprovalAnswers;
   return [...deletionApprovalRequests(facts, findings).values()].flatMap(({ target, fingerprint }): Blocker[] => {
     const answer = stateOf(fingerprint);
@@ -148,7 +155,7 @@ function resourceBlockers({ refused, unknown }: ResourceFindings): Blocker[] {
   return [...listed, ...overflow, ...unobserved];
 }
 
-function describeSome(objects: { key: ResourceKey }[]): string {
+function describeFirstAndCount(objects: { key: ResourceKey }[]): string {
   const [first, ...others] = objects.map(({ key }) => describeResource(key));
   return others.length === 0 ? (first ?? '') : `${first} and ${others.length} more`;
 }

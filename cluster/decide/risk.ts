@@ -98,11 +98,11 @@ function mayVote({ etcd, records }: Observation, node: string): boolean {
   return membership !== undefined && membership.state !== 'removed';
 }
 
-const kindsOfDeparture: Step['kind'][] = ['drain-node', 'stop-component', 'remove-node', 'delete-node-object'];
+const nodeRemovalStepKinds: Step['kind'][] = ['drain-node', 'stop-component', 'remove-node', 'delete-node-object'];
 
 function isNodeRemovalStep(step: Step): boolean {
   if (step.kind === 'remove-etcd-member') return step.manner !== 'learner';
-  return kindsOfDeparture.includes(step.kind);
+  return nodeRemovalStepKinds.includes(step.kind);
 }
 
 function outageRisks({ kind, disruption }: Step, target: Target | ContainerTarget): Risk[] {
@@ -122,14 +122,14 @@ function upgradeRisks(step: Step, { node }: Target, facts: Facts): Risk[] {
   const currentImage = imageOf(facts, usableNode(facts, node)?.containers[component]);
   const wanted = facts.declaration.images[componentInfo[component].image];
   const to = versionOf(wanted);
-  const from = versionOf(currentImage) ?? versionElsewhere(facts, component, to);
+  const from = versionOf(currentImage) ?? otherVersionOnControlPlanes(facts, component, to);
   if (from === undefined || to === undefined || from === to) return [];
   const target = productOf(componentInfo[component].image);
   const subject = { kind: 'upgrade', target, from, to };
   return [{ risk: 'version-upgrade', subject, because: `${target} goes from ${from} to ${to}` }];
 }
 
-function versionElsewhere(facts: Facts, component: Component, to: string | undefined): string | undefined {
+function otherVersionOnControlPlanes(facts: Facts, component: Component, to: string | undefined): string | undefined {
   return controlPlanes(facts.declaration)
     .map(({ name }) => versionOf(imageOf(facts, usableNode(facts, name)?.containers[component])))
     .find((version) => version !== undefined && version !== to);

@@ -1,7 +1,7 @@
 import type { Blocker, Wait } from '../plan.ts';
 import type { RunComponent, StartComponent } from '../steps/component-steps.ts';
 import type { Step } from '../steps/step.ts';
-import { nothing, type Contribution, type Held, type Placement } from './facts.ts';
+import { nothing, type Contribution, type HeldWork, type Placement } from './facts.ts';
 import {
   hasWantedSpec,
   isCrashLoop,
@@ -52,11 +52,11 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
   const unready = eligible.filter((one) => isUnready(one) && !isDownWithOldSpec(one) && !isOutdated(one));
   const stuck = unproven === undefined ? [] : downWithOldSpec.filter(({ condition }) => condition !== 'stopped');
   const runSteps = (targets: Placement[], disruption: 'none' | 'restart') =>
-    step({ kind: 'run-component', component, targets: targets.map(runTarget), disruption });
+    stepIfAnyTargets({ kind: 'run-component', component, targets: targets.map(runTarget), disruption });
   return {
     steps: [
       ...runSteps([...toCreate, ...replacements.now.filter((one) => one.condition !== 'healthy')], 'none'),
-      ...step({
+      ...stepIfAnyTargets({
         kind: 'start-component',
         component,
         targets: eligible.filter(shouldStart).map(startTarget),
@@ -68,7 +68,7 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
       ),
     ],
     blockers: unready.filter(isCrashLoop).map(crashLoopBlocker),
-    waits: unready.filter((one) => !isCrashLoop(one)).map(startingUp),
+    waits: unready.filter((one) => !isCrashLoop(one)).map(startUpWait),
     held: [
       ...replacements.held,
       ...stuck.map((one) => holdBack(one, unproven ?? '')),
@@ -77,7 +77,7 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
   };
 }
 
-const step = (one: RunComponent | StartComponent): Step[] => (one.targets.length === 0 ? [] : [one]);
+const stepIfAnyTargets = (one: RunComponent | StartComponent): Step[] => (one.targets.length === 0 ? [] : [one]);
 
 /** Whether the container is down and has an outdated spec, so that it should be recreated instead of started. */
 const isDownWithOldSpec = (one: Placement): boolean =>
@@ -108,10 +108,10 @@ export function whyUnproven(placements: Placement[]): string | undefined {
   const crashing = updated.find((one) => isCrashLoop(one) && isUnready(one));
   if (crashing) return crashLoopBlocker(crashing).because;
   const [starting] = updated;
-  return starting && waitFor(starting);
+  return starting && waitingForText(starting);
 }
 
-const waitFor = (one: Placement): string =>
+const waitingForText = (one: Placement): string =>
   `waiting for ${one.component} on ${one.node.name}: ${describeContainerHealth(one)}`;
 
 const isHealthyWithWantedSpec = (one: Placement): boolean => hasWantedSpec(one) && one.condition === 'healthy';
@@ -136,7 +136,7 @@ function selectReplacements({
   blockReplacement,
 }: ReplacementInput): {
   now: Placement[];
-  held: Held[];
+  held: HeldWork[];
 } {
   const outdated = placements.filter((one) => one.aside === undefined && isOutdated(one));
   const proven = placements.some(isHealthyWithWantedSpec);
@@ -144,7 +144,7 @@ function selectReplacements({
   const whyHeld = (one: Placement) =>
     (one.condition === 'failing' ? blockNewSpec?.(one) : blockReplacement?.(one)) ??
     unproven ??
-    (missingCanary && waitFor(missingCanary));
+    (missingCanary && waitingForText(missingCanary));
   const replaceable = outdated
     .filter((one) => whyHeld(one) === undefined)
     .toSorted((a, b) => Number(a.condition === 'healthy') - Number(b.condition === 'healthy'));
@@ -154,20 +154,20 @@ function selectReplacements({
     now: replaceable.slice(0, freeSlots),
     held: [
       ...outdated.flatMap((one) => heldBy(one, whyHeld(one))),
-      ...(freeSlots === 0 ? replaceable.flatMap((one) => heldBy(one, down[0] && waitFor(down[0]))) : []),
+      ...(freeSlots === 0 ? replaceable.flatMap((one) => heldBy(one, down[0] && waitingForText(down[0]))) : []),
     ],
   };
 }
 
-/** Returns a `Held` entry that delays the component on this node, or an empty list if `because` is undefined. */
-export const heldBy = (one: Placement, because: string | undefined): Held[] =>
+/** Returns a `HeldWork` entry that delays the component on this node, or an empty list if `because` is undefined. */
+export const heldBy = (one: Placement, because: string | undefined): HeldWork[] =>
   because === undefined ? [] : [holdBack(one, because)];
 
-export function holdBack({ component, node }: Placement, because: string): Held {
+export function holdBack({ component, node }: Placement, because: string): HeldWork {
   return { gate: 'rollout', node: node.name, component, because };
 }
 
-function startingUp(one: Placement): Wait {
+function startUpWait(one: Placement): Wait {
   return { on: `${one.component} on ${one.node.name}`, because: describeContainerHealth(one), until: 'started' };
 }
 

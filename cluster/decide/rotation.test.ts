@@ -20,7 +20,7 @@ import { rotationStageObstacles } from './rotation.ts';
 import { steps } from './testing/decided.ts';
 import { vaultKmsEncryption, converged, declare } from './testing/fleet.ts';
 
-const begun: Rotation = {
+const startedRotation: Rotation = {
   stage: 'trust-both',
   from: 'root-1',
   to: 'root-2',
@@ -38,7 +38,7 @@ const declareFor = (authority: Rotatable): Declaration =>
 
 const inStage = (authority: Rotatable, stage: RotationStage): Declaration => ({
   ...declareFor(authority),
-  trust: { [authority]: { ...begun, stage } },
+  trust: { [authority]: { ...startedRotation, stage } },
 });
 
 /** A cluster that has converged to the declaration `current`, and is now given the declaration `wanted`. */
@@ -50,7 +50,7 @@ function redeclared(current: Declaration, wanted: Declaration): Facts {
 function componentsToChange(of: Rotatable, before: Declaration, stage: RotationStage): string[] {
   const declaration = inStage(of, stage);
   const { observation } = redeclared(before, declaration);
-  const obstacles = rotationStageObstacles({ declaration, observation, of, rotation: { ...begun, stage } });
+  const obstacles = rotationStageObstacles({ declaration, observation, of, rotation: { ...startedRotation, stage } });
   return [...new Set(obstacles.map(({ component = 'time' }) => component))].sort();
 }
 
@@ -117,7 +117,8 @@ test.each(rotatables.filter((of) => of !== 'kubernetes-webhook'))(
   'rolling back %s: a component with the previous stage’s spec is not done, because it may already hold the new files',
   (of) => {
     const before = inStage(of, 'trust-both');
-    const rolledBack = rolledBackRotation({ ...begun, stage: 'reissue' }, begun.since) ?? begun;
+    const rolledBack =
+      rolledBackRotation({ ...startedRotation, stage: 'reissue' }, startedRotation.since) ?? startedRotation;
     const declaration = { ...declareFor(of), trust: { [of]: rolledBack } };
     const { observation } = redeclared(before, declaration);
     expect(rotationStageObstacles({ declaration, observation, of, rotation: rolledBack })).not.toEqual([]);
@@ -125,7 +126,7 @@ test.each(rotatables.filter((of) => of !== 'kubernetes-webhook'))(
 );
 describe('the CA of the KMS plugin', () => {
   const of = kmsPluginAuthority;
-  const reissue: Rotation = { ...begun, stage: 'reissue' };
+  const reissue: Rotation = { ...startedRotation, stage: 'reissue' };
 
   test('plugins get new certificates one control plane after the other', () => {
     const facts = redeclared(inStage(of, 'trust-both'), inStage(of, 'reissue'));
@@ -153,7 +154,7 @@ describe('what keeps a stage from being complete', () => {
   const of = 'kubernetes';
   const declaration = inStage(of, 'trust-both');
   const convergedObservation = () => converged(declaration).observation;
-  const obstacles = (observation: Facts['observation'], rotation = begun) =>
+  const obstacles = (observation: Facts['observation'], rotation = startedRotation) =>
     rotationStageObstacles({ declaration, observation, of, rotation });
 
   test('nothing, when all components run with the wanted spec', () => {
@@ -166,7 +167,7 @@ describe('what keeps a stage from being complete', () => {
     expect(obstacles(observation)).toEqual([
       { node: 'worker-2', because: "worker-2 can't be observed: no route to host" },
     ]);
-    expect(obstacles(observation, { ...begun, without: ['worker-2'] })).toEqual([]);
+    expect(obstacles(observation, { ...startedRotation, without: ['worker-2'] })).toEqual([]);
   });
 
   test('a container that is missing, stopped or unhealthy', () => {
@@ -203,7 +204,7 @@ describe('what keeps a stage from being complete', () => {
     delete etcd.memberships[node.name];
     expect(etcdMembershipOf({ declaration, observation, node })).toBeUndefined();
     const facts = { declaration: inStage('etcd-peer', 'trust-both'), observation, of: 'etcd-peer' as const };
-    expect(rotationStageObstacles({ ...facts, rotation: begun })).toMatchObject([
+    expect(rotationStageObstacles({ ...facts, rotation: startedRotation })).toMatchObject([
       { because: 'etcd on cp-1: it is not a member yet' },
     ]);
   });
@@ -226,7 +227,7 @@ describe('what keeps a stage from being complete', () => {
   ])('unexpired tokens signed by the old key: at %s there are %i reasons to wait', (at, count) => {
     const overlap = inStage(tokenSigner, 'overlap');
     const observation = { ...converged(overlap).observation, at };
-    const rotation: Rotation = { ...begun, stage: 'overlap' };
+    const rotation: Rotation = { ...startedRotation, stage: 'overlap' };
     expect(rotationStageObstacles({ declaration: overlap, observation, of: tokenSigner, rotation })).toHaveLength(
       count,
     );

@@ -11,7 +11,7 @@ const maxReasons = 50;
  * Merges blockers that have the same reason, because a failing canary can hold back thousands of nodes. The merged blocker reports the
  * number of nodes and the first few node names.
  */
-export function blockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
+export function mergeBlockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
   if (blockers.length <= maxListedIndividually) return blockers;
   const mask = nodeAndNumberMasker(facts);
   const groups = grouped(blockers, ({ gate, code, node, component, because }) =>
@@ -23,14 +23,18 @@ export function blockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
     return [{ ...first, because, others: others.length }];
   });
   const omitted = groups.slice(maxReasons).flat();
-  const [next] = omitted;
-  if (next === undefined) return groups.flat();
-  const overflow = { gate: next.gate, code: next.code, because: `${omitted.length} more blockers are not listed` };
+  const [firstOmitted] = omitted;
+  if (firstOmitted === undefined) return groups.flat();
+  const overflow = {
+    gate: firstOmitted.gate,
+    code: firstOmitted.code,
+    because: `${omitted.length} more blockers are not listed`,
+  };
   return [...groups.slice(0, maxReasons).flat(), overflow];
 }
 
 /** Merges waits that have the same reason. The merged wait names what the first wait is for, and gives the number of the others. */
-export function waitsByReason(facts: Facts, waits: Wait[]): Wait[] {
+export function mergeWaitsByReason(facts: Facts, waits: Wait[]): Wait[] {
   if (waits.length <= maxListedIndividually) return waits;
   const mask = nodeAndNumberMasker(facts);
   return grouped(waits, ({ on, because, until }) => mask([until, on, because].join(' ')))

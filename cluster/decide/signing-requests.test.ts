@@ -8,7 +8,7 @@ import { converged, declare } from './testing/fleet.ts';
 const alice = { name: 'alice', signer: 'kubernetes.io/kube-apiserver-client' };
 const kubelet = { name: 'csr-1', signer: 'kubernetes.io/kubelet-serving' };
 
-function approved(requests: ApprovedRequest[], declaration?: Declaration) {
+function factsWithApprovedRequests(requests: ApprovedRequest[], declaration?: Declaration) {
   const facts = converged(declaration);
   const { kubernetes } = facts.observation;
   if (kubernetes.state === 'observed') kubernetes.approvedRequests = requests;
@@ -16,19 +16,19 @@ function approved(requests: ApprovedRequest[], declaration?: Declaration) {
 }
 
 test('approved certificate signing requests are signed, and no other step follows', () => {
-  const facts = approved([alice, kubelet]);
+  const facts = factsWithApprovedRequests([alice, kubelet]);
   expect(decide(facts).steps).toEqual([{ kind: 'sign-requests', requests: [alice, kubelet], disruption: 'none' }]);
   expect(forecast(facts).ends).toBe('then the cluster is as declared');
 });
 
 test('a thousand requests are split into batches, each small enough for one activity', () => {
   const many = Array.from({ length: 1000 }, (_, index) => ({ ...kubelet, name: `csr-${index}` }));
-  const [step] = decide(approved(many)).steps;
+  const [step] = decide(factsWithApprovedRequests(many)).steps;
   expect(step?.kind === 'sign-requests' && step.requests).toHaveLength(100);
 });
 
 test('requests that kube-controller-manager signs with its own CA are left to kube-controller-manager', () => {
   const flag = '--cluster-signing-kubelet-serving-cert-file=/etc/own/ca.crt';
   const declaration = declare({ options: `  kube-controller-manager: {extra_args: [${flag}]}` });
-  expect(decide(approved([alice, kubelet], declaration)).steps).toMatchObject([{ requests: [alice] }]);
+  expect(decide(factsWithApprovedRequests([alice, kubelet], declaration)).steps).toMatchObject([{ requests: [alice] }]);
 });

@@ -28,7 +28,7 @@ function stopOnDeclaredNodes(facts: Facts): Step[] {
   });
 }
 
-const servers = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+const controlPlaneComponents = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
 /**
  * Stops the API server, controller-manager and scheduler on control planes that were removed from the declaration. They are stopped once
@@ -38,12 +38,12 @@ const servers = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] 
 function stopOnDepartingNodes(facts: Facts): Step[] {
   const leaving = Object.values(facts.observation.departing ?? {}).flatMap(({ node, seen }) =>
     seen.state === 'observed' &&
-    servers.some((component) => seen.containers[component]) &&
+    controlPlaneComponents.some((component) => seen.containers[component]) &&
     mayRemoveApiServer(facts, node)
       ? [{ node: node.name, containers: seen.containers }]
       : [],
   );
-  return servers.flatMap((component): Step[] => {
+  return controlPlaneComponents.flatMap((component): Step[] => {
     const targets = leaving.flatMap(({ node, containers }) => {
       const container = containers[component];
       if (container?.spec === undefined) return [];

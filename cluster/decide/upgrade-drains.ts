@@ -17,7 +17,7 @@ export function untilDrained(facts: Facts): (one: Placement) => string | undefin
   };
 }
 
-interface Upgrading {
+interface UpgradeDrainInput {
   kubelets: Placement[];
   /** Returns a reason, other than a pending drain, why a kubelet must not be replaced now. */
   blockReplacement: (one: Placement) => string | undefined;
@@ -28,7 +28,7 @@ interface Upgrading {
  * kubelet is healthy, and then `max_concurrent_drains` nodes at a time. Each unhealthy kubelet counts against that limit. A node is
  * uncordoned once its kubelet matches the declaration.
  */
-export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: Upgrading): Contribution {
+export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: UpgradeDrainInput): Contribution {
   const { declaration, observation } = facts;
   const waiting = kubelets.filter(
     (one) => wantsDrain(facts, one) && one.aside === undefined && blockReplacement(one) === undefined,
@@ -37,8 +37,8 @@ export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: Upgr
   const begun = waiting.filter(hasDrainBegun);
   const notBegun = waiting.filter((one) => !hasDrainBegun(one));
   const unhealthyCount = kubelets.filter((one) => one.condition !== 'healthy' || one.aside !== undefined).length;
-  const proven = kubelets.some((one) => one.drift === undefined && one.condition === 'healthy');
-  const maxDrains = proven ? declaration.update_strategy.max_concurrent_drains : 1;
+  const hasHealthyUpgradedKubelet = kubelets.some((one) => one.drift === undefined && one.condition === 'healthy');
+  const maxDrains = hasHealthyUpgradedKubelet ? declaration.update_strategy.max_concurrent_drains : 1;
   const freeSlots = Math.max(0, maxDrains - unhealthyCount - begun.length);
   return combine([planDrains(facts, [...begun, ...notBegun.slice(0, freeSlots)]), planUncordons(facts, kubelets)]);
 }

@@ -5,7 +5,7 @@ import { nodeNamed } from '../declaration/nodes.ts';
 import { problemAt, type Problem } from '../declaration/problem.ts';
 import { minorOf, parseVersion } from '../declaration/versions.ts';
 import { requirementsOf } from '../node-needs/requirements.ts';
-import { newRuntimes, oldRuntimes, oldRuntimeTexts } from '../node-needs/old-runtimes.ts';
+import { requiredRuntimesText, oldRuntimes, oldRuntimeTexts } from '../node-needs/old-runtimes.ts';
 import type { ClusterView, NodeView } from '../view.ts';
 
 interface Upgrade {
@@ -20,15 +20,15 @@ interface Upgrade {
  * Refuses an upgrade that the nodes' container runtime or cgroup version does not support. The check has to run before the upgrade begins:
  * kubelets are upgraded last, and by then the API servers can't be downgraded any more.
  */
-export function judgeMachines(upgrade: Upgrade): Problem[] {
-  return [...judgeRuntimes(upgrade), ...judgeCgroups(upgrade)];
+export function machineUpgradeProblems(upgrade: Upgrade): Problem[] {
+  return [...runtimeProblems(upgrade), ...cgroupProblems(upgrade)];
 }
 
 /** Refuses container runtimes that are too old for the new kubelet, which would start no pods on those nodes. */
-function judgeRuntimes({ accepted, wished, view }: Upgrade): Problem[] {
-  const isRefused = ({ kubernetes_version: version }: Declaration) =>
+function runtimeProblems({ accepted, wished, view }: Upgrade): Problem[] {
+  const refusesOldRuntimes = ({ kubernetes_version: version }: Declaration) =>
     kubernetesMinorFacts(version).oldRuntime === 'refused';
-  if (isRefused(accepted) || !isRefused(wished)) return [];
+  if (refusesOldRuntimes(accepted) || !refusesOldRuntimes(wished)) return [];
   const staying = view.nodes.filter(({ name }) => nodeNamed(wished, name) !== undefined);
   const withUnknownRuntime = staying.filter(
     ({ runtime, components }) => runtime === undefined && hasKubelet(components),
@@ -42,7 +42,7 @@ function judgeRuntimes({ accepted, wished, view }: Upgrade): Problem[] {
       : []),
   ];
   if (reasons.length === 0) return [];
-  const finding = { code: 'old-runtime', want: `${newRuntimes} on every node`, hint: reasons.join('\n') };
+  const finding = { code: 'old-runtime', want: `${requiredRuntimesText} on every node`, hint: reasons.join('\n') };
   return [problemAt(['kubernetes_version'], wished.kubernetes_version, finding)];
 }
 
@@ -56,7 +56,7 @@ function hasKubelet(components: NodeView['components']): boolean {
  * Refuses the upgrade if a node has cgroup version 1 and its new kubelet needs version 2. This check finds nothing if the
  * running Kubernetes release already refuses version 1 by default, because `cgroupVersion` is then no longer observed.
  */
-function judgeCgroups({ wished, view }: Upgrade): Problem[] {
+function cgroupProblems({ wished, view }: Upgrade): Problem[] {
   const refused = view.nodes.filter(({ name, cgroupVersion }) => {
     const node = cgroupVersion === '1' ? nodeNamed(wished, name) : undefined;
     return node !== undefined && requirementsOf(wished, node).cgroup === 'only version 2';

@@ -6,7 +6,7 @@ import { declare } from './testing/fleet.ts';
 import { validateChange } from '../declaration/changes.ts';
 import { judgeObservedUpgrade, allowSafeEtcdDowngrade, allowRevertOfUnusedVersion } from './upgrade-rules.ts';
 
-const declareVersion = (kubernetes_version: string): Declaration => ({ ...declare(), kubernetes_version });
+const declarationWithVersion = (kubernetes_version: string): Declaration => ({ ...declare(), kubernetes_version });
 
 function node(
   name: string,
@@ -31,7 +31,11 @@ const bothVote: EtcdView = { state: 'observed', members: [voterOn('cp-1'), voter
 
 test('a leaving API server counts for version skew until it is gone, because it writes to the same etcd', () => {
   const view = { nodes: [server('cp-1', 'v1.34.4')], leaving: [server('cp-2', 'v1.33.13')], etcd: bothVote };
-  const problems = judgeObservedUpgrade({ accepted: declareVersion('1.34.4'), wished: declareVersion('1.35.0'), view });
+  const problems = judgeObservedUpgrade({
+    accepted: declarationWithVersion('1.34.4'),
+    wished: declarationWithVersion('1.35.0'),
+    view,
+  });
   expect(problems.map(({ hint }) => hint).join()).toContain('kube-apiserver on cp-2 runs v1.33.13');
 });
 
@@ -53,7 +57,11 @@ test.each<[question: string, etcd: EtcdView, says: RegExp]>([
   ],
 ])('an unreachable control plane that is leaving %s', (_question, etcd, says) => {
   const view = { nodes: [server('cp-1', 'v1.34.4')], leaving: [node('cp-2', {}, unreachable)], etcd };
-  const problems = judgeObservedUpgrade({ accepted: declareVersion('1.34.4'), wished: declareVersion('1.35.0'), view });
+  const problems = judgeObservedUpgrade({
+    accepted: declarationWithVersion('1.34.4'),
+    wished: declarationWithVersion('1.35.0'),
+    view,
+  });
   expect(problems.map(({ hint }) => hint).join()).toMatch(says);
 });
 
@@ -67,10 +75,10 @@ test.each<[question: string, to: string, member: string, says: RegExp | undefine
   ],
   ['a patch upgrade is accepted without a skew check', 'v3.7.1', 'v3.6.16', undefined],
 ])('etcd, S-05: %s', (_question, to, member, says) => {
-  const images = (tag: string) => ({ ...declareVersion('1.34.4').images, etcd: `quay.io/coreos/etcd:${tag}` });
+  const images = (tag: string) => ({ ...declarationWithVersion('1.34.4').images, etcd: `quay.io/coreos/etcd:${tag}` });
   const problems = judgeObservedUpgrade({
-    accepted: { ...declareVersion('1.34.4'), images: images('v3.7.0') },
-    wished: { ...declareVersion('1.34.4'), images: images(to) },
+    accepted: { ...declarationWithVersion('1.34.4'), images: images('v3.7.0') },
+    wished: { ...declarationWithVersion('1.34.4'), images: images(to) },
     view: { nodes: [node('cp-1', { etcd: 'v3.7.0' }), node('cp-2', { etcd: member })], etcd: bothVote },
   });
   if (says === undefined) expect(problems).toEqual([]);
@@ -121,11 +129,16 @@ test.each<[question: string, to: string, nodes: NodeView[], says: RegExp | undef
     undefined,
   ],
   ['a patch upgrade is accepted without a skew check', '1.34.9', [node('cp-2', {}, unreachable)], undefined],
-  ['an image whose tag is not a version number is not checked', '1.35.0', [node('cp-1', { 'kube-apiserver': 'latest' })], undefined],
+  [
+    'an image whose tag is not a version number is not checked',
+    '1.35.0',
+    [node('cp-1', { 'kube-apiserver': 'latest' })],
+    undefined,
+  ],
 ])('%s', (_question, to, nodes, says) => {
   const problems = judgeObservedUpgrade({
-    accepted: declareVersion('1.34.4'),
-    wished: declareVersion(to),
+    accepted: declarationWithVersion('1.34.4'),
+    wished: declarationWithVersion(to),
     view: { nodes, etcd: bothVote },
   });
   if (says === undefined) expect(problems).toEqual([]);
@@ -168,8 +181,8 @@ test.each<[question: string, change: [from: string, to: string], nodes: NodeView
   ],
 ])('the container runtime: %s', (_question, [from, to], nodes, says) => {
   const problems = judgeObservedUpgrade({
-    accepted: declareVersion(from),
-    wished: declareVersion(to),
+    accepted: declarationWithVersion(from),
+    wished: declarationWithVersion(to),
     view: { nodes, etcd: bothVote },
   });
   if (says === undefined) expect(problems).toEqual([]);
@@ -178,24 +191,24 @@ test.each<[question: string, change: [from: string, to: string], nodes: NodeView
 
 const allowingCgroupV1 = (version: string): Declaration => {
   const config = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', failCgroupV1: false };
-  const { options, ...rest } = declareVersion(version);
+  const { options, ...rest } = declarationWithVersion(version);
   return { ...rest, options: { ...options, kubelet: { ...options.kubelet, config } } };
 };
 
 test.each<[question: string, wished: Declaration, cgroupVersion: string, says: RegExp | undefined]>([
   [
     'Kubernetes 1.35 is refused with cgroup v1',
-    declareVersion('1.35.12'),
+    declarationWithVersion('1.35.12'),
     '1',
     /^\/kubernetes_version cgroup version 1 on worker-1: kubelet 1\.35 does not start there/,
   ],
   ['Kubernetes 1.35 is accepted with cgroup v1 if failCgroupV1 is false', allowingCgroupV1('1.35.12'), '1', undefined],
-  ['Kubernetes 1.35 is accepted with cgroup v2', declareVersion('1.35.12'), '2', undefined],
-  ['Kubernetes 1.34 is still accepted with cgroup v1', declareVersion('1.34.5'), '1', undefined],
+  ['Kubernetes 1.35 is accepted with cgroup v2', declarationWithVersion('1.35.12'), '2', undefined],
+  ['Kubernetes 1.34 is still accepted with cgroup v1', declarationWithVersion('1.34.5'), '1', undefined],
 ])('the cgroups of a node: %s', (_question, wished, cgroupVersion, says) => {
   const nodes = [{ ...node('worker-1', { kubelet: 'v1.34.4' }), cgroupVersion }];
   const problems = judgeObservedUpgrade({
-    accepted: declareVersion('1.34.4'),
+    accepted: declarationWithVersion('1.34.4'),
     wished,
     view: { nodes, etcd: bothVote },
   });
@@ -226,7 +239,7 @@ test.each<[question: string, nodes: NodeView[], left: string[]]>([
   ],
   ['refused if the running version is unknown', [node('cp-1', { 'kube-apiserver': 'latest' })], ['downgrade']],
 ])('reverting a declared upgrade: %s', (_question, nodes, remainingCodes) => {
-  const [accepted, wished] = [declareVersion('1.34.9'), declareVersion('1.34.5')];
+  const [accepted, wished] = [declarationWithVersion('1.34.9'), declarationWithVersion('1.34.5')];
   const problems = allowRevertOfUnusedVersion(validateChange(accepted, wished), {
     wished,
     view: { nodes, etcd: bothVote },
@@ -254,7 +267,7 @@ test.each<[question: string, to: string, data: (string | undefined)[], runs: str
   ],
 ])('downgrading etcd, S-04: %s', (_question, to, dataVersions, firstMemberVersion, remainingCodes) => {
   const etcd = (tag: string) => ({
-    ...declareVersion('1.36.8'),
+    ...declarationWithVersion('1.36.8'),
     images: { ...declare().images, etcd: `quay.io/etcd:${tag}` },
   });
   const [accepted, wished] = [etcd('v3.7.4'), etcd(to)];

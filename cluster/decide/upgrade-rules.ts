@@ -5,7 +5,7 @@ import { versionOfImage } from '../declaration/image-reference.ts';
 import { downgradeCode, minorSkippedCode } from '../declaration/changes.ts';
 import { compareVersions, minorOf, parseVersion, type Version } from '../declaration/versions.ts';
 import type { ClusterView, NodeView } from '../view.ts';
-import { judgeMachines } from './upgrade-machines.ts';
+import { machineUpgradeProblems } from './upgrade-machines.ts';
 import { isOlderMinor, whySkewTooLarge, type ComponentVersion } from './version-skew.ts';
 
 interface ObservedUpgrade {
@@ -54,13 +54,15 @@ function minorVersionChanges(accepted: Declaration, wished: Declaration): { step
  */
 export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade): Problem[] {
   const { nodes, leaving = [] } = view;
-  const candidates = [...nodes, ...leaving.filter((node) => mayVote(node, view))];
-  const unobserved = candidates.filter(({ role, reachable }) => role === 'control-plane' && reachable !== 'yes');
-  const running = [...nodes, ...leaving].flatMap(runningOn);
+  const declaredAndLeavingVoters = [...nodes, ...leaving.filter((node) => mayVote(node, view))];
+  const unobserved = declaredAndLeavingVoters.filter(
+    ({ role, reachable }) => role === 'control-plane' && reachable !== 'yes',
+  );
+  const running = [...nodes, ...leaving].flatMap(componentVersionsOn);
   const skew = minorVersionChanges(accepted, wished).flatMap(({ steps, to }) => {
     const names = unobserved.map(({ name }) => name).join(', ');
     if (unobserved.length > 0)
-      return refusal(steps, to, {
+      return versionSkewProblem(steps, to, {
         want: 'every control plane reachable',
         hint:
           `${names} can’t be observed, and may run a version that is too old; ` +
@@ -69,9 +71,9 @@ export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade
     const because = whySkewTooLarge(to, running);
     if (because === undefined) return [];
     const want = `every control plane at ${minorOf({ ...to, minor: to.minor - 1 })} or later`;
-    return refusal(steps, to, { want, hint: `${because}; wait until the previous upgrade is done` });
+    return versionSkewProblem(steps, to, { want, hint: `${because}; wait until the previous upgrade is done` });
   });
-  return [...skew, ...judgeMachines({ accepted, wished, view })];
+  return [...skew, ...machineUpgradeProblems({ accepted, wished, view })];
 }
 
 function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'etcd'>): boolean {
@@ -93,7 +95,7 @@ export function allowRevertOfUnusedVersion(
     ({ role, reachable }) => role !== 'control-plane' || reachable === 'yes',
   );
   const presentOn = ({ components, ...node }: NodeView) =>
-    runningOn({ ...node, components: components.filter(({ state }) => state !== 'absent') });
+    componentVersionsOn({ ...node, components: components.filter(({ state }) => state !== 'absent') });
   const running = [...view.nodes, ...(view.leaving ?? [])].flatMap(presentOn);
   const revertible = products.filter(({ versionIn, components }) => {
     const to = versionIn(wished);
@@ -141,7 +143,7 @@ export function allowSafeEtcdDowngrade(
     return to !== undefined && parsed !== undefined && !isOlderMinor(to, parsed);
   };
   const nodesOnOldMinor = nodes
-    .flatMap(runningOn)
+    .flatMap(componentVersionsOn)
     .flatMap(({ node, component, version }) => (component === 'etcd' && isNoNewerMinor(version) ? [node] : []));
   const isUpgradeIncomplete = etcd.members.some(
     ({ node, sync }) => sync === 'synced' && nodesOnOldMinor.includes(node),
@@ -157,10 +159,10 @@ function isNoNewer(version: string | undefined, to: Version): boolean {
   return parsed !== undefined && compareVersions(parsed, to) <= 0;
 }
 
-function runningOn({ name, components }: ClusterView['nodes'][number]): ComponentVersion[] {
+function componentVersionsOn({ name, components }: ClusterView['nodes'][number]): ComponentVersion[] {
   return components.map(({ component, version }) => ({ node: name, component, version }));
 }
 
-function refusal(steps: PathStep[], to: Version, finding: { want: string; hint: string }): Problem[] {
+function versionSkewProblem(steps: PathStep[], to: Version, finding: { want: string; hint: string }): Problem[] {
   return [problemAt(steps, `${to.major}.${to.minor}.${to.patch}`, { code: 'version-skew', ...finding })];
 }

@@ -40,7 +40,7 @@ pod_subnet: 10.244.0.0/16
   return parsed.declaration;
 }
 
-const upgrading = (from = declareVersion(older), to = declareVersion(newer)): Facts =>
+const factsForUpgrade = (from = declareVersion(older), to = declareVersion(newer)): Facts =>
   declareInstead(converged(from), to);
 
 /** Gives the node's kubelet the image of the previous minor version. */
@@ -67,18 +67,18 @@ function rounds(facts: Facts): string[][] {
 }
 
 test('a declaration restored from a backup names an older version: no API server is downgraded', () => {
-  const facts = upgrading(declareVersion(newer), declareVersion(older));
+  const facts = factsForUpgrade(declareVersion(newer), declareVersion(older));
   expect(summarizeSteps(decide(facts), facts)).toEqual([]);
   expect(decide(facts).blockers).toMatchObject([
     { gate: 'S-04', node: 'cp-1', fix: expect.stringContaining(`declare kubernetes_version: ${newer}`) },
   ]);
-  const patch = upgrading(declareVersion('1.34.5'), declareVersion(newer));
+  const patch = factsForUpgrade(declareVersion('1.34.5'), declareVersion(newer));
   expect(summarizeSteps(decide(patch), patch), 'an older patch version can read the stored objects').not.toEqual([]);
 });
 
 describe('a minor version upgrade of Kubernetes', () => {
   test('API servers are upgraded first, each after leaving the endpoints; kubelets follow, a canary and then two at a time', () => {
-    expect(rounds(upgrading())).toEqual([
+    expect(rounds(factsForUpgrade())).toEqual([
       ['endpoints ready cp-2 cp-3 | not ready cp-1'],
       ['run kube-apiserver on cp-1 (restart)'],
       ['endpoints ready cp-1 cp-3 | not ready cp-2'],
@@ -116,18 +116,21 @@ describe('a minor version upgrade of Kubernetes', () => {
     ],
     ['a kubelet runs but is unhealthy', unhealthy('kubelet', 'worker-1'), /run kubelet/],
     ['a scheduler is missing', missingContainer('kube-scheduler', 'cp-2'), /run kube-scheduler/],
-  ])('%s: it gets the new version only after all API servers are upgraded (S-02)', (_question, change, awaited) => {
-    const found = rounds(change(upgrading())).map((round) => round.join('\n'));
-    const first = found.findIndex((round) => awaited.test(round));
-    const last = found.findLastIndex((round) => round.includes('run kube-apiserver'));
-    expect(first).toBeGreaterThan(last);
-  });
+  ])(
+    '%s: it gets the new version only after all API servers are upgraded (S-02)',
+    (_question, change, componentStep) => {
+      const found = rounds(change(factsForUpgrade())).map((round) => round.join('\n'));
+      const first = found.findIndex((round) => componentStep.test(round));
+      const last = found.findLastIndex((round) => round.includes('run kube-apiserver'));
+      expect(first).toBeGreaterThan(last);
+    },
+  );
 
   test('a missing kubelet is not created while an unreachable control plane may still run an old API server (S-02)', () => {
     const facts = all(
       missingContainer('kubelet', 'worker-1'),
       unreachable('cp-2'),
-    )(upgrading(declareVersion(newer), declareVersion(newer)));
+    )(factsForUpgrade(declareVersion(newer), declareVersion(newer)));
     expect(rounds(facts).flat()).toContain('run kubelet on worker-1');
     const { kubernetes, records } = facts.observation;
     records.nodes = Object.fromEntries(facts.declaration.nodes.map((node) => [node.name, toEnrolledNode(node)]));
@@ -145,11 +148,11 @@ describe('a minor version upgrade of Kubernetes', () => {
   });
 
   test('a stopped kubelet is started with its old spec in the first round', () => {
-    expect(rounds(stopped('kubelet', 'worker-1')(upgrading()))[0]).toContain('start kubelet on worker-1');
+    expect(rounds(stopped('kubelet', 'worker-1')(factsForUpgrade()))[0]).toContain('start kubelet on worker-1');
   });
 
   test('a stopped kubelet that already has the new version is not started until the API servers are upgraded (S-02)', () => {
-    const facts = upgrading();
+    const facts = factsForUpgrade();
     const { containers } = requireObservedNode(facts, 'worker-1');
     const { kubelet } = containers;
     if (kubelet?.spec === undefined) throw new Error('the node has no kubelet spec');
@@ -162,19 +165,19 @@ describe('a minor version upgrade of Kubernetes', () => {
   test('etcd would be two minor versions behind: no member is stopped, and the blocker gives the versions (S-05)', () => {
     const current = declareVersion(older);
     const images = { ...current.images, etcd: 'quay.io/coreos/etcd:v3.8.0' };
-    const plan = decide(upgrading(current, { ...current, images }));
+    const plan = decide(factsForUpgrade(current, { ...current, images }));
     expect(plan.steps).toEqual([]);
     expect(plan.blockers.map(({ because }) => because).join('\n')).toContain('it would be 2 minors behind 3.8');
   });
 
   test('a control plane can’t be observed: no API server is changed, and a blocker names the node', () => {
-    const plan = decide(unreachable('cp-2')(upgrading()));
+    const plan = decide(unreachable('cp-2')(factsForUpgrade()));
     expect(plan.steps.filter(({ kind }) => kind === 'run-component')).toEqual([]);
     expect(plan.blockers.map(({ because }) => because).join('\n')).toContain('cp-2');
   });
 
   test('an API server would be two minor versions behind: none is upgraded, and the blocker gives the versions (S-01)', () => {
-    const plan = decide(upgrading(declareVersion(older), declareVersion('1.35.0')));
+    const plan = decide(factsForUpgrade(declareVersion(older), declareVersion('1.35.0')));
     expect(plan.steps).toEqual([]);
     expect(plan.blockers.map(({ because }) => because).join('\n')).toContain(
       'kube-apiserver on cp-1 runs v1.33.13: it would be 2 minors behind 1.35, and at most 1 are allowed',
@@ -183,14 +186,15 @@ describe('a minor version upgrade of Kubernetes', () => {
 });
 
 describe('with max_concurrent_drains', () => {
-  const draining = (drains: number) => upgrading(declareVersion(older), declareVersion(newer, 'v3.6.16', drains));
+  const upgradeWithDrains = (drains: number) =>
+    factsForUpgrade(declareVersion(older), declareVersion(newer, 'v3.6.16', drains));
   const nodeRounds = (facts: Facts) =>
     rounds(facts)
       .map((round) => round.filter((line) => /kubelet|drain|uncordon/.test(line)))
       .filter((round) => round.length > 0);
 
   test('each node is drained before its kubelet is upgraded and uncordoned afterwards, starting with one canary', () => {
-    expect(nodeRounds(draining(2))).toEqual([
+    expect(nodeRounds(upgradeWithDrains(2))).toEqual([
       ['drain-node cp-1 (drain)'],
       ['run kubelet on cp-1 (restart)'],
       ['drain-node cp-2 cp-3 (drain)', 'uncordon-node cp-1'],
@@ -237,7 +241,7 @@ describe('with max_concurrent_drains', () => {
 });
 
 test('a patch upgrade of etcd restarts one member at a time, the leader last', () => {
-  expect(rounds(upgrading(declareVersion(newer, 'v3.6.15'), declareVersion(newer, 'v3.6.16')))).toEqual([
+  expect(rounds(factsForUpgrade(declareVersion(newer, 'v3.6.15'), declareVersion(newer, 'v3.6.16')))).toEqual([
     ['restart-etcd-member cp-2 (restart)'],
     ['restart-etcd-member cp-3 (restart)'],
     ['restart-etcd-member cp-1 (restart)'],
@@ -245,7 +249,7 @@ test('a patch upgrade of etcd restarts one member at a time, the leader last', (
 });
 
 test('upgrading Kubernetes and etcd together never restarts an etcd member and an API server in the same round (A-03)', () => {
-  const found = rounds(upgrading(declareVersion(older, 'v3.6.15'), declareVersion(newer, 'v3.6.16')));
+  const found = rounds(factsForUpgrade(declareVersion(older, 'v3.6.15'), declareVersion(newer, 'v3.6.16')));
   const both = found.filter((round) => /etcd-member/.test(round.join()) && /run kube-apiserver/.test(round.join()));
   expect(both).toEqual([]);
 });

@@ -1,11 +1,11 @@
 import type { componentSpec } from '../components/component-spec.ts';
 import type { Component } from '../components/component.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
-import { ciphersOf } from '../encryption/key-change.ts';
+import { apiServerCiphers } from '../encryption/key-change.ts';
 import type { ClusterRecords } from '../observation.ts';
 import { etcdMembershipOf } from './etcd-membership.ts';
 
-interface Wanted {
+interface WantedSpecContext {
   declaration: Declaration;
   observation: { records: ClusterRecords };
   node: NodeDeclaration;
@@ -17,13 +17,13 @@ interface Wanted {
  * no longer declared.
  */
 export function wantedSpec(
-  { declaration, observation, node }: Wanted,
+  { declaration, observation, node }: WantedSpecContext,
   component: Component,
 ): Parameters<typeof componentSpec>[0] | undefined {
   const wanted = { declaration, node, component };
   if (component === 'kube-apiserver') {
     const { encryption } = observation.records;
-    return encryption === undefined ? wanted : { ...wanted, ciphers: ciphersOf(encryption) };
+    return encryption === undefined ? wanted : { ...wanted, ciphers: apiServerCiphers(encryption) };
   }
   if (component === 'vault-kms') return declaration.secrets_encryption?.vault && wanted;
   if (component !== 'etcd') return wanted;

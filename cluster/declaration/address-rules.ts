@@ -15,16 +15,16 @@ const deniedResolverRanges = new Set(['unspecified', 'broadcast', 'multicast', '
 
 /** Validates the address of a machine, which has to be canonical and unicast (D-03). */
 export function nodeAddressFinding(text: string): Finding | undefined {
-  return formFinding(text) ?? rangeFinding(text, deniedNodeRanges);
+  return syntaxFinding(text) ?? rangeFinding(text, deniedNodeRanges);
 }
 
 /** Validates the address of a DNS resolver. Link-local addresses are allowed, since clouds use them. */
 export function resolverAddressFinding(text: string): Finding | undefined {
-  return formFinding(text) ?? rangeFinding(text, deniedResolverRanges);
+  return syntaxFinding(text) ?? rangeFinding(text, deniedResolverRanges);
 }
 
-function formFinding(text: string): Finding | undefined {
-  if (text.includes('%')) return scoped;
+function syntaxFinding(text: string): Finding | undefined {
+  if (text.includes('%')) return scopedAddress;
   if (/^\d+(\.\d+)*$/.test(text) && text.split('.').some((part) => /^0\d/.test(part))) return leadingZero(text);
   const canonical = canonicalAddress(text);
   if (canonical === undefined) return notAnAddress;
@@ -47,7 +47,7 @@ const notAnAddress: Finding = {
   hint: 'four numbers from 0 to 255 with dots between them, or an IPv6 address; no host name, no prefix length',
 };
 
-const scoped: Finding = {
+const scopedAddress: Finding = {
   code: 'scoped-address',
   want: 'an address without a zone',
   hint: 'a scoped address (%eth0) is valid on one machine only',
@@ -78,7 +78,7 @@ export interface PrefixBounds {
 export function subnetFinding(text: string, bounds: PrefixBounds): Finding | undefined {
   const subnet = parseSubnet(text);
   if (subnet === undefined) return notASubnet;
-  if (subnetText(subnet) !== text) return hostBits(subnetText(subnet));
+  if (subnetText(subnet) !== text) return subnetNotCanonical(subnetText(subnet));
   const [shortest, longest] = bounds[subnet.family];
   if (subnet.prefix >= shortest && subnet.prefix <= longest) return undefined;
   return {
@@ -97,7 +97,7 @@ const notASubnet: Finding = {
   hint: 'an address, a slash, and a prefix length of at most 32 (IPv4) or 128 (IPv6)',
 };
 
-const hostBits = (canonical: string): Finding => ({
+const subnetNotCanonical = (canonical: string): Finding => ({
   code: 'subnet-not-canonical',
   want: canonical,
   hint: 'host bits are set, or the address is not in canonical form',

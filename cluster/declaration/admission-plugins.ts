@@ -49,7 +49,7 @@ export const admissionPluginsIn1_37 = [...admissionPluginsIn1_35, 'PodGroupProte
 export const admissionPluginsIn1_36 = [...admissionPluginsIn1_37, 'JobValidation', 'PodGroupWorkloadExists'];
 
 /** Admission plug-ins that Kubernetes has removed. An API server does not start if a flag names one of them. */
-const removed = new Set([
+const removedPlugins = new Set([
   'DenyEscalatingExec',
   'DenyExecOnPrivileged',
   'Initializers',
@@ -75,10 +75,10 @@ export function dropRemovedAdmissionPlugins(options: Mapping, report: ReportOldS
     const flag = typeof entry === 'string' ? flagOf(entry) : undefined;
     if (flag === undefined || !admissionFlags.includes(flag.name)) return [entry];
     const plugins = flag.value.split(',');
-    const kept = plugins.filter((plugin) => !removed.has(plugin.trim()));
+    const kept = plugins.filter((plugin) => !removedPlugins.has(plugin.trim()));
     if (kept.length === plugins.length) return [entry];
     const replacement = kept.length === 0 ? [] : [`--${flag.name}=${kept.join(',')}`];
-    const gone = plugins.filter((plugin) => removed.has(plugin.trim())).join(', ');
+    const gone = plugins.filter((plugin) => removedPlugins.has(plugin.trim())).join(', ');
     report(
       ['options', 'kube-api', 'extra_args', index],
       entry,

@@ -4,7 +4,7 @@ import type { Finding } from './problem.ts';
 /** Validates the text of an audit policy. An empty text means "no policy" and is accepted. */
 export function auditPolicyFinding(text: string): Finding | undefined {
   if (text === '') return undefined;
-  const policy = valueOf(text);
+  const policy = tryParseYaml(text);
   if (policy === undefined) return invalid('the policy is not valid YAML');
   if (typeof policy !== 'object' || policy === null || Array.isArray(policy))
     return invalid('the policy is not a mapping');
@@ -17,7 +17,7 @@ export function auditPolicyFinding(text: string): Finding | undefined {
 }
 
 /** The value of a YAML text; undefined if the text is invalid. */
-function valueOf(text: string): unknown {
+function tryParseYaml(text: string): unknown {
   const document = parseDocument(text, { prettyErrors: false, logLevel: 'silent' });
   try {
     return document.errors.length > 0 ? undefined : document.toJS({ maxAliasCount: 100 });

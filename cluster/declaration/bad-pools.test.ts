@@ -2,8 +2,8 @@ import { describe } from 'vitest';
 import { bad, testBadInputs } from './testing/bad-input.ts';
 import { document, worker } from './testing/minimal.ts';
 
-const member = worker('address: 10.0.0.21, user: cke, pool: gpu');
-const pools = (...entries: string[]) => document({ ...member, pools: `pools: [${entries.join(', ')}]` });
+const gpuPoolNode = worker('address: 10.0.0.21, user: cke, pool: gpu');
+const pools = (...entries: string[]) => document({ ...gpuPoolNode, pools: `pools: [${entries.join(', ')}]` });
 const kubelet = (fields: string) => pools(`{name: gpu, kubelet: {${fields}}}`);
 const proxy = (fields: string) => pools(`{name: gpu, kube-proxy: {${fields}}}`);
 const config = (fields: string) =>
@@ -15,7 +15,7 @@ const cni = (subnet: string) =>
 const cases = [
   bad('a node names a pool that does not exist', { source: pools('{name: gpu-a}'), code: 'unknown-pool', path: '/nodes/1/pool', says: /one of gpu-a/ }),
   bad('a pool name is mistyped', { source: pools('{name: gpus}'), code: 'unknown-pool', path: '/nodes/1/pool', says: /did you mean gpus/ }),
-  bad('a node names a pool, but no pools are declared', { source: document(member), code: 'unknown-pool', path: '/nodes/1/pool', says: /declare it in pools/ }),
+  bad('a node names a pool, but no pools are declared', { source: document(gpuPoolNode), code: 'unknown-pool', path: '/nodes/1/pool', says: /declare it in pools/ }),
   bad('two pools with the same name', { source: pools('{name: gpu}', '{name: gpu}'), code: 'duplicate', path: '/pools/1/name', says: /each name once/ }),
   bad('a name with capitals', { source: pools('{name: gpu}', '{name: GPU}'), code: 'invalid-name', path: '/pools/1/name' }),
   bad('no name', { source: pools('{labels: {}}'), code: 'required', path: '/pools/0/name' }),

@@ -37,7 +37,7 @@ const refusals = [
   { question: 'etcd’s data moved', from: document(), to: document(options('etcd', 'volume_name: other')), code: 'immutable-field', path: '/options/etcd/volume_name', says: /without its data/ },
 ];
 
-const allowances = [
+const acceptedChanges = [
   { question: 'nothing changed', from: threeControlPlanes, to: threeControlPlanes },
   {
     question: 'one of three control planes replaced',
@@ -61,7 +61,7 @@ describe('which changes to a declaration are allowed', () => {
     expect(`${found?.got} ${found?.want} ${found?.hint}`).toMatch(says);
   });
 
-  test.each(allowances)('$question: accepted', ({ from, to }) => {
+  test.each(acceptedChanges)('$question: accepted', ({ from, to }) => {
     expect(validateChange(accepted(from), accepted(to))).toEqual([]);
   });
 });

@@ -16,7 +16,7 @@ export function validateChange(accepted: Declaration, desired: Declaration): Pro
     ...immutableProblems(accepted, desired),
     ...upgradeProblems(accepted, desired),
     ...majorityProblems(accepted, desired),
-    ...nameProblems(accepted, desired),
+    ...clusterNameInUseProblems(accepted, desired),
     ...identityProblems(accepted, desired),
   ];
 }
@@ -208,7 +208,7 @@ export function remainingQuorumProblems({ present, what, leaving, otherwise }: C
 }
 
 /** Refuses a change if the two declarations share no machine: somebody has probably used the name of an existing cluster for a new one. */
-function nameProblems(accepted: Declaration, desired: Declaration): Problem[] {
+function clusterNameInUseProblems(accepted: Declaration, desired: Declaration): Problem[] {
   if (desired.update_strategy.rolling_replace || desired.name !== accepted.name) return [];
   const currentAddresses = new Set(accepted.nodes.map(({ address }) => address));
   if (desired.nodes.some(({ address }) => currentAddresses.has(address))) return [];

@@ -6,7 +6,7 @@ import type { Problem } from './problem.ts';
 import { removedEtcdFlags } from './removed-etcd-flags.ts';
 import { declarationSchema } from './schema.ts';
 import type { DeclarationInput } from './schema.ts';
-import { withdrawnProblems } from './withdrawn-rules.ts';
+import { unsupportedSettingProblems } from './withdrawn-rules.ts';
 
 /** The valid fields of a document, and its nodes as they were written. */
 export interface DeclarationParts {
@@ -35,7 +35,7 @@ export function crossFieldProblems(root: Record<string, unknown>): Problem[] {
   const parts = {
     fields: validFields(root),
     nodes: rawNodes(root['nodes']),
-    poolNames: list(root['pools']).flatMap((pool) => text(field(pool, 'name')) ?? []),
+    poolNames: asList(root['pools']).flatMap((pool) => asString(field(pool, 'name')) ?? []),
   };
   return [
     ...nodeIdentityProblems(parts),
@@ -43,7 +43,7 @@ export function crossFieldProblems(root: Record<string, unknown>): Problem[] {
     ...networkProblems(parts),
     ...imageProblems(parts),
     ...removedEtcdFlags(parts),
-    ...withdrawnProblems(parts),
+    ...unsupportedSettingProblems(parts),
   ];
 }
 
@@ -56,20 +56,20 @@ function validFields(root: Record<string, unknown>): Partial<DeclarationInput> {
 }
 
 function rawNodes(nodes: unknown): RawNode[] {
-  return list(nodes).map((node, index) => {
+  return asList(nodes).map((node, index) => {
     const controlPlane = field(node, 'control_plane') ?? false;
     return {
       index,
-      address: text(field(node, 'address')),
-      hostname: text(field(node, 'hostname')),
-      hostKey: text(field(field(node, 'ssh'), 'host_key')),
-      pool: text(field(node, 'pool')),
+      address: asString(field(node, 'address')),
+      hostname: asString(field(node, 'hostname')),
+      hostKey: asString(field(field(node, 'ssh'), 'host_key')),
+      pool: asString(field(node, 'pool')),
       controlPlane: typeof controlPlane === 'boolean' ? controlPlane : 'unclear',
     };
   });
 }
 
-function list(value: unknown): unknown[] {
+function asList(value: unknown): unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
@@ -77,6 +77,6 @@ function field(value: unknown, name: string): unknown {
   return typeof value === 'object' && value !== null ? Object.getOwnPropertyDescriptor(value, name)?.value : undefined;
 }
 
-function text(value: unknown): string | undefined {
+function asString(value: unknown): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }

@@ -19,13 +19,13 @@ function mergeDefaults(declared: unknown, defaults: unknown): unknown {
   if (!isMapping(declared) || !isMapping(defaults)) return declared;
   const fields = Object.entries(defaults).map(([name, value]) => [
     name,
-    name === 'extra_args' ? withFlags(declared[name], value) : mergeDefaults(declared[name], value),
+    name === 'extra_args' ? withDefaultFlags(declared[name], value) : mergeDefaults(declared[name], value),
   ]);
   return { ...declared, ...Object.fromEntries(fields) };
 }
 
 /** Appends the default flags that are not declared. The declared flags come first, because reported problems refer to them by index. */
-function withFlags(declared: unknown, defaults: unknown): unknown {
+function withDefaultFlags(declared: unknown, defaults: unknown): unknown {
   if (declared === undefined || !Array.isArray(defaults)) return defaults;
   if (!Array.isArray(declared)) return declared;
   const declaredNames = new Set(declared.map(nameOf));

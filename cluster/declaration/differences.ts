@@ -42,12 +42,12 @@ function withoutNodes({ nodes: _nodes, trust: _trust, pools, ...rest }: Declarat
 /** Lists the differences between two values, one line per field. */
 export function differences(before: unknown, after: unknown, path: string): string[] {
   if (JSON.stringify(before) === JSON.stringify(after)) return [];
-  if (!isMapping(before) || !isMapping(after)) return [`~ ${path}: ${shown(before)} → ${shown(after)}`];
+  if (!isMapping(before) || !isMapping(after)) return [`~ ${path}: ${formatValue(before)} → ${formatValue(after)}`];
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
   return keys.flatMap((key) => differences(before[key], after[key], path === '' ? key : `${path}.${key}`));
 }
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   if (value === undefined) return 'nothing';
   const text = JSON.stringify(value);
   return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH - 1)}…`;

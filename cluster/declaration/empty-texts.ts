@@ -5,7 +5,7 @@ import type { Mapping } from './mapping.ts';
  * Deletes optional fields whose value is "", because CKE's `ckecli cluster get` prints unset strings that way. Keeps the fields in which
  * "" is a valid value, such as labels and environment variables.
  */
-export function dropEmptyTexts(root: Mapping): void {
+export function dropEmptyStrings(root: Mapping): void {
   drop(root, ['dns_service']);
   for (const node of mappings(root['nodes'])) drop(node, ['hostname']);
   dropIfAllEmpty(root, 'sabakan', ['spare_node_taint_key']);

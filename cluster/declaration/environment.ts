@@ -3,7 +3,7 @@ import { isSecretName } from './secrets.ts';
 import { flagRestriction } from './service-flags.ts';
 import type { ServiceName } from './service-flags.ts';
 
-const denied = /^(LD_[A-Z_]+|PATH|BASH_ENV|ENV|IFS|KUBECONFIG|HOME|GCONV_PATH|GLIBC_TUNABLES)$/;
+const deniedNames = /^(LD_[A-Z_]+|PATH|BASH_ENV|ENV|IFS|KUBECONFIG|HOME|GCONV_PATH|GLIBC_TUNABLES)$/;
 
 /** Validates the name of an environment variable for a component. */
 export function environmentNameFinding(component: ServiceName, name: string): Finding | undefined {
@@ -13,7 +13,7 @@ export function environmentNameFinding(component: ServiceName, name: string): Fi
       want: 'letters, digits and _',
       hint: 'the name of a variable, without = and spaces',
     };
-  if (denied.test(name) || setsRestrictedEtcdFlag(component, name))
+  if (deniedNames.test(name) || setsRestrictedEtcdFlag(component, name))
     return {
       code: 'env-not-allowed',
       want: `no ${name} here`,

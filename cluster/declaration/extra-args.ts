@@ -2,14 +2,14 @@ import type { Finding } from './problem.ts';
 import { flagRestriction, isRepeatable, normaliseGoBoolean, riversFlags } from './service-flags.ts';
 import type { ServiceName } from './service-flags.ts';
 
-const entry = /^(?:--([A-Za-z0-9][A-Za-z0-9_.-]*)|-(v))(?:=([\s\S]*))?$/;
+const flagPattern = /^(?:--([A-Za-z0-9][A-Za-z0-9_.-]*)|-(v))(?:=([\s\S]*))?$/;
 
 /**
  * Splits a `--name=value` entry into name and value. Returns undefined if the text is not a flag. The returned name has no leading dashes,
  * and `_` becomes `-`, as in Kubernetes.
  */
 export function flagOf(text: string): { name: string; value: string } | undefined {
-  const match = entry.exec(text);
+  const match = flagPattern.exec(text);
   const name = match?.[1] ?? match?.[2];
   return name === undefined ? undefined : { name: name.replaceAll('_', '-'), value: match?.[3] ?? 'true' };
 }

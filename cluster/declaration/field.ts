@@ -67,7 +67,7 @@ export function duplicateFindings<K extends string>(
 }
 
 /** Schema for the name of an entry in the cluster's Vault KV store. */
-export function vaultEntry() {
+export function vaultEntryNameSchema() {
   return patternSchema(/^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/, {
     want: 'the name of an entry',
     hint: 'letters, digits, _ and -',

@@ -46,14 +46,14 @@ function hostnameCollisionProblems(nodes: RawNode[]): Problem[] {
   });
 }
 
-interface Uniqueness {
+interface UniquenessRule {
   code: string;
   field: string[];
   identity: (node: RawNode) => string | undefined;
   want: string;
 }
 
-function duplicates(nodes: RawNode[], { code, field, identity, want }: Uniqueness): Problem[] {
+function duplicates(nodes: RawNode[], { code, field, identity, want }: UniquenessRule): Problem[] {
   const seen = new Map<string, number>();
   return nodes.flatMap((node) => {
     const key = identity(node);

@@ -12,7 +12,7 @@ export interface ImageReference {
 
 const registryPattern =
   /^(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?)*|\[[0-9a-fA-F:]+\])(?::[0-9]{1,5})?$/;
-const component = /^[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*$/;
+const pathComponentPattern = /^[a-z0-9]+(?:(?:\.|_|__|-+)[a-z0-9]+)*$/;
 const tagPattern = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
 const digestPattern = /^sha256:[0-9a-f]{64}$/;
 
@@ -30,7 +30,7 @@ export function parseImageReference(text: string): ImageReference | undefined {
   const hasRegistry = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost' || first.startsWith('['));
   if (hasRegistry && !registryPattern.test(first)) return undefined;
   const repository = hasRegistry ? rest : [first, ...rest];
-  if (!repository.every((part) => component.test(part))) return undefined;
+  if (!repository.every((part) => pathComponentPattern.test(part))) return undefined;
   return {
     ...(hasRegistry && { registry: first }),
     repository: repository.join('/'),
@@ -67,7 +67,12 @@ export function imageFinding(text: string): Finding | undefined {
 export function mirrorFinding(text: string): Finding | undefined {
   const [host = '', ...path] = text.split('/');
   const isRegistryHost = /[.:]/.test(host) || host === 'localhost' || path.length === 0;
-  if (text.length <= 256 && registryPattern.test(host) && isRegistryHost && path.every((part) => component.test(part)))
+  if (
+    text.length <= 256 &&
+    registryPattern.test(host) &&
+    isRegistryHost &&
+    path.every((part) => pathComponentPattern.test(part))
+  )
     return undefined;
   return {
     code: 'invalid-mirror',

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { etcdMinors } from './etcd-minors.ts';
-import { withRule, withPathRule, duplicateFindings, strict, vaultEntry } from './field.ts';
+import { withRule, withPathRule, duplicateFindings, strict, vaultEntryNameSchema } from './field.ts';
 import {
   imageFinding,
   mirrorFinding,
@@ -11,14 +11,14 @@ import {
 import type { Finding } from './problem.ts';
 import { compareVersions, minorOf, parseVersion } from './versions.ts';
 
-const trustedEtcd = Object.entries(etcdMinors)
+const supportedEtcdVersionsText = Object.entries(etcdMinors)
   .map(([minor, { firstTrusted }]) => `${minor} from ${firstTrusted} on`)
   .join(', or ');
 
 const image = withRule(z.string(), imageFinding).exactOptional();
 
 /** An image that needs a tag even if it has a digest, because the rules against downgrades and skipped minors compare versions. */
-const versioned = withRule(image, (text) =>
+const taggedImage = withRule(image, (text) =>
   text === undefined || parseImageReference(text)?.tag !== undefined ? undefined : tagMissing,
 );
 
@@ -34,13 +34,13 @@ export const imagesSchema = strict({
     .exactOptional()
     .describe('`host[:port][/path]` of a mirror. It replaces the registry in every image that has no override.'),
   require_digests: z.boolean().default(false).describe('Whether every image must be pinned by its digest.'),
-  etcd: withRule(versioned, etcdFinding).describe(`etcd: ${trustedEtcd}.`),
+  etcd: withRule(taggedImage, etcdFinding).describe(`etcd: ${supportedEtcdVersionsText}.`),
   rivers: image.describe('HAProxy, for rivers and etcd-rivers.'),
-  'kube-apiserver': versioned.describe('kube-apiserver.'),
-  'kube-controller-manager': versioned.describe('kube-controller-manager.'),
-  'kube-scheduler': versioned.describe('kube-scheduler.'),
-  'kube-proxy': versioned.describe('kube-proxy.'),
-  kubelet: versioned.describe('kubelet.'),
+  'kube-apiserver': taggedImage.describe('kube-apiserver.'),
+  'kube-controller-manager': taggedImage.describe('kube-controller-manager.'),
+  'kube-scheduler': taggedImage.describe('kube-scheduler.'),
+  'kube-proxy': taggedImage.describe('kube-proxy.'),
+  kubelet: taggedImage.describe('kubelet.'),
   coredns: image.describe('CoreDNS, the DNS of the cluster.'),
   unbound: image.describe(
     'Unbound, the DNS cache of each node. The image must contain `sh`, `unbound-control` and `unbound-checkconf`.',
@@ -65,7 +65,7 @@ export const privateRegistriesSchema = withPathRule(
         host: withRule(z.string(), registryFinding).describe(
           '`host[:port]` of the registry, as in the names of images; `docker.io` for Docker Hub.',
         ),
-        credentials_secret: vaultEntry().describe(
+        credentials_secret: vaultEntryNameSchema().describe(
           'Name of the entry that holds `USERNAME:PASSWORD`, within the secret `registries` in the cluster’s Vault KV.',
         ),
       }),
@@ -84,5 +84,5 @@ function etcdFinding(text: string | undefined): Finding | undefined {
   const hint =
     'older versions are insecure: watches can bypass authorisation, and unauthorised clients can exhaust etcd. Newer minor ' +
     'versions are not tested with the rules that protect etcd’s data';
-  return { code: 'etcd-version', want: trustedEtcd, hint };
+  return { code: 'etcd-version', want: supportedEtcdVersionsText, hint };
 }

@@ -7,11 +7,11 @@ import type { Finding } from './problem.ts';
 export const inventorySchema = withPathRule(
   strict({
     sabakan: strict({
-      url: withRule(z.string(), serverFinding),
+      url: withRule(z.string(), serverUrlFinding),
       /** The variables `having` and `notHaving` of the query to sabakan. */
       variables: z.record(z.string(), z.unknown()).exactOptional(),
     }).exactOptional(),
-    url: withRule(z.string(), (text) => serverFinding(text) ?? unencryptedFinding(text)).exactOptional(),
+    url: withRule(z.string(), (text) => serverUrlFinding(text) ?? unencryptedFinding(text)).exactOptional(),
     command: argv.min(1).exactOptional(),
     every_minutes: intBetween({ least: 1, most: 1440 }).default(5),
     maximum_removals: intBetween({ least: 0, most: 5000 }).default(5),
@@ -45,7 +45,7 @@ const noAddress: Finding = {
   hint: 'this node is only a template; the addresses come from the inventory',
 };
 
-function serverFinding(text: string): Finding | undefined {
+function serverUrlFinding(text: string): Finding | undefined {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol))
     return {

@@ -134,27 +134,29 @@ function roleProblems({ nodes }: TemplateFields, root: Mapping): Problem[] {
   const hasSeveralWorkerTemplates = roles.filter((role) => role !== undefined).length > 1;
   const count = valueAt(root, ['constraints', 'control_plane_count']);
   return [
-    ...(controlPlanes === 1 ? [] : [problemAt(['nodes'], nodes, { ...oneControlPlane, got: `${controlPlanes}` })]),
-    ...(count === undefined ? [problemAt(['constraints', 'control_plane_count'], count, countMissing)] : []),
+    ...(controlPlanes === 1
+      ? []
+      : [problemAt(['nodes'], nodes, { ...oneControlPlaneFinding, got: `${controlPlanes}` })]),
+    ...(count === undefined ? [problemAt(['constraints', 'control_plane_count'], count, missingCountFinding)] : []),
     ...roles.flatMap((role, index) =>
       hasSeveralWorkerTemplates && role !== undefined && (role === '' || roles.indexOf(role) < index)
-        ? [problemAt(['nodes', index, 'labels', roleLabel], role, ownRole)]
+        ? [problemAt(['nodes', index, 'labels', roleLabel], role, distinctRoleFinding)]
         : [],
     ),
   ];
 }
 
-const oneControlPlane = {
+const oneControlPlaneFinding = {
   code: 'invalid-template',
   want: 'one node with control_plane: true',
   hint: 'constraints.control_plane_count sets how many control planes are created from that node template',
 };
-const countMissing = {
+const missingCountFinding = {
   code: 'required',
   want: 'the number of control planes: 1, 3, 5 or 7',
   hint: 'constraints: {control_plane_count: 3}',
 };
-const ownRole = {
+const distinctRoleFinding = {
   code: 'invalid-template',
   want: 'a different role for each worker template',
   hint: `labels: {${roleLabel}: compute}, using the role that the inventory gives these machines`,

@@ -1,16 +1,16 @@
 import type { Finding } from './problem.ts';
 
-const label = /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
-const qualified = /^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$/;
+const dnsLabelPattern = /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;
+const qualifiedNamePattern = /^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$/;
 
 /** Whether a text is a DNS label of RFC 1123: lower-case letters, digits, hyphens, at most 63 characters. */
 export function isDnsLabel(text: string): boolean {
-  return text.length <= 63 && label.test(text);
+  return text.length <= 63 && dnsLabelPattern.test(text);
 }
 
 /** Whether a text is a DNS subdomain of RFC 1123: labels joined by dots, at most 253 characters. */
 export function isDnsSubdomain(text: string): boolean {
-  return text.length <= 253 && text.split('.').every((part) => label.test(part));
+  return text.length <= 253 && text.split('.').every((part) => dnsLabelPattern.test(part));
 }
 
 /** Validates a node name (RFC 1123 subdomain, each label at most 63 characters). */
@@ -46,7 +46,7 @@ export function qualifiedNameFinding(text: string): Finding | undefined {
   if (prefix !== undefined && !isDnsSubdomain(prefix))
     return keyFinding('the part before the slash must be a DNS name');
   if (name.length > 63) return keyFinding(`the name has ${name.length} characters, at most 63 are allowed`);
-  return qualified.test(name)
+  return qualifiedNamePattern.test(name)
     ? undefined
     : keyFinding('letters, digits, -, _ and ., beginning and ending with a letter or digit');
 }
@@ -58,7 +58,7 @@ export function labelValueFinding(text: string): Finding | undefined {
   const want = 'a Kubernetes label value';
   if (text.length > 63)
     return { code: 'invalid-label-value', want, hint: `${text.length} characters, at most 63 are allowed` };
-  if (text === '' || qualified.test(text)) return undefined;
+  if (text === '' || qualifiedNamePattern.test(text)) return undefined;
   const hint = 'letters, digits, -, _ and ., beginning and ending with a letter or digit; or empty';
   return { code: 'invalid-label-value', want, hint };
 }

@@ -9,7 +9,7 @@ const WEEK = 7 * DAY;
 const count = intBetween({ least: 0, most: 100 });
 const seconds = intBetween({ least: 0, most: DAY });
 
-const requirement = withPathRule(
+const labelRequirement = withPathRule(
   strict({
     key: withRule(z.string(), qualifiedNameFinding).describe('Label key.'),
     operator: z.enum(['In', 'NotIn', 'Exists', 'DoesNotExist']).describe('How the values are compared.'),
@@ -31,7 +31,7 @@ const selector = strict({
     .exactOptional()
     .describe('Labels that an object must have, with exactly these values.'),
   matchExpressions: z
-    .array(requirement)
+    .array(labelRequirement)
     .max(100)
     .exactOptional()
     .describe('Label expressions that an object must also match.'),

@@ -30,7 +30,7 @@ export function networkProblems(parts: DeclarationParts): Problem[] {
 
 function overlapProblems({ fields }: DeclarationParts, { service, pod }: Networks): Problem[] {
   if (service === undefined || pod === undefined) return [];
-  if (service.family !== pod.family) return [problemAt(['pod_subnet'], fields.pod_subnet, otherFamily)];
+  if (service.family !== pod.family) return [problemAt(['pod_subnet'], fields.pod_subnet, familyMismatchFinding)];
   if (!subnetsOverlap(service, pod)) return [];
   const finding = {
     code: 'subnet-overlap',
@@ -40,7 +40,7 @@ function overlapProblems({ fields }: DeclarationParts, { service, pod }: Network
   return [problemAt(['pod_subnet'], fields.pod_subnet, finding)];
 }
 
-const otherFamily: Finding = {
+const familyMismatchFinding: Finding = {
   code: 'address-family',
   want: 'the address family of service_subnet',
   hint: 'IPv4 and IPv6 cannot be mixed in one cluster',
@@ -63,7 +63,7 @@ function nodeAddressProblems({ nodes, fields }: DeclarationParts, { service, pod
       }),
     );
     return service !== undefined && parsedAddress.family !== service.family
-      ? [...collisions, problemAt(steps, address, otherFamily)]
+      ? [...collisions, problemAt(steps, address, familyMismatchFinding)]
       : collisions;
   });
 }
@@ -82,7 +82,7 @@ function dnsProblems({ fields }: DeclarationParts): Problem[] {
   };
   return [
     ...check(['cluster_dns_address'], cluster_dns_address),
-    ...kubelets(fields).flatMap(({ steps, kubelet }) => {
+    ...kubeletSections(fields).flatMap(({ steps, kubelet }) => {
       const declared = kubelet.config?.['clusterDNS'];
       if (!Array.isArray(declared)) return [];
       return declared.flatMap((address, index) => check([...steps, 'config', 'clusterDNS', index], address));
@@ -91,7 +91,7 @@ function dnsProblems({ fields }: DeclarationParts): Problem[] {
 }
 
 /** Kubelet settings of the whole cluster and of each pool. */
-function kubelets({
+function kubeletSections({
   options,
   pools = [],
 }: DeclarationParts['fields']): { steps: PathStep[]; kubelet: Pool['kubelet'] }[] {
@@ -163,7 +163,7 @@ function nodeCidrProblems({ fields }: DeclarationParts): Problem[] {
         }),
       ];
     });
-  const usesPlaceholder = kubelets(fields).some(({ kubelet }) =>
+  const usesPlaceholder = kubeletSections(fields).some(({ kubelet }) =>
     kubelet.cni_conf_file?.content.includes(POD_CIDR_PLACEHOLDER),
   );
   if (!usesPlaceholder || booleanFlag(extraArgs, 'allocate-node-cidrs') === 'true') return [];

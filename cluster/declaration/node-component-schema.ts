@@ -69,10 +69,10 @@ export const poolKubeProxySchema = strict({
 });
 
 function domainFindings({ clusterDomain }: z.output<typeof kubeletConfig>): PathFinding[] {
-  return clusterDomain === undefined ? [] : [{ at: ['clusterDomain'], finding: domainOfPool }];
+  return clusterDomain === undefined ? [] : [{ at: ['clusterDomain'], finding: clusterDomainInPoolFinding }];
 }
 
-const domainOfPool: Finding = {
+const clusterDomainInPoolFinding: Finding = {
   code: 'managed-field',
   want: 'no clusterDomain in a pool',
   hint: 'a cluster has one domain, which its certificates and DNS use: set it in options.kubelet.config.clusterDomain',

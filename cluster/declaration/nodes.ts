@@ -4,7 +4,7 @@ import type { Declaration, NodeDeclaration } from './declaration.ts';
 type WithNodes = Pick<Declaration, 'nodes'>;
 
 /** Cached, because rules do these lookups once per node, and a declaration may have thousands of nodes. */
-const indexOf = memoByIdentity((nodes: NodeDeclaration[]) => ({
+const nodeLookupsOf = memoByIdentity((nodes: NodeDeclaration[]) => ({
   controlPlanes: nodes.filter((node) => node.control_plane),
   byName: new Map(nodes.map((node) => [node.name, node])),
   byAddress: new Map(nodes.map((node) => [node.address, node])),
@@ -12,7 +12,7 @@ const indexOf = memoByIdentity((nodes: NodeDeclaration[]) => ({
 
 /** The nodes that run etcd and the control plane, in the order of the declaration. */
 export function controlPlanes({ nodes }: WithNodes): NodeDeclaration[] {
-  return indexOf(nodes).controlPlanes;
+  return nodeLookupsOf(nodes).controlPlanes;
 }
 
 /** Names of the control planes, in the order of the declaration. */
@@ -27,7 +27,7 @@ export function workers({ nodes }: WithNodes): NodeDeclaration[] {
 
 /** The node with this Kubernetes node name, or undefined. */
 export function nodeNamed({ nodes }: WithNodes, name: string): NodeDeclaration | undefined {
-  return indexOf(nodes).byName.get(name);
+  return nodeLookupsOf(nodes).byName.get(name);
 }
 
 /** Whether the node with this name is declared as a control plane. */
@@ -37,5 +37,5 @@ export function isControlPlane(declaration: WithNodes, name: string | undefined)
 
 /** The node with this canonical address, or undefined. */
 export function nodeAt({ nodes }: WithNodes, address: string): NodeDeclaration | undefined {
-  return indexOf(nodes).byAddress.get(address);
+  return nodeLookupsOf(nodes).byAddress.get(address);
 }

@@ -1,4 +1,4 @@
-import { dropEmptyTexts } from './empty-texts.ts';
+import { dropEmptyStrings } from './empty-texts.ts';
 import { isMapping, rename } from './mapping.ts';
 import type { Mapping, ReportOldSyntax } from './mapping.ts';
 import { convertKubelet } from './older-kubelet.ts';
@@ -19,7 +19,7 @@ export function convertOldSyntax(root: Mapping): { root: Mapping; warnings: Prob
       problemAt(steps, value, { code: 'older-form', want: replacement, hint: `older form: write ${replacement}` }),
     );
   };
-  dropEmptyTexts(copy);
+  dropEmptyStrings(copy);
   convertNodes(copy, report);
   convertConstraints(copy, report);
   convertBackup(copy, report);
@@ -83,11 +83,11 @@ function convertBackup(root: Mapping, report: ReportOldSyntax): void {
 
 function withoutNulls(root: Mapping): Mapping {
   return Object.fromEntries(
-    Object.entries(root).flatMap(([key, value]) => (value === null ? [] : [[key, cleaned(value)] as const])),
+    Object.entries(root).flatMap(([key, value]) => (value === null ? [] : [[key, withoutNestedNulls(value)] as const])),
   );
 }
 
-function cleaned(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(cleaned);
+function withoutNestedNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNestedNulls);
   return isMapping(value) ? withoutNulls(value) : value;
 }

@@ -1,12 +1,20 @@
 import { z } from 'zod';
 import { encryptionProviders } from '../encryption/cipher.ts';
-import { numberBetween, withRule, patternSchema, withPathRule, strict, intBetween, vaultEntry } from './field.ts';
+import {
+  numberBetween,
+  withRule,
+  patternSchema,
+  withPathRule,
+  strict,
+  intBetween,
+  vaultEntryNameSchema,
+} from './field.ts';
 import { addressSchema, hostKeySchema, sshPort, sshUser } from './node-schema.ts';
 import { pathFinding } from './mounts.ts';
 import type { Finding } from './problem.ts';
 import { scheduleFinding } from './schedule.ts';
 import { repeatedNames, serverNameFinding } from './server-names.ts';
-import { httpsUrlFinding, webhookFinding } from './webhook-url.ts';
+import { httpsUrlFinding, httpUrlFinding } from './webhook-url.ts';
 
 const DAY_SECONDS = 86_400;
 
@@ -158,7 +166,7 @@ export const etcdBackupSchema = withPathRule(
       .exactOptional()
       .describe('Directory for the snapshots, on the Temporal worker’s machine.'),
     s3: strict({
-      endpoint: withRule(z.string(), webhookFinding).describe('Address of the S3 service.'),
+      endpoint: withRule(z.string(), httpUrlFinding).describe('Address of the S3 service.'),
       bucket: patternSchema(/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, {
         want: 'a bucket name',
         hint: '3 to 63 of a-z, 0-9, . and -',
@@ -166,7 +174,7 @@ export const etcdBackupSchema = withPathRule(
       region: z.string().min(1).max(64).default('us-east-1').describe('Region.'),
       prefix: z.string().max(200).default('').describe('Prefix of each object’s name.'),
       /** The entry holds access_key_id and secret_access_key. */
-      credentials_secret: vaultEntry().describe('Entry in the cluster’s Vault KV with the credentials.'),
+      credentials_secret: vaultEntryNameSchema().describe('Entry in the cluster’s Vault KV with the credentials.'),
     })
       .exactOptional()
       .describe('S3 bucket.'),
@@ -244,7 +252,9 @@ export const notificationsSchema = strict({
           url: withRule(z.string(), httpsUrlFinding)
             .exactOptional()
             .describe('URL that receives each event as a JSON POST request.'),
-          url_secret: vaultEntry().exactOptional().describe('Entry in the cluster’s Vault KV that holds the URL.'),
+          url_secret: vaultEntryNameSchema()
+            .exactOptional()
+            .describe('Entry in the cluster’s Vault KV that holds the URL.'),
           events: z
             .array(z.enum(['blocked', 'approval-needed', 'crash-loop', 'converged', 'failed', 'certificate-expiry']))
             .min(1)

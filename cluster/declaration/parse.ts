@@ -8,7 +8,7 @@ import { normalise } from './normalise.ts';
 import { isDnsLabel } from './kubernetes-names.ts';
 import { defaultKubernetesVersion, legacyKubernetesVersion } from './minors.ts';
 import { convertOldSyntax } from './old-syntax.ts';
-import { notADeclarationMapping, notADeclarationText } from './not-a-declaration.ts';
+import { problemIfOtherYaml, problemIfOtherText } from './not-a-declaration.ts';
 import { problemAt } from './problem.ts';
 import { inFileOrder, truncateProblems, sortByLine, deduplicateProblems } from './problem-list.ts';
 import type { Problem } from './problem.ts';
@@ -79,7 +79,7 @@ export function parseDeclaration(
 ): DeclarationParseResult {
   const yaml = readYaml(source);
   const wrongFileProblem =
-    yaml.outcome === 'refused' ? notADeclarationText(source, yaml.problems) : notADeclarationMapping(yaml.value);
+    yaml.outcome === 'refused' ? problemIfOtherText(source, yaml.problems) : problemIfOtherYaml(yaml.value);
   if (wrongFileProblem !== undefined) return { outcome: 'refused', problems: [wrongFileProblem], warnings: [] };
   if (yaml.outcome === 'refused')
     return { outcome: 'refused', problems: truncateProblems(yaml.problems), warnings: [] };
@@ -128,11 +128,11 @@ export function peekNameAndVersion(source: string | Uint8Array): { cluster?: str
 
 function acceptIfWithinSizeLimit(
   declaration: Declaration,
-  withEarlierWarnings: (warnings: Problem[]) => Problem[],
+  mergeWithParseWarnings: (warnings: Problem[]) => Problem[],
 ): DeclarationParseResult {
   const size = new TextEncoder().encode(JSON.stringify(declaration)).length;
   if (size <= MAX_NORMALISED_BYTES)
-    return { outcome: 'accepted', declaration, warnings: withEarlierWarnings(warningsFor(declaration)) };
+    return { outcome: 'accepted', declaration, warnings: mergeWithParseWarnings(warningsFor(declaration)) };
   const finding = {
     code: 'too-large',
     got: `${size} bytes with aliases expanded`,

@@ -16,7 +16,7 @@ export function poolProblems({ nodes, poolNames }: Pick<DeclarationParts, 'nodes
 }
 
 /** Warns about pools without nodes. Such a pool is not an error, because a user may remove its last node first and the pool later. */
-export function idlePools({ nodes, pools }: Pick<Declaration, 'nodes' | 'pools'>): Problem[] {
+export function emptyPoolWarnings({ nodes, pools }: Pick<Declaration, 'nodes' | 'pools'>): Problem[] {
   const used = new Set(nodes.map(({ pool }) => pool));
   return pools.flatMap(({ name }, index) => {
     if (used.has(name)) return [];

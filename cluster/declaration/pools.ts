@@ -31,11 +31,11 @@ export function optionsOf(declaration: WithPools, node: Pick<NodeDeclaration, 'p
   };
 }
 
-type Configured = ServiceParams & { config?: ConfigDocument };
+type ParamsWithConfig = ServiceParams & { config?: ConfigDocument };
 
-function mergeOptions<Settings extends Configured>(
+function mergeOptions<Settings extends ParamsWithConfig>(
   base: Settings,
-  overrides: Configured & Partial<NoInfer<Settings>>,
+  overrides: ParamsWithConfig & Partial<NoInfer<Settings>>,
 ): Settings {
   return { ...base, ...overrides, ...mergeParams(base, overrides), ...mergeConfig(base.config, overrides.config) };
 }

@@ -29,11 +29,11 @@ export function truncateProblems(problems: Problem[]): Problem[] {
 }
 
 /**
- * Drops each problem that repeats an earlier problem at the same path. `secrets` lists the literal secrets that are reported separately;
- * `secret-literal` problems at their paths are dropped too.
+ * Drops each problem that repeats an earlier problem at the same path. `secretProblems` lists the literal secrets that are reported
+ * separately; `secret-literal` problems at their paths are dropped too.
  */
-export function deduplicateProblems(problems: Problem[], secrets: Problem[]): Problem[] {
-  const secretPaths = new Set(secrets.map(({ path }) => path));
+export function deduplicateProblems(problems: Problem[], secretProblems: Problem[]): Problem[] {
+  const secretPaths = new Set(secretProblems.map(({ path }) => path));
   const seen = new Set<string>();
   return problems.filter(({ path, code, want }) => {
     const key = `${path} ${code} ${want}`;

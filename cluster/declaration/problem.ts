@@ -41,7 +41,7 @@ export function problemAt(steps: readonly PathStep[], value: unknown, { got, ...
   return { code, path: printable(pointer(steps), 200), got: got ?? redactedValueText(value, steps), want, hint };
 }
 
-const LONGEST = 80;
+const MAX_VALUE_LENGTH = 80;
 
 /** Formats a value for an operator: redacts secrets, escapes control characters, and truncates the result to 80 characters. */
 export function redactedValueText(value: unknown, steps: readonly PathStep[] = []): string {
@@ -50,7 +50,7 @@ export function redactedValueText(value: unknown, steps: readonly PathStep[] = [
   if (typeof value === 'number') return String(value);
   if (Array.isArray(value)) return value.length === 0 ? '[]' : `a list of ${value.length}`;
   if (typeof value === 'object' && value !== null) return 'a mapping';
-  return printable(JSON.stringify(value), LONGEST);
+  return printable(JSON.stringify(value), MAX_VALUE_LENGTH);
 }
 
 /** Escapes every character that is not printable ASCII, and truncates the text to `maxLength` characters. */

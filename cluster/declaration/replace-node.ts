@@ -26,8 +26,10 @@ export function replaceNodeText({ text, old, address, hostname, user }: NodeRepl
   const replaced = items.find((item) => isNamed(item, old));
   if (replaced === undefined)
     throw invalid(`${old} is not in the declaration`, 'cke-client nodes lists the declared nodes');
-  const taken = items.find((item) => isNamed(item, address) || (hostname !== undefined && isNamed(item, hostname)));
-  if (taken !== undefined)
+  const conflictingNode = items.find(
+    (item) => isNamed(item, address) || (hostname !== undefined && isNamed(item, hostname)),
+  );
+  if (conflictingNode !== undefined)
     throw invalid(
       `${hostname ?? address} is in the declaration already`,
       'name a machine that is not part of the cluster',

@@ -32,7 +32,7 @@ const fields: [rke: string, equivalent: string][] = [
 /** Reports an RKE cluster.yml as a single problem, instead of one problem per field. Returns undefined for any other document. */
 export function rkeProblem(root: Mapping): Problem | undefined {
   const nodes = Array.isArray(root['nodes']) ? root['nodes'].filter(isMapping) : [];
-  if ('service_subnet' in root || !nodes.some(({ role }) => isRole(role))) return undefined;
+  if ('service_subnet' in root || !nodes.some(({ role }) => hasRkeRole(role))) return undefined;
   const document = { ...root, nodes: Object.assign({}, ...nodes) as unknown };
   const present = fields.filter(([rke]) => valueAt(document, rke.split('.')) !== undefined);
   return {
@@ -47,7 +47,7 @@ export function rkeProblem(root: Mapping): Problem | undefined {
   };
 }
 
-function isRole(role: unknown): boolean {
+function hasRkeRole(role: unknown): boolean {
   const roles = Array.isArray(role) ? role : [role];
   return roles.some((one) => one === 'controlplane' || one === 'etcd' || one === 'worker');
 }

@@ -27,7 +27,7 @@ const scheduleFields: readonly ScheduleField[] = [
 export function scheduleFinding(text: string): Finding | undefined {
   const fieldTexts = text.split(' ');
   if (fieldTexts.length !== scheduleFields.length) return invalidSchedule('five cron fields, such as 30 2 * * *');
-  const invalidField = scheduleFields.find((field, index) => !isFieldText(fieldTexts[index] ?? '', field));
+  const invalidField = scheduleFields.find((field, index) => !isValidField(fieldTexts[index] ?? '', field));
   return (
     invalidField &&
     invalidSchedule(`${invalidField.what} from ${invalidField.least} to ${invalidField.most}, such as 30 2 * * *`)
@@ -40,13 +40,13 @@ const invalidSchedule = (want: string): Finding => ({
   hint: 'the fields are minute, hour, day of month, month and day of week, in UTC',
 });
 
-const isFieldText = (text: string, field: ScheduleField): boolean =>
+const isValidField = (text: string, field: ScheduleField): boolean =>
   text.split(',').every((part) => isRange(part, field));
 
 /** Accepts `*`, `5` or `1-5`, each with an optional step, as in `1-5/2`. */
 function isRange(text: string, field: ScheduleField): boolean {
   const [range = '', step = '1', ...moreSteps] = text.split('/');
-  if (moreSteps.length > 0 || !(numberIn(step) >= 1)) return false;
+  if (moreSteps.length > 0 || !(parseDigits(step) >= 1)) return false;
   if (range === '*') return true;
   const [first = '', last = first, ...moreEnds] = range.split('-');
   const [from, to] = [valueOf(first, field), valueOf(last, field)];
@@ -56,7 +56,7 @@ function isRange(text: string, field: ScheduleField): boolean {
 function valueOf(text: string, { least, names }: ScheduleField): number {
   const isName = names !== undefined && text.length >= names.letters;
   const index = isName ? names.words.findIndex((word) => word.startsWith(text.toLowerCase())) : -1;
-  return index === -1 ? numberIn(text) : least + index;
+  return index === -1 ? parseDigits(text) : least + index;
 }
 
-const numberIn = (text: string): number => (/^\d+$/.test(text) ? Number(text) : Number.NaN);
+const parseDigits = (text: string): number => (/^\d+$/.test(text) ? Number(text) : Number.NaN);

@@ -82,11 +82,11 @@ function typeFinding({
 }): Finding {
   const want = typeNames[expected] ?? expected;
   if (value === undefined) return { code: 'required', want, hint: 'this field is required' };
-  if (steps.length === 1 && steps[0] === 'kubernetes_version') return versionIsNumber;
+  if (steps.length === 1 && steps[0] === 'kubernetes_version') return versionWrongTypeFinding;
   return { code: 'wrong-type', want, hint: typeHint(expected, value) };
 }
 
-const versionIsNumber: Finding = {
+const versionWrongTypeFinding: Finding = {
   code: 'invalid-version',
   want: `an exact version such as ${defaultKubernetesVersion}`,
   hint: 'write three numbers with dots between them',
@@ -169,22 +169,22 @@ const misnamed: Readonly<Record<string, string>> = {
 
 function unknownField(steps: PathStep[], known: string[], root: unknown): Problem {
   const name = String(steps.at(-1));
-  if (isSecretName(name)) return problemAt(steps, valueAt(root, steps), secretLiteral);
+  if (isSecretName(name)) return problemAt(steps, valueAt(root, steps), secretLiteralFinding);
   const suggestion = ownEntry(misnamed, name) ?? closestName(name, known);
   return problemAt(steps, valueAt(root, steps), {
     code: 'unknown-field',
-    want: suggestion ?? listed(known),
+    want: suggestion ?? describeKnownFields(known),
     hint:
       absentFieldHints.get(name) ??
       (suggestion === undefined ? 'unknown field: remove it' : `unknown field: did you mean ${suggestion}?`),
   });
 }
 
-function listed(known: string[]): string {
+function describeKnownFields(known: string[]): string {
   return known.length > 12 ? `one of ${known.slice(0, 12).join(', ')}, …` : `one of ${known.join(', ')}`;
 }
 
-const secretLiteral: Finding = {
+const secretLiteralFinding: Finding = {
   code: 'secret-literal',
   got: '(redacted)',
   want: 'no secret in the declaration',

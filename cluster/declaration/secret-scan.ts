@@ -16,8 +16,8 @@ export function secretsInValues(value: unknown, steps: PathStep[] = []): Problem
 }
 
 /**
- * Reports each secret in a YAML comment. `reportedLines` lists the lines whose values were already reported as secrets. To avoid reporting a
- * secret twice, comments on such a line or on the next line are skipped.
+ * Reports each secret in a YAML comment. `reportedLines` lists the lines whose values were already reported as secrets. To avoid reporting
+ * a secret twice, comments on such a line or on the next line are skipped.
  */
 export function secretsInComments(text: string, reportedLines: readonly (number | undefined)[]): Problem[] {
   return text.split('\n').flatMap((content, index) => {

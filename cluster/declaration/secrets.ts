@@ -1,7 +1,7 @@
 import type { PathStep } from './problem.ts';
 
 /** Patterns of well-known secrets, with their names. Regex quantifiers are bounded, to keep the search of a 2 MiB text fast. */
-const forms: { name: string; pattern: RegExp }[] = [
+const knownSecretPatterns: { name: string; pattern: RegExp }[] = [
   { name: 'a private key', pattern: /-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY/ },
   { name: 'a JSON Web Token', pattern: /\beyJ[\w-]{8,400}\.eyJ[\w-]{8,}\./ },
   { name: 'a Vault token', pattern: /\bhv[sbr]\.[\w-]{20,}/ },
@@ -34,7 +34,7 @@ const publicNames = new Set([
 const certificates = /-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]*-----END CERTIFICATE-----/g;
 
 /** Matches the beginning of a file path. A whole path can look random, so its segments are checked one by one. */
-const path = /^\/[a-z][a-z_-]+\//;
+const filePathStart = /^\/[a-z][a-z_-]+\//;
 
 /** Whether a field's name suggests that it holds a secret. */
 export function isSecretName(name: string): boolean {
@@ -44,22 +44,22 @@ export function isSecretName(name: string): boolean {
 /**
  * The kind of secret that a text contains; undefined if it contains none. A secret is recognised by a known pattern or by its randomness.
  */
-export function secretIn(text: string, steps: readonly PathStep[] = []): string | undefined {
-  const known = forms.find(({ pattern }) => pattern.test(text));
+export function secretIn(text: string, fieldPath: readonly PathStep[] = []): string | undefined {
+  const known = knownSecretPatterns.find(({ pattern }) => pattern.test(text));
   if (known !== undefined) return known.name;
-  if (steps.some((step) => typeof step === 'string' && publicNames.has(step))) return undefined;
+  if (fieldPath.some((step) => typeof step === 'string' && publicNames.has(step))) return undefined;
   const withoutCertificates = text.replaceAll(certificates, '');
   const words = withoutCertificates
     .split(/[\s"'`=:,;(){}[\]]+/)
-    .flatMap((word) => (path.test(word) ? word.split('/') : word));
+    .flatMap((word) => (filePathStart.test(word) ? word.split('/') : word));
   return words.some(looksRandom) ? 'a long random text' : undefined;
 }
 
 /** Whether a value must not be printed: it is a secret, or the name of its field suggests a secret. */
-export function looksSecret(value: unknown, steps: readonly PathStep[] = []): boolean {
-  const name = steps.findLast((step) => typeof step === 'string');
+export function looksSecret(value: unknown, fieldPath: readonly PathStep[] = []): boolean {
+  const name = fieldPath.findLast((step) => typeof step === 'string');
   if (typeof name === 'string' && isSecretName(name)) return true;
-  return typeof value === 'string' && secretIn(value, steps) !== undefined;
+  return typeof value === 'string' && secretIn(value, fieldPath) !== undefined;
 }
 
 function looksRandom(word: string): boolean {

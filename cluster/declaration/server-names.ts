@@ -7,10 +7,14 @@ import type { Finding } from './problem.ts';
 export function serverNameFinding(text: string): Finding | undefined {
   if (canonicalAddress(text) !== undefined || /^[\d.]+$/.test(text)) return nodeAddressFinding(text);
   if (isDnsSubdomain(text)) return undefined;
-  return { code: 'invalid-name', want: 'a DNS name such as k8s.example.com, or an IP address', hint: reason(text) };
+  return {
+    code: 'invalid-name',
+    want: 'a DNS name such as k8s.example.com, or an IP address',
+    hint: invalidNameHint(text),
+  };
 }
 
-function reason(text: string): string {
+function invalidNameHint(text: string): string {
   if (text.startsWith('*')) return 'wildcards are not supported: list each name';
   if (text.includes('/') || /:\d+$/.test(text)) return 'write only the name, without https://, port or path';
   return /[A-Z]/.test(text)

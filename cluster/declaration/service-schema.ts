@@ -16,7 +16,7 @@ export function serviceParams(component: ServiceName) {
     )
       .default([])
       .describe('Extra command-line arguments, one `--name=value` per entry.'),
-    extra_binds: withPathRule(z.array(mountSchema(component)).max(50), sameDestinations)
+    extra_binds: withPathRule(z.array(mountSchema(component)).max(50), duplicateDestinationFindings)
       .default([])
       .describe('Extra bind mounts.'),
     extra_env: z
@@ -60,7 +60,7 @@ function extraArgsFindings(component: ServiceName, entries: string[]): PathFindi
   return timing === undefined ? repeated : [...repeated, { at: [], finding: timing }];
 }
 
-function sameDestinations(mounts: Mount[]): PathFinding[] {
+function duplicateDestinationFindings(mounts: Mount[]): PathFinding[] {
   return mounts.flatMap(({ destination }, index) => {
     const first = mounts.findIndex((mount) => mount.destination === destination);
     if (first === index) return [];

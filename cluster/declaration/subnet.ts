@@ -29,12 +29,12 @@ function ipv6Number(address: string): { family: 6; value: bigint } | undefined {
 export function addressText(family: 4 | 6, value: bigint): string {
   if (family === 4) return [24n, 16n, 8n, 0n].map((shift) => String((value >> shift) & 255n)).join('.');
   const groups = Array.from({ length: 8 }, (_, index) => ((value >> BigInt(112 - index * 16)) & 0xffffn).toString(16));
-  const zeros = longestZeros(groups);
+  const zeros = longestZeroRun(groups);
   if (zeros.length < 2) return groups.join(':');
   return `${groups.slice(0, zeros.start).join(':')}::${groups.slice(zeros.start + zeros.length).join(':')}`;
 }
 
-function longestZeros(groups: string[]): { start: number; length: number } {
+function longestZeroRun(groups: string[]): { start: number; length: number } {
   let best = { start: 0, length: 0 };
   for (let start = 0; start < groups.length; start++) {
     let end = start;

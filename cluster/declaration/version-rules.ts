@@ -20,7 +20,9 @@ export function versionProblems({ kubernetes_version: declared, untested_version
 }
 
 /** Warns if the declared Kubernetes minor version is too new for this release. It is then treated like the newest known minor version. */
-export function untestedVersion({ kubernetes_version: declared }: Pick<Declaration, 'kubernetes_version'>): Problem[] {
+export function untestedVersionWarnings({
+  kubernetes_version: declared,
+}: Pick<Declaration, 'kubernetes_version'>): Problem[] {
   const version = parseVersion(declared);
   if (version === undefined || !isFutureMinor(version)) return [];
   const finding = {

@@ -2,23 +2,23 @@ import { isRetiredAddon } from './addons.ts';
 import type { Declaration } from './declaration.ts';
 import { flagOf } from './extra-args.ts';
 import { constraintsSchema } from './operations-schema.ts';
-import { idlePools } from './pool-rules.ts';
+import { emptyPoolWarnings } from './pool-rules.ts';
 import { poolOf } from './pools.ts';
 import type { Pool } from './pools.ts';
 import { problemAt } from './problem.ts';
 import type { PathStep, Problem } from './problem.ts';
 import type { ConfigDocument } from './service-options.ts';
 import { parseSubnet, subnetContains } from './subnet.ts';
-import { untestedVersion } from './version-rules.ts';
+import { untestedVersionWarnings } from './version-rules.ts';
 
 /** Warns about settings that are accepted, but are probably not what the user means. */
 export function warningsFor(declaration: Declaration): Problem[] {
   return [
-    ...untestedVersion(declaration),
+    ...untestedVersionWarnings(declaration),
     ...overwrittenFields(declaration),
     ...allocationWarnings(declaration),
-    ...masterAttributes(declaration),
-    ...idlePools(declaration),
+    ...masterLabelAndTaintWarnings(declaration),
+    ...emptyPoolWarnings(declaration),
     ...shortLivedCertificates(declaration),
     ...retiredAddons(declaration),
     ...inventoryOnlyWarnings(declaration),
@@ -48,7 +48,7 @@ const overwritten: { component: 'kubelet' | 'kube-proxy' | 'kube-scheduler'; fie
   },
 ];
 
-type Configured = Partial<Record<(typeof overwritten)[number]['component'], { config?: ConfigDocument }>>;
+type ComponentConfigs = Partial<Record<(typeof overwritten)[number]['component'], { config?: ConfigDocument }>>;
 
 function overwrittenFields({ options, pools }: Declaration): Problem[] {
   return [
@@ -57,7 +57,7 @@ function overwrittenFields({ options, pools }: Declaration): Problem[] {
   ];
 }
 
-function overwrittenIn(steps: PathStep[], settings: Configured): Problem[] {
+function overwrittenIn(path: PathStep[], settings: ComponentConfigs): Problem[] {
   return overwritten.flatMap(({ component, fields }) =>
     fields.flatMap((field) => {
       const value = configValueAt(settings[component]?.config, field);
@@ -67,7 +67,7 @@ function overwrittenIn(steps: PathStep[], settings: Configured): Problem[] {
         want: 'nothing here',
         hint: 'this field is set by the program: the value has no effect',
       };
-      return [problemAt([...steps, component, 'config', ...field], value, finding)];
+      return [problemAt([...path, component, 'config', ...field], value, finding)];
     }),
   );
 }
@@ -107,7 +107,7 @@ function allocationWarnings({ options, nodes }: Declaration): Problem[] {
 
 const MASTER = 'cke.cybozu.com/master';
 
-function masterAttributes({ nodes, pools }: Declaration): Problem[] {
+function masterLabelAndTaintWarnings({ nodes, pools }: Declaration): Problem[] {
   const poolsAndNodes = [
     ...pools.map((pool, index) => ({ steps: ['pools', index], ...pool })),
     ...nodes.flatMap((node, index) =>

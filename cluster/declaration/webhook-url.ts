@@ -5,7 +5,7 @@ import type { Finding } from './problem.ts';
  * Validates a URL that the Temporal worker calls. The URL must use http or https, must not contain credentials, and must not point to the
  * worker's own machine.
  */
-export function webhookFinding(text: string): Finding | undefined {
+export function httpUrlFinding(text: string): Finding | undefined {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^https?:$/.test(url.protocol))
     return { code: 'invalid-url', want: 'an https:// address', hint: 'http:// is also accepted' };
@@ -27,10 +27,10 @@ export function webhookFinding(text: string): Finding | undefined {
     : undefined;
 }
 
-/** Validates a URL like `webhookFinding`, and also requires https. Used for notification webhooks and for Vault. */
+/** Validates a URL like `httpUrlFinding`, and also requires https. Used for notification webhooks and for Vault. */
 export function httpsUrlFinding(text: string): Finding | undefined {
   return (
-    webhookFinding(text) ??
+    httpUrlFinding(text) ??
     (text.toLowerCase().startsWith('https:')
       ? undefined
       : {

@@ -9,14 +9,20 @@ import { closestName } from './suggestion.ts';
 import { minorsUpTo, parseVersion } from './versions.ts';
 
 /** The components that accept Kubernetes feature gates. */
-const withFeatureGates = ['kube-api', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy', 'kubelet'] as const;
+const componentsWithFeatureGates = [
+  'kube-api',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'kube-proxy',
+  'kubelet',
+] as const;
 
-type KubernetesComponent = (typeof withFeatureGates)[number];
+type KubernetesComponent = (typeof componentsWithFeatureGates)[number];
 
 type Settings = Partial<Record<KubernetesComponent, { extra_args: string[]; config?: ConfigDocument }>>;
 
 /** Reports flags, feature gates and admission plug-ins that would prevent the declared Kubernetes version from starting (D-11). */
-export function withdrawnProblems({
+export function unsupportedSettingProblems({
   fields: { kubernetes_version, options, pools = [] },
 }: DeclarationParts): Problem[] {
   const minorsUpToDeclared = minorsUpTo<Minor>(minors, parseVersion(kubernetes_version ?? ''));
@@ -25,11 +31,11 @@ export function withdrawnProblems({
     ...pools.map((settings, index) => ({ steps: ['pools', index], settings })),
   ];
   return sections.flatMap(({ steps, settings }) =>
-    withFeatureGates.flatMap((component) => {
+    componentsWithFeatureGates.flatMap((component) => {
       const { extra_args: entries = [], config } = settings[component] ?? {};
       return [
         ...entries.flatMap((entry, index) =>
-          entryFindings(minorsUpToDeclared, component, entry).map((finding) =>
+          extraArgFindings(minorsUpToDeclared, component, entry).map((finding) =>
             problemAt([...steps, component, 'extra_args', index], entry, finding),
           ),
         ),
@@ -48,7 +54,7 @@ export function withdrawnProblems({
  */
 type MinorsUpToDeclared = [name: string, minor: Minor][];
 
-function entryFindings(
+function extraArgFindings(
   minorsUpToDeclared: MinorsUpToDeclared,
   component: KubernetesComponent,
   entry: string,

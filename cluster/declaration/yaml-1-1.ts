@@ -11,11 +11,11 @@ const no = /^(n|no|off)$/i;
  * Warns about unquoted words such as `yes` and `off`, which this program reads as strings. CKE uses YAML 1.1, so it reads these words as
  * booleans and writes them into labels as "true" and "false".
  */
-export function booleansOfYaml11(document: Document.Parsed, lines: LineCounter): Problem[] {
+export function yaml11BooleanWarnings(document: Document.Parsed, lines: LineCounter): Problem[] {
   const found = new Map<string, Problem>();
   visit(document, {
     Scalar(_key, node, ancestors) {
-      const ckeValue = readByCke(node);
+      const ckeValue = booleanAsReadByCke(node);
       if (ckeValue === undefined) return;
       const path = yamlPathOf([...ancestors, node]);
       const word = String(node.value);
@@ -35,7 +35,7 @@ export function booleansOfYaml11(document: Document.Parsed, lines: LineCounter):
   return [...found.values()];
 }
 
-function readByCke(node: Scalar): 'true' | 'false' | undefined {
+function booleanAsReadByCke(node: Scalar): 'true' | 'false' | undefined {
   if (!isScalar(node) || node.type !== 'PLAIN' || typeof node.value !== 'string') return undefined;
   if (yes.test(node.value)) return 'true';
   return no.test(node.value) ? 'false' : undefined;

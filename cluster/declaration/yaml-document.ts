@@ -2,9 +2,9 @@ import { isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from '
 import type { Document } from 'yaml';
 import { invisibleCharacters } from './invisible-characters.ts';
 import type { Mapping } from './mapping.ts';
-import { notADeclarationMapping } from './not-a-declaration.ts';
+import { problemIfOtherYaml } from './not-a-declaration.ts';
 import type { PathStep, Problem } from './problem.ts';
-import { booleansOfYaml11 } from './yaml-1-1.ts';
+import { yaml11BooleanWarnings } from './yaml-1-1.ts';
 import { structureProblems, tooDeep } from './yaml-structure.ts';
 
 /**
@@ -38,7 +38,7 @@ export function readYaml(source: string | Uint8Array): YamlReadResult {
   const [document, second] = documents;
   if (document === undefined) return refused(empty);
   if (second !== undefined)
-    return refused(notADeclarationMapping(keysOf(document)) ?? severalDocuments(lines.linePos(second.range[0]).line));
+    return refused(problemIfOtherYaml(keysOf(document)) ?? severalDocuments(lines.linePos(second.range[0]).line));
   const syntax = syntaxProblems(document, lines, decoded);
   // An invisible character causes errors in the lines below it, too. So syntax errors are only reported for the lines above the first
   // invisible character.
@@ -70,7 +70,7 @@ function plainValue(document: Document.Parsed, { text, lines }: { text: string; 
   if (value === null) return refused(empty);
   if (typeof value !== 'object' || Array.isArray(value)) return refused(notAMapping(value));
   const lineOf = (steps: readonly PathStep[]) => lineAt(document, lines, steps);
-  return { outcome: 'read', value: { ...value }, text, lineOf, warnings: () => booleansOfYaml11(document, lines) };
+  return { outcome: 'read', value: { ...value }, text, lineOf, warnings: () => yaml11BooleanWarnings(document, lines) };
 }
 
 /** The line of the key or list entry at a path. If the file does not contain that path, the line of its nearest ancestor is returned. */

@@ -31,10 +31,10 @@ export function cipherRolloutState({
   const workers = declaration.nodes.filter(({ name }) => !controlPlanes.includes(name)).map(({ name }) => name);
   const departing = Object.entries(observation.departing ?? {});
   const reasons = [
-    ...controlPlanes.map((name) => whyNotServing(observation, name, wanted)),
-    ...workers.map((name) => whyStillRunning(name, observation.nodes[name], formerRole(observation, name))),
+    ...controlPlanes.map((name) => whyNotServingWantedCiphers(observation, name, wanted)),
+    ...workers.map((name) => whyApiServerMayRemain(name, observation.nodes[name], formerRole(observation, name))),
     ...departing.map(([name, { node, seen }]) =>
-      whyStillRunning(name, seen, node.control_plane ? 'control plane' : 'worker'),
+      whyApiServerMayRemain(name, seen, node.control_plane ? 'control plane' : 'worker'),
     ),
   ];
   const firstReason = reasons.find((one) => one !== undefined && !without.includes(one.node));
@@ -46,7 +46,7 @@ interface Reason {
   because: string;
 }
 
-function whyNotServing({ nodes }: Observation, node: string, wanted: string): Reason | undefined {
+function whyNotServingWantedCiphers({ nodes }: Observation, node: string, wanted: string): Reason | undefined {
   const seen = nodes[node];
   if (seen?.state !== 'observed') return { node, because: `${node} can't be observed` };
   const container = seen.containers['kube-apiserver'];
@@ -60,7 +60,7 @@ function whyNotServing({ nodes }: Observation, node: string, wanted: string): Re
  * Why an API server may still run on a node that is not a declared control plane. A node that can't be observed counts only if it was a
  * control plane.
  */
-function whyStillRunning(
+function whyApiServerMayRemain(
   node: string,
   seen: Observation['nodes'][string] | undefined,
   previousRole: 'control plane' | 'worker',

@@ -61,7 +61,7 @@ const encryptedPrefix = 'k8s:enc:';
 export function isWrittenWith(cipher: Cipher, value: Uint8Array): boolean {
   const parts = splitCipher(cipher);
   if (parts.provider === 'identity') return !hasAsciiPrefix(value, encryptedPrefix);
-  if (parts.provider === 'kms') return isOfVersion(cipher, value);
+  if (parts.provider === 'kms') return isWrittenWithKmsVersion(cipher, value);
   return hasAsciiPrefix(value, `${encryptedPrefix}${parts.provider}:v1:${parts.key}:`);
 }
 
@@ -70,7 +70,7 @@ export function isWrittenWith(cipher: Cipher, value: Uint8Array): boolean {
  * cipher's version. If another version wrapped the data key, the value becomes unreadable when that version is dropped. If the key id
  * names another version, API servers treat the value as stale until it is rewritten.
  */
-function isOfVersion(cipher: Cipher, value: Uint8Array): boolean {
+function isWrittenWithKmsVersion(cipher: Cipher, value: Uint8Array): boolean {
   const found = kmsVersionsOf(value, kmsPluginName);
   const version = kmsVersion(cipher);
   return found !== undefined && found.named === version && found.wrappedBy === version;

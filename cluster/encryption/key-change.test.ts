@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { isWrittenWith, providerOf, type Cipher } from './cipher.ts';
 import {
   encryptionAfterStage,
-  ciphersOf,
+  apiServerCiphers,
   oldestKeyVersionToKeep,
   requiredKeyVersion,
   writingCipher,
@@ -110,7 +110,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
 ])('%s: which ciphers do API servers write and read with at each stage?', (_, from, to, expected) => {
-  expect(recordsByStage(from, to).map((record) => ciphersOf(record).join(', '))).toEqual(expected);
+  expect(recordsByStage(from, to).map((record) => apiServerCiphers(record).join(', '))).toEqual(expected);
 });
 
 test.each<[Cipher[], Cipher]>([
@@ -123,8 +123,8 @@ test.each<[Cipher[], Cipher]>([
   stages.slice(1).forEach((next, index) => {
     const before = stages[index];
     if (before === undefined) throw new Error('a stage is missing');
-    expect(ciphersOf(before)).toContain(writingCipher(next));
-    expect(ciphersOf(next)).toContain(next.change?.stage === 'dropping' ? to : writingCipher(before));
+    expect(apiServerCiphers(before)).toContain(writingCipher(next));
+    expect(apiServerCiphers(next)).toContain(next.change?.stage === 'dropping' ? to : writingCipher(before));
   });
 });
 
@@ -133,7 +133,13 @@ const noneAtAnyStage = Array.from({ length: 6 }, () => none);
 
 test.each<[question: string, from: Cipher[], to: Cipher, notice: (number | undefined)[], keep: (number | undefined)[]]>(
   [
-    ['a new transit key version', ['kms v1'], 'kms v2', [none, none, 2, 2, none, none], [none, none, none, none, 2, none]],
+    [
+      'a new transit key version',
+      ['kms v1'],
+      'kms v2',
+      [none, none, 2, 2, none, none],
+      [none, none, none, none, 2, none],
+    ],
     ['a switch to kms', ['secretbox key-1'], 'kms v3', [none, none, 3, 3, none, none], noneAtAnyStage],
     ['a switch from kms to secretbox', ['kms v1'], 'secretbox key-2', noneAtAnyStage, noneAtAnyStage],
   ],

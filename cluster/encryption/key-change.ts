@@ -36,13 +36,13 @@ export interface EncryptionRecord {
  * Secrets (C-05). `identity` is appended if it is missing, so that unencrypted Secrets are always readable. With `kms`, all versions of
  * the transit key map to one cipher, so a new version does not change an API server's configuration.
  */
-export function ciphersOf(record: EncryptionRecord): Cipher[] {
+export function apiServerCiphers(record: EncryptionRecord): Cipher[] {
   return withIdentity(
-    wantedCiphers(record).map((cipher) => (kmsVersion(cipher) === undefined ? cipher : kmsServerCipher)),
+    versionedCiphers(record).map((cipher) => (kmsVersion(cipher) === undefined ? cipher : kmsServerCipher)),
   );
 }
 
-const wantedCiphers = ({ settled, change }: EncryptionRecord): Cipher[] =>
+const versionedCiphers = ({ settled, change }: EncryptionRecord): Cipher[] =>
   change === undefined ? settled : ciphersOfStage(settled, change);
 
 function ciphersOfStage(settled: Cipher[], { stage, to }: KeyChange): Cipher[] {
@@ -62,12 +62,12 @@ const withIdentity = (ciphers: Cipher[]): Cipher[] =>
 
 /** The cipher that encrypts Secrets once all API servers are configured according to the record. */
 export function writingCipher(record: EncryptionRecord): Cipher {
-  return wantedCiphers(record)[0] ?? 'identity';
+  return versionedCiphers(record)[0] ?? 'identity';
 }
 
 /** Versions of the transit key that may still wrap data keys in etcd, the oldest first. */
 export function versionsInUse(record: EncryptionRecord): number[] {
-  return wantedCiphers(record)
+  return versionedCiphers(record)
     .flatMap((cipher) => kmsVersion(cipher) ?? [])
     .toSorted((a, b) => a - b);
 }

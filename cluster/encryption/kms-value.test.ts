@@ -39,8 +39,16 @@ test.each<[what: string, stored: ValueFields, expected: KmsVersions | undefined]
   ['written with the first key version', { id: '1', wrapped: 'vault:v1:hfTasX79' }, { named: 1, wrappedBy: 1 }],
   ['written with a two-digit key version', { id: '12', wrapped: 'vault:v12:hfTasX79' }, { named: 12, wrappedBy: 12 }],
   ['of a large Secret', { id: '3', wrapped: 'vault:v3:x', ciphertextLength: 16_000 }, { named: 3, wrappedBy: 3 }],
-  ['whose wrapping key version is older than its key id', { id: '3', wrapped: 'vault:v2:x' }, { named: 3, wrappedBy: 2 }],
-  ['whose wrapping key version is newer than its key id', { id: '2', wrapped: 'vault:v3:x' }, { named: 2, wrappedBy: 3 }],
+  [
+    'whose wrapping key version is older than its key id',
+    { id: '3', wrapped: 'vault:v2:x' },
+    { named: 3, wrappedBy: 2 },
+  ],
+  [
+    'whose wrapping key version is newer than its key id',
+    { id: '2', wrapped: 'vault:v3:x' },
+    { named: 2, wrappedBy: 3 },
+  ],
   ['of another plugin', { id: '1', wrapped: 'vault:v1:x', plugin: 'other' }, undefined],
   ['whose id is not a version number', { id: 'one', wrapped: 'vault:v1:x' }, undefined],
   ['that was not wrapped by Vault', { id: '1', wrapped: 'aws:x' }, undefined],

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { EtcdMember } from '../observation.ts';
 import { isCaughtUp, mayAddLearner, mayPromote } from './addition.ts';
 import type { AddLearner, PromoteLearner } from './addition.ts';
-import { changed, etcdWith } from './test-members.ts';
+import { withMemberChanged, etcdWith } from './test-members.ts';
 
 const url = 'https://10.0.0.9:2380';
 
@@ -41,25 +41,28 @@ describe('may a member be added', () => {
     ],
     [
       'while a member’s database is full?',
-      { etcd: changed(etcdWith({ synced: 3 }), '3', { alarms: ['NOSPACE'] }) },
+      { etcd: withMemberChanged(etcdWith({ synced: 3 }), '3', { alarms: ['NOSPACE'] }) },
       'I-15',
       'cp-3: NOSPACE',
     ],
     [
       'in the middle of an upgrade?',
-      { etcd: changed(etcdWith({ synced: 3 }), '3', { version: '3.6.17' }) },
+      { etcd: withMemberChanged(etcdWith({ synced: 3 }), '3', { version: '3.6.17' }) },
       'I-15',
       '3.6.16, 3.6.17',
     ],
     [
       'in the middle of an upgrade of a two-voter cluster, where restarting either voter would lose quorum?',
-      { etcd: changed(etcdWith({ synced: 2 }), '2', { version: '3.6.17' }), wantedSize: 3 },
+      { etcd: withMemberChanged(etcdWith({ synced: 2 }), '2', { version: '3.6.17' }), wantedSize: 3 },
       'allowed',
       '',
     ],
     [
       'when the only member with a different version is leaving and will not be upgraded?',
-      { etcd: changed(etcdWith({ synced: 3 }), '3', { version: '3.6.15' }), staying: ['cp-1', 'cp-2', 'cp-4'] },
+      {
+        etcd: withMemberChanged(etcdWith({ synced: 3 }), '3', { version: '3.6.15' }),
+        staying: ['cp-1', 'cp-2', 'cp-4'],
+      },
       'allowed',
       '',
     ],
@@ -99,7 +102,7 @@ describe('may a learner become a voter', () => {
     ['when it is no longer a member?', promote({}, { memberId: '9' }), 'refused'],
     [
       'while a voter’s database is full?',
-      promote({}, { etcd: changed(etcdWith({ synced: 3, learner: {} }), '2', { alarms: ['NOSPACE'] }) }),
+      promote({}, { etcd: withMemberChanged(etcdWith({ synced: 3, learner: {} }), '2', { alarms: ['NOSPACE'] }) }),
       'refused',
     ],
   ])('%s', (_, verdict, kind) => expect(verdict.kind).toBe(kind));

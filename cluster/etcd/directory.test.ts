@@ -1,34 +1,34 @@
 import { describe, expect, test } from 'vitest';
-import type { DirectoryFacts, WipeDirectory } from './directory.ts';
+import type { DirectoryFacts, WipeFacts } from './directory.ts';
 import { mayStartEmpty, mayStartVoter, mayWipe, trashName } from './directory.ts';
 import { etcdWith } from './test-members.ts';
 import type { Verdict } from './verdict.ts';
 
 const verdictText = (verdict: Verdict) => (verdict.kind === 'allowed' ? 'allowed' : `${verdict.kind} ${verdict.rule}`);
-const ours: DirectoryFacts = { state: 'intact', memberId: '9', clusterId: '77' };
+const removedMemberDirectory: DirectoryFacts = { state: 'intact', memberId: '9', clusterId: '77' };
 
 describe('may a data directory be moved to the trash', () => {
-  const wipe = (change: Partial<WipeDirectory>) =>
+  const wipe = (change: Partial<WipeFacts>) =>
     mayWipe({
-      directory: ours,
+      directory: removedMemberDirectory,
       container: 'stopped',
       etcd: etcdWith({ synced: 3 }),
       peerUrl: 'https://10.0.0.9:2380',
       condemned: 'no',
       ...change,
     });
-  test.each<[string, Partial<WipeDirectory>, string]>([
+  test.each<[string, Partial<WipeFacts>, string]>([
     ['if its member was removed?', {}, 'allowed'],
-    ['if its member is still a voter?', { directory: { ...ours, memberId: '2' } }, 'refused W-01'],
+    ['if its member is still a voter?', { directory: { ...removedMemberDirectory, memberId: '2' } }, 'refused W-01'],
     [
       'if its member is still a voter, and a person agreed to lose the data?',
-      { directory: { ...ours, memberId: '2' }, condemned: 'yes' },
+      { directory: { ...removedMemberDirectory, memberId: '2' }, condemned: 'yes' },
       'refused W-01',
     ],
-    ['if it belongs to another cluster?', { directory: { ...ours, clusterId: '5' } }, 'refused W-01'],
+    ['if it belongs to another cluster?', { directory: { ...removedMemberDirectory, clusterId: '5' } }, 'refused W-01'],
     [
       'if it belongs to another cluster, and a person agreed to lose the data?',
-      { directory: { ...ours, clusterId: '5' }, condemned: 'yes' },
+      { directory: { ...removedMemberDirectory, clusterId: '5' }, condemned: 'yes' },
       'allowed',
     ],
     ['if it cannot be inspected?', { directory: { state: 'unknown' } }, 'unknown W-01'],

@@ -11,7 +11,7 @@ export interface DirectoryFacts {
   clusterId?: string;
 }
 
-export interface WipeDirectory {
+export interface WipeFacts {
   directory: DirectoryFacts;
   container: 'stopped' | 'absent' | 'running' | 'unknown';
   /** The member list, read through a quorum after the container had stopped. */
@@ -25,7 +25,7 @@ export interface WipeDirectory {
  * W-01, W-03, W-07: a data directory may be moved into the trash only after its member has been removed from the member list. Wiping the
  * data of a voter can make the whole cluster lose acknowledged writes.
  */
-export function mayWipe({ directory, container, etcd, peerUrl, condemned }: WipeDirectory): Verdict {
+export function mayWipe({ directory, container, etcd, peerUrl, condemned }: WipeFacts): Verdict {
   if (container === 'unknown') return unknown('W-07', 'cannot observe whether a container still uses the directory');
   if (container === 'running') return refused('W-07', 'a container still uses the directory');
   if (directory.state === 'unknown') return unknown('W-01', 'cannot observe the directory');
@@ -64,7 +64,7 @@ export function mayWipeForDestruction({
   /** `given up`: a person has ordered the destruction of the cluster. `wanted`: nobody has. */
   cluster: 'given up' | 'wanted';
   /** State of the container that uses the directory. Omit it when the container itself is about to be removed. */
-  container?: WipeDirectory['container'];
+  container?: WipeFacts['container'];
 }): Verdict {
   if (cluster === 'wanted') return refused('W-01', 'nobody has ordered the destruction of this cluster');
   if (container === 'unknown') return unknown('W-07', 'cannot observe whether a container still uses the directory');
@@ -79,14 +79,14 @@ export function trashName({ memberId, epoch, at }: { memberId: string; epoch: nu
   return `${memberId}-${epoch}-${at}`;
 }
 
-export interface StartEmpty {
+export interface EmptyStartFacts {
   record: EtcdRecord;
   /** The member with this node's peer URL, if there is one. */
   member?: EtcdMember;
 }
 
 /** W-04: etcd may start on an empty directory only in its first bootstrap, or as a learner that was never started. */
-export function mayStartEmpty({ record, member }: StartEmpty): Verdict {
+export function mayStartEmpty({ record, member }: EmptyStartFacts): Verdict {
   if (record.state === 'started' && member === undefined) return allowed;
   if (member?.role === 'learner' && member.name === '') return allowed;
   if (member)

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { mayRemoveFailedVoter, mayRemoveHealthyVoter, mayRemoveLearner } from './removal.ts';
 import type { RemoveFailedVoter, RemoveHealthyVoter, RemoveLearner } from './removal.ts';
-import { changed, etcdWith } from './test-members.ts';
+import { withMemberChanged, etcdWith } from './test-members.ts';
 
 const verdictText = (verdict: ReturnType<typeof mayRemoveLearner>) =>
   verdict.kind === 'allowed' ? 'allowed' : `${verdict.kind} ${verdict.rule}`;
@@ -50,7 +50,7 @@ describe('may a healthy voter be removed', () => {
     ],
     [
       'while a member’s database is full?',
-      { etcd: changed(etcdWith({ synced: 5 }), '3', { alarms: ['NOSPACE'] }) },
+      { etcd: withMemberChanged(etcdWith({ synced: 5 }), '3', { alarms: ['NOSPACE'] }) },
       'refused I-15',
     ],
     ['while a learner exists?', { etcd: etcdWith({ synced: 5, learner: {} }) }, 'refused I-04'],
@@ -97,12 +97,12 @@ describe('may a failed voter be removed', () => {
     ['when it is a learner?', { etcd: etcdWith({ synced: 2, learner: { sync: 'unsynced' } }) }, 'refused I-09'],
     [
       'while another member has corrupt data?',
-      { etcd: changed(etcdWith({ synced: 2, down: 1 }), '1', { alarms: ['CORRUPT'] }) },
+      { etcd: withMemberChanged(etcdWith({ synced: 2, down: 1 }), '1', { alarms: ['CORRUPT'] }) },
       'refused I-15',
     ],
     [
       'when its own data are corrupt?',
-      { etcd: changed(etcdWith({ synced: 2, down: 1 }), '3', { alarms: ['CORRUPT'] }), cause: 'corrupt' },
+      { etcd: withMemberChanged(etcdWith({ synced: 2, down: 1 }), '3', { alarms: ['CORRUPT'] }), cause: 'corrupt' },
       'allowed',
     ],
     ['when it is the last voter?', { etcd: etcdWith({ synced: 0, down: 1 }), memberId: '1' }, 'refused I-10'],

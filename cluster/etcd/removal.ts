@@ -44,7 +44,7 @@ export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
   if (voters.length < 2) return refused('I-10', `${label} is the last voter: removing it deletes the cluster`);
   const after = countVoters(voters.filter(({ id }) => id !== memberId));
   const when = `after removing ${label}`;
-  const withoutMargin = wantedSize < 3 && after.total < 3;
+  const shrinksBelowThree = wantedSize < 3 && after.total < 3;
   const needed = quorum(after.total);
   return allOf(
     hasQuorum(etcd),
@@ -56,7 +56,7 @@ export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
     noAlarmOrUpgrade(etcd, staying),
     isStable(stableSeconds),
     hasSyncedVoters({ rule: 'I-02', voters: after, needed, when, otherwise: 'writes would stop' }),
-    withoutMargin
+    shrinksBelowThree
       ? allowed
       : hasSyncedVoters({
           rule: 'I-03',

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { mayMoveLeader, mayRestartVoter, nextLeader } from './restart.ts';
-import { changed, etcdWith } from './test-members.ts';
+import { withMemberChanged, etcdWith } from './test-members.ts';
 
 describe('may I restart', () => {
   const three = etcdWith({ synced: 3 });
   const oneDown = etcdWith({ synced: 2, down: 1 });
-  const twoWithCorruption = changed(etcdWith({ synced: 2 }), '2', { alarms: ['CORRUPT'] });
+  const twoWithCorruption = withMemberChanged(etcdWith({ synced: 2 }), '2', { alarms: ['CORRUPT'] });
   const threeWithCorruption = {
     ...three,
     members: three.members.map((one) => (one.id === '2' ? { ...one, alarms: ['CORRUPT'] } : one)),

@@ -23,7 +23,7 @@ export function etcdWith(counts: {
 }
 
 /** The same cluster with one member changed. */
-export function changed(etcd: ObservedEtcd, id: string, member: Partial<EtcdMember>): ObservedEtcd {
+export function withMemberChanged(etcd: ObservedEtcd, id: string, member: Partial<EtcdMember>): ObservedEtcd {
   return { ...etcd, members: etcd.members.map((one) => (one.id === id ? { ...one, ...member } : one)) };
 }
 

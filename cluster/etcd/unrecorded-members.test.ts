@@ -13,7 +13,7 @@ import {
 import type { Membership } from '../observation.ts';
 import { withUnrecordedMembers } from './unrecorded-members.ts';
 
-const restoredRecord =
+const withMembershipFromBackup =
   (name: string, membership?: Membership): Change =>
   (facts) => {
     const { etcd } = facts.observation.records;
@@ -23,7 +23,7 @@ const restoredRecord =
     return facts;
   };
 const oldMembership: Membership = { directory: 'm-0', memberId: '999', state: 'settled' };
-const recordOf = ({ observation }: Facts) => withUnrecordedMembers(observation).records.etcd;
+const completedEtcdRecord = ({ observation }: Facts) => withUnrecordedMembers(observation).records.etcd;
 const plannedSteps = (facts: Facts) => {
   const withRecords = { ...facts, observation: withUnrecordedMembers(facts.observation) };
   return summarizeSteps(decide(withRecords), withRecords);
@@ -31,12 +31,12 @@ const plannedSteps = (facts: Facts) => {
 
 describe('the management etcd was restored from a backup taken before a member joined the cluster’s etcd', () => {
   test.each<[string, Change]>([
-    ['the member on cp-2 was replaced after the backup', restoredRecord('cp-2', oldMembership)],
-    ['cp-2 became a control plane after the backup', restoredRecord('cp-2')],
+    ['the member on cp-2 was replaced after the backup', withMembershipFromBackup('cp-2', oldMembership)],
+    ['cp-2 became a control plane after the backup', withMembershipFromBackup('cp-2')],
   ])('%s: the running member is recorded, and no step is planned', (_, change) => {
     const intact = resized({ from: 3, to: 3 });
     const facts = change(resized({ from: 3, to: 3 }));
-    expect(recordOf(facts)).toEqual(recordOf(intact));
+    expect(completedEtcdRecord(facts)).toEqual(completedEtcdRecord(intact));
     expect(plannedSteps(facts)).toEqual([]);
   });
 
@@ -46,8 +46,8 @@ describe('the management etcd was restored from a backup taken before a member j
     ['is on a node that can’t be observed', unreachable('cp-2')],
     ['does not run in one of our containers', missingContainer('etcd', 'cp-2')],
   ])('a member that %s is not recorded, and its process is left alone', (_, change) => {
-    const facts = all(restoredRecord('cp-2', oldMembership), change)(resized({ from: 3, to: 3 }));
-    expect(recordOf(facts)).toBe(facts.observation.records.etcd);
+    const facts = all(withMembershipFromBackup('cp-2', oldMembership), change)(resized({ from: 3, to: 3 }));
+    expect(completedEtcdRecord(facts)).toBe(facts.observation.records.etcd);
     expect(plannedSteps(facts).filter((line) => line.includes('retire'))).toEqual([]);
   });
 });

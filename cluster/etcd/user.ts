@@ -9,12 +9,12 @@ export interface EtcdUser {
 }
 
 /** Prefix of all keys of Kubernetes. */
-const registry = '/registry/';
+const kubernetesKeyPrefix = '/registry/';
 const reservedRoles = ['root', 'kube-apiserver', 'etcd-rivers'];
 
 /** @throws CkeError InvalidRequest for a prefix that would give access to Kubernetes' keys, or for one of our own roles */
 export function requireSafeEtcdUser({ role, prefix }: EtcdUser): void {
-  if (prefix === '' || registry.startsWith(prefix) || prefix.startsWith(registry))
+  if (prefix === '' || kubernetesKeyPrefix.startsWith(prefix) || prefix.startsWith(kubernetesKeyPrefix))
     throw refused(
       'the prefix overlaps the keys of Kubernetes',
       prefix,

@@ -13,7 +13,7 @@ export interface CandidateFacts {
 }
 
 const dayMilliseconds = 86_400_000;
-const ageThresholdDays = [250, 500, 1000];
+const remainingLifeThresholdDays = [250, 500, 1000];
 
 /**
  * Picks the best machine for a new control plane, by CKE's rules. A machine qualifies only if all its taints are tolerated. Machines with
@@ -51,7 +51,8 @@ function isTolerated(key: string, { tolerations, spareTaintKey }: CandidateFacts
 
 /** Sorts by score, the best first. Equal machines are sorted by serial number, so that the same facts give the same result. */
 function byScore(machines: readonly Machine[], controlPlanes: readonly Machine[], now: Date): Machine[] {
-  const score = (machine: Machine) => 10 * (100 - countInSameRack(machine, controlPlanes)) + ageScore(machine, now);
+  const score = (machine: Machine) =>
+    10 * (100 - countInSameRack(machine, controlPlanes)) + remainingLifeScore(machine, now);
   return machines.toSorted((a, b) => score(b) - score(a) || (a.serial < b.serial ? -1 : 1));
 }
 
@@ -60,8 +61,11 @@ function countInSameRack({ rack }: Machine, controlPlanes: readonly Machine[]): 
 }
 
 /** Score from -3 to 3 for the time until the machine's retirement. The score is negative when the retirement is long overdue. */
-function ageScore({ retiresAt }: Machine, now: Date): number {
+function remainingLifeScore({ retiresAt }: Machine, now: Date): number {
   if (retiresAt === undefined) return 0;
   const days = (Date.parse(retiresAt) - now.getTime()) / dayMilliseconds;
-  return ageThresholdDays.filter((step) => days > step).length - ageThresholdDays.filter((step) => days < -step).length;
+  return (
+    remainingLifeThresholdDays.filter((step) => days > step).length -
+    remainingLifeThresholdDays.filter((step) => days < -step).length
+  );
 }

@@ -112,7 +112,8 @@ function nextControlPlanes(facts: FleetFacts): NextControlPlanes {
     );
     const unused = candidates.filter(({ address }) => !declared.has(address));
     const best = bestControlPlane(unused, chosen, facts) ?? bestControlPlane(candidates, chosen, facts);
-    if (best === undefined) return refused(noCandidate(facts, { left: chosen.length, healthy: candidates.length }));
+    if (best === undefined)
+      return refused(noCandidateRefusal(facts, { left: chosen.length, healthy: candidates.length }));
     const verb = declared.has(best.address) ? 'promote worker' : 'add';
     reasons.push(`${verb} ${best.address} as control plane: there are ${chosen.length}, and ${wanted} are wanted`);
     chosen.push(best);
@@ -132,7 +133,7 @@ function nextControlPlanes(facts: FleetFacts): NextControlPlanes {
 
 const refused = (refusal: InventoryRefusal): NextControlPlanes => ({ outcome: 'refused', refusal });
 
-function noCandidate(
+function noCandidateRefusal(
   { template, controlPlaneCount }: FleetFacts,
   { left, healthy }: { left: number; healthy: number },
 ): InventoryRefusal {
@@ -204,13 +205,13 @@ const workerTemplate = (machine: Machine | undefined, { workers }: FleetTemplate
   machine && workers.find((one) => templateMatches(one, machine));
 
 /** Cached, because one run needs the node entries of thousands of machines several times. */
-const workersOf = memoByIdentity((template: NodeTemplate) =>
+const cachedWorkerEntry = memoByIdentity((template: NodeTemplate) =>
   memoByIdentity((machine: Machine) => nodeOfMachine(machine, template, 'worker')),
 );
 
 function workerOf(machine: Machine | undefined, fleet: FleetTemplate): NodeEntry | undefined {
   const template = workerTemplate(machine, fleet);
-  return machine && template && workersOf(template)(machine);
+  return machine && template && cachedWorkerEntry(template)(machine);
 }
 
 /**

@@ -5,7 +5,7 @@ import { settingDifferences } from '../declaration/differences.ts';
 type Fields = Readonly<Record<string, string>>;
 
 /** The node fields that the inventory and its template set. For each kind of field, a function reads them from a node. */
-const kinds: Readonly<Record<string, (node: NodeDeclaration) => Fields>> = {
+const fieldReadersByKind: Readonly<Record<string, (node: NodeDeclaration) => Fields>> = {
   label: ({ labels }) => labels,
   annotation: ({ annotations }) => annotations,
   taint: ({ taints }) =>
@@ -46,7 +46,7 @@ export function updatesBetween(before: Declaration, after: Declaration): string[
 }
 
 function updatesOf(before: NodeDeclaration, after: NodeDeclaration): Update[] {
-  return Object.entries(kinds).flatMap(([kind, fieldsOf]) => {
+  return Object.entries(fieldReadersByKind).flatMap(([kind, fieldsOf]) => {
     const [oldFields, newFields] = [fieldsOf(before), fieldsOf(after)];
     return [
       ...Object.entries(newFields)

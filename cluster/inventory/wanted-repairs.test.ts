@@ -20,25 +20,25 @@ const declarationWith = (constraints: string) =>
     }),
   );
 const declaration = declarationWith('wait_seconds_to_repair_rebooting: 600');
-const node = machine(1).address;
+const nodeAddress = machine(1).address;
 
 function repairsFor(fields: Partial<Machine>, rebooting: string[] = []) {
   const machines = [machine(1, { type: 'r640', secondsInState: 599, ...fields })];
-  return wantedRepairs({ machines, declaration, nodes: new Set([node]), rebooting: new Set(rebooting) });
+  return wantedRepairs({ machines, declaration, nodes: new Set([nodeAddress]), rebooting: new Set(rebooting) });
 }
 
 test('an unhealthy or unreachable machine gets the repair operation named after its state', () => {
-  const request = { address: node, machineType: 'r640', serial: 'S00001', by: 'inventory', source: 'inventory' };
+  const request = { address: nodeAddress, machineType: 'r640', serial: 'S00001', by: 'inventory', source: 'inventory' };
   expect(repairsFor({ state: 'unhealthy' })).toEqual([{ ...request, operation: 'unhealthy' }]);
   expect(repairsFor({ state: 'unreachable' })).toEqual([{ ...request, operation: 'unreachable' }]);
   expect(repairsFor({ state: 'healthy' })).toEqual([]);
 });
 
 test('the repair of an unreachable machine is delayed while the machine may still be booting', () => {
-  expect(repairsFor({ state: 'unreachable' }, [node])).toEqual([]);
-  expect(repairsFor({ state: 'unreachable', secondsInState: 600 }, [node])).toHaveLength(1);
+  expect(repairsFor({ state: 'unreachable' }, [nodeAddress])).toEqual([]);
+  expect(repairsFor({ state: 'unreachable', secondsInState: 600 }, [nodeAddress])).toHaveLength(1);
   expect(repairsFor({ state: 'unreachable', address: '10.0.9.9' })).toEqual([]);
-  expect(repairsFor({ state: 'unhealthy' }, [node])).toHaveLength(1);
+  expect(repairsFor({ state: 'unhealthy' }, [nodeAddress])).toHaveLength(1);
 });
 
 test('by default, the repair of an unreachable machine that is rebooting is delayed for 900 s', () => {
@@ -46,8 +46,8 @@ test('by default, the repair of an unreachable machine that is rebooting is dela
     wantedRepairs({
       machines: [machine(1, { type: 'r640', state: 'unreachable', secondsInState })],
       declaration: declarationWith(''),
-      nodes: new Set([node]),
-      rebooting: new Set([node]),
+      nodes: new Set([nodeAddress]),
+      rebooting: new Set([nodeAddress]),
     });
   expect(repairsAfter(899)).toEqual([]);
   expect(repairsAfter(900)).toHaveLength(1);

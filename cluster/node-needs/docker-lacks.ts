@@ -3,7 +3,7 @@ import type { NodeFacts } from './facts.ts';
 import { advice, commands, cureText, shellWord, type Lack } from './lack.ts';
 import { installDocker } from './packages.ts';
 
-const oldestDocker = '20.10.0';
+const minimumDockerVersion = '20.10.0';
 
 /**
  * The reasons why Docker can't run our containers on a node. User namespaces and SELinux are not checked, because our containers set
@@ -71,6 +71,6 @@ function engineLacks(docker: RespondingDocker, system: NodeFacts['system']): Lac
       },
     ];
   const version = coerce(docker.version);
-  if (version !== null && gte(version, oldestDocker)) return [];
-  return [{ what: `Docker is ${docker.version}, want ${oldestDocker} or newer`, cure: advice(install) }];
+  if (version !== null && gte(version, minimumDockerVersion)) return [];
+  return [{ what: `Docker is ${docker.version}, want ${minimumDockerVersion} or newer`, cure: advice(install) }];
 }

@@ -9,7 +9,7 @@ export function kernelLacks(facts: NodeFacts, requirements: NodeRequirements): L
     ...swapLacks(facts, requirements),
     ...(facts.filesystems.includes('overlay')
       ? []
-      : [{ what: 'the kernel has no overlay file system', cure: commands(...loadModule('overlay')) }]),
+      : [{ what: 'the kernel has no overlay file system', cure: commands(...loadModuleCommands('overlay')) }]),
     ...cgroupLacks(facts, requirements),
     ...requirements.settings.flatMap((setting) => settingLacks(setting, facts.settings[setting.name])),
     ...mountLacks(facts, requirements),
@@ -37,7 +37,7 @@ function cgroupLacks({ cgroupVersion, system }: NodeFacts, { cgroup }: NodeRequi
 }
 
 function settingLacks({ name, wanted, module }: KernelSetting, value: string | undefined): Lack[] {
-  if (value === undefined) return [{ what: `the kernel has no ${name}`, cure: missingSetting(module) }];
+  if (value === undefined) return [{ what: `the kernel has no ${name}`, cure: fixForMissingSetting(module) }];
   if (wanted === undefined || value === wanted) return [];
   const assignment = `${name.replaceAll('/', '.')}=${wanted}`;
   const file = `/etc/sysctl.d/99-cke-${name.split('/').at(-1)}.conf`;
@@ -49,11 +49,11 @@ function settingLacks({ name, wanted, module }: KernelSetting, value: string | u
   ];
 }
 
-function missingSetting(module: string | undefined): Cure {
-  return module === undefined ? advice('boot a kernel that has it') : commands(...loadModule(module));
+function fixForMissingSetting(module: string | undefined): Cure {
+  return module === undefined ? advice('boot a kernel that has it') : commands(...loadModuleCommands(module));
 }
 
-function loadModule(module: string): string[] {
+function loadModuleCommands(module: string): string[] {
   return [`modprobe ${module}`, `echo ${module} >/etc/modules-load.d/cke-${module}.conf`];
 }
 

@@ -15,14 +15,14 @@ const minDiskMebibytes = 5120;
 export function lacksOf(facts: NodeFacts, requirements: NodeRequirements): Lack[] {
   return [
     ...clockLacks(facts),
-    ...sizeLacks(facts),
+    ...memoryAndDiskLacks(facts),
     // The container runtime is fixed before Docker, because Docker runs its containers through containerd.
     ...runtimeLacks(facts, requirements),
     ...dockerLacks(facts),
     ...kernelLacks(facts, requirements),
     ...firewallLacks(facts, requirements),
     ...portLacks(facts, requirements),
-    ...networkLacks(facts, requirements),
+    ...cniFileLacks(facts, requirements),
   ];
 }
 
@@ -34,7 +34,7 @@ function clockLacks({ clockOffset: { milliseconds, uncertainty }, system }: Node
   ];
 }
 
-function sizeLacks({ memoryKilobytes, freeKilobytes }: NodeFacts): Lack[] {
+function memoryAndDiskLacks({ memoryKilobytes, freeKilobytes }: NodeFacts): Lack[] {
   const memory = Math.round((memoryKilobytes ?? Infinity) / 1024);
   const disk = Math.round((freeKilobytes ?? Infinity) / 1024);
   return [
@@ -62,7 +62,7 @@ function portLacks({ listening, running }: NodeFacts, { ports }: NodeRequirement
 }
 
 /** Reports CNI configuration files that sort before the declared file, because container runtimes use the file that sorts first. */
-function networkLacks({ cniFiles }: NodeFacts, { cni }: NodeRequirements): Lack[] {
+function cniFileLacks({ cniFiles }: NodeFacts, { cni }: NodeRequirements): Lack[] {
   if (cni === undefined) return [];
   return cniFiles
     .filter((name) => /\.(conf|conflist|json)$/.test(name) && name < cni.file)

@@ -27,7 +27,7 @@ export interface OldRuntime {
 }
 
 /** Text for messages: the runtime versions that report their cgroup driver to the kubelet. */
-export const newRuntimes = 'containerd 2 or CRI-O 1.28, or newer';
+export const requiredRuntimesText = 'containerd 2 or CRI-O 1.28, or newer';
 
 /** Whether a container runtime, such as `containerd://1.7.24`, is too old to report its cgroup driver to the kubelet. */
 export function isOldRuntime(runtime: string): boolean {

@@ -1,21 +1,21 @@
 import type { System } from './facts.ts';
 import { advice, commands, shellWord, type Cure } from './lack.ts';
 
-type Family = 'apt' | 'dnf' | 'unknown';
+type PackageManager = 'apt' | 'dnf' | 'unknown';
 
-const familyIds: Record<Exclude<Family, 'unknown'>, string[]> = {
+const familyIds: Record<Exclude<PackageManager, 'unknown'>, string[]> = {
   apt: ['debian', 'ubuntu'],
   dnf: ['rhel', 'centos', 'fedora'],
 };
 
-function familyOf({ id, like }: System): Family {
+function packageManagerOf({ id, like }: System): PackageManager {
   const isFamily = (family: 'apt' | 'dnf') => [id, ...like].some((name) => familyIds[family].includes(name));
   return isFamily('apt') ? 'apt' : isFamily('dnf') ? 'dnf' : 'unknown';
 }
 
 /** Whether we know the system's package manager. If we don't, all fixes are left to a person. */
 export function hasKnownPackageManager(system: System): boolean {
-  return familyOf(system) !== 'unknown';
+  return packageManagerOf(system) !== 'unknown';
 }
 
 /** Waits up to ten minutes for dpkg's lock, because a new server may still be installing its first automatic updates. */
@@ -26,17 +26,17 @@ const aptInstall = 'apt-get install --yes --option DPkg::Lock::Timeout=600';
  * derivatives use Docker's own repository.
  */
 export function installDocker(system: System): Cure {
-  switch (familyOf(system)) {
+  switch (packageManagerOf(system)) {
     case 'apt':
       return commands('apt-get update', `${aptInstall} docker.io`);
     case 'dnf':
-      return commands(...dockerByDnf(system), 'systemctl enable --now docker');
+      return commands(...dnfDockerCommands(system), 'systemctl enable --now docker');
     case 'unknown':
       return advice('install Docker 20.10 or newer with containerd, then: systemctl enable --now docker');
   }
 }
 
-function dockerByDnf({ id }: System): string[] {
+function dnfDockerCommands({ id }: System): string[] {
   if (id === 'amzn') return ['dnf install --assumeyes docker'];
   const url = `https://download.docker.com/linux/${id === 'rhel' || id === 'fedora' ? id : 'centos'}`;
   const lines = [
@@ -58,7 +58,7 @@ function dockerByDnf({ id }: System): string[] {
  * conflicts with the distribution's Docker package, so docker-ce replaces that package. Images and containers are kept.
  */
 export function upgradeContainerd(system: System): Cure {
-  const family = system.id === 'amzn' ? 'unknown' : familyOf(system);
+  const family = system.id === 'amzn' ? 'unknown' : packageManagerOf(system);
   switch (family) {
     case 'apt':
       return commands(
@@ -90,11 +90,11 @@ function dockerRepositoryForApt({ id, like }: System): string {
 
 /** The os-release ids of a system, from its display name such as `Debian GNU/Linux 13 (trixie)`; empty for an unknown system. */
 export function systemFromDisplayName(name: string): System {
-  const found = names.find(([pattern]) => pattern.test(name));
+  const found = systemsByDisplayName.find(([pattern]) => pattern.test(name));
   return found?.[1] ?? { id: '', like: [] };
 }
 
-const names: [RegExp, System][] = [
+const systemsByDisplayName: [RegExp, System][] = [
   [/^Debian /, { id: 'debian', like: [] }],
   [/^Ubuntu /, { id: 'ubuntu', like: ['debian'] }],
   [/^Amazon Linux /, { id: 'amzn', like: ['fedora'] }],
@@ -105,7 +105,7 @@ const names: [RegExp, System][] = [
 /** Installs chrony, and waits up to two minutes until the clock is synchronised. */
 export function installChrony(system: System): Cure {
   const wait = 'chronyc waitsync 12 0.1';
-  switch (familyOf(system)) {
+  switch (packageManagerOf(system)) {
     case 'apt':
       return commands('apt-get update', `${aptInstall} chrony`, wait);
     case 'dnf':
@@ -118,7 +118,7 @@ export function installChrony(system: System): Cure {
 /** Returns advice on how to make the machine boot with cgroup version 2. */
 export function bootWithCgroup2(system: System): Cure {
   const parameter = 'systemd.unified_cgroup_hierarchy=1';
-  switch (familyOf(system)) {
+  switch (packageManagerOf(system)) {
     case 'apt':
       return advice(
         `echo 'GRUB_CMDLINE_LINUX="$GRUB_CMDLINE_LINUX ${parameter}"' >/etc/default/grub.d/cgroup2.cfg && update-grub && reboot`,

@@ -42,7 +42,7 @@ test.each([
   ['a node whose network is an add-on, such as Flannel', 1, false, true],
 ])(
   'br_netfilter for %s: does "apply" require it, and does "nodes prepare" load it?',
-  (_which, index, byApply, byPrepare) => {
+  (_which, index, applyRequiresIt, prepareLoadsIt) => {
     const node = declaration.nodes[index]!;
     const needsBrNetfilter = ({ settings }: NodeRequirements) =>
       settings.some(({ module }) => module === 'br_netfilter');
@@ -50,7 +50,7 @@ test.each([
       [requirementsOf, requirementsWithAddons].map((getRequirements) =>
         needsBrNetfilter(getRequirements(declaration, node)),
       ),
-    ).toEqual([byApply, byPrepare]);
+    ).toEqual([applyRequiresIt, prepareLoadsIt]);
   },
 );
 

@@ -4,8 +4,8 @@ import { advice, commands, shellWord, type Lack } from './lack.ts';
 import { isOldRuntime } from './old-runtimes.ts';
 import { upgradeContainerd } from './packages.ts';
 
-const configuration = '/etc/containerd/config.toml';
-const restart = 'systemctl restart containerd';
+const containerdConfigPath = '/etc/containerd/config.toml';
+const restartContainerdCommand = 'systemctl restart containerd';
 
 /** Where network add-ons and this program install CNI programs. */
 const cniDirectory = '/opt/cni/bin';
@@ -41,9 +41,14 @@ function missingSocket({ programs, docker }: NodeFacts, socket: string, runtime:
 }
 
 function containerdLacks({ containerd }: NodeFacts, { cni }: NodeRequirements): Lack[] {
-  const lacks = [...pluginLacks(containerd.disabledPlugins), ...directoryLacks(containerd, cni)];
+  const lacks = [...pluginLacks(containerd.disabledPlugins), ...cniDirectoryLacks(containerd, cni)];
   if (lacks.length > 0 || containerd.configuration === 'in force') return lacks;
-  return [{ what: `${configuration} was changed after containerd had started`, cure: commands(restart) }];
+  return [
+    {
+      what: `${containerdConfigPath} was changed after containerd had started`,
+      cure: commands(restartContainerdCommand),
+    },
+  ];
 }
 
 /** Names of the CRI plugin: the short name, and the full names in containerd 1 and 2. */
@@ -57,7 +62,7 @@ function pluginLacks(disabled: string): Lack[] {
   return [
     {
       what: 'containerd runs without its CRI plugin',
-      cure: commands(`sed ${edit} ${configuration}`, restart),
+      cure: commands(`sed ${edit} ${containerdConfigPath}`, restartContainerdCommand),
     },
   ];
 }
@@ -78,7 +83,7 @@ function sedForPluginList(names: string[]): string {
  * the declared network needs. The fix replaces the directory with a symlink to /opt/cni/bin. Unlike an edit of config.toml, a symlink
  * works with every version of that file's format, and with packages that install plug-ins into Debian's directory.
  */
-function directoryLacks(
+function cniDirectoryLacks(
   { cniDirectory: actualDirectory, cniPrograms }: NodeFacts['containerd'],
   cni: NodeRequirements['cni'],
 ): Lack[] {

@@ -21,7 +21,7 @@ export interface ManagedFields {
 }
 
 /** Returns the `managedFields` entries of a live object. */
-export function managersOf(live: unknown): ManagedFields[] {
+export function managedFieldsOf(live: unknown): ManagedFields[] {
   if (!isMapping(live) || !isMapping(live['metadata'])) return [];
   const entries = live['metadata']['managedFields'];
   return Array.isArray(entries) ? entries.filter((entry): entry is ManagedFields => isMapping(entry)) : [];

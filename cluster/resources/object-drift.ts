@@ -1,5 +1,5 @@
 import { isMapping } from '../declaration/mapping.ts';
-import { entryToken, isKeyed, itemOf, managersOf, owns, type FieldSet, type ManagedFields } from './field-set.ts';
+import { entryToken, isKeyed, itemOf, managedFieldsOf, owns, type FieldSet, type ManagedFields } from './field-set.ts';
 import type { KubernetesObject } from './kubernetes-object.ts';
 
 /** Our field manager name for server-side apply. */
@@ -31,7 +31,7 @@ const root: ObjectField = { text: '', tokens: [] };
  */
 export function objectDrift(wanted: KubernetesObject, live: unknown): string | undefined {
   if (live === undefined) return 'it is missing';
-  const managers = managersOf(live);
+  const managers = managedFieldsOf(live);
   const ours = managers.find(isOurApplyEntry)?.fieldsV1;
   if (ours === undefined) return 'it was made by somebody else';
   // Skip `apiVersion` and `kind`: `managedFields` never lists them, and the items in a list response omit them.

@@ -1,7 +1,7 @@
 import type { Component } from '../components/component.ts';
 import type { Phase } from '../plan.ts';
 import type { ContainerTarget, StepBase, Target } from './base.ts';
-import { nodesAndReasons, nodesIn, onEachNode } from './definition.ts';
+import { nodesAndReasons, nodeListText, onEachNode } from './definition.ts';
 
 /**
  * Checks a node's prerequisites, pulls the images, and creates the file container (a helper container through which files are written to
@@ -43,7 +43,7 @@ export interface StopComponent extends StepBase {
 export const componentSteps = {
   'prepare-nodes': onEachNode<PrepareNodes>({
     phase: 'prepare',
-    title: (step) => `prepare ${nodesIn(step)}`,
+    title: (step) => `prepare ${nodeListText(step)}`,
     async run({ place, activities }) {
       await activities.checkNode(place);
       await activities.enrolNode(place);

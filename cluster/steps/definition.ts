@@ -26,7 +26,7 @@ export interface StepDefinition<S extends StepBase> {
 
 type Common<S> = { phase: Phase | ((step: S) => Phase); title: (step: S) => string };
 
-interface OnNode<S, T> {
+interface NodeRunContext<S, T> {
   step: S;
   target: T;
   /** The operation's mandate plus the name of the target node: the input of every activity for this node. */
@@ -41,7 +41,7 @@ export function onEachNode<S extends StepBase & { targets: Target[]; component?:
   run,
   after,
 }: Common<S> & {
-  run: (on: OnNode<S, S['targets'][number]>) => Promise<void>;
+  run: (on: NodeRunContext<S, S['targets'][number]>) => Promise<void>;
   after: (draft: Draft, target: Target, effects: Effects, step: S) => void;
 }): StepDefinition<S> {
   return {
@@ -91,12 +91,12 @@ const phaseFrom = <S>(phase: Common<S>['phase']): ((step: S) => Phase) =>
   typeof phase === 'function' ? phase : () => phase;
 
 /** Formats the step's nodes, e.g. `cp-1, cp-2`. */
-export const nodesIn = ({ targets }: { targets: Target[] }): string => listNames(targets.map(({ node }) => node));
+export const nodeListText = ({ targets }: { targets: Target[] }): string => listNames(targets.map(({ node }) => node));
 
 /** Formats the step's nodes and up to three reasons, e.g. `cp-1, cp-2: extra_args changed`. */
 export function nodesAndReasons(step: { targets: Target[] }): string {
   const reasons = new Set(step.targets.map(({ because }) => because));
-  return `${nodesIn(step)}: ${[...reasons].slice(0, 3).join('; ')}`;
+  return `${nodeListText(step)}: ${[...reasons].slice(0, 3).join('; ')}`;
 }
 
 export function listNames(names: string[]): string {

@@ -1,5 +1,5 @@
 import type { ContainerTarget, StepBase, Target } from './base.ts';
-import { singleUnitStep, nodesIn } from './definition.ts';
+import { singleUnitStep, nodeListText } from './definition.ts';
 
 /** Starts a new etcd cluster on all control planes, with a new token (W-04). The cluster starts empty, or with the data of a snapshot. */
 export interface BootstrapEtcd extends StepBase {
@@ -36,8 +36,8 @@ export const etcdSteps = {
     component: 'etcd',
     title: (step) =>
       step.restore === undefined
-        ? `bootstrap etcd on ${nodesIn(step)}`
-        : `restore etcd on ${nodesIn(step)} from ${step.restore}`,
+        ? `bootstrap etcd on ${nodeListText(step)}`
+        : `restore etcd on ${nodeListText(step)} from ${step.restore}`,
     async run({ targets, restore }, mandate, activities) {
       const nodeMandates = targets.map(({ node }) => ({ ...mandate, node, component: 'etcd' as const }));
       if (restore === undefined) {

@@ -83,7 +83,7 @@ test.each<[question: string, step: Step, calls: string[]]>([
     },
     ['updateNodeAttributes cp-1', 'updateNodeAttributes worker-1'],
   ],
-])('%s', async (_question, step, calls) => {
+])('%s', async (_title, step, calls) => {
   expect(await callsOf(step)).toEqual(calls);
 });
 

@@ -22,13 +22,13 @@ interface ManagerImage {
 }
 
 /** Installs PostgreSQL with the node's apt, and imports the node's system directories as an image. */
-const importPostgresql = `
+const importPostgresqlImageScript = `
 apt-get update -qq
 apt-get install -y -qq --no-install-recommends postgresql >/dev/null
 tar --one-file-system -C / -c bin sbin lib lib64 usr etc | docker import - cke.lab/postgresql`;
 
 /** Imports the node's own Debian system as an image in which apt can install packages. */
-const importSystem = 'tar -C / -c bin sbin lib lib64 usr etc var/lib/dpkg | docker import - cke.lab/system';
+const importDebianImageScript = 'tar -C / -c bin sbin lib lib64 usr etc var/lib/dpkg | docker import - cke.lab/system';
 
 /**
  * Recipes that imitate the published images needed by the manager's one-machine and three-machine deployments. Images that cluster nodes
@@ -47,8 +47,8 @@ export const managerImages: Readonly<Record<string, ManagerImage>> = {
     sources: { 'docker.yaml': ['github.com/temporalio/ui-server/v2', 'config/docker.yaml'] },
   },
   'hashicorp/vault:1.21.4': { folder: 'vault', tools: ['vault'] },
-  'postgres:16.16-bookworm': { folder: 'postgres', below: importPostgresql },
-  'debian:trixie-slim': { folder: 'debian', below: importSystem },
+  'postgres:16.16-bookworm': { folder: 'postgres', below: importPostgresqlImageScript },
+  'debian:trixie-slim': { folder: 'debian', below: importDebianImageScript },
   'node:24-trixie-slim': { folder: 'node' },
 };
 

@@ -12,7 +12,11 @@ interface InstalledOptions {
  * sshd and Docker keep their default settings. The node uses the gateway as its DNS server, so DNS works only while a test listens there.
  * The gateway also proxies the Debian archives that the host uses.
  */
-export function installedFiles({ system, gateway, authorizedKey }: InstalledOptions): Readonly<Record<string, string>> {
+export function asInstalledNodeFiles({
+  system,
+  gateway,
+  authorizedKey,
+}: InstalledOptions): Readonly<Record<string, string>> {
   const proxyUrl = `http://${gateway}:${packagePort}`;
   return {
     'home/cke/.ssh/authorized_keys': authorizedKey,

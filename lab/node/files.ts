@@ -1,6 +1,6 @@
-import { kindOf } from '../state.ts';
+import { machineKindOf } from '../state.ts';
 import type { LabRecord, NodeRecord } from '../state.ts';
-import { installedFiles } from './as-installed.ts';
+import { asInstalledNodeFiles } from './as-installed.ts';
 
 /** A file that is copied into a node's root file system at each boot. */
 export interface NodeFile {
@@ -21,16 +21,16 @@ export interface NodeFilesOptions {
 
 /** The sandbox image of every pod. */
 export const pauseImage = 'registry.k8s.io/pause:3.10';
-const wrapper = '/usr/local/sbin/runc-lab';
+const runcWrapperPath = '/usr/local/sbin/runc-lab';
 
 /** Path of the program that a node's container runtimes call: runc or its wrapper. */
 export const runcPath = (runtime: NodeFilesOptions['runtime']): string =>
-  runtime === 'runc' ? '/usr/sbin/runc' : wrapper;
+  runtime === 'runc' ? '/usr/sbin/runc' : runcWrapperPath;
 
 /** Returns all files that are specific to one node. */
 export function nodeFiles(options: NodeFilesOptions): NodeFile[] {
   const { lab, node, machineId } = options;
-  const { system, setup } = kindOf(node);
+  const { system, setup } = machineKindOf(node);
   const authorizedKey = `${options.authorizedKey.trim()}\n`;
   return [
     nodeFile('etc/hostname', `${node.name}\n`),
@@ -43,7 +43,7 @@ export function nodeFiles(options: NodeFilesOptions): NodeFile[] {
     ...(setup === 'prepared'
       ? preparedFiles({ ...options, authorizedKey })
       : [
-          ...Object.entries(installedFiles({ system, gateway: lab.gateway, authorizedKey })).map(([path, text]) =>
+          ...Object.entries(asInstalledNodeFiles({ system, gateway: lab.gateway, authorizedKey })).map(([path, text]) =>
             nodeFile(path, text),
           ),
           // Docker and containerd keep their default settings here, so the wrapper is put on PATH under the name runc.
@@ -59,7 +59,7 @@ function preparedFiles({ authorizedKey, runtime }: NodeFilesOptions): NodeFile[]
     nodeFile('etc/ssh/authorized_keys/cke', authorizedKey),
     nodeFile('etc/docker/daemon.json', dockerConfig(runtime)),
     nodeFile('etc/containerd/config.toml', containerdConfig(runtime)),
-    ...(runtime === 'wrapped-runc' ? [nodeFile(wrapper.slice(1), runcWrapper, 0o755)] : []),
+    ...(runtime === 'wrapped-runc' ? [nodeFile(runcWrapperPath.slice(1), runcWrapper, 0o755)] : []),
   ];
 }
 
@@ -87,7 +87,7 @@ MaxSessions 200
 `;
 
 function dockerConfig(runtime: NodeFilesOptions['runtime']): string {
-  const wrapped = { runtimes: { lab: { path: wrapper } }, 'default-runtime': 'lab' };
+  const wrapped = { runtimes: { lab: { path: runcWrapperPath } }, 'default-runtime': 'lab' };
   const settings = {
     iptables: false,
     bridge: 'none',
@@ -111,7 +111,7 @@ function containerdConfig(runtime: NodeFilesOptions['runtime']): string {
     runtime_type = "io.containerd.runc.v2"
     [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
       SystemdCgroup = false
-${runtime === 'wrapped-runc' ? `      BinaryName = "${wrapper}"\n` : ''}`;
+${runtime === 'wrapped-runc' ? `      BinaryName = "${runcWrapperPath}"\n` : ''}`;
 }
 
 /**

@@ -48,13 +48,13 @@ export async function bootMachine(machine: Machine): Promise<number> {
 export function initPid({ record }: Pick<Machine, 'record'>): number | undefined {
   const parentPid = runningProcess(record)?.pid;
   if (parentPid === undefined) return undefined;
-  const children = readOrNothing(`/proc/${parentPid}/task/${parentPid}/children`).trim().split(' ');
+  const children = readOrEmpty(`/proc/${parentPid}/task/${parentPid}/children`).trim().split(' ');
   // Look for the child that is PID 1 in its namespace: before `unshare` runs, the recorded process is a shell with other children.
-  const init = children.find((pid) => /^NSpid:.*\t1$/m.test(readOrNothing(`/proc/${pid}/status`)));
+  const init = children.find((pid) => /^NSpid:.*\t1$/m.test(readOrEmpty(`/proc/${pid}/status`)));
   return init === undefined ? undefined : Number(init);
 }
 
-function readOrNothing(file: string): string {
+function readOrEmpty(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {
@@ -128,16 +128,16 @@ export function nsenterCommand(pid: number, argv: readonly string[]): string[] {
 /** Runs a command as root inside the machine and returns its output. Throws LabError if the command fails. */
 export function runInside(pid: number, argv: readonly string[], input?: string | Readable): Promise<string> {
   const [command = 'nsenter', ...rest] = nsenterCommand(pid, argv);
-  return run(command, rest, withInput(input));
+  return run(command, rest, runOptionsFor(input));
 }
 
 /** Like runInside, but returns the exit code instead of throwing when the command fails. */
-export function attemptInside(pid: number, argv: readonly string[], input?: string | Readable): Promise<RunResult> {
+export function tryRunInside(pid: number, argv: readonly string[], input?: string | Readable): Promise<RunResult> {
   const [command = 'nsenter', ...rest] = nsenterCommand(pid, argv);
-  return tryRun(command, rest, withInput(input));
+  return tryRun(command, rest, runOptionsFor(input));
 }
 
-function withInput(input: string | Readable | undefined): RunOptions {
+function runOptionsFor(input: string | Readable | undefined): RunOptions {
   return input === undefined ? { env: environment } : { env: environment, input };
 }
 

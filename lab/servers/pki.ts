@@ -3,13 +3,13 @@ import { chmod } from 'node:fs/promises';
 import { run } from '../command.ts';
 import type { LabPaths, LabRecord } from '../state.ts';
 
-const days = '825';
-const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
+const validityDays = '825';
+const newKeyFlags = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
 
 /** Creates the lab's small CA and the certificates for Vault, etcd and their clients, unless they already exist. */
 export async function ensurePki({ gateway }: Pick<LabRecord, 'gateway'>, paths: LabPaths): Promise<void> {
   if (!existsSync(paths.pki('ca.crt'))) {
-    const ca = ['req', '-x509', ...newKey, '-days', days, '-subj', '/CN=cke lab CA'];
+    const ca = ['req', '-x509', ...newKeyFlags, '-days', validityDays, '-subj', '/CN=cke lab CA'];
     const usage = ['-addext', 'keyUsage=critical,keyCertSign,cRLSign'];
     await run('openssl', [...ca, ...usage, '-keyout', paths.pki('ca.key'), '-out', paths.pki('ca.crt')]);
     await chmod(paths.pki('ca.key'), 0o600);
@@ -32,9 +32,9 @@ async function ensureCertificate(
   if (key === undefined || request === undefined || extensions === undefined) return;
   const names = `subjectAltName=${['DNS:localhost', ...addresses.map((address) => `IP:${address}`)].join(',')}`;
   writeFileSync(extensions, `extendedKeyUsage=${usage}\n${names}\nbasicConstraints=CA:FALSE\n`);
-  await run('openssl', ['req', '-new', ...newKey, '-subj', subject, '-keyout', key, '-out', request]);
+  await run('openssl', ['req', '-new', ...newKeyFlags, '-subj', subject, '-keyout', key, '-out', request]);
   await chmod(key, 0o600);
   const signerFlags = ['-CA', paths.pki('ca.crt'), '-CAkey', paths.pki('ca.key'), '-CAcreateserial'];
-  const outputFlags = ['-days', days, '-extfile', extensions, '-out', paths.pki(`${name}.crt`)];
+  const outputFlags = ['-days', validityDays, '-extfile', extensions, '-out', paths.pki(`${name}.crt`)];
   await run('openssl', ['x509', '-req', '-in', request, ...signerFlags, ...outputFlags]);
 }

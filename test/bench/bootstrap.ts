@@ -1,12 +1,12 @@
 import Table from 'cli-table3';
 import { applyDeclaration, initialise, saveKubeconfig, waitForNodes } from '../../lab/demo-cluster.ts';
 import { writeDeclaration } from '../../lab/demo-declaration.ts';
-import { quantile, seconds, roundedText, type Figure } from './figures.ts';
+import { quantile, secondsText, roundedText, type Figure } from './figures.ts';
 import { operationsSince, roundsOf, type OperationHistory } from './operation-history.ts';
-import type { Site } from './site.ts';
+import type { BenchLab } from './site.ts';
 
 /** Times `cke-client apply` of a new cluster: 3 control planes and 2 workers, on empty nodes that already have the images. */
-export async function bootstrap({ lab, progress, client, cluster }: Site): Promise<Figure[]> {
+export async function bootstrap({ lab, progress, client, cluster }: BenchLab): Promise<Figure[]> {
   const declaration = writeDeclaration(lab);
   await initialise(lab);
   await lab.startWorkers();
@@ -20,7 +20,7 @@ export async function bootstrap({ lab, progress, client, cluster }: Site): Promi
   return [
     {
       what: 'bootstrap, 3 + 2 nodes: cke-client apply until converged',
-      ours: seconds(milliseconds),
+      ours: secondsText(milliseconds),
       cke: '81 s (45 s at an interval of 3 s)',
       goal: '< 30 s',
     },
@@ -30,7 +30,7 @@ export async function bootstrap({ lab, progress, client, cluster }: Site): Promi
         ', ',
       ),
     },
-    { what: '… then until all nodes are Ready', ours: seconds(performance.now() - readyWaitBegan) },
+    { what: '… then until all nodes are Ready', ours: secondsText(performance.now() - readyWaitBegan) },
   ];
 }
 

@@ -1,30 +1,30 @@
 import { acceptedDeclarations } from '../../activities/declarations.ts';
 import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
 import { closePorts, openPorts } from '../../worker/ports.ts';
-import { seconds, type Figure } from './figures.ts';
+import { secondsText, type Figure } from './figures.ts';
 import { countRequests } from './requests.ts';
-import type { Site } from './site.ts';
+import type { BenchLab } from './site.ts';
 
 /** How many certificates are issued in total, and how many at a time. A round also installs 10 file sets at a time. */
-const [amount, lanes] = [200, 10];
+const [certificateCount, concurrency] = [200, 10];
 
 /**
  * First measures how fast Vault issues certificates to this process. Then times `cke-client certificates rotate` for the whole cluster.
  */
-export async function certificates(site: Site): Promise<Figure[]> {
+export async function certificates(site: BenchLab): Promise<Figure[]> {
   await site.waitUntilConverged();
   const { milliseconds, requests } = await measureIssuing(site);
   const began = performance.now();
   const { code, stderr } = await site.lab.run('cke-client', ['certificates', 'rotate', '--cluster', site.cluster]);
   if (code !== 0) throw new Error(`certificates rotate ended with ${code}: ${stderr.slice(-1000)}`);
   return [
-    { what: 'certificates issued per second', ours: ((amount * 1000) / milliseconds).toFixed(0) },
-    { what: '… requests to Vault for each', ours: (requests / amount).toFixed(2), cke: '2', goal: '1' },
-    { what: 'renewal of all certificates, 3 + 2 nodes', ours: seconds(performance.now() - began), goal: '< 60 s' },
+    { what: 'certificates issued per second', ours: ((certificateCount * 1000) / milliseconds).toFixed(0) },
+    { what: '… requests to Vault for each', ours: (requests / certificateCount).toFixed(2), cke: '2', goal: '1' },
+    { what: 'renewal of all certificates, 3 + 2 nodes', ours: secondsText(performance.now() - began), goal: '< 60 s' },
   ];
 }
 
-async function measureIssuing({ settings, cluster }: Site): Promise<{ milliseconds: number; requests: number }> {
+async function measureIssuing({ settings, cluster }: BenchLab): Promise<{ milliseconds: number; requests: number }> {
   const ports = openPorts(settings);
   try {
     const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
@@ -35,11 +35,11 @@ async function measureIssuing({ settings, cluster }: Site): Promise<{ millisecon
     await ports.vault.issue({ cluster, request });
     const began = performance.now();
     const { http } = await countRequests(async () => {
-      let remaining = amount;
+      let remaining = certificateCount;
       const issueUntilDone = async () => {
         while (remaining-- > 0) await ports.vault.issue({ cluster, request });
       };
-      await Promise.all(Array.from({ length: lanes }, issueUntilDone));
+      await Promise.all(Array.from({ length: concurrency }, issueUntilDone));
     });
     return { milliseconds: performance.now() - began, requests: http };
   } finally {

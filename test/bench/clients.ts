@@ -6,7 +6,7 @@ import { startRiversClients, type RiversRequest } from '../workload/rivers-clien
 import { activitiesText, roundsText } from './bootstrap.ts';
 import { clientCredentialsOf } from './look.ts';
 import { operationsSince, type OperationHistory } from './operation-history.ts';
-import type { Site } from './site.ts';
+import type { BenchLab } from './site.ts';
 
 export interface ApplyMeasurement {
   /** How long the apply took. */
@@ -18,7 +18,7 @@ export interface ApplyMeasurement {
 }
 
 /** Applies a declaration while a client on each node calls the API servers through rivers, and another client writes to etcd. */
-export async function applyWithClients(site: Site, declaration: string): Promise<ApplyMeasurement> {
+export async function applyWithClients(site: BenchLab, declaration: string): Promise<ApplyMeasurement> {
   const { lab, progress, client, cluster } = site;
   const credentials = await clientCredentialsOf(site);
   const clients = startRiversClients(lab.nodes(), credentials.kubernetes);
@@ -38,14 +38,14 @@ export function requestCountsText(requests: readonly RiversRequest[]): string {
 }
 
 /** Milliseconds between consecutive acknowledged writes. */
-export function gapsOf(writes: readonly number[]): number[] {
+export function gapsBetweenWrites(writes: readonly number[]): number[] {
   return writes.slice(1).map((at, index) => at - (writes[index] ?? at));
 }
 
 type Credentials = Awaited<ReturnType<typeof clientCredentialsOf>>['etcd'];
 
 /** Writes to etcd continuously. Like an API server, the client knows every member and switches to the next when a write fails. */
-function startEtcdWriter({ lab }: Site, credentials: Credentials) {
+function startEtcdWriter({ lab }: BenchLab, credentials: Credentials) {
   const members = lab.nodes().filter(({ name }) => name.startsWith('cp-'));
   const etcdClients = members.map(({ address }) =>
     openEtcdClient({ endpoint: clientUrl(address), credentials, timeoutMs: 500 }),

@@ -6,11 +6,11 @@ import { roundedText, type Figure } from './figures.ts';
 const runs = 8;
 
 /** Commands that need no server. */
-const lines = ['--version', '--help', 'completion bash', 'versions', 'validate examples/production.yaml'];
+const commandLines = ['--version', '--help', 'completion bash', 'versions', 'validate examples/production.yaml'];
 
 /** CPU time (user plus system) of each command. The lowest of several runs counts, because the machine may be busy. */
-export function commands(): Figure[] {
-  return lines.map((line) => {
+export function measureCommands(): Figure[] {
+  return commandLines.map((line) => {
     const spent = Array.from({ length: runs }, () => processorTimeOf(line));
     return { what: `cke-client ${line}: CPU time`, ours: roundedText(Math.min(...spent), 'ms') };
   });

@@ -13,14 +13,14 @@ export function quantile(values: readonly number[], share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.max(0, Math.ceil(share * sorted.length) - 1))] ?? Number.NaN;
 }
 
-export const seconds = (milliseconds: number): string => `${(milliseconds / 1000).toFixed(1)} s`;
+export const secondsText = (milliseconds: number): string => `${(milliseconds / 1000).toFixed(1)} s`;
 
 export const roundedText = (value: number, unit: string): string => `${Math.round(value)} ${unit}`;
 
 /** `p50 / p95` of durations in milliseconds. */
 export function p50AndP95Text(
   durations: readonly number[],
-  format: (milliseconds: number) => string = seconds,
+  format: (milliseconds: number) => string = secondsText,
 ): string {
   return `${format(quantile(durations, 0.5))} / ${format(quantile(durations, 0.95))}`;
 }

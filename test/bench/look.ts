@@ -2,7 +2,7 @@ import { ownCredentials } from '../../activities/credentials.ts';
 import { acceptedDeclarations } from '../../activities/declarations.ts';
 import { observeCluster } from '../../activities/observe/observe-cluster.ts';
 import { closePorts, openPorts } from '../../worker/ports.ts';
-import type { Site } from './site.ts';
+import type { BenchLab } from './site.ts';
 
 export interface BenchObserver {
   /** Observes the cluster as a worker does at the start of each round. */
@@ -11,7 +11,7 @@ export interface BenchObserver {
 }
 
 /** The same kind of client certificates that the worker uses for the cluster's etcd and API servers. */
-export async function clientCredentialsOf({ settings, cluster }: Pick<Site, 'settings' | 'cluster'>) {
+export async function clientCredentialsOf({ settings, cluster }: Pick<BenchLab, 'settings' | 'cluster'>) {
   const ports = openPorts(settings);
   try {
     const credentials = ownCredentials(ports.vault);
@@ -26,7 +26,7 @@ export async function clientCredentialsOf({ settings, cluster }: Pick<Site, 'set
 export async function createBenchObserver({
   settings,
   cluster,
-}: Pick<Site, 'settings' | 'cluster'>): Promise<BenchObserver> {
+}: Pick<BenchLab, 'settings' | 'cluster'>): Promise<BenchObserver> {
   const ports = openPorts(settings);
   const credentials = ownCredentials(ports.vault);
   const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');

@@ -5,16 +5,16 @@ import { Command, Option } from 'commander';
 import { explain } from '../../lab/errors.ts';
 import { bootstrap } from './bootstrap.ts';
 import { certificates } from './certificates.ts';
-import { commands } from './commands.ts';
+import { measureCommands } from './commands.ts';
 import type { Figure } from './figures.ts';
 import { memory } from './memory.ts';
-import { noOp } from './no-op.ts';
-import { recovery } from './recovery.ts';
+import { measureNoOpReconcile } from './no-op.ts';
+import { measureRecovery } from './recovery.ts';
 import { resources } from './resources.ts';
-import { replacement } from './replacement.ts';
+import { measureReplacement } from './replacement.ts';
 import { restarts } from './restarts.ts';
 import { simulation } from './simulation.ts';
-import { openSite, type Site } from './site.ts';
+import { openBenchLab, type BenchLab } from './site.ts';
 import { upgrade } from './upgrade.ts';
 
 const parts = [
@@ -39,12 +39,15 @@ interface Options {
   keep?: true;
 }
 
-const measure: Record<Exclude<Part, 'simulation' | 'commands'>, (site: Site, rounds: number) => Promise<Figure[]>> = {
+const measure: Record<
+  Exclude<Part, 'simulation' | 'commands'>,
+  (site: BenchLab, rounds: number) => Promise<Figure[]>
+> = {
   bootstrap,
-  'no-op': noOp,
-  recovery,
+  'no-op': measureNoOpReconcile,
+  recovery: measureRecovery,
   restarts,
-  replacement: (site) => replacement(site),
+  replacement: (site) => measureReplacement(site),
   certificates: (site) => certificates(site),
   memory: (site) => memory(site),
   resources,
@@ -81,13 +84,13 @@ async function bench({ name, only = [...parts], rounds, keep }: Options): Promis
   ];
   const figures: Figure[] = [];
   if (only.includes('simulation')) figures.push(...(await simulation()));
-  if (only.includes('commands')) figures.push(...commands());
+  if (only.includes('commands')) figures.push(...measureCommands());
   for (const [lab, chosen, images] of [
     [name, otherParts, 'present'],
     [`${name}-upgrade`, upgradeParts, 'older too'],
   ] as const) {
     if (chosen.length === 0) continue;
-    const site = await openSite(lab, { images });
+    const site = await openBenchLab(lab, { images });
     try {
       for (const part of chosen) figures.push(...(await measure[part](site, rounds)));
     } finally {

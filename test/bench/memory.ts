@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Figure } from './figures.ts';
 import { memoryOf } from './process-figures.ts';
-import type { Site } from './site.ts';
+import type { BenchLab } from './site.ts';
 
 const idleMilliseconds = 5_000;
 
 /** Memory use of the idle worker process. */
-export async function memory(site: Site): Promise<Figure[]> {
+export async function memory(site: BenchLab): Promise<Figure[]> {
   await site.waitUntilConverged();
   await sleep(idleMilliseconds);
   const pid = site.workerPid();

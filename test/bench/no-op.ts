@@ -3,12 +3,12 @@ import { createBenchObserver } from './look.ts';
 import { quantile, p50AndP95Text, roundedText, type Figure } from './figures.ts';
 import { lastOperation } from './operation-history.ts';
 import { countRequests } from './requests.ts';
-import type { Site } from './site.ts';
+import type { BenchLab } from './site.ts';
 
-const nodes = 5;
+const nodeCount = 5;
 
 /** Reconciles a converged cluster, and measures the duration, the worker's CPU time and the number of requests. */
-export async function noOp(site: Site, rounds: number): Promise<Figure[]> {
+export async function measureNoOpReconcile(site: BenchLab, rounds: number): Promise<Figure[]> {
   await site.waitUntilConverged();
   for (let warm = 0; warm < 3; warm++) await site.reconcile();
   const entity = site.client.workflow.getHandle(clusterWorkflowId(site.cluster));
@@ -44,7 +44,7 @@ export async function noOp(site: Site, rounds: number): Promise<Figure[]> {
 const inMilliseconds = (value: number): string => roundedText(value, 'ms');
 
 /** Measures the observation alone, in this process and without Temporal. */
-async function measureObservations(site: Site, rounds: number): Promise<Figure[]> {
+async function measureObservations(site: BenchLab, rounds: number): Promise<Figure[]> {
   const observer = await createBenchObserver(site);
   try {
     const first = await countRequests(async () => observer.observe());
@@ -66,7 +66,7 @@ async function measureObservations(site: Site, rounds: number): Promise<Figure[]
         cke: '5 new SSH connections, 38 remote commands',
         goal: '≤ 2 a node',
       },
-      { what: '… requests per node', ours: (all / nodes).toFixed(1) },
+      { what: '… requests per node', ours: (all / nodeCount).toFixed(1) },
       {
         what: '… requests of the first observation (includes logins, certificates)',
         ours: `${first.http + first.fetch} + ${first.grpc}`,

@@ -6,7 +6,7 @@ import { processorMilliseconds } from './process-figures.ts';
 const pollMilliseconds = 10;
 
 /** A reconcile without changes usually ends within this time. */
-const quietMilliseconds = 2_000;
+const noOpReconcileMilliseconds = 2_000;
 
 /** Reconciles a cluster once and returns the milliseconds from the request to its completion. */
 export async function reconcileOnce(
@@ -38,7 +38,7 @@ export async function costOfReconcile({ client, cluster, onNoWorker, pids }: Rec
   const hasEnded = await beginReconcile(client, cluster, onNoWorker);
   let [cost, took] = [readBusyCpu(), 0];
   do {
-    await sleep(quietMilliseconds);
+    await sleep(noOpReconcileMilliseconds);
     [cost, took] = [readBusyCpu(), performance.now() - began];
   } while (!(await hasEnded()));
   const readIdleCpu = startCpuMeter(pids);

@@ -3,33 +3,33 @@ import Docker from 'dockerode';
 import { components, componentInfo, type Component } from '../../cluster/components/component.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { p50AndP95Text, type Figure } from './figures.ts';
-import type { Site } from './site.ts';
+import type { BenchLab } from './site.ts';
 
 /** Ways to end a container. The worker must undo `docker kill` and `docker rm -f`; Docker's restart policy undoes `kill -9`. */
 const killMethods = ['docker kill', 'docker rm -f', 'kill -9'] as const;
 type KillMethod = (typeof killMethods)[number];
 
 /** Each kill method is used at most three times, on a different node each time: more kills would look like a crash loop. */
-const mostRounds = 3;
+const maxRounds = 3;
 
-const patienceMilliseconds = 60_000;
+const timeoutMilliseconds = 60_000;
 
-const cke: Partial<Record<Component, string>> = {
+const cybozuCkeFigures: Partial<Record<Component, string>> = {
   'kube-scheduler': '42 s (3.4 s at an interval of 3 s)',
   rivers: '36 s (2.5 s at an interval of 3 s)',
 };
 
 /** For each component, the time from ending its container until it runs again. */
-export async function recovery(site: Site, rounds: number): Promise<Figure[]> {
+export async function measureRecovery(site: BenchLab, rounds: number): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const component of components.filter((one) => one !== 'vault-kms')) {
     const times = new Map<KillMethod, number[]>(killMethods.map((method) => [method, []]));
-    for (let round = 0; round < Math.min(rounds, mostRounds); round++)
+    for (let round = 0; round < Math.min(rounds, maxRounds); round++)
       for (const method of killMethods) {
         await site.waitUntilConverged();
         times.get(method)?.push(await timeContainerRecovery(nodeFor(site, component, round), component, method));
       }
-    const ckeFigure = cke[component];
+    const ckeFigure = cybozuCkeFigures[component];
     figures.push({
       what: `${component}: ${killMethods.join(', ')} → running, p50 / p95`,
       ours: killMethods.map((method) => p50AndP95Text(times.get(method) ?? [])).join(',  '),
@@ -41,7 +41,7 @@ export async function recovery(site: Site, rounds: number): Promise<Figure[]> {
   return figures;
 }
 
-function nodeFor({ lab }: Site, component: Component, round: number): LabNode {
+function nodeFor({ lab }: BenchLab, component: Component, round: number): LabNode {
   const nodes = lab
     .nodes()
     .filter(({ name }) => componentInfo[component].runsOn === 'every node' || name.startsWith('cp-'));
@@ -62,7 +62,7 @@ async function timeContainerRecovery(node: LabNode, component: Component, method
     const current = await container.inspect().catch(() => undefined);
     const isNew = current?.State.StartedAt !== before.State.StartedAt;
     if (current?.State.Status === 'running' && isNew) return performance.now() - began;
-    if (performance.now() - began > patienceMilliseconds) return Infinity;
+    if (performance.now() - began > timeoutMilliseconds) return Infinity;
     await sleep(20);
   }
 }

@@ -3,16 +3,16 @@ import { askStatus } from '../../client/requests.ts';
 import { runShowingStderr } from '../../lab/demo-commands.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { activitiesText, roundsText } from './bootstrap.ts';
-import { seconds, type Figure } from './figures.ts';
+import { secondsText, type Figure } from './figures.ts';
 import { operationsSince } from './operation-history.ts';
-import type { Site } from './site.ts';
+import type { BenchLab } from './site.ts';
 
 const [member, newcomer] = ['cp-3', 'spare-1'];
 
-const cke = '36–39 s, without stopping the old machine';
+const originalCkeResult = '36–39 s, without stopping the old machine';
 
 /** Replaces a healthy control plane with a spare machine. Then powers the spare off and replaces it with the original machine. */
-export async function replacement(site: Site): Promise<Figure[]> {
+export async function measureReplacement(site: BenchLab): Promise<Figure[]> {
   const { lab } = site;
   const [original, spare] = [lab.node(member), await lab.addNode(newcomer)];
   await site.waitUntilConverged();
@@ -26,30 +26,34 @@ export async function replacement(site: Site): Promise<Figure[]> {
   return [
     {
       what: 'replacement of a healthy control plane, old machine drained and cleaned',
-      ours: seconds(healthyReplaceMs),
-      cke,
+      ours: secondsText(healthyReplaceMs),
+      cke: originalCkeResult,
       goal: '< 30 s',
     },
-    { what: 'from a control plane’s power loss until status shows the failure', ours: seconds(detectionMs) },
+    { what: 'from a control plane’s power loss until status shows the failure', ours: secondsText(detectionMs) },
     {
       what: 'replacement of a dead control plane, ordered once status shows the failure',
-      ours: seconds(deadReplaceMs),
-      cke,
+      ours: secondsText(deadReplaceMs),
+      cke: originalCkeResult,
       goal: '< 40 s',
     },
-    { what: '… then from the dead machine’s power-on until its containers are removed', ours: seconds(cleanupMs) },
+    { what: '… then from the dead machine’s power-on until its containers are removed', ours: secondsText(cleanupMs) },
   ];
 }
 
 /** Milliseconds until status shows an operation that did not converge. That is when an operator would order the replacement. */
-async function timeUntilFailureShown({ client, cluster }: Site): Promise<number> {
+async function timeUntilFailureShown({ client, cluster }: BenchLab): Promise<number> {
   const begun = performance.now();
   while ((await askStatus(client, cluster))?.lastReport?.outcome === 'converged') await sleep(200);
   return performance.now() - begun;
 }
 
 /** Milliseconds that `cke-client replace` takes. Throws if the cluster does not converge. */
-async function replaceAndClean({ lab, client, cluster }: Site, oldNode: LabNode, newNode: LabNode): Promise<number> {
+async function replaceAndClean(
+  { lab, client, cluster }: BenchLab,
+  oldNode: LabNode,
+  newNode: LabNode,
+): Promise<number> {
   const [since, begun] = [Date.now(), performance.now()];
   const args = ['replace', oldNode.name, '--with', newNode.address, '--hostname', newNode.name, '--cluster', cluster];
   const { code, stdout } = await runShowingStderr(lab, 'cke-client', ...args);
@@ -60,7 +64,7 @@ async function replaceAndClean({ lab, client, cluster }: Site, oldNode: LabNode,
   return milliseconds;
 }
 
-async function timeCleanupAfterPowerOn({ lab }: Site, node: LabNode): Promise<number> {
+async function timeCleanupAfterPowerOn({ lab }: BenchLab, node: LabNode): Promise<number> {
   await lab.node(node.name).powerOn();
   const begun = performance.now();
   const remainingContainers = () => node.exec(['docker', 'ps', '--all', '--quiet']);

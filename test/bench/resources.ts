@@ -3,11 +3,11 @@ import { stringify } from 'yaml';
 import { LabError } from '../../lab/errors.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import { manyObjects } from '../e2e/manifests.ts';
-import { seconds, p50AndP95Text, roundedText, type Figure } from './figures.ts';
-import type { Site } from './site.ts';
+import { secondsText, p50AndP95Text, roundedText, type Figure } from './figures.ts';
+import type { BenchLab } from './site.ts';
 
 /** Measures how long it takes to apply user-defined objects, and to reconcile them when unchanged. The objects stay in the cluster. */
-export async function resources(site: Site, rounds: number): Promise<Figure[]> {
+export async function resources(site: BenchLab, rounds: number): Promise<Figure[]> {
   await site.waitUntilConverged();
   const objects = manyObjects();
   const file = join(site.lab.paths.directory, 'resources.yaml');
@@ -23,7 +23,7 @@ export async function resources(site: Site, rounds: number): Promise<Figure[]> {
   return [
     {
       what: `${objects.length} user-defined objects, from the file into the cluster`,
-      ours: seconds(applyMs),
+      ours: secondsText(applyMs),
       goal: '< 10 s',
     },
     {

@@ -2,18 +2,18 @@ import { readFileSync } from 'node:fs';
 import { parseDocument } from 'yaml';
 import { writeDeclaration } from '../../lab/demo-declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
-import { requestCountsText, gapsOf, applyWithClients, type ApplyMeasurement } from './clients.ts';
-import { quantile, seconds, roundedText, type Figure } from './figures.ts';
-import type { Site } from './site.ts';
+import { requestCountsText, gapsBetweenWrites, applyWithClients, type ApplyMeasurement } from './clients.ts';
+import { quantile, secondsText, roundedText, type Figure } from './figures.ts';
+import type { BenchLab } from './site.ts';
 
 /** Maximum number of changes to etcd's flags. Each change restarts all three members. */
-const mostChanges = 4;
+const maxFlagChanges = 4;
 
 /** Measures rolling restarts, first of the etcd members and then of the API servers, triggered by changing a harmless flag. */
-export async function restarts(site: Site, rounds: number): Promise<Figure[]> {
+export async function restarts(site: BenchLab, rounds: number): Promise<Figure[]> {
   const gaps: number[] = [];
   const requests: ApplyMeasurement['requests'] = [];
-  for (let change = 0; change < Math.min(rounds, mostChanges); change++) {
+  for (let change = 0; change < Math.min(rounds, maxFlagChanges); change++) {
     await site.waitUntilConverged();
     const measured = await applyWithClients(site, withFlag(site, 'etcd', `--max-txn-ops=${200 + change}`));
     gaps.push(...longestGaps(measured));
@@ -32,7 +32,7 @@ export async function restarts(site: Site, rounds: number): Promise<Figure[]> {
       ours: requestCountsText(requests),
       goal: '0 failed',
     },
-    { what: 'restart of three API servers, one by one', ours: seconds(apiServerRestart.durationMs) },
+    { what: 'restart of three API servers, one by one', ours: secondsText(apiServerRestart.durationMs) },
     {
       what: '… requests through rivers: all, tried again, failed',
       ours: requestCountsText(apiServerRestart.requests),
@@ -42,7 +42,7 @@ export async function restarts(site: Site, rounds: number): Promise<Figure[]> {
 }
 
 /** Writes the demo's declaration with `flag` as the component's only extra argument. Returns the path of the file. */
-function withFlag({ lab }: Site, component: 'etcd' | 'kube-api', flag: string): string {
+function withFlag({ lab }: BenchLab, component: 'etcd' | 'kube-api', flag: string): string {
   const file = writeDeclaration(lab);
   const document = parseDocument(readFileSync(file, 'utf8'));
   document.setIn(['options', component, 'extra_args'], [flag]);
@@ -51,12 +51,14 @@ function withFlag({ lab }: Site, component: 'etcd' | 'kube-api', flag: string): 
 }
 
 /** The activities that make up a member's restart, from its preparation until the member is in sync again. */
-const partsOfRestart = ['moveLeaderAway', 'restartMember', 'awaitMemberSynced'];
+const restartActivityNames = ['moveLeaderAway', 'restartMember', 'awaitMemberSynced'];
 
 /** For each restart of a member, the longest time without an acknowledged write. */
 function longestGaps({ operations, writes }: ApplyMeasurement): number[] {
-  const parts = operations.flatMap(({ activities }) => activities).filter(({ name }) => partsOfRestart.includes(name));
-  const gaps = gapsOf(writes).map((lasted, index) => ({ lasted, began: writes[index] ?? 0 }));
+  const parts = operations
+    .flatMap(({ activities }) => activities)
+    .filter(({ name }) => restartActivityNames.includes(name));
+  const gaps = gapsBetweenWrites(writes).map((lasted, index) => ({ lasted, began: writes[index] ?? 0 }));
   return [...Map.groupBy(parts, ({ place }) => place.node).values()].map((runs) => {
     const began = Math.min(...runs.map(({ scheduledAt }) => scheduledAt));
     const ended = Math.max(...runs.map(({ endedAt }) => endedAt));

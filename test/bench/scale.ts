@@ -1,7 +1,7 @@
 import { exit } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
-import { exponent, growth } from './scale/growth.ts';
+import { exponent, measureGrowth } from './scale/growth.ts';
 import { inOwnNetwork } from '../fleet/own-network.ts';
 import { measureFleetObservations, observationColumns } from './scale/looks.ts';
 import { printTable } from './scale/print-table.ts';
@@ -54,7 +54,7 @@ const options = new Command('bench:scale')
 
 if (options.only.includes('growth')) {
   const sizes = [100, 300, 1000].filter((size) => size < options.nodes).concat(options.nodes);
-  const rows = (await growth(sizes)).map(({ what, milliseconds }) => [
+  const rows = (await measureGrowth(sizes)).map(({ what, milliseconds }) => [
     what,
     ...milliseconds.map((spent) => spent.toFixed(0)),
     exponent(sizes, milliseconds).toFixed(2),

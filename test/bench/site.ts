@@ -12,7 +12,7 @@ import type { ClusterStatus } from '../../workflows/contracts.ts';
 import { costOfReconcile, reconcileOnce } from './reconcile.ts';
 
 /** The lab that is measured, with the one cluster on it. */
-export interface Site {
+export interface BenchLab {
   lab: Lab;
   progress: Progress;
   cluster: string;
@@ -29,7 +29,7 @@ export interface Site {
 }
 
 /** Brings up a lab with nodes for 3 control planes and 2 workers. This setup is not measured. */
-export async function openSite(name: string, options: UpOptions = {}): Promise<Site> {
+export async function openBenchLab(name: string, options: UpOptions = {}): Promise<BenchLab> {
   const progress = new Progress();
   const lab = openLab({ name, progress });
   await lab.up(options);

@@ -3,16 +3,16 @@ import { applyDeclaration, initialise, saveKubeconfig, waitForNodes } from '../.
 import { writeDeclaration } from '../../lab/demo-declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import { presentVersions, previousVersions } from '../../lab/versions.ts';
-import { requestCountsText, gapsOf, applyWithClients } from './clients.ts';
-import { quantile, seconds, roundedText, type Figure } from './figures.ts';
+import { requestCountsText, gapsBetweenWrites, applyWithClients } from './clients.ts';
+import { quantile, secondsText, roundedText, type Figure } from './figures.ts';
 import type { OperationHistory } from './operation-history.ts';
-import type { Site } from './site.ts';
+import type { BenchLab } from './site.ts';
 
 /**
  * Builds a cluster of 3 control planes and 2 workers at older versions. Then upgrades Kubernetes by one minor version, and then etcd,
  * while clients read and write.
  */
-export async function upgrade(site: Site): Promise<Figure[]> {
+export async function upgrade(site: BenchLab): Promise<Figure[]> {
   const { lab, progress } = site;
   await initialise(lab);
   await lab.startWorkers();
@@ -31,20 +31,20 @@ export async function upgrade(site: Site): Promise<Figure[]> {
   return [
     {
       what: 'Kubernetes minor upgrade, 3 + 2 nodes, no drain',
-      ours: seconds(kubernetesUpgrade.durationMs),
+      ours: secondsText(kubernetesUpgrade.durationMs),
       goal: '< 2 min',
     },
     {
       what: '… time for all kubelets and kube-proxies; time for the slowest node',
-      ours: `${seconds(totalSpanMilliseconds(spans))}; ${seconds(slowest)}`,
-      goal: `⌈5/10⌉ × slowest + 10 s = ${seconds(slowest + 10_000)}`,
+      ours: `${secondsText(totalSpanMilliseconds(spans))}; ${secondsText(slowest)}`,
+      goal: `⌈5/10⌉ × slowest + 10 s = ${secondsText(slowest + 10_000)}`,
     },
     {
       what: '… requests through rivers: all, tried again, failed',
       ours: requestCountsText(kubernetesUpgrade.requests),
       goal: '0 failed',
     },
-    { what: 'etcd minor upgrade, three members', ours: seconds(etcdUpgrade.durationMs) },
+    { what: 'etcd minor upgrade, three members', ours: secondsText(etcdUpgrade.durationMs) },
     {
       what: '… requests through rivers: all, tried again, failed',
       ours: requestCountsText(etcdUpgrade.requests),
@@ -52,14 +52,19 @@ export async function upgrade(site: Site): Promise<Figure[]> {
     },
     {
       what: '… time between an etcd client’s writes: p50 / p99 / longest',
-      ours: [0.5, 0.99, 1].map((share) => roundedText(quantile(gapsOf(etcdUpgrade.writes), share), 'ms')).join(' / '),
+      ours: [0.5, 0.99, 1]
+        .map((share) => roundedText(quantile(gapsBetweenWrites(etcdUpgrade.writes), share), 'ms'))
+        .join(' / '),
       goal: 'p99 < 250 ms',
     },
   ];
 }
 
 /** Writes the demo's declaration with these versions to the lab's directory, and returns its path. */
-function writeVersionedDeclaration({ lab }: Site, { kubernetes, etcd }: { kubernetes: string; etcd: string }): string {
+function writeVersionedDeclaration(
+  { lab }: BenchLab,
+  { kubernetes, etcd }: { kubernetes: string; etcd: string },
+): string {
   const file = writeDeclaration(lab);
   const text = readFileSync(file, 'utf8').replace(/^kubernetes_version: .*$/m, `kubernetes_version: ${kubernetes}`);
   writeAtomically(file, `${text}\nimages:\n  etcd: quay.io/coreos/etcd:v${etcd}\n`);

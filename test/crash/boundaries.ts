@@ -45,7 +45,7 @@ const activityRange = (first: string, last: string) =>
   replacement.slice(replacement.indexOf(first), replacement.indexOf(last) + 1);
 
 /** The activities that replace a dead control plane. Its member is removed first; its machine is cleaned up once it is back. */
-const deadReplacement = [
+const deadNodeReplacement = [
   ...activityRange('checkNode', 'createFileContainer'),
   'takeEtcdSnapshot',
   'removeMember',
@@ -75,7 +75,7 @@ const memberRecreation = [
 /** The boundaries of each scenario. A boundary is the moment just before or just after an activity; the worker is killed there. */
 export const boundariesOf = {
   healthy: boundariesAround(replacement),
-  dead: boundariesAround(deadReplacement),
+  dead: boundariesAround(deadNodeReplacement),
   additions: boundariesAround(additions),
   removals: boundariesAround(removals),
   recreated: boundariesAround(memberRecreation),
@@ -96,7 +96,7 @@ function boundariesAround(activities: readonly string[]): Boundary[] {
  * `CKE_CRASH_DEATHS` sets how often the worker is killed in each extra run. With 1 the tests take hours; 5 is faster.
  * If it is unset, there are no extra runs, only the main run, which kills the worker at every boundary.
  */
-export function runsOf(boundaries: readonly Boundary[]): Boundary[][] {
+export function splitIntoExtraRuns(boundaries: readonly Boundary[]): Boundary[][] {
   const deaths = Number(env['CKE_CRASH_DEATHS'] ?? 0);
   const runs = deaths === 0 ? 0 : Math.ceil(boundaries.length / deaths);
   return Array.from({ length: runs }, (_, run) => boundaries.filter((_one, index) => index % runs === run));

@@ -4,7 +4,7 @@ import { dataDirectory, loseData } from '../e2e/emptied.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, until } from '../e2e/story.ts';
 import { boundariesOf } from './boundaries.ts';
-import { patienceSeconds, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
+import { scenarioTimeoutSeconds, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
 
 const victim = 'cp-3';
 const members = ['cp-1', 'cp-2', victim];
@@ -23,7 +23,7 @@ describe('a member that lost its data is recreated when no approval is required'
         'the recreated member has a new data directory',
         async () => (await dataDirectory(victim)) !== lostDirectory || undefined,
         {
-          seconds: patienceSeconds,
+          seconds: scenarioTimeoutSeconds,
           everyMilliseconds: 2000,
         },
       );

@@ -6,9 +6,9 @@ import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { lab, memberNames, until } from '../e2e/story.ts';
 import type { DowntimeExcuses } from '../e2e/under-load.ts';
 import { boundariesOf } from './boundaries.ts';
-import { patienceSeconds, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
+import { scenarioTimeoutSeconds, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
 
-const waitOptions = { seconds: patienceSeconds, everyMilliseconds: 500 };
+const waitOptions = { seconds: scenarioTimeoutSeconds, everyMilliseconds: 500 };
 
 describe('a control plane loses power while another is being replaced, and the worker dies', () => {
   beforeAll(ensureCluster);

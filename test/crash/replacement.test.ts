@@ -5,11 +5,14 @@ import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { lab, memberNames, replaceNode, until, untilConverged } from '../e2e/story.ts';
 import { activitiesSince } from '../e2e/temporal-server.ts';
 import type { DowntimeExcuses } from '../e2e/under-load.ts';
-import { boundariesOf, replacementActivities, runsOf } from './boundaries.ts';
-import { patienceSeconds, expectSurvivesDeaths, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
+import { boundariesOf, replacementActivities, splitIntoExtraRuns } from './boundaries.ts';
+import { scenarioTimeoutSeconds, expectSurvivesDeaths, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
 
-const healthyRuns = runsOf(boundariesOf.healthy).map((run) => ({ run, at: run.map(boundaryText).join(', ') }));
-const deadRuns = runsOf(boundariesOf.dead).map((run) => ({ run, at: run.map(boundaryText).join(', ') }));
+const healthyRuns = splitIntoExtraRuns(boundariesOf.healthy).map((run) => ({
+  run,
+  at: run.map(boundaryText).join(', '),
+}));
+const deadRuns = splitIntoExtraRuns(boundariesOf.dead).map((run) => ({ run, at: run.map(boundaryText).join(', ') }));
 
 beforeAll(ensureCluster);
 
@@ -51,7 +54,7 @@ async function deadNodeScenario() {
     await lab.node(outgoing).powerOff();
     await replaceDespiteDeaths(outgoing, incoming);
     const members = [...remaining, incoming].sort().join();
-    const waitOptions = { seconds: patienceSeconds, everyMilliseconds: 2000 };
+    const waitOptions = { seconds: scenarioTimeoutSeconds, everyMilliseconds: 2000 };
     await until('the new members', async () => (await memberNames()).join() === members || undefined, waitOptions);
     await lab.node(outgoing).powerOn();
     await untilSettled([...remaining, incoming], [outgoing]);

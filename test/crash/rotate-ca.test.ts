@@ -28,10 +28,10 @@ import { issuersOf, expectOnlyNewCaPublished, rotate } from '../e2e/rotations.ts
 import { sampleTlsConnections, tlsClientsOf } from '../e2e/tls-connections.ts';
 
 /** Leaves out the KMS plugin's CA, because this cluster does not run the plugin. test/long/kms.test.ts rotates that CA. */
-const rotated = rotatables.filter((ca) => ca !== kmsPluginAuthority);
+const casToRotate = rotatables.filter((ca) => ca !== kmsPluginAuthority);
 
 /** A worker dies at each activity boundary. With `CKE_CRASH_DEATHS=0`, the rotations run without worker deaths. */
-const deaths = env['CKE_CRASH_DEATHS'] === '0' ? 'none' : 'at each boundary';
+const deathMode = env['CKE_CRASH_DEATHS'] === '0' ? 'none' : 'at each boundary';
 
 /** Timeout in milliseconds. A rotation takes a few minutes on an idle machine, and each worker death adds about 15 s. */
 const timeoutMs = 1_800_000;
@@ -71,7 +71,7 @@ describe('CAs are rotated while workers die and components keep communicating', 
     await apply(writeDeclaration());
   });
 
-  test.each(rotated)('%s: no request is lost, and the old credentials are refused at the end', async (ca) => {
+  test.each(casToRotate)('%s: no request is lost, and the old credentials are refused at the end', async (ca) => {
     await prepareKubectl();
     const oldCredentials = await captureCredentials(ca);
     for (const { what, check } of oldCredentials) expect(await check(), what).toBe('yes');
@@ -79,7 +79,7 @@ describe('CAs are rotated while workers die and components keep communicating', 
     const client = retryingApiClient(controlPlanes);
     const sampler = tlsClientsOf(ca).length > 0 ? sampleTlsConnections(ca) : sampleCredentials(ca);
     const begun = performance.now();
-    const { from, to } = await (deaths === 'at each boundary' ? rotateThroughDeaths(ca) : rotate(ca));
+    const { from, to } = await (deathMode === 'at each boundary' ? rotateThroughDeaths(ca) : rotate(ca));
     printMeasurement(`rotation of ${ca}`, seconds(performance.now() - begun));
     const [answered, { samples, accepted, unreachable, rejections }] = [await client.stop(), await sampler.stop()];
     printMeasurement(`requests answered during the rotation of ${ca}`, answered);

@@ -4,7 +4,7 @@ import { spare } from '../e2e/declaration.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, lab } from '../e2e/story.ts';
 import { otherSpare, withControlPlanes } from '../e2e/sizes.ts';
-import { boundariesOf, runsOf } from './boundaries.ts';
+import { boundariesOf, splitIntoExtraRuns } from './boundaries.ts';
 import { expectSurvivesDeaths, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
 
 const three = ['cp-1', 'cp-2', 'cp-3'];
@@ -21,7 +21,7 @@ afterAll(async () => {
   await lab.removeNode(otherSpare);
 });
 
-const [growing, shrinking] = [runsOf(boundariesOf.additions), runsOf(boundariesOf.removals)];
+const [growing, shrinking] = [splitIntoExtraRuns(boundariesOf.additions), splitIntoExtraRuns(boundariesOf.removals)];
 const runs = Array.from({ length: Math.max(growing.length, shrinking.length) }, (_, index) => {
   const [grow, shrink] = [growing[index] ?? none, shrinking[index] ?? none];
   return { grow, shrink, at: [...grow, ...shrink].map(boundaryText).join(', ') };

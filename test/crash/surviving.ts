@@ -6,18 +6,18 @@ import { underLoad, type DowntimeExcuses } from '../e2e/under-load.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 /** Each worker death takes 10 s to be noticed, and a scenario has about 70 deaths. */
-export const patienceSeconds = 2400;
+export const scenarioTimeoutSeconds = 2400;
 
-type Story = (load: DowntimeExcuses) => Promise<void>;
+type Scenario = (load: DowntimeExcuses) => Promise<void>;
 
 /**
- * Runs the scenario and kills the worker once at every activity boundary that it reaches. Every boundary in `requiredBoundaries` must be reached.
- * Afterwards nothing may be lost, half done or duplicated.
+ * Runs the scenario and kills the worker once at every activity boundary that it reaches. Every boundary in `requiredBoundaries` must be
+ * reached. Afterwards nothing may be lost, half done or duplicated.
  */
 export async function expectSurvivesEachDeath(
   what: string,
   requiredBoundaries: readonly Boundary[],
-  scenario: Story,
+  scenario: Scenario,
 ): Promise<void> {
   const begun = performance.now();
   const deathBoundaries = await underLoad(what, (load) => withDeathAtEach(() => scenario(load)));
@@ -31,7 +31,7 @@ export async function expectSurvivesEachDeath(
 }
 
 /** Like `expectSurvivesEachDeath`, but kills the worker only at the boundaries in `run`, in that order. */
-export async function expectSurvivesDeaths(run: readonly Boundary[], scenario: Story): Promise<void> {
+export async function expectSurvivesDeaths(run: readonly Boundary[], scenario: Scenario): Promise<void> {
   const begun = performance.now();
   const what = run.map(boundaryText).join(', ');
   await underLoad(what, (load) => withDeaths(run, () => scenario(load)));
@@ -47,8 +47,8 @@ async function expectRecovered(): Promise<void> {
 /** Waits until etcd has exactly `members`, the `removed` machines are clean, and nothing is left to do. Workers may die meanwhile. */
 export async function untilSettled(members: readonly string[], removed: readonly string[]): Promise<void> {
   const wanted = members.toSorted().join();
-  const waitOptions = { seconds: patienceSeconds, everyMilliseconds: 2000 };
+  const waitOptions = { seconds: scenarioTimeoutSeconds, everyMilliseconds: 2000 };
   await until(`the members ${wanted}`, async () => (await memberNames()).join() === wanted || undefined, waitOptions);
-  for (const name of removed) await untilClean(name, patienceSeconds);
+  for (const name of removed) await untilClean(name, scenarioTimeoutSeconds);
   await until('an operation that finds nothing to do', reconcileIsNoOp, waitOptions);
 }

@@ -31,16 +31,16 @@ export function identityOf(kubeconfig: string): Identity {
   };
 }
 
-interface Sent {
+interface ApiRequest {
   method: 'GET' | 'POST';
   body?: string;
 }
 
 /** Sends one request with these certificates. Returns the HTTP status, or the error message if there is no response. */
-export function ask(
+export function requestStatus(
   url: string,
   identity: Identity,
-  { method, body }: Sent = { method: 'GET' },
+  { method, body }: ApiRequest = { method: 'GET' },
 ): Promise<number | string> {
   return new Promise((resolve) => {
     const req = request(url, { ...identity, method, agent: false, timeout: 3_000 }, (response) => {
@@ -76,7 +76,7 @@ export function retryingApiClient(names: readonly string[], loadIdentity = newId
     const errors: string[] = [];
     let currentIdentity = identity;
     for (let attempt = 0; attempt < tries && !stopped.signal.aborted; attempt += 1) {
-      const answer = await ask(urls[(succeeded + attempt) % urls.length] ?? '', currentIdentity);
+      const answer = await requestStatus(urls[(succeeded + attempt) % urls.length] ?? '', currentIdentity);
       if (answer === 200) {
         succeeded += 1;
         return currentIdentity;

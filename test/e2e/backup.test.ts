@@ -11,7 +11,7 @@ import { withTemporal } from './temporal-server.ts';
 
 const jsonFlags = ['--cluster', cluster, '--output', 'json'];
 const listBackups = async () => fromJson<BackupRecord>(await run('cke-client', 'etcd', 'backups', ...jsonFlags)).kept;
-const withBackups = (schedule: string) =>
+const writeDeclarationWithBackups = (schedule: string) =>
   writeDeclaration((document) =>
     document.set('etcd_backup', { schedule, retention: 3, directory: `${lab.paths.directory}/backups` }),
   );
@@ -46,7 +46,7 @@ describe('backups of etcd', () => {
   });
 
   test('a declared schedule is created, changed and deleted with the declaration, and takes backups', async () => {
-    await apply(withBackups('30 2 * * *'));
+    await apply(writeDeclarationWithBackups('30 2 * * *'));
     expect(await scheduleLines()).toHaveLength(1);
     const before = (await listBackups())[0]?.at ?? '';
     await withTemporal((client) => client.schedule.getHandle(backupWorkflowId(cluster)).trigger());

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { repository } from '../../lab/state.ts';
-import { containerIds, replaced } from './containers.ts';
+import { containerIds, changedContainers } from './containers.ts';
 import { declaredNames, writeDeclaration } from './declaration.ts';
 import { freshLab, kubernetesNodes, prepareKubectl } from './cluster-setup.ts';
 import { apply, printMeasurement, history, kubectl, lab, reconcile, seconds, until } from './story.ts';
@@ -45,7 +45,7 @@ describe('from five bare machines to a cluster', () => {
     const report = await reconcile();
     printMeasurement('reconcile of a cluster that is as declared, with cke-client', seconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', done: [], rounds: 1 });
-    expect(replaced(before, await containerIds())).toEqual([]);
+    expect(changedContainers(before, await containerIds())).toEqual([]);
     expect(await history()).toEqual(historyBefore);
   });
 });

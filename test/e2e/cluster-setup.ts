@@ -3,7 +3,7 @@ import { writeAtomically } from '../../lab/state.ts';
 import { systems } from '../../lab/systems.ts';
 import type { UpOptions } from '../../lab/up.ts';
 import { allContainers } from './containers.ts';
-import { olderVersion, spare, writeDeclaration } from './declaration.ts';
+import { e2eKubernetesVersion, spare, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
 import { apply, cluster, kubeconfig, kubectl, lab, run, until, untilConverged } from './story.ts';
 
@@ -13,7 +13,7 @@ import { apply, cluster, kubeconfig, kubectl, lab, run, until, untilConverged } 
  */
 export async function freshLab(options: Pick<UpOptions, 'images' | 'systems'> = {}): Promise<void> {
   await lab.down();
-  const images = olderVersion === undefined ? {} : { images: 'all older too' as const };
+  const images = e2eKubernetesVersion === undefined ? {} : { images: 'all older too' as const };
   await lab.up({ controlPlanes: 3, workers: 2, spares: 1, systems, ...images, ...options });
   await run('cke-client', 'init', cluster, '--ssh-key', lab.paths.sshKey);
 }

@@ -7,13 +7,13 @@ import { admission } from './conformance/admission.ts';
 import type { Check } from './conformance/check.ts';
 import { claims } from './conformance/claims.ts';
 import { containers } from './conformance/containers.ts';
-import { definitions } from './conformance/definitions.ts';
+import { crdChecks } from './conformance/definitions.ts';
 import { disruptive } from './conformance/disruptive.ts';
 import { jobs } from './conformance/jobs.ts';
 import type { Kinds } from './conformance/kinds.ts';
-import { lifetimes } from './conformance/lifetimes.ts';
-import { machinery } from './conformance/machinery.ts';
-import { names } from './conformance/names.ts';
+import { garbageCollectionChecks } from './conformance/lifetimes.ts';
+import { apiMachineryChecks } from './conformance/machinery.ts';
+import { dnsChecks } from './conformance/names.ts';
 import { createCheckNamespace } from './conformance/check-namespace.ts';
 import { probes } from './conformance/probes.ts';
 import { quotas } from './conformance/quotas.ts';
@@ -58,15 +58,15 @@ afterAll(async () => {
 const slowFirst = [...jobs.toReversed(), ...storage, ...claims, ...containers, ...probes, ...workloads];
 const rest = [
   ...services,
-  ...names,
+  ...dnsChecks,
   ...security,
   ...scheduling,
   ...access,
   ...quotas,
   ...admission,
-  ...machinery,
-  ...lifetimes,
-  ...definitions,
+  ...apiMachineryChecks,
+  ...garbageCollectionChecks,
+  ...crdChecks,
   ...webhooks,
 ];
 const checks = [...slowFirst, ...rest];

@@ -67,7 +67,10 @@ export async function containerIds(): Promise<Record<string, string>> {
 }
 
 /** The `node/name` of every container that was replaced, added or removed. */
-export function replaced(before: Readonly<Record<string, string>>, after: Readonly<Record<string, string>>): string[] {
+export function changedContainers(
+  before: Readonly<Record<string, string>>,
+  after: Readonly<Record<string, string>>,
+): string[] {
   const keys = new Set([...Object.keys(before), ...Object.keys(after)]);
   return [...keys].filter((key) => before[key] !== after[key]).sort();
 }

@@ -2,7 +2,7 @@ import { allContainers, dockerOf } from './containers.ts';
 import { lab } from './story.ts';
 import { components } from '../../cluster/components/component.ts';
 
-export interface Creations {
+export interface CreationRecorder {
   /** Ends the recording, and returns how often each `node/component` was created during it. */
   end(): Promise<Record<string, number>>;
 }
@@ -12,7 +12,7 @@ interface DockerEvent {
 }
 
 /** Counts from Docker's events how often each component's container is created. This reveals a step that runs twice. */
-export async function recordCreations(): Promise<Creations> {
+export async function recordCreations(): Promise<CreationRecorder> {
   const counts: Record<string, number> = {};
   const streams = await Promise.all(
     lab.nodes().map(async (node) => {
@@ -26,7 +26,7 @@ export async function recordCreations(): Promise<Creations> {
         for (const line of lines.filter((one) => one.trim() !== '')) {
           const { Actor }: DockerEvent = JSON.parse(line);
           const name = Actor.Attributes.name ?? '';
-          if (components.some((component) => component === name)) count(counts, `${node.name}/${name}`);
+          if (components.some((component) => component === name)) increment(counts, `${node.name}/${name}`);
         }
       });
       return stream;
@@ -42,6 +42,6 @@ export async function recordCreations(): Promise<Creations> {
   };
 }
 
-function count(counts: Record<string, number>, key: string): void {
+function increment(counts: Record<string, number>, key: string): void {
   counts[key] = (counts[key] ?? 0) + 1;
 }

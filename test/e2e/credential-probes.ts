@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import { tokenSigner, type Rotatable } from '../../cluster/certificates/trust.ts';
-import { ask, newIdentity, type Identity } from './api-client.ts';
+import { requestStatus, newIdentity, type Identity } from './api-client.ts';
 import { fromJson } from './json.ts';
 import { cluster, kubectl, lab } from './story.ts';
 import {
@@ -20,7 +20,7 @@ export interface CapturedCredential {
 }
 
 const pki = '/etc/kubernetes/pki';
-const plugin = '/etc/kubernetes/vault-kms';
+const kmsPluginDirectory = '/etc/kubernetes/vault-kms';
 
 /** Captures certificates or tokens signed by the authority's current key, so that a test can check later whether they are accepted. */
 export async function captureCredentials(authority: Rotatable): Promise<CapturedCredential[]> {
@@ -70,15 +70,15 @@ export async function captureCredentials(authority: Rotatable): Promise<Captured
       ];
     }
     case 'kubernetes-webhook':
-      return [await webhookCertificate()];
+      return [await captureWebhookCertificate()];
     case tokenSigner:
-      return [await token()];
+      return [await captureToken()];
     case kmsPluginAuthority:
       return [
         await captureClientCertificate(
-          kmsLogin(),
-          () => currentIdentity(`${plugin}/client`, `${plugin}/vault-ca.crt`),
-          logIn,
+          kmsLoginUrl(),
+          () => currentIdentity(`${kmsPluginDirectory}/client`, `${kmsPluginDirectory}/vault-ca.crt`),
+          probeWithVaultLogin,
         ),
       ];
   }
@@ -88,7 +88,7 @@ export async function captureCredentials(authority: Rotatable): Promise<Captured
 type CredentialProbe = (url: string, identity: Identity) => Promise<string>;
 
 const probeWithGet: CredentialProbe = async (url, identity) => {
-  const answer = await ask(url, identity);
+  const answer = await requestStatus(url, identity);
   return answer === 200 ? 'yes' : String(answer);
 };
 
@@ -105,14 +105,14 @@ async function captureClientCertificate(
   };
 }
 
-function kmsLogin(): string {
+function kmsLoginUrl(): string {
   const { gateway, ports } = lab.record();
   return `https://${gateway}:${ports.vault}/v1/auth/cke/${cluster}/vault-kms/login`;
 }
 
 /** Logs in to Vault from the lab's bridge. Vault restricts this login to one network, which includes the bridge's address. */
-const logIn: CredentialProbe = async (url, identity) => {
-  const answer = await ask(url, identity, { method: 'POST', body: '{"name":"vault-kms"}' });
+const probeWithVaultLogin: CredentialProbe = async (url, identity) => {
+  const answer = await requestStatus(url, identity, { method: 'POST', body: '{"name":"vault-kms"}' });
   return answer === 200 ? 'yes' : String(answer);
 };
 
@@ -128,9 +128,9 @@ async function probeFromEtcdMember(url: string, { ca, cert, key }: Identity): Pr
 }
 
 /** Captures a server certificate. Each check verifies it against the CAs that clients on the same node trust. */
-async function captureServerCertificate(certificate: string, authorities: string): Promise<CapturedCredential> {
+async function captureServerCertificate(certificate: string, caBundlePath: string): Promise<CapturedCredential> {
   const leaf = await lab.node('cp-1').exec(['cat', certificate]);
-  const check = async () => verifyAgainstBundle(leaf, await lab.node('cp-1').exec(['cat', authorities]));
+  const check = async () => verifyAgainstBundle(leaf, await lab.node('cp-1').exec(['cat', caBundlePath]));
   return { what: `a server with ${certificate}`, check };
 }
 
@@ -140,30 +140,33 @@ const verifyAgainstBundle = (leaf: string, bundle: string): string => {
   return isSigned ? 'yes' : 'none of the CAs has signed it';
 };
 
-interface Hook {
+interface WebhookTlsSecret {
   data: { 'tls.crt': string };
 }
 
-interface Configuration {
+interface WebhookConfiguration {
   webhooks: { clientConfig: { caBundle: string } }[];
 }
 
 const decodeBase64 = (base64 = ''): string => Buffer.from(base64, 'base64').toString();
 
-async function webhookCertificate(): Promise<CapturedCredential> {
-  const { data } = fromJson<Hook>(await kubectl('get', 'secret', 'hook-tls', '--output', 'json'));
+async function captureWebhookCertificate(): Promise<CapturedCredential> {
+  const { data } = fromJson<WebhookTlsSecret>(await kubectl('get', 'secret', 'hook-tls', '--output', 'json'));
   const leaf = decodeBase64(data['tls.crt']);
   return {
     what: 'the certificate of a webhook',
     check: async () => {
       const text = await kubectl('get', 'validatingwebhookconfiguration', 'hook', '--output', 'json');
-      return verifyAgainstBundle(leaf, decodeBase64(fromJson<Configuration>(text).webhooks[0]?.clientConfig.caBundle));
+      return verifyAgainstBundle(
+        leaf,
+        decodeBase64(fromJson<WebhookConfiguration>(text).webhooks[0]?.clientConfig.caBundle),
+      );
     },
   };
 }
 
 /** Creates a service account token. Each check has every API server review the token. */
-async function token(): Promise<CapturedCredential> {
+async function captureToken(): Promise<CapturedCredential> {
   const signed = (await kubectl('create', 'token', 'default')).trim();
   return {
     what: 'a token of a service account',

@@ -22,7 +22,7 @@ export const declaredNames = [...controlPlaneNames, ...workerNames];
 export const spare = 'spare-1';
 
 /** The exact Kubernetes version for the e2e tests. If unset, they use the default version of a new cluster. */
-export const olderVersion = env['CKE_E2E_KUBERNETES'];
+export const e2eKubernetesVersion = env['CKE_E2E_KUBERNETES'];
 
 export function nodeEntry(name: string): NodeEntry {
   const { address } = lab.node(name);
@@ -38,7 +38,7 @@ export function writeDeclaration(
   document.set('name', cluster);
   document.set('nodes', document.createNode(names.map(nodeEntry)));
   document.setIn(['reconcile', 'interval_seconds'], intervalSeconds);
-  if (olderVersion !== undefined) document.set('kubernetes_version', olderVersion);
+  if (e2eKubernetesVersion !== undefined) document.set('kubernetes_version', e2eKubernetesVersion);
   change(document);
   const file = join(lab.paths.directory, `${String(document.get('name'))}.yaml`);
   writeAtomically(file, document.toString());

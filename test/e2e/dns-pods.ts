@@ -12,13 +12,13 @@ export interface Pod {
 const workload = join(import.meta.dirname, 'dns-workload.yaml');
 export const serviceDnsName = (name: string) => `${name}.default.svc.cluster.local`;
 
-export async function pods(selector: string, namespace = 'default'): Promise<Pod[]> {
+export async function runningPods(selector: string, namespace = 'default'): Promise<Pod[]> {
   const running = '--field-selector=status.phase=Running';
   const text = await kubectl('get', 'pods', '-n', namespace, '-l', selector, running, '--output', 'json');
   return fromJson<{ items: Pod[] }>(text).items;
 }
 
-export const dnsClientPods = () => pods('app=everywhere');
+export const dnsClientPods = () => runningPods('app=everywhere');
 export const execInDnsPod = ({ metadata }: Pod, ...argv: string[]) =>
   kubectl('exec', metadata.name, '--container', 'ask', '--', ...argv);
 
@@ -36,7 +36,7 @@ export async function lookUp(pod: Pod, name: string): Promise<{ server: string; 
 export const untilResolved = (pod: Pod, name: string) =>
   until(`${name} in ${pod.metadata.name}`, () => lookUp(pod, name), { seconds: 120, everyMilliseconds: 1000 });
 
-export const somePod = async (): Promise<Pod> => {
+export const firstDnsClientPod = async (): Promise<Pod> => {
   const [pod] = await dnsClientPods();
   if (pod === undefined) throw new Error('no pod');
   return pod;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { containerIds, dockerOf, replaced } from './containers.ts';
+import { containerIds, dockerOf, changedContainers } from './containers.ts';
 import { declaredNames, writeDeclaration } from './declaration.ts';
 import {
   deletePods,
@@ -8,7 +8,7 @@ import {
   serviceDnsName,
   untilResolved,
   lookUp,
-  somePod,
+  firstDnsClientPod,
   startPods,
   execInDnsPod,
 } from './dns-pods.ts';
@@ -29,7 +29,7 @@ describe('DNS and networking inside a cluster', () => {
 
   test('a headless Service resolves to the addresses of all its pods', async () => {
     const addresses = (await dnsClientPods()).map(({ status: { podIP } }) => podIP).sort();
-    const pod = await somePod();
+    const pod = await firstDnsClientPod();
     await until(
       'all pods behind the headless Service',
       async () => {
@@ -110,7 +110,7 @@ describe('names resolve and Services answer in every mode of kube-proxy', () => 
     if (report.outcome !== 'converged') {
       expect(existsSync('/proc/net/ip_vs'), 'the kernel has IPVS').toBe(false);
       expect(report.blockers.map(({ because }) => because).join()).toMatch(/kube-proxy on .*ipvs/i);
-      expect(replaced(before, await containerIds())).toHaveLength(1);
+      expect(changedContainers(before, await containerIds())).toHaveLength(1);
     }
     await expectAnswers('everywhere');
     expect(await apply(writeDeclaration())).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });

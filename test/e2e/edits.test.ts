@@ -1,7 +1,7 @@
 import type { Document } from 'yaml';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { nodesOf, type Step } from '../../cluster/steps/step.ts';
-import { containerIds, replaced } from './containers.ts';
+import { containerIds, changedContainers } from './containers.ts';
 import { declaredNames, nodeEntry, spare, workerNames, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
 import { freshSpare, kubernetesNodes, ensureCluster, untilReady } from './cluster-setup.ts';
@@ -56,12 +56,12 @@ describe('an edit of the declaration changes only what is necessary, as plan pre
     const plan = await planOf(file);
     expect(plan.steps.map(nameOf), 'plan').toEqual(plan.steps.map(() => planned));
     expect(plan.steps.length).toBeGreaterThan(0);
-    expect(replaced(before, await containerIds()), 'plan recreates no container').toEqual([]);
+    expect(changedContainers(before, await containerIds()), 'plan recreates no container').toEqual([]);
     const begun = performance.now();
     const report = await apply(file);
     printMeasurement(`${what}: apply`, `${seconds(performance.now() - begun)}, ${report.done.length} steps`);
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    expect(replaced(before, await containerIds())).toEqual([...recreated].sort());
+    expect(changedContainers(before, await containerIds())).toEqual([...recreated].sort());
     expect((await planOf()).steps).toEqual([]);
     await expectApplied?.();
   });
@@ -116,7 +116,7 @@ describe('a worker node is added to the declaration', () => {
     const report = await apply(file);
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(report.done.filter((step) => !step.includes(spare))).toEqual([]);
-    const changed = replaced(before, await containerIds());
+    const changed = changedContainers(before, await containerIds());
     expect(changed.filter((key) => !key.startsWith(`${spare}/`))).toEqual([]);
     expect(changed).toContain(`${spare}/kubelet`);
     await untilReady(spare, 'True');

@@ -16,10 +16,13 @@ export async function loseData(name: string): Promise<string> {
   return directory;
 }
 
-/** Like `loseData`, but moves the data to `aside`, from where it can be restored. */
-export async function putDataAside(name: string, aside: string): Promise<string> {
+/** Like `loseData`, but moves the data to `backupDirectory`, from where it can be restored. */
+export async function putDataAside(name: string, backupDirectory: string): Promise<string> {
   const directory = await dataDirectory(name);
-  await killEtcdAndRun(name, `mkdir -p ${aside} && mv ${directory}/member ${aside}/ && ls -A ${directory}`);
+  await killEtcdAndRun(
+    name,
+    `mkdir -p ${backupDirectory} && mv ${directory}/member ${backupDirectory}/ && ls -A ${directory}`,
+  );
   return directory;
 }
 

@@ -5,7 +5,7 @@ import { lab } from './story.ts';
 import { runningActivities, withTemporal } from './temporal-server.ts';
 
 /** Resumes frozen processes. */
-export function wake(pids: readonly number[]): void {
+export function resumeFrozen(pids: readonly number[]): void {
   for (const pid of pids) process.kill(pid, 'SIGCONT');
 }
 
@@ -57,7 +57,9 @@ async function untilFrozen(number: number): Promise<void> {
   for (let pid: number | undefined; pid === undefined || !isFrozen(pid); pid = workerPid(number)) await sleep(100);
 }
 
-/** Freezes the only worker while it runs one of these activities of the current operation. Returns false if `isFinished` returns true first. */
+/**
+ * Freezes the only worker while it runs one of these activities of the current operation. Returns false if `isFinished` returns true first.
+ */
 export function freezeDuringActivity(
   activities: readonly string[],
   pid: number,

@@ -9,7 +9,7 @@ import type { Container } from './containers.ts';
 import { acceptedDeclaration } from './servers.ts';
 import { printMeasurement, lab, status } from './story.ts';
 
-interface Interrupted {
+interface IntactClusterInput {
   readonly declaration: string;
   /**
    * How many file sets were being installed when a worker died or Vault became unavailable. The certificates issued for those sets may
@@ -19,14 +19,17 @@ interface Interrupted {
 }
 
 /** Expects exactly the declared containers and etcd members, and that each certificate matches its key and its container's label. */
-export async function expectClusterIntact({ declaration: text, interruptedFileSets }: Interrupted): Promise<void> {
+export async function expectClusterIntact({
+  declaration: text,
+  interruptedFileSets,
+}: IntactClusterInput): Promise<void> {
   const parsed = parseDeclaration(text);
   if (parsed.outcome !== 'accepted') throw new Error('the declaration is not accepted');
   const { declaration } = parsed;
   const containers = await allContainers(declaration.nodes.map(({ name }) => lab.node(name)));
   expect(namesOf(containers), 'containers').toEqual(wantedContainers(declaration));
   await expectMembers(controlPlaneNames(declaration));
-  await expectPairs(containers, interruptedFileSets);
+  await expectConsistentCertificates(containers, interruptedFileSets);
 }
 
 /** Expects that every powered-on lab node has exactly the declared containers, and that etcd has a member for each control plane. */
@@ -56,7 +59,10 @@ export async function expectMembers(names: readonly string[]): Promise<void> {
   await expect.poll(members, pollOptions).toEqual(names.map((name) => `${name}: voter, synced`).sort());
 }
 
-async function expectPairs(containers: readonly Container[], interruptedFileSets: number): Promise<void> {
+async function expectConsistentCertificates(
+  containers: readonly Container[],
+  interruptedFileSets: number,
+): Promise<void> {
   const pairs = (
     await Promise.all([...new Set(containers.map(({ node }) => node))].map((name) => pairsOn(lab.node(name))))
   ).flat();
@@ -64,25 +70,25 @@ async function expectPairs(containers: readonly Container[], interruptedFileSets
     pairs.filter(({ keyMatches }) => !keyMatches),
     'certificates that do not match their key',
   ).toEqual([]);
-  const labelled = containers.flatMap((container) =>
+  const serialsInLabels = containers.flatMap((container) =>
     certificatesOf(container).map(({ serial }) => canonicalSerial(serial)),
   );
   expect(unique(pairs.map(({ serial }) => serial)), 'the certificates on disk match the container labels').toEqual(
-    unique(labelled),
+    unique(serialsInLabels),
   );
   for (const container of containers) {
     const kinds = certificatesOf(container).map(({ kind }) => kind);
     expect(kinds, `certificate kinds of ${container.name} on ${container.node}`).toEqual([...new Set(kinds)]);
   }
   const issued = unique(await serialsForNodes());
-  const unused = issued.filter((serial) => !labelled.includes(serial));
+  const unused = issued.filter((serial) => !serialsInLabels.includes(serial));
   const largestSet = Math.max(...containers.map((container) => certificatesOf(container).length));
   printMeasurement(
     'certificates in use, issued, unused',
-    [unique(labelled).length, issued.length, unused.length].join(', '),
+    [unique(serialsInLabels).length, issued.length, unused.length].join(', '),
   );
   expect(
-    unique(labelled).filter((serial) => !issued.includes(serial)),
+    unique(serialsInLabels).filter((serial) => !issued.includes(serial)),
     'certificates in use that Vault did not issue',
   ).toEqual([]);
   expect(unused.length, 'certificates that nobody uses').toBeLessThanOrEqual(interruptedFileSets * largestSet);

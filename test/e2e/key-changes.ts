@@ -3,7 +3,7 @@ import { fromJson } from './json.ts';
 import { cke, cluster, until } from './story.ts';
 
 /** On a busy machine, updating the API servers one after another takes minutes. */
-export const patience = { seconds: 840, everyMilliseconds: 500 };
+export const keyChangeWaitOptions = { seconds: 840, everyMilliseconds: 500 };
 
 /** How Secrets are encrypted, as reported by `secrets status`. */
 export async function readEncryptionRecord(): Promise<EncryptionRecord> {
@@ -22,7 +22,7 @@ export async function untilKeyChangeStage(stage: KeyChangeStage): Promise<void> 
       const { change } = await readEncryptionRecord();
       return change === undefined || stages.indexOf(change.stage) >= stages.indexOf(stage) || undefined;
     },
-    patience,
+    keyChangeWaitOptions,
   );
 }
 
@@ -37,6 +37,6 @@ export async function untilKeyChanged(): Promise<void> {
   await until(
     'the old key dropped',
     async () => (await readEncryptionRecord()).change === undefined || undefined,
-    patience,
+    keyChangeWaitOptions,
   );
 }

@@ -12,7 +12,7 @@ import { runAsCkeUser } from '../fixtures/person.ts';
 import { writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
 import { cluster, lab } from './story.ts';
-import { startUpstream } from './upstream-dns.ts';
+import { startUpstreamDns } from './upstream-dns.ts';
 
 /** A machine of the lab with Docker, the images that docker-compose.yml names, and a checkout in the home of its user. */
 export interface ManagerMachine {
@@ -37,7 +37,7 @@ export async function startBareControlPlanes(count: number, images?: ImageChoice
   await lab.up({ controlPlanes: count, workers: 0, ...(images && { images }) });
   for (const server of serverNames) await lab.stopServer(server);
   const { gateway } = lab.record();
-  return startUpstream(gateway, gateway);
+  return startUpstreamDns(gateway, gateway);
 }
 
 /** The lab has no Internet access, so the Dockerfile is edited to use packages from prebuilt images instead of downloading them. */

@@ -6,7 +6,7 @@ export const namespaces = ['shop-a', 'shop-b'];
  * How many objects of each kind to create: 500 in total, of more than 20 kinds. Objects are deliberately listed before the objects they
  * depend on, to test that CKE reorders them.
  */
-const amounts: [number, (index: number) => KubernetesObject][] = [
+const countsAndFactories: [number, (index: number) => KubernetesObject][] = [
   [20, widget],
   [10, (index) => workload('Deployment', index)],
   [5, (index) => workload('StatefulSet', index)],
@@ -31,24 +31,36 @@ const amounts: [number, (index: number) => KubernetesObject][] = [
   [2, limits],
   [5, claim],
   [255, (index) => inNamespace('v1', 'ConfigMap', index, { data: { key: `value ${index}`, mode: '0644' } })],
-  [30, (index) => inNamespace('v1', 'Secret', index, { stringData: { password: secretOf(index) } })],
+  [30, (index) => inNamespace('v1', 'Secret', index, { stringData: { password: secretPasswordOf(index) } })],
   [20, (index) => inNamespace('v1', 'ServiceAccount', index, {})],
   [20, (index) => inNamespace('rbac.authorization.k8s.io/v1', 'Role', index, { rules: [rule] })],
   [20, (index) => inNamespace('rbac.authorization.k8s.io/v1', 'RoleBinding', index, binding('Role', index))],
-  [20, (index) => alone('rbac.authorization.k8s.io/v1', 'ClusterRole', index, { rules: [rule] })],
-  [20, (index) => alone('rbac.authorization.k8s.io/v1', 'ClusterRoleBinding', index, binding('ClusterRole', index))],
-  [1, (index) => alone('scheduling.k8s.io/v1', 'PriorityClass', index, { value: 5 })],
-  [1, (index) => alone('storage.k8s.io/v1', 'StorageClass', index, { provisioner: 'kubernetes.io/no-provisioner' })],
-  [1, (index) => alone('networking.k8s.io/v1', 'IngressClass', index, { spec: { controller: 'example.com/none' } })],
-  [1, definition],
+  [20, (index) => clusterScoped('rbac.authorization.k8s.io/v1', 'ClusterRole', index, { rules: [rule] })],
+  [
+    20,
+    (index) =>
+      clusterScoped('rbac.authorization.k8s.io/v1', 'ClusterRoleBinding', index, binding('ClusterRole', index)),
+  ],
+  [1, (index) => clusterScoped('scheduling.k8s.io/v1', 'PriorityClass', index, { value: 5 })],
+  [
+    1,
+    (index) =>
+      clusterScoped('storage.k8s.io/v1', 'StorageClass', index, { provisioner: 'kubernetes.io/no-provisioner' }),
+  ],
+  [
+    1,
+    (index) =>
+      clusterScoped('networking.k8s.io/v1', 'IngressClass', index, { spec: { controller: 'example.com/none' } }),
+  ],
+  [1, widgetCrd],
   [2, (index) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespaces[index] ?? '' } })],
 ];
 
 export const manyObjects = (): KubernetesObject[] =>
-  amounts.flatMap(([amount, make]) => Array.from({ length: amount }, (_, index) => make(index)));
+  countsAndFactories.flatMap(([amount, make]) => Array.from({ length: amount }, (_, index) => make(index)));
 
 /** The password in a test Secret. Tests search for it in places where it must not appear. */
-export const secretOf = (index: number): string => `a-password-of-the-story-${index}`;
+export const secretPasswordOf = (index: number): string => `a-password-of-the-story-${index}`;
 
 const rule = { apiGroups: [''], resources: ['configmaps'], verbs: ['get'] };
 const selector = (index: number) => ({ matchLabels: { app: `web-${index}` } });
@@ -63,7 +75,7 @@ function inNamespace(
   return { apiVersion, kind, metadata: { name: `web-${index}`, namespace }, ...fields };
 }
 
-function alone(
+function clusterScoped(
   apiVersion: string,
   kind: string,
   index: number,
@@ -127,7 +139,7 @@ function claim(index: number): KubernetesObject {
   });
 }
 
-function definition(): KubernetesObject {
+function widgetCrd(): KubernetesObject {
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
   return {
     apiVersion: 'apiextensions.k8s.io/v1',

@@ -22,7 +22,7 @@ describe('a control plane loses its power', () => {
     // If the test is retried, the node may be off already.
     await lab.node(victim).powerOn();
     await untilHealthy();
-    const client = retryingClient(clientNode);
+    const client = startRetryingClient(clientNode);
     await until('an answer through rivers', () => client.responseCount() > 3 || undefined, { seconds: 20 });
     await lab.node(victim).powerOff();
     expect(await lab.node(victim).state()).toBe('off');
@@ -106,7 +106,7 @@ async function expectReportedUnreachable(): Promise<void> {
 }
 
 /** Starts a client in a node's network namespace that sends ten requests per second through the node's rivers. */
-function retryingClient(nodeName: string) {
+function startRetryingClient(nodeName: string) {
   const program = join(import.meta.dirname, 'retrying-client.ts');
   // The same route to the API server that the kubelet uses: rivers on the loopback address.
   const url = 'https://127.0.0.1:16443/readyz';

@@ -3,7 +3,7 @@ import type { Document } from 'yaml';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Component } from '../../cluster/components/component.ts';
 import { operationsSince } from '../bench/operation-history.ts';
-import { allContainers, containerIds, replaced } from './containers.ts';
+import { allContainers, containerIds, changedContainers } from './containers.ts';
 import type { Container } from './containers.ts';
 import { writeDeclaration } from './declaration.ts';
 import { ensureCluster } from './cluster-setup.ts';
@@ -34,7 +34,7 @@ describe.each(cases)('%s is given an argument that it refuses', (option, compone
     expect(extra, 'tried on more than one node').toEqual([]);
     const crashing = async () => ((await containersWithFlag(component))[0]?.running === false ? true : undefined);
     await until(`${component} that crashes`, crashing, { seconds: 30 });
-    expect(replaced(before.ids, await containerIds())).toEqual([`${canary?.node}/${component}`]);
+    expect(changedContainers(before.ids, await containerIds())).toEqual([`${canary?.node}/${component}`]);
   });
 
   test('`status` and `why` report the component, the node and the component’s error message', async () => {
@@ -61,14 +61,14 @@ describe.each(cases)('%s is given an argument that it refuses', (option, compone
     expect(operationCount, 'operations within 20 s').toBeLessThan(10);
     const flagged = await containersWithFlag(component);
     expect(flagged).toHaveLength(1);
-    expect(replaced(before.ids, await containerIds())).toHaveLength(1);
+    expect(changedContainers(before.ids, await containerIds())).toHaveLength(1);
   });
 
   test('without the argument the component recovers, and only its container is recreated', async () => {
     const report = await apply(writeDeclaration());
     expect(report).toMatchObject({ outcome: 'converged', blockers: [], failed: [] });
     expect(await containersWithFlag(component)).toEqual([]);
-    const changed = replaced(before.ids, await containerIds());
+    const changed = changedContainers(before.ids, await containerIds());
     expect(changed).toHaveLength(1);
     expect(changed[0]).toMatch(new RegExp(`/${component}$`));
     await until('a converged report without blockers', convergedWithoutBlockers, {

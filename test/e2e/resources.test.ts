@@ -6,7 +6,7 @@ import type { OperationReport } from '../../cluster/plan.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import { fromJson } from './json.ts';
-import { manyObjects, namespaces, secretOf, webhookConfiguration, webhookSecret } from './manifests.ts';
+import { manyObjects, namespaces, secretPasswordOf, webhookConfiguration, webhookSecret } from './manifests.ts';
 import { ensureCluster } from './cluster-setup.ts';
 import {
   cke,
@@ -30,7 +30,7 @@ interface LiveObject {
 
 const file = (): string => join(lab.paths.directory, 'resources.yaml');
 
-function write(objects: readonly KubernetesObject[]): string {
+function writeManifestFile(objects: readonly KubernetesObject[]): string {
   writeAtomically(file(), objects.map((object) => stringify(object, { version: '1.1' })).join('---\n'));
   return file();
 }
@@ -39,7 +39,7 @@ async function setResources(objects: readonly KubernetesObject[], ...flags: stri
   const result = await cke(
     'resource',
     'set',
-    write(objects),
+    writeManifestFile(objects),
     '--wait',
     ...flags,
     '--cluster',
@@ -78,7 +78,7 @@ describe('user-defined Kubernetes objects', () => {
   const objects = manyObjects();
   beforeAll(ensureCluster);
   afterAll(async () => {
-    await cke('resource', 'set', write([configMap('last', {})]), '--prune', '--cluster', cluster);
+    await cke('resource', 'set', writeManifestFile([configMap('last', {})]), '--prune', '--cluster', cluster);
     await cke('resource', 'delete', 'configmap', 'last', '--cluster', cluster);
     await until(
       'the test’s objects are deleted',
@@ -109,7 +109,7 @@ describe('user-defined Kubernetes objects', () => {
     const dump = await run('etcdctl', 'get', `cke/${cluster}/`, '--prefix');
     expect(dump).toContain('Secret/shop-b/web-7');
     expect(dump).not.toContain('a-password-of-the-story');
-    expect(dump).not.toContain(Buffer.from(secretOf(7)).toString('base64'));
+    expect(dump).not.toContain(Buffer.from(secretPasswordOf(7)).toString('base64'));
     const result = await cke('resource', 'get', 'secret', 'shop-b/web-7', '--cluster', cluster);
     expect(result.code, result.stderr).toBe(0);
     expect(result.stdout).toContain('kind: Secret');
@@ -122,7 +122,7 @@ describe('user-defined Kubernetes objects', () => {
     const report = await reconcile();
     printMeasurement('reconciliation of 500 unchanged objects', seconds(Date.now() - began));
     expect(report).toMatchObject({ outcome: 'converged', done: [] });
-    expect((await cke('resource', 'diff', write(objects), '--cluster', cluster)).code).toBe(0);
+    expect((await cke('resource', 'diff', writeManifestFile(objects), '--cluster', cluster)).code).toBe(0);
     const after = await list('configmap');
     const versions = (items: LiveObject[]) => items.map(({ metadata }) => metadata.resourceVersion);
     expect(versions(after)).toEqual(versions(before));
@@ -157,7 +157,7 @@ describe('user-defined Kubernetes objects', () => {
   test('a change is applied promptly even without --wait; an object with pruning disabled survives `resource delete`', async () => {
     const kept = configMap('kept', { key: 'stays' });
     kept.metadata.annotations = { 'cke.cybozu.com/prune': 'disabled' };
-    await run('cke-client', 'resource', 'set', write([kept]), '--cluster', cluster);
+    await run('cke-client', 'resource', 'set', writeManifestFile([kept]), '--cluster', cluster);
     const began = Date.now();
     await until('the new object', async () => (await get('configmap', 'kept')).data?.['key'], { seconds: 60 });
     printMeasurement('from the end of `resource set` to the object', seconds(Date.now() - began));
@@ -173,7 +173,7 @@ describe('user-defined Kubernetes objects', () => {
       ...webhookSecret,
       metadata: { name: 'wish', annotations: { 'cke.cybozu.com/issue-cert': 'a,b' } },
     };
-    const { code, stderr } = await cke('resource', 'set', write([invalidSecret]), '--cluster', cluster);
+    const { code, stderr } = await cke('resource', 'set', writeManifestFile([invalidSecret]), '--cluster', cluster);
     expect([code, stderr]).toEqual([1, expect.stringContaining('want the name of a Service, got "a,b"')]);
   });
 

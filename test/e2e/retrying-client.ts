@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
  */
 const [url = ''] = argv.slice(2);
 
-function answers(): Promise<boolean> {
+function isServerResponding(): Promise<boolean> {
   return new Promise((resolve) => {
     // No credentials are needed: any response with a status below 500 counts.
     const req = request(url, { rejectUnauthorized: false, agent: false, timeout: 1_000 }, (response) => {
@@ -22,6 +22,6 @@ function answers(): Promise<boolean> {
 }
 
 for (;;) {
-  if (await answers()) stdout.write(`${Date.now()}\n`);
+  if (await isServerResponding()) stdout.write(`${Date.now()}\n`);
   await sleep(100);
 }

@@ -25,12 +25,12 @@ export async function issuersOf(authority: Rotatable): Promise<(string | undefin
 }
 
 async function recordedIssuers(authority: Rotatable): Promise<string[] | undefined> {
-  const stored = fromJson<{ trust?: Partial<Record<Rotatable, { issuer?: string }>> }>(await latestRevision());
+  const stored = fromJson<{ trust?: Partial<Record<Rotatable, { issuer?: string }>> }>(await latestDeclarationJson());
   const issuer = stored.trust?.[authority]?.issuer;
   return issuer === undefined ? undefined : [issuer];
 }
 
-async function latestRevision(): Promise<string> {
+async function latestDeclarationJson(): Promise<string> {
   const range = ['--prefix', '--print-value-only', '--order=DESCEND', '--limit=1'];
   return run('etcdctl', 'get', `cke/${cluster}/declarations/`, ...range);
 }

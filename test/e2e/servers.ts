@@ -15,8 +15,11 @@ export function acceptedDeclaration(): Promise<Declaration> {
 export function clientCredentials(): Promise<{ etcd: ClientCredentials; kubernetes: ClientCredentials }> {
   return withPorts(async ({ store, vault }) => {
     const declaration = await latest(store);
-    const own = ownCredentials(vault);
-    return { etcd: await own.etcd(declaration), kubernetes: await own.kubernetes(declaration) };
+    const workerCredentials = ownCredentials(vault);
+    return {
+      etcd: await workerCredentials.etcd(declaration),
+      kubernetes: await workerCredentials.kubernetes(declaration),
+    };
   });
 }
 

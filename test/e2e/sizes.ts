@@ -26,7 +26,7 @@ export function withControlPlanes(names: readonly string[], { replaced }: Contro
  * Applies a declaration and waits until the cluster converges. On a busy machine the first operation may give up on a step. A later
  * operation completes the work automatically.
  */
-export async function applyAndFinish(what: string, file: string): Promise<void> {
+export async function applyUntilConverged(what: string, file: string): Promise<void> {
   const begun = performance.now();
   const report = await apply(file);
   if (report.outcome !== 'converged') await untilConverged(300);

@@ -11,7 +11,7 @@ import { cluster, lab } from './story.ts';
 
 export const namespace = 'keys';
 const path = `/api/v1/namespaces/${namespace}/secrets`;
-const masters = ['cp-1', 'cp-2', 'cp-3'];
+const controlPlaneNames = ['cp-1', 'cp-2', 'cp-3'];
 
 interface Kubeconfig {
   clusters: { cluster: { 'certificate-authority-data': string } }[];
@@ -26,7 +26,12 @@ interface DirectApiRequest {
 }
 
 /** Sends a request directly to one control plane's API server, bypassing rivers. The status is 0 if there is no response. */
-function ask({ node, method, path: requestPath, body }: DirectApiRequest): Promise<{ status: number; text: string }> {
+function sendToApiServer({
+  node,
+  method,
+  path: requestPath,
+  body,
+}: DirectApiRequest): Promise<{ status: number; text: string }> {
   const { clusters, users } = parse(readFileSync(lab.paths.kubeconfig, 'utf8')) as Kubeconfig;
   const pem = (text = '') => Buffer.from(text, 'base64');
   const tls = {
@@ -57,7 +62,7 @@ const dataOf = (value: string) => ({ value: Buffer.from(value).toString('base64'
 
 /** Creates `count` Secrets, each with a different value. Existing Secrets are kept. */
 export async function createSecrets(count: number): Promise<void> {
-  await ask({
+  await sendToApiServer({
     node: 'cp-1',
     method: 'POST',
     path: '/api/v1/namespaces',
@@ -67,7 +72,7 @@ export async function createSecrets(count: number): Promise<void> {
   const drainQueue = async () => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       const body = { metadata: { name: nameOf(next) }, data: dataOf(`first of ${next}`) };
-      await ask({ node: 'cp-1', method: 'POST', path, body });
+      await sendToApiServer({ node: 'cp-1', method: 'POST', path, body });
     }
   };
   await Promise.all(Array.from({ length: 8 }, drainQueue));
@@ -88,7 +93,7 @@ export async function readAndWrite(count: number, signal: AbortSignal): Promise<
   const randomIndex = () => Math.floor(Math.random() * count);
   const read = async (node: string) => {
     while (!signal.aborted) {
-      const { status, text } = await ask({ node, method: 'GET', path: `${path}/${nameOf(randomIndex())}` });
+      const { status, text } = await sendToApiServer({ node, method: 'GET', path: `${path}/${nameOf(randomIndex())}` });
       if (status === 200) log.samples[node] = (log.samples[node] ?? 0) + 1;
       else if (/transform|decrypt|prefix|cipher/i.test(text)) log.unreadable.push(`${node}: ${text.slice(0, 200)}`);
       await sleep(100);
@@ -96,17 +101,17 @@ export async function readAndWrite(count: number, signal: AbortSignal): Promise<
   };
   const write = async () => {
     for (let number = 0; !signal.aborted; number++) {
-      const [index, node = 'cp-1'] = [randomIndex(), masters[number % masters.length]];
+      const [index, node = 'cp-1'] = [randomIndex(), controlPlaneNames[number % controlPlaneNames.length]];
       const value = `write ${number}`;
       const body = { data: dataOf(value) };
-      const { status } = await ask({ node, method: 'PATCH', path: `${path}/${nameOf(index)}`, body });
+      const { status } = await sendToApiServer({ node, method: 'PATCH', path: `${path}/${nameOf(index)}`, body });
       if (status === 200) log.written.set(index, value);
       // Without a response, it is unknown whether the value was written.
       if (status === 0) log.written.delete(index);
       await sleep(100);
     }
   };
-  await Promise.all([...masters.map(read), write()]);
+  await Promise.all([...controlPlaneNames.map(read), write()]);
   return log;
 }
 
@@ -114,7 +119,7 @@ export async function readAndWrite(count: number, signal: AbortSignal): Promise<
 export async function wrongValues(node: string, written: SecretTrafficLog['written']): Promise<string[]> {
   const wrong: string[] = [];
   for (const [index, value] of written) {
-    const { status, text } = await ask({ node, method: 'GET', path: `${path}/${nameOf(index)}` });
+    const { status, text } = await sendToApiServer({ node, method: 'GET', path: `${path}/${nameOf(index)}` });
     const found = status === 200 ? (JSON.parse(text) as { data: { value: string } }).data.value : `status ${status}`;
     if (found !== dataOf(value).value) wrong.push(`${nameOf(index)}: ${found}`);
   }

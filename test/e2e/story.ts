@@ -21,7 +21,7 @@ export function cke(...args: string[]): Promise<RunResult> {
 }
 
 /** Runs a command for the test cluster with `--output json`, and parses the output. Throws if the output is not JSON. */
-async function ask<T>(...args: string[]): Promise<T> {
+async function runForJson<T>(...args: string[]): Promise<T> {
   const result = await inReusedClient({
     args: [...args, '--cluster', cluster, '--output', 'json'],
     env: lab.environment(),
@@ -43,17 +43,17 @@ export async function kubeconfig(): Promise<string> {
   return stdout;
 }
 
-export const status = (): Promise<ClusterSituation> => ask('status');
-export const reconcile = (): Promise<OperationReport> => ask('reconcile', '--wait');
-export const planOf = (...file: string[]): Promise<Plan> => ask('plan', ...file);
-export const why = (node: string): Promise<unknown> => ask('why', node);
+export const status = (): Promise<ClusterSituation> => runForJson('status');
+export const reconcile = (): Promise<OperationReport> => runForJson('reconcile', '--wait');
+export const planOf = (...file: string[]): Promise<Plan> => runForJson('plan', ...file);
+export const why = (node: string): Promise<unknown> => runForJson('why', node);
 
 /** The report of the last operation. Retries if the cluster's workflow does not respond in time, as can happen on a busy machine. */
 export const lastReport = (): Promise<OperationReport> =>
   until('the last report', async () => (await status()).status?.lastReport, { seconds: 60, everyMilliseconds: 1000 });
 
 /** The history of operations, oldest first. */
-export const history = (limit = 100): Promise<HistoryEntry[]> => ask('history', '--limit', String(limit));
+export const history = (limit = 100): Promise<HistoryEntry[]> => runForJson('history', '--limit', String(limit));
 
 /**
  * Returns the steps of all operations since `begun` (ms since 1970). A test can't rely on the report of its own operation alone,
@@ -64,11 +64,11 @@ export async function stepsDoneSince(begun: number): Promise<string[]> {
 }
 
 /** Applies a declaration and confirms any removal of nodes. Returns the operation's report, whatever the outcome. */
-export const apply = (file: string): Promise<OperationReport> => ask('apply', file, '--yes');
+export const apply = (file: string): Promise<OperationReport> => runForJson('apply', file, '--yes');
 
 /** Replaces a node with a lab machine. Returns the operation's report, whatever the outcome. */
 export function replaceNode(old: string, replacement: string): Promise<OperationReport> {
-  return ask('replace', old, '--with', lab.node(replacement).address, '--hostname', replacement);
+  return runForJson('replace', old, '--with', lab.node(replacement).address, '--hostname', replacement);
 }
 
 /** Runs a program with the lab's environment and returns its stdout. Throws if the program fails. */
@@ -80,7 +80,7 @@ export async function run(command: string, ...args: string[]): Promise<string> {
 
 export const kubectl = (...args: string[]): Promise<string> => run('kubectl', ...args);
 
-interface Patience {
+interface PollingOptions {
   readonly seconds: number;
   readonly everyMilliseconds?: number;
 }
@@ -89,7 +89,7 @@ interface Patience {
 export async function until<T>(
   what: string,
   probe: () => Promise<T | undefined> | T | undefined,
-  { seconds, everyMilliseconds = 250 }: Patience,
+  { seconds, everyMilliseconds = 250 }: PollingOptions,
 ): Promise<T> {
   const end = Date.now() + seconds * 1000;
   for (let failure = ''; ;) {

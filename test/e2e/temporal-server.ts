@@ -18,7 +18,7 @@ export async function withTemporal<T>(use: (client: Client) => Promise<T>): Prom
 }
 
 /** The value of PENDING_ACTIVITY_STATE_STARTED in Temporal's API. */
-const started = 2;
+const activityStateStarted = 2;
 
 /**
  * The types of the activities that the current operation is running. With `workerPid`, only the activities of that worker: Temporal keeps
@@ -28,7 +28,7 @@ export async function runningActivities(client: Client, workerPid?: number): Pro
   try {
     const { raw } = await client.workflow.getHandle(operationWorkflowId(cluster)).describe();
     return (raw.pendingActivities ?? [])
-      .filter(({ state }) => Number(state) === started)
+      .filter(({ state }) => Number(state) === activityStateStarted)
       .filter(({ lastWorkerIdentity }) => workerPid === undefined || lastWorkerIdentity?.endsWith(`#${workerPid}`))
       .map(({ activityType }) => activityType?.name ?? '');
   } catch {

@@ -27,7 +27,7 @@ interface TlsEndpoint {
   readonly how: 'shake' | { path: string; headers?: Record<string, string> };
 }
 
-const masters = declaredNames.filter((name) => name.startsWith('cp-'));
+const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
 const pki = '/etc/kubernetes/pki';
 const [kubeletPort, apiPath] = [10_250, '/api/v1/namespaces/default'];
 
@@ -36,8 +36,8 @@ const tlsEndpointsOf = (names: readonly string[], port: number, probe: TlsEndpoi
 
 /** The components whose connections rely on certificates from this authority. */
 export function tlsClientsOf(authority: Rotatable): TlsClient[] {
-  const api = tlsEndpointsOf(masters, ports.apiServer, { path: apiPath });
-  const client = (component: string, nodes: readonly string[]): TlsClient[] =>
+  const api = tlsEndpointsOf(controlPlanes, ports.apiServer, { path: apiPath });
+  const kubeconfigClients = (component: string, nodes: readonly string[]): TlsClient[] =>
     nodes.map((node) => ({
       component: component,
       node,
@@ -46,27 +46,27 @@ export function tlsClientsOf(authority: Rotatable): TlsClient[] {
     }));
   switch (authority) {
     case 'etcd-peer':
-      return masters.map((node) => ({
+      return controlPlanes.map((node) => ({
         component: 'etcd',
         node,
         files: { ca: '/etc/etcd/pki/ca-peer.crt', pair: '/etc/etcd/pki/peer' },
-        endpoints: tlsEndpointsOf(others(node), ports.etcdPeer, 'shake'),
+        endpoints: tlsEndpointsOf(otherControlPlanes(node), ports.etcdPeer, 'shake'),
       }));
     case 'server':
     case 'etcd-client':
-      return masters.map((node) => ({
+      return controlPlanes.map((node) => ({
         component: 'kube-apiserver',
         node,
         files: { ca: `${pki}/etcd-ca.crt`, pair: `${pki}/apiserver-etcd-client` },
-        endpoints: tlsEndpointsOf(masters, ports.etcdClient, 'shake'),
+        endpoints: tlsEndpointsOf(controlPlanes, ports.etcdClient, 'shake'),
       }));
     case 'kubernetes':
       return [
-        ...client('kubelet', declaredNames),
-        ...client('proxy', declaredNames),
-        ...client('controller-manager', masters),
-        ...client('scheduler', masters),
-        ...masters.map((node) => ({
+        ...kubeconfigClients('kubelet', declaredNames),
+        ...kubeconfigClients('proxy', declaredNames),
+        ...kubeconfigClients('controller-manager', controlPlanes),
+        ...kubeconfigClients('scheduler', controlPlanes),
+        ...controlPlanes.map((node) => ({
           component: 'kube-apiserver',
           node,
           files: { ca: `${pki}/ca.crt`, pair: `${pki}/apiserver-kubelet-client` },
@@ -74,11 +74,11 @@ export function tlsClientsOf(authority: Rotatable): TlsClient[] {
         })),
       ];
     case 'kubernetes-aggregation':
-      return masters.map((node) => ({
+      return controlPlanes.map((node) => ({
         component: 'front proxy',
         node,
         files: { ca: `${pki}/ca.crt`, pair: `${pki}/aggregation` },
-        endpoints: tlsEndpointsOf(masters, ports.apiServer, { path: apiPath, headers: frontProxyHeaders }),
+        endpoints: tlsEndpointsOf(controlPlanes, ports.apiServer, { path: apiPath, headers: frontProxyHeaders }),
       }));
     default:
       return [];
@@ -88,7 +88,7 @@ export function tlsClientsOf(authority: Rotatable): TlsClient[] {
 /** The headers in which the front proxy names the user it acts for. */
 export const frontProxyHeaders = { 'X-Remote-User': 'story', 'X-Remote-Group': 'system:masters' };
 
-const others = (node: string): string[] => masters.filter((name) => name !== node);
+const otherControlPlanes = (node: string): string[] => controlPlanes.filter((name) => name !== node);
 
 /** Reads a TLS client's current CA, certificate and key from its node in one command. */
 export async function identityOf({ node, files }: Pick<TlsClient, 'node' | 'files'>): Promise<Identity> {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { containerIds, containerOn, replaced } from './containers.ts';
+import { containerIds, containerOn, changedContainers } from './containers.ts';
 import { recordCreations } from './creations.ts';
 import { declaredNames, workerNames, writeDeclaration } from './declaration.ts';
 import { ensureCluster } from './cluster-setup.ts';
@@ -35,7 +35,7 @@ describe('two Temporal workers run at once, and one is killed during an operatio
     const report = await applied;
     printMeasurement('two workers, one killed: apply', seconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    expect(replaced(before, await containerIds())).toEqual(wanted);
+    expect(changedContainers(before, await containerIds())).toEqual(wanted);
     expect(await creations.end()).toEqual(Object.fromEntries(wanted.map((key) => [key, 1])));
     expect(report.done.toSorted(), 'a step appears twice in the report').toEqual([...new Set(report.done)].sort());
   });

@@ -21,7 +21,10 @@ export interface DowntimeExcuses {
  * acknowledged write was lost, no value appeared that was never written, no read went back in time, and CKE never had more than one etcd
  * member down at once.
  */
-export async function underLoad<T>(what: string, scenario: (load: DowntimeExcuses) => Promise<T>): Promise<T> {
+export async function underLoad<T>(
+  measurementLabel: string,
+  scenario: (load: DowntimeExcuses) => Promise<T>,
+): Promise<T> {
   const credentials = await clientCredentials();
   const nodes = lab.nodes();
   const excused = new Set<string>();
@@ -48,7 +51,7 @@ export async function underLoad<T>(what: string, scenario: (load: DowntimeExcuse
   const history = await workload.stop();
   const { acknowledged, refused, unknown, reads, longestGap } = tally(history);
   const counts = `${acknowledged} acknowledged, ${refused} refused, ${unknown} unanswered, ${reads} reads, ${samples.length} etcd samples`;
-  printMeasurement(what, `${counts}; longest time without a write ${seconds(longestGap)}`);
+  printMeasurement(measurementLabel, `${counts}; longest time without a write ${seconds(longestGap)}`);
   expect(checkHistory(history), 'violations of linearizability').toEqual([]);
   expect(checkMembers(samples), 'unsafe states of the etcd members').toEqual([]);
   if (failure !== undefined) throw failure;

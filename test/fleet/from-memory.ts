@@ -4,7 +4,7 @@ import type { Engine } from '../../activities/node/engine.ts';
 import type { Nodes } from '../../activities/node/nodes.ts';
 import type { ObservePorts } from '../../activities/observe/ports.ts';
 import type { Observation } from '../../cluster/observation.ts';
-import { containersOf } from './hollow-nodes.ts';
+import { containerListJson } from './hollow-nodes.ts';
 
 /** The dependencies needed to observe a cluster. etcd, Vault and Kubernetes are fakes that answer from `observation`. */
 export function fakeObservePorts(nodes: Nodes, observation: Observation): ObservePorts {
@@ -23,7 +23,7 @@ export function fakeObservePorts(nodes: Nodes, observation: Observation): Observ
 
 /** Nodes whose Docker answers from `observation`, without a connection. Shows the cost of observing, excluding SSH and HTTP. */
 export function nodesFromMemory(observation: Observation): Nodes {
-  const lists = new Map(Object.keys(observation.nodes).map((name) => [name, containersOf(observation, name)]));
+  const lists = new Map(Object.keys(observation.nodes).map((name) => [name, containerListJson(observation, name)]));
   return {
     docker: ({ name }: { name: string }) => {
       const engine = {

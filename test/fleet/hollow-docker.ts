@@ -85,7 +85,7 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
     string,
     (container: TrackedContainer, request: IncomingMessage, path: string) => Reply | Promise<Reply>
   > = {
-    'GET json': (container) => ({ status: 200, body: inspected(container) }),
+    'GET json': (container) => ({ status: 200, body: inspectReplyOf(container) }),
     'POST start': (container) => {
       if (container.state === 'running') return { status: 304 };
       start(container);
@@ -139,7 +139,7 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
     if (kind === 'images') return { status: 200, body: pathname === '/images/json' ? [] : {} };
     if (pathname === '/containers/json') {
       const ours = [...containers.values()].filter(({ name }) => containerNames.includes(name));
-      return { status: 200, body: ours.map(listed) };
+      return { status: 200, body: ours.map(listEntryOf) };
     }
     if (pathname === '/containers/create')
       return create(searchParams.get('name') ?? '', (await json(request)) as Docker.ContainerCreateOptions);
@@ -181,13 +181,13 @@ export function createHollowDocker(files: HollowFiles, run: RunContainer): Hollo
   };
 }
 
-function listed({ id, name, request, state, since, exitCode }: HollowContainer) {
+function listEntryOf({ id, name, request, state, since, exitCode }: HollowContainer) {
   const time = dockerDurationText((Date.now() - since) / 1000);
   const status = { created: 'Created', running: `Up ${time}`, exited: `Exited (${exitCode}) ${time} ago` }[state];
   return { Id: id, Names: [`/${name}`], Image: request.Image, Labels: request.Labels, State: state, Status: status };
 }
 
-function inspected({ id, name, request: { Image, Labels }, state, since, exitCode }: HollowContainer) {
+function inspectReplyOf({ id, name, request: { Image, Labels }, state, since, exitCode }: HollowContainer) {
   const StartedAt = state === 'created' ? '0001-01-01T00:00:00Z' : new Date(since).toISOString();
   const State = { Status: state, StartedAt, ExitCode: exitCode, Error: '' };
   return { Id: id, Name: `/${name}`, Config: { Image, Labels: Labels ?? {} }, State, RestartCount: 0 };

@@ -23,18 +23,18 @@ export interface HollowFiles {
 const [directoryMode, linkMode] = [2 ** 31, 2 ** 27];
 
 /** The CNI programs exist on every node. */
-const programs = `${hostPrefix}/opt/cni/bin`;
+const cniDirectory = `${hostPrefix}/opt/cni/bin`;
 
 /** Keeps files in memory. If `disk` is given, published files are also written under that directory, for real programs to read. */
 export function createHollowFiles(disk?: string): HollowFiles {
   const files = new Map<string, Buffer>();
   const directories = new Set<string>();
   /** The current generation of each file set, keyed by the set's directory. */
-  const current = new Map<string, string>();
+  const currentGenerations = new Map<string, string>();
 
   const resolve = (path: string): string => {
     const [, set = '', rest = ''] = /^(.*)\/\.\.data\/(.*)$/.exec(path) ?? [];
-    return set === '' ? path : `${set}/${current.get(set)}/${rest}`;
+    return set === '' ? path : `${set}/${currentGenerations.get(set)}/${rest}`;
   };
   const removeBelow = (directory: string, keptPrefix = '\0'): void => {
     for (const path of files.keys())
@@ -46,10 +46,10 @@ export function createHollowFiles(disk?: string): HollowFiles {
     const [verb = '', path = ''] = line.split('\t');
     if (verb !== 'withdraw-sets' && verb !== 'remove-tree') return;
     removeBelow(path);
-    for (const set of current.keys()) if (set.startsWith(`${path}/`)) current.delete(set);
+    for (const set of currentGenerations.keys()) if (set.startsWith(`${path}/`)) currentGenerations.delete(set);
   };
   const switchSet = (set: string, generation: string): void => {
-    current.set(set, generation);
+    currentGenerations.set(set, generation);
     removeBelow(set, `${set}/${generation}/`);
     if (disk === undefined) return;
     const root = set.slice(0, set.indexOf('/.sets/'));
@@ -85,11 +85,11 @@ export function createHollowFiles(disk?: string): HollowFiles {
     stat(path) {
       const encodeStat = (mode: number, size = 0, linkTarget = '') =>
         Buffer.from(JSON.stringify({ mode, size, mtime: '2026-01-01T00:00:00Z', linkTarget })).toString('base64');
-      const generation = path.endsWith('/..data') ? current.get(dirname(path)) : undefined;
+      const generation = path.endsWith('/..data') ? currentGenerations.get(dirname(path)) : undefined;
       if (generation !== undefined) return encodeStat(linkMode, 0, generation);
       const file = files.get(resolve(path));
       if (file !== undefined) return encodeStat(0o600, file.length);
-      return directories.has(path) || path.startsWith(programs) ? encodeStat(directoryMode + 0o755) : undefined;
+      return directories.has(path) || path.startsWith(cniDirectory) ? encodeStat(directoryMode + 0o755) : undefined;
     },
     async read(path) {
       const bytes = files.get(resolve(path));
@@ -99,7 +99,7 @@ export function createHollowFiles(disk?: string): HollowFiles {
       return packTar(names.map((name) => ({ type: 'file', name, mode: 0o600, bytes: Buffer.alloc(0) })));
     },
     published(path) {
-      for (const [set, generation] of current) {
+      for (const [set, generation] of currentGenerations) {
         const root = set.slice(hostPrefix.length, set.indexOf('/.sets/'));
         const found = path.startsWith(`${root}/`)
           ? files.get(`${set}/${generation}/${path.slice(root.length + 1)}`)

@@ -22,7 +22,7 @@ export const administrator = 'fleet';
  * A client for the API server at `address`. It authenticates with the front proxy's certificate from that control plane's `files`,
  * and names the user in each request, so all kubelets can share connections.
  */
-export function apiOf(address: string, files: HollowFiles): AskApi {
+export function createApiClient(address: string, files: HollowFiles): AskApi {
   const pki = (name: string) => files.published(`/etc/kubernetes/pki/${name}`);
   const agent = new Agent({ keepAlive: true, maxSockets: 10 });
   return ({ method, path, user, body }) =>
@@ -56,7 +56,7 @@ export interface HollowKubelet {
 }
 
 /** Seconds between lease renewals, the same as in a real kubelet. */
-const leaseSeconds = 10;
+const leaseRenewalSeconds = 10;
 
 /** Registers a node as Ready, and renews its lease until `stopped` is aborted. */
 export async function runKubelet(api: AskApi, kubelet: HollowKubelet, stopped: AbortSignal): Promise<void> {
@@ -83,7 +83,7 @@ export async function runKubelet(api: AskApi, kubelet: HollowKubelet, stopped: A
     );
     const lease = { kind: 'Lease', apiVersion: 'coordination.k8s.io/v1', metadata: { name }, spec: spec() };
     if (renewed?.status === 404) await api({ method: 'POST', path: leases, user, body: lease }).catch(() => undefined);
-    await sleep(leaseSeconds * 1000, undefined, { signal: stopped }).catch(() => undefined);
+    await sleep(leaseRenewalSeconds * 1000, undefined, { signal: stopped }).catch(() => undefined);
   }
 }
 

@@ -48,7 +48,7 @@ export async function startHollowNodes(fleet: HollowFleet): Promise<HollowNodes>
   const counts = { connections: 0, lists: 0 };
   const streams = new Map<ServerResponse, string>();
   const names = new Map(Object.entries(fleet.addresses).map(([name, address]) => [address, name]));
-  const engine = createHttpServer((request, response) => {
+  const fakeDocker = createHttpServer((request, response) => {
     const name = sshd.nodeOf(request);
     const answer = () => {
       if (request.url?.includes('/events')) {
@@ -58,13 +58,15 @@ export async function startHollowNodes(fleet: HollowFleet): Promise<HollowNodes>
       }
       if (!request.url?.includes('/containers/json')) return response.writeHead(404).end('{"message":"not simulated"}');
       counts.lists += 1;
-      return response.writeHead(200, { 'Content-Type': 'application/json' }).end(containersOf(fleet.observation, name));
+      return response
+        .writeHead(200, { 'Content-Type': 'application/json' })
+        .end(containerListJson(fleet.observation, name));
     };
     setTimeout(answer, latencyOf(fleet, name));
   });
-  Object.assign(engine, { keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 });
+  Object.assign(fakeDocker, { keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 });
 
-  const sshd = createHollowSshd(names, engine);
+  const sshd = createHollowSshd(names, fakeDocker);
 
   const open = new Set<Socket>();
   const listeners: Server[] = [];
@@ -101,7 +103,7 @@ export function latencyOf({ latency, seed }: Pick<HollowFleet, 'latency' | 'seed
 }
 
 /** A node's container list as Docker returns it, with our labels. The list is empty if the node has not passed preflight. */
-export function containersOf({ nodes }: Observation, name: string): string {
+export function containerListJson({ nodes }: Observation, name: string): string {
   const seen = nodes[name];
   if (seen?.state !== 'observed' || seen.preflight !== 'passed') return '[]';
   const ours = Object.entries(seen.containers).flatMap(([component, { id, spec: label, certificates }]) => {

@@ -25,7 +25,7 @@ export interface FleetOptions {
 }
 
 /** Describes a fleet that matches its declaration, except for the nodes that are down. */
-export function planFleet({ nodes, silent, closed, ...timing }: FleetOptions): Facts & { fleet: HollowFleet } {
+export function fleetFixture({ nodes, silent, closed, ...timing }: FleetOptions): Facts & { fleet: HollowFleet } {
   const facts = converged(declareFleet(nodes));
   const { declaration, observation } = facts;
   const names = declaration.nodes.map(({ name }) => name);

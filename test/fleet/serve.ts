@@ -1,7 +1,7 @@
 /** Runs a simulated fleet in its own process, to keep its CPU time separate from the worker's. Started by `npm run bench:scale`. */
 import process from 'node:process';
 import { startHollowNodes, type Counts } from './hollow-nodes.ts';
-import { planFleet, type FleetOptions } from './look-at-fleet.ts';
+import { fleetFixture, type FleetOptions } from './look-at-fleet.ts';
 
 export interface FleetStats {
   port: number;
@@ -11,7 +11,7 @@ export interface FleetStats {
 }
 
 const options = JSON.parse(process.argv[2] ?? '') as FleetOptions;
-const nodes = await startHollowNodes(planFleet(options).fleet);
+const nodes = await startHollowNodes(fleetFixture(options).fleet);
 
 function sendFleetStats(): void {
   const { user, system } = process.cpuUsage();

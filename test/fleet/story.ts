@@ -16,8 +16,8 @@ import { reconcileOnce } from '../bench/reconcile.ts';
 import { fleetYaml } from './declare-fleet.ts';
 import { openFleetSite } from './site.ts';
 
-const nodes = 100;
-const site = await openFleetSite({ nodes, latency: 20, seed: 1 });
+const nodeCount = 100;
+const site = await openFleetSite({ nodes: nodeCount, latency: 20, seed: 1 });
 
 /** Milliseconds until a killed kube-proxy runs again. */
 async function measureRecovery(node: string): Promise<number> {
@@ -30,7 +30,7 @@ async function measureRecovery(node: string): Promise<number> {
  * Checks that a full observation is split into two shares (groups of nodes), and that the next steps are planned by the worker
  * that watches the cluster. Retries, because on a busy machine another worker sometimes plans them instead.
  */
-async function requireObservationShared(): Promise<void> {
+async function requireObservationSplitInTwo(): Promise<void> {
   const settings = loadSettings(site.settings);
   const client = await connectTemporal(settings, openVault(settings));
   const wanted = ['lookAtShare cke', 'lookAtShare cke', 'observeAndDecide cke/watch/fleet'];
@@ -47,12 +47,12 @@ async function requireObservationShared(): Promise<void> {
 
 try {
   const file = join(site.directory, 'cluster.yaml');
-  writeFileSync(file, fleetYaml(nodes, 'update_strategy: {max_concurrent_updates: 50}\n', 1));
+  writeFileSync(file, fleetYaml(nodeCount, 'update_strategy: {max_concurrent_updates: 50}\n', 1));
   await site.cke(['init', 'fleet', '--ssh-key', site.sshKey]);
   await site.startWorkers(2);
   await site.cke(['apply', file, '--yes']);
   await site.cke(['status']);
-  await requireObservationShared();
+  await requireObservationSplitInTwo();
   assert.ok((await measureRecovery('worker-1')) < 30_000);
 
   const silent = Array.from({ length: 30 }, (_, index) => `worker-${60 + index}`);

@@ -13,7 +13,7 @@ import { runHealthPort, runProgram, runProxy, untilAborted } from './control-pla
 import { declareFleet } from './declare-fleet.ts';
 import { createHollowDocker, type HollowDocker, type RunContainer } from './hollow-docker.ts';
 import { createHollowFiles, type HollowFiles } from './hollow-files.ts';
-import { apiOf, runControllers, runKubelet, type AskApi } from './hollow-kubelet.ts';
+import { createApiClient, runControllers, runKubelet, type AskApi } from './hollow-kubelet.ts';
 import { latencyOf } from './hollow-nodes.ts';
 import { createHollowSshd } from './hollow-sshd.ts';
 import { nodeFacts } from './node-facts.ts';
@@ -108,7 +108,7 @@ function containerRunnerFor(node: Pick<HollowNode, 'name' | 'address' | 'files'>
 function apiServer(): AskApi {
   const [first] = hollowNodes;
   if (first === undefined) throw new Error('the fleet has no control plane');
-  return (api ??= apiOf(first.address, first.files));
+  return (api ??= createApiClient(first.address, first.files));
 }
 
 const logError = (error: unknown): void => console.error(error);

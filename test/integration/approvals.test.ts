@@ -9,7 +9,7 @@ import { startTestStore } from '../fixtures/test-store.ts';
 let now = new Date('2026-01-01T00:00:00.000Z');
 let cluster = '';
 let epoch = 0;
-let count = 0;
+let clusterCount = 0;
 
 const { store, down } = await startTestStore({ timeoutMs: 3_000, now: () => now });
 afterAll(down);
@@ -35,11 +35,11 @@ const errorOf = (call: Promise<unknown>) =>
     () => 'no error',
     (error: unknown) => (error instanceof CkeError ? `${error.complaint.code}: ${error.message}` : String(error)),
   );
-const state = async (fingerprint: string) =>
+const approvalState = async (fingerprint: string) =>
   approvalFacts(await store.approvals.list(cluster), 1, now).stateOf(fingerprint).state;
 
 async function useNewCluster(): Promise<void> {
-  cluster = `c-${(count += 1)}`;
+  cluster = `c-${(clusterCount += 1)}`;
   epoch = await store.epochs.acquire(cluster);
 }
 
@@ -52,7 +52,7 @@ describe('an approval request', () => {
     const [again] = await requestApprovals('q-1');
     expect(again).toEqual(first);
     expect(first).toMatchObject({ requestedBy: 'alice', expiresAt: '2026-01-02T00:00:00.000Z' });
-    expect(await state('q-1')).toBe('open');
+    expect(await approvalState('q-1')).toBe('open');
   });
 
   test('cannot be created by an operation that a newer operation has superseded', async () => {
@@ -73,7 +73,7 @@ describe('an answer to an approval request', () => {
   test('takes effect as soon as it is recorded, and names the person who gave it', async () => {
     await requestApprovals('q-1');
     expect(await answer('q-1')).toMatchObject({ answer: { answer: 'approved', by: 'bob' } });
-    expect(await state('q-1')).toBe('approved');
+    expect(await approvalState('q-1')).toBe('approved');
   });
 
   test('is final: a second answer is refused, from the same person or from anyone else', async () => {
@@ -95,10 +95,10 @@ describe('an answer to an approval request', () => {
 
   test('is valid for one use: afterwards it allows nothing, and can’t be given again without a new request', async () => {
     await store.approvals.spend(cluster, ['q-1'], { epoch });
-    expect(await state('q-1')).toBe('open');
+    expect(await approvalState('q-1')).toBe('open');
     expect(await errorOf(answer('q-1'))).toContain('it was used at');
     await requestApprovals('q-1');
-    expect(await state('q-1')).toBe('open');
+    expect(await approvalState('q-1')).toBe('open');
     expect(await errorOf(answer('q-1'))).toBe('no error');
   });
 
@@ -106,7 +106,7 @@ describe('an answer to an approval request', () => {
     await requestApprovals('q-3');
     await answer('q-3');
     advanceHours(25);
-    expect(await state('q-3')).toBe('open');
+    expect(await approvalState('q-3')).toBe('open');
     await requestApprovals('q-4');
     advanceHours(25);
     expect(await errorOf(answer('q-4'))).toContain('it expired at');

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from 'vitest';
 import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/minors.ts';
 import { codeOf } from '../fixtures/code-of.ts';
-import { newCluster, startTestStore } from '../fixtures/test-store.ts';
+import { uniqueClusterName, startTestStore } from '../fixtures/test-store.ts';
 
 const request = { by: 'alice', data: 'trash' as const };
 // Freeze the store's clock, so that tests can predict epochs, which are derived from the time.
@@ -11,7 +11,7 @@ afterAll(down);
 
 /** Creates a cluster with every kind of record that the store keeps. Returns its name. */
 async function createCluster(): Promise<string> {
-  const cluster = newCluster();
+  const cluster = uniqueClusterName();
   await store.declarations.put(cluster, 'name: a', { kubernetesVersion, defaults: 1, by: 'alice' });
   const epoch = await store.epochs.acquire(cluster);
   await store.pauses.set(cluster, { by: 'bob', because: 'holidays' });
@@ -56,7 +56,7 @@ test('nothing but the destruction itself may change a cluster that is being dest
 });
 
 test('a destruction’s epoch comes from the clock, so nodes accept it even after the store was restored from an old backup', async () => {
-  const cluster = newCluster();
+  const cluster = uniqueClusterName();
   await store.declarations.put(cluster, 'name: a', { kubernetesVersion, defaults: 1, by: 'alice' });
   expect((await store.destructions.begin(cluster, request)).epoch).toBe(Math.floor(now.getTime() / 1000));
 });
@@ -65,7 +65,10 @@ test('a destroyed cluster loses its records but keeps its host keys, and its nam
   const cluster = await createCluster();
   const { epoch } = await store.destructions.begin(cluster, request);
   await store.destructions.conclude(cluster, { left: [], epoch });
-  expect(await store.destructions.conclude(cluster, { left: [], epoch }), 'concluding a second time succeeds').toMatchObject({ left: [] });
+  expect(
+    await store.destructions.conclude(cluster, { left: [], epoch }),
+    'concluding a second time succeeds',
+  ).toMatchObject({ left: [] });
   expect(await store.declarations.get(cluster, 'latest')).toBeUndefined();
   expect(await store.declarations.clusters()).not.toContain(cluster);
   expect(await store.pauses.get(cluster)).toBeUndefined();

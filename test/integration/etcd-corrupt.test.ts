@@ -3,7 +3,7 @@ import { openEtcdClient } from '../../activities/etcd/client.ts';
 import { createEtcdClusters, type EtcdClusters } from '../../activities/etcd/clusters.ts';
 import { failureCause } from '../../cluster/etcd/removal.ts';
 import type { EtcdMember } from '../../cluster/observation.ts';
-import { reachOf, startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
+import { etcdTargetOf, startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
 /** The CORRUPT alarm type in etcd's protocol. The client library's enum does not include it. */
 const corruptAlarm: number = 2;
@@ -21,7 +21,7 @@ afterEach(async () => {
 });
 
 async function members(): Promise<EtcdMember[]> {
-  const seen = await clusters.observe(reachOf(etcd));
+  const seen = await clusters.observe(etcdTargetOf(etcd));
   if (seen.state !== 'observed') throw new Error(seen.because);
   return seen.members;
 }
@@ -40,7 +40,7 @@ test('only the corrupt member is unsynced; its removal needs the cause corrupt; 
   const seen = await members();
   const { id = '', alarms = [] } = seen.find(({ node }) => node === bad?.node) ?? {};
   expect(seen.map(({ sync }) => sync).toSorted()).toEqual(['synced', 'synced', 'unsynced']);
-  const removal = { ...reachOf(etcd), memberId: id, failedSeconds: 20, graceSeconds: 10 };
+  const removal = { ...etcdTargetOf(etcd), memberId: id, failedSeconds: 20, graceSeconds: 10 };
   await expect(clusters.removeFailedVoter({ ...removal, cause: 'not-declared' })).rejects.toThrow('are corrupt');
   const remove = () => clusters.removeFailedVoter({ ...removal, cause: failureCause({ alarms }, 'not-declared') });
   // etcd refuses membership changes until its members have been connected for five seconds.

@@ -57,12 +57,12 @@ async function storeOf(name: string, role: PersonRole, { user = name, at = `http
   return personStore;
 }
 
-async function admit(name: string, role: PersonRole): Promise<Store> {
+async function grantRoleAndConnect(name: string, role: PersonRole): Promise<Store> {
   return storeOf(name, role, { user: await store.access.grantRole(name, role, [cluster]) });
 }
 
 test('a viewer can read but cannot change anything', async () => {
-  const viewer = await admit('vera', 'viewer');
+  const viewer = await grantRoleAndConnect('vera', 'viewer');
   expect(await viewer.declarations.clusters()).toEqual([cluster]);
   expect((await viewer.declarations.get(cluster, 'latest'))?.text).toBe('a: 1');
   await expect(viewer.pauses.set(cluster, paused)).rejects.toThrow('does not let vera change this');
@@ -70,7 +70,7 @@ test('a viewer can read but cannot change anything', async () => {
 });
 
 test('an operator can pause existing clusters but cannot write a declaration', async () => {
-  const operator = await admit('otto', 'operator');
+  const operator = await grantRoleAndConnect('otto', 'operator');
   await operator.pauses.set(cluster, paused);
   expect(await store.pauses.get(cluster)).toMatchObject(paused);
   await operator.pauses.clear(cluster);
@@ -84,7 +84,7 @@ test('an operator can pause existing clusters but cannot write a declaration', a
 
 test('a person who was never admitted, or whose access was revoked, cannot read anything', async () => {
   await expect((await storeOf('eve', 'viewer')).declarations.clusters()).rejects.toThrow('does not know eve');
-  const operator = await admit('lea', 'operator');
+  const operator = await grantRoleAndConnect('lea', 'operator');
   await operator.declarations.clusters();
   await store.access.revoke('lea');
   await expect(operator.declarations.clusters()).rejects.toThrow('does not know lea');
@@ -99,7 +99,7 @@ test('a person cannot connect directly to an etcd member, and the manager’s pr
 });
 
 test('the gateway keeps working when an etcd member dies', async () => {
-  const operator = await admit('anna', 'operator');
+  const operator = await grantRoleAndConnect('anna', 'operator');
   await etcd.member('m1').end('SIGKILL');
   // The other members may have to elect a leader first.
   const longTimeout = { timeout: 30_000 };

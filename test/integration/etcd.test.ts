@@ -5,11 +5,11 @@ import { createEtcdClusters, type EtcdClusters } from '../../activities/etcd/clu
 import { EtcdCallError, openEtcdGateway } from '../../activities/etcd/gateway.ts';
 import type { EtcdMember, EtcdObservation } from '../../cluster/observation.ts';
 import { presentVersions } from '../../lab/versions.ts';
-import { reachOf, startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
+import { etcdTargetOf, startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
 let etcd: TestEtcd;
 let clusters: EtcdClusters;
-const observe = () => clusters.observe(reachOf(etcd));
+const observe = () => clusters.observe(etcdTargetOf(etcd));
 const memberOn = (seen: EtcdObservation, node: string): Partial<EtcdMember> =>
   (seen.state === 'observed' && seen.members.find((member) => member.node === node)) || {};
 const membersOf = (seen: EtcdObservation): EtcdMember[] => (seen.state === 'observed' ? seen.members : []);
@@ -61,7 +61,9 @@ describe('observing an etcd cluster', () => {
   test('each member reports the etcd version that can read its data', async () => {
     const minor = presentVersions.etcd.replace(/\d+$/u, '0');
     const versions = async () =>
-      membersOf(await clusters.withDataVersions(reachOf(etcd), await observe())).map(({ dataVersion }) => dataVersion);
+      membersOf(await clusters.withDataVersions(etcdTargetOf(etcd), await observe())).map(
+        ({ dataVersion }) => dataVersion,
+      );
     // The members agree on the data version a few seconds after they first start.
     await expect.poll(versions, { timeout: 20_000 }).toEqual([minor, minor, minor]);
   });
@@ -147,10 +149,10 @@ test('a failed call is classified correctly from the real server’s error messa
 
 test('leadership moves to the requested member, and repeating the request is harmless', async () => {
   const to = membersOf(await observe()).find(({ leader }) => leader === 'follower')?.id ?? '';
-  await clusters.moveLeader({ ...reachOf(etcd), to });
+  await clusters.moveLeader({ ...etcdTargetOf(etcd), to });
   expect(membersOf(await observe()).find(({ leader }) => leader === 'leader')?.id).toBe(to);
-  await clusters.moveLeader({ ...reachOf(etcd), to });
-  await expect(clusters.moveLeader({ ...reachOf(etcd), to: '1' })).rejects.toThrow('etcd has no member 1');
+  await clusters.moveLeader({ ...etcdTargetOf(etcd), to });
+  await expect(clusters.moveLeader({ ...etcdTargetOf(etcd), to: '1' })).rejects.toThrow('etcd has no member 1');
 });
 
 describe('a member that lost its disk and was started without the --initial-cluster flags', () => {
@@ -167,7 +169,7 @@ describe('a member that lost its disk and was started without the --initial-clus
     expect(memberOn(seen, 'm1')).toMatchObject({ sync: 'synced' });
     await etcd.member('m1').end('SIGTERM');
     await etcd.member('m3').end('SIGTERM');
-    const alone = await clusters.observe({ ...reachOf(etcd), knownMembers: known });
+    const alone = await clusters.observe({ ...etcdTargetOf(etcd), knownMembers: known });
     expect(alone).toMatchObject({ state: 'unobservable', because: expect.stringContaining('none of our members') });
     await Promise.all([etcd.member('m1').start(), etcd.member('m3').start()]);
     await etcd.member('m2').end('SIGKILL');
@@ -175,7 +177,7 @@ describe('a member that lost its disk and was started without the --initial-clus
   });
 
   test('is removed, added again as a learner and promoted; each call is harmless when repeated', async () => {
-    const target = reachOf(etcd);
+    const target = etcdTargetOf(etcd);
     const m2 = etcd.member('m2');
     await expect.poll(async () => (await observe()).state, { timeout: 15_000 }).toBe('observed');
     const failed = memberOn(await observe(), 'm2').id ?? '';
@@ -207,29 +209,34 @@ describe('a member that lost its disk and was started without the --initial-clus
 });
 
 test('a healthy voter is removed only if there are more voters than wanted and it is not the leader', async () => {
-  const target = reachOf(etcd);
+  const target = etcdTargetOf(etcd);
   const surplus = etcd.newMember();
   const follower = membersOf(await observe()).find(({ leader }) => leader === 'follower');
   const removal = { ...target, memberId: follower?.id ?? '', wantedSize: 3, stableSeconds: 10 };
   await expect(clusters.removeHealthyVoter(removal)).rejects.toThrow('there are 3 voters and 3 are wanted');
-  const grown = { ...reachOf(etcd), peerUrl: surplus.peerUrl, wantedSize: 3, stableSeconds: 10 };
+  const fourMemberTarget = { ...etcdTargetOf(etcd), peerUrl: surplus.peerUrl, wantedSize: 3, stableSeconds: 10 };
   await expect
-    .poll(() => clusters.addLearner(grown).catch(String), { timeout: 15_000, interval: 500 })
+    .poll(() => clusters.addLearner(fourMemberTarget).catch(String), { timeout: 15_000, interval: 500 })
     .toMatch(/^\d+$/u);
   await surplus.launch(etcd.initialFlags(etcd.members, 'existing'));
-  const observeGrown = () => clusters.observe(grown);
-  await expect.poll(async () => memberOn(await observeGrown(), surplus.name).sync, { timeout: 15_000 }).toBe('synced');
-  const memberId = memberOn(await observeGrown(), surplus.name).id ?? '';
-  await clusters.promote({ ...grown, memberId, directory: 'matches', caughtUpSeconds: 2 });
+  const observeFourMembers = () => clusters.observe(fourMemberTarget);
   await expect
-    .poll(async () => syncStates(await observeGrown()).filter((line) => line.endsWith(' synced')).length, longTimeout)
+    .poll(async () => memberOn(await observeFourMembers(), surplus.name).sync, { timeout: 15_000 })
+    .toBe('synced');
+  const memberId = memberOn(await observeFourMembers(), surplus.name).id ?? '';
+  await clusters.promote({ ...fourMemberTarget, memberId, directory: 'matches', caughtUpSeconds: 2 });
+  await expect
+    .poll(
+      async () => syncStates(await observeFourMembers()).filter((line) => line.endsWith(' synced')).length,
+      longTimeout,
+    )
     .toBe(4);
-  await clusters.moveLeader({ ...grown, to: memberId });
-  await expect(clusters.removeHealthyVoter({ ...removal, ...grown, memberId })).rejects.toThrow(
+  await clusters.moveLeader({ ...fourMemberTarget, to: memberId });
+  await expect(clusters.removeHealthyVoter({ ...removal, ...fourMemberTarget, memberId })).rejects.toThrow(
     'leadership must be moved to another member first',
   );
-  await clusters.moveLeader({ ...grown, to: follower?.id ?? '' });
-  await clusters.removeHealthyVoter({ ...removal, ...grown, memberId });
+  await clusters.moveLeader({ ...fourMemberTarget, to: follower?.id ?? '' });
+  await clusters.removeHealthyVoter({ ...removal, ...fourMemberTarget, memberId });
   await surplus.end('SIGTERM');
   etcd.members.pop();
   await waitForAllSynced();
@@ -249,8 +256,8 @@ describe('authentication', () => {
     const root = await connectAs('root');
     await root.auth((auth) => auth.userAdd({ name: 'kube-apiserver', options: { no_password: true } }));
     await root.auth((auth) => auth.roleAdd({ name: 'kube-apiserver' }));
-    await clusters.enableAuthentication(reachOf(etcd));
-    await clusters.enableAuthentication(reachOf(etcd));
+    await clusters.enableAuthentication(etcdTargetOf(etcd));
+    await clusters.enableAuthentication(etcdTargetOf(etcd));
     expect(await observe()).toMatchObject({ authentication: 'enabled' });
     await waitForAllSynced();
     const { roles } = await root.auth((auth) => auth.userGet({ name: 'kube-apiserver' }));
@@ -263,20 +270,22 @@ describe('authentication', () => {
     await root.auth((auth) => auth.roleAdd({ name: 'app' }));
     root.close();
     const wanted = { user: 'app', role: 'app', prefix: '/app/' };
-    await clusters.ensureUser({ ...reachOf(etcd), wanted });
-    await clusters.ensureUser({ ...reachOf(etcd), wanted });
+    await clusters.ensureUser({ ...etcdTargetOf(etcd), wanted });
+    await clusters.ensureUser({ ...etcdTargetOf(etcd), wanted });
     await etcd.authority.issue({ name: 'app', commonName: 'app', addresses: [] });
     const { clientUrl: endpoint } = etcd.member('m1');
     const client = openEtcdClient({ endpoint, credentials: etcd.authority.credentials('app'), timeoutMs: 3_000 });
     await client.put('/app/x').value('1').exec();
-    await clusters.ensureUser({ ...reachOf(etcd), wanted: { ...wanted, prefix: '/more/' } });
+    await clusters.ensureUser({ ...etcdTargetOf(etcd), wanted: { ...wanted, prefix: '/more/' } });
     await client.put('/more/x').value('2').exec();
     expect(await client.get('/app/x').string()).toBe('1');
     for (const key of ['/app', '/app0', '/registry/secrets/a'])
       await expect(client.get(key).string(), key).rejects.toThrow('permission denied');
     client.close();
     const registryUser = { ...wanted, prefix: '/registry/' };
-    await expect(clusters.ensureUser({ ...reachOf(etcd), wanted: registryUser })).rejects.toThrow('keys of Kubernetes');
+    await expect(clusters.ensureUser({ ...etcdTargetOf(etcd), wanted: registryUser })).rejects.toThrow(
+      'keys of Kubernetes',
+    );
   });
 
   test('a certificate with an unknown user name is rejected, and the failure is classified as refused', async () => {

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { startHollowNodes } from '../fleet/hollow-nodes.ts';
-import { planFleet, createFleetObserver } from '../fleet/look-at-fleet.ts';
+import { fleetFixture, createFleetObserver } from '../fleet/look-at-fleet.ts';
 
 test('with 100 nodes, a new worker observes every reachable node while its watch starts, and logs in to each only once', async () => {
-  const plan = planFleet({ nodes: 100, latency: 50, seed: 7, silent: 5, closed: 5 });
+  const plan = fleetFixture({ nodes: 100, latency: 50, seed: 7, silent: 5, closed: 5 });
   const hollow = await startHollowNodes(plan.fleet);
   const worker = createFleetObserver(plan, hollow.port);
   try {
@@ -22,7 +22,7 @@ test('with 100 nodes, a new worker observes every reachable node while its watch
 });
 
 test('between full observations, only control planes and nodes that have sent an event are queried', async () => {
-  const plan = planFleet({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
+  const plan = fleetFixture({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
   const hollow = await startHollowNodes(plan.fleet);
   const worker = createFleetObserver(plan, hollow.port);
   onTestFinished(() => {
@@ -48,18 +48,18 @@ test('between full observations, only control planes and nodes that have sent an
 });
 
 test('the worker that computes the plan skips nodes that another worker has just found unchanged', async () => {
-  const plan = planFleet({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
+  const plan = fleetFixture({ nodes: 60, latency: 5, seed: 7, silent: 0, closed: 0 });
   const hollow = await startHollowNodes(plan.fleet);
-  const [deciding, other] = [createFleetObserver(plan, hollow.port), createFleetObserver(plan, hollow.port)];
+  const [planningWorker, other] = [createFleetObserver(plan, hollow.port), createFleetObserver(plan, hollow.port)];
   onTestFinished(() => {
-    for (const one of [deciding, other, hollow]) one.close();
+    for (const one of [planningWorker, other, hollow]) one.close();
   });
   const countListCalls = async (digests: string[]) => {
     const before = hollow.count().lists;
-    await deciding.lookAtUnconfirmed(digests);
+    await planningWorker.lookAtUnconfirmed(digests);
     return hollow.count().lists - before;
   };
-  deciding.watch();
+  planningWorker.watch();
   const digests = await other.lookAtShare();
   await expect.poll(() => countListCalls(digests), { timeout: 60_000 }).toBe(3);
   expect(await countListCalls(digests.slice(10))).toBe(13);

@@ -14,7 +14,7 @@ import {
 } from '../../cluster/certificates/trust.ts';
 import { makePlugin } from '../fixtures/kms-plugin.ts';
 import { loginByCertificate } from './vault-login.ts';
-import { requestFor } from './vault-requests.ts';
+import { requestForKind } from './vault-requests.ts';
 import { startVault, type TestVault } from './vault-server.ts';
 
 const of = kmsPluginAuthority;
@@ -45,7 +45,7 @@ afterAll(() => server?.stop());
 const pluginOptions = (cluster: string) => ({ cluster, vault, address: server.address, caFile: server.caFile });
 
 /** The state and actions of a CA rotation in one cluster, leaving out the work on nodes. */
-function campaign(cluster: string) {
+function rotationDriver(cluster: string) {
   const state: { trust?: AuthorityTrust } = {};
   const rotation = (): Rotation => {
     if (state.trust === undefined || state.trust.stage === 'settled') throw new Error('no rotation is in progress');
@@ -53,7 +53,7 @@ function campaign(cluster: string) {
   };
   const rotationContext = () => ({ declaration: { name: cluster }, rotation: rotation() });
   const issue = (issuer: string | undefined) =>
-    vault.issue({ cluster, request: { ...requestFor('vault-kms'), ...(issuer !== undefined && { issuer }) } });
+    vault.issue({ cluster, request: { ...requestForKind('vault-kms'), ...(issuer !== undefined && { issuer }) } });
   return {
     rotation,
     driftReasons: () => kmsLoginDriftReasons({ vault }, rotationContext()),
@@ -86,10 +86,10 @@ async function loginSettingsOf(cluster: string): Promise<Record<string, unknown>
   return settings;
 }
 
-const issuersOf = (cluster: string): Promise<string> => vault.authorityBundle({ cluster, authority: of });
+const caBundleOf = (cluster: string): Promise<string> => vault.authorityBundle({ cluster, authority: of });
 
 describe('the CA of the KMS plugins is rotated with the worker’s own AppRole', () => {
-  const { begin, driftReasons, syncTrust, advance, loginStatuses, plugin, signer, rotation } = campaign('alpha');
+  const { begin, driftReasons, syncTrust, advance, loginStatuses, plugin, signer, rotation } = rotationDriver('alpha');
   let loginSettings: Record<string, unknown>;
 
   test('until Vault trusts the new CA, its certificates are refused and the missing trust is reported', async () => {
@@ -154,7 +154,7 @@ describe('the CA of the KMS plugins is rotated with the worker’s own AppRole',
   test('at the end Vault has the new CA only, and init finds everything in place', async () => {
     const { from, to } = rotation();
     await vault.retireIssuer({ cluster: 'alpha', of, name: from, successor: to });
-    expect(await issuersOf('alpha')).toBe(
+    expect(await caBundleOf('alpha')).toBe(
       await vault.authorityBundle({ cluster: 'alpha', authority: of, issuers: ['root-2'] }),
     );
     expect(await vault.kmsLoginDrift({ cluster: 'alpha' })).toBeUndefined();
@@ -164,7 +164,7 @@ describe('the CA of the KMS plugins is rotated with the worker’s own AppRole',
 });
 
 describe('the CA rotation is reversed', () => {
-  const { begin, driftReasons, syncTrust, advance, rollBack, loginStatuses, rotation } = campaign('beta');
+  const { begin, driftReasons, syncTrust, advance, rollBack, loginStatuses, rotation } = rotationDriver('beta');
 
   test('during reissue: both CAs are accepted until all certificates are from the old CA again, then the new CA is refused', async () => {
     await begin('root-2');

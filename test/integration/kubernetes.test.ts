@@ -4,7 +4,7 @@ import type { ClientCredentials } from '../../activities/credentials.ts';
 import { createKubernetes } from '../../activities/kubernetes/kubernetes.ts';
 import { corePath } from '../../activities/kubernetes/core.ts';
 import { pathOf } from '../../activities/kubernetes/discovery.ts';
-import { readAt } from '../../activities/kubernetes/objects.ts';
+import { readLiveObject } from '../../activities/kubernetes/objects.ts';
 import { createServerPool } from '../../activities/kubernetes/servers.ts';
 import type { NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import type { Json } from '../../cluster/declaration/service-options.ts';
@@ -42,7 +42,7 @@ async function observed() {
   return seen;
 }
 
-async function complaintOf(call: Promise<unknown>): Promise<CkeError> {
+async function ckeErrorOf(call: Promise<unknown>): Promise<CkeError> {
   const error: unknown = await call.then(
     () => undefined,
     (thrown: unknown) => thrown,
@@ -151,7 +151,7 @@ describe('built-in objects', () => {
     ]);
     await kubernetes.apply({ ...servers(), object: deployment });
     expect((await observed()).outdatedObjects).toEqual([]);
-    const live = await createServerPool().read(servers(), 'a look', (server) => readAt(server, deployment));
+    const live = await createServerPool().read(servers(), 'a look', (server) => readLiveObject(server, deployment));
     expect(live).toMatchObject({ metadata: { labels: { theirs: 'yes' } }, spec: { replicas: 1 } });
   });
 
@@ -161,7 +161,7 @@ describe('built-in objects', () => {
       kind: 'ConfigMap',
       metadata: { name: 'NotAName', namespace: 'default' },
     };
-    const { complaint } = await complaintOf(kubernetes.apply({ ...servers(), object }));
+    const { complaint } = await ckeErrorOf(kubernetes.apply({ ...servers(), object }));
     expect(complaint).toMatchObject({ code: 'KubernetesRefused', remedy: 'never' });
     expect(complaint.got).toContain('NotAName');
   });
@@ -235,9 +235,9 @@ describe('attributes of a node', () => {
       annotations: { note: 'x' },
       taints: [{ key: 'gpu', value: '', effect: 'NoSchedule' }],
     });
-    let labelsAtClaim: Record<string, string> | undefined;
+    let labelsWhenOwnershipRecorded: Record<string, string> | undefined;
     const recordOwned = async () => {
-      labelsAtClaim = (await liveNode())?.labels;
+      labelsWhenOwnershipRecorded = (await liveNode())?.labels;
     };
     const owned = await kubernetes.updateNodeAttributes({
       ...servers(),
@@ -246,7 +246,7 @@ describe('attributes of a node', () => {
       owned: nothingOwned,
       recordOwned,
     });
-    expect(labelsAtClaim).not.toHaveProperty('ours');
+    expect(labelsWhenOwnershipRecorded).not.toHaveProperty('ours');
     expect(owned).toEqual({ labels: ['ours'], annotations: ['note'], taints: ['gpu:NoSchedule'] });
     expect(await liveNode()).toMatchObject({ labels: { ours: '1', theirs: 'yes' }, annotations: { note: 'x' } });
     expect((await liveNode())?.taints.map(({ key }) => key)).toEqual(expect.arrayContaining(['theirs', 'gpu']));
@@ -303,7 +303,7 @@ describe('attributes of a node', () => {
       owned: nothingOwned,
       recordOwned: async () => {},
     });
-    expect((await complaintOf(call)).complaint).toMatchObject({ code: 'KubernetesRefused', remedy: 'retry' });
+    expect((await ckeErrorOf(call)).complaint).toMatchObject({ code: 'KubernetesRefused', remedy: 'retry' });
   });
 });
 
@@ -326,7 +326,7 @@ describe('choosing an API server', () => {
   test('if no server is available, the error says so and contains no secret', async () => {
     const [object] = builtInObjects({ declaration, upstreams: [] });
     if (object === undefined) throw new Error('no object');
-    const error = await complaintOf(kubernetes.apply({ ...servers([unusedAddress]), object }));
+    const error = await ckeErrorOf(kubernetes.apply({ ...servers([unusedAddress]), object }));
     expect(error.complaint).toMatchObject({ code: 'KubernetesUnavailable', remedy: 'retry' });
     expect(JSON.stringify(error.complaint)).not.toContain('PRIVATE KEY');
   });

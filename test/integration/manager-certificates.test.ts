@@ -6,7 +6,7 @@ import { Registry } from 'prom-client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadSettings } from '../../activities/settings.ts';
 import { tryRun } from '../../lab/command.ts';
-import { managerCertificateGauge } from '../../worker/certificate-gauges.ts';
+import { registerManagerCertificateGauge } from '../../worker/certificate-gauges.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
 // The certificates of the test's etcd expire after two days.
@@ -41,7 +41,7 @@ test('doctor warns before a certificate of the manager expires', async () => {
 
 test('a metric reports when the certificates of the worker and of the management etcd expire', async () => {
   const registry = new Registry();
-  managerCertificateGauge(registry, loadSettings(config));
+  registerManagerCertificateGauge(registry, loadSettings(config));
   const text = await registry.metrics();
   const { host } = new URL(etcd.member('m1').clientUrl);
   for (const owner of ['the worker', `the management etcd at ${host}`]) {

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { createStore } from '../../activities/store/store.ts';
 import { explainFailure } from '../../client/failure.ts';
 import { program } from '../../client/program.ts';
-import { allCommands, pathOf, hasOwnAction } from '../../client/testing/parsed-line.ts';
+import { allCommands, fullCommandName, hasOwnAction } from '../../client/testing/parsed-line.ts';
 import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/declaration/minors.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 import { startHangingTemporal } from '../fixtures/hanging-temporal.ts';
@@ -18,7 +18,7 @@ import { startSilentServer } from '../fixtures/silent-server.ts';
 /** docs/client.md promises that a command exits within this time when a server does not respond. */
 const limitMs = 120_000;
 
-const file = new URL('../../examples/production.yaml', import.meta.url).pathname;
+const declarationFile = new URL('../../examples/production.yaml', import.meta.url).pathname;
 const manifest = new URL('../../lab/demo-workload.yaml', import.meta.url).pathname;
 
 const template = new URL('../../examples/inventory/sabakan.yaml', import.meta.url).pathname;
@@ -28,9 +28,9 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-mute-'));
 /** Typical arguments for each command, for the cluster in examples/production.yaml. */
 const argsByCommand: Record<string, string[]> = {
   init: ['production'],
-  validate: [file],
-  plan: [file],
-  apply: [file, '--yes'],
+  validate: [declarationFile],
+  plan: [declarationFile],
+  apply: [declarationFile, '--yes'],
   reconcile: ['--wait'],
   status: [],
   approve: ['3f9c2a71d04be85c6a10'],
@@ -39,7 +39,7 @@ const argsByCommand: Record<string, string[]> = {
   history: [],
   'web-ui': [],
   nodes: [],
-  'nodes prepare': [file, 'cp-1', '--yes'],
+  'nodes prepare': [declarationFile, 'cp-1', '--yes'],
   replace: ['cp-1', '--with', '10.20.0.17'],
   'certificates list': [],
   'certificates check': [],
@@ -100,16 +100,16 @@ const argsByCommand: Record<string, string[]> = {
 };
 
 let etcd: TestEtcd;
-let silent: Awaited<ReturnType<typeof startSilentServer>>;
+let silentServer: Awaited<ReturnType<typeof startSilentServer>>;
 let hangingTemporal: Awaited<ReturnType<typeof startHangingTemporal>>;
 
 beforeAll(async () => {
   etcd = await startTestEtcd(1);
-  silent = await startSilentServer();
+  silentServer = await startSilentServer();
   hangingTemporal = await startHangingTemporal();
   const endpoints = etcd.members.map(({ clientUrl }) => clientUrl);
   const store = createStore({ endpoints, credentials: etcd.credentials });
-  await store.declarations.put('production', readFileSync(file, 'utf8'), {
+  await store.declarations.put('production', readFileSync(declarationFile, 'utf8'), {
     kubernetesVersion,
     defaults: 1,
     by: 'alice',
@@ -121,19 +121,19 @@ beforeAll(async () => {
     writeFileSync(join(directory, 'production', id), 'planted-id', { mode: 0o600 });
 });
 afterAll(async () => {
-  silent?.stop();
+  silentServer?.stop();
   hangingTemporal?.stop();
   rmSync(directory, { recursive: true });
   await etcd?.down();
 });
 
-function settingsFor({ store, temporal }: { store: string; temporal: string }): string {
+function writeSettingsFile({ store, temporal }: { store: string; temporal: string }): string {
   const { authority } = etcd;
   const [ca_file, cert_file, key_file] = ['ca.crt', 'root.crt', 'root.key'].map((name) => authority.file(name));
   const settings = {
     temporal: { address: temporal, ui: 'http://127.0.0.1:8080', codec_server: '127.0.0.1:9465' },
     etcd: { endpoints: [store], ca_file, cert_file, key_file },
-    vault: { address: `https://${silent.address}`, ca_file },
+    vault: { address: `https://${silentServer.address}`, ca_file },
     credentials_directory: directory,
   };
   const path = join(directory, 'cke.yaml');
@@ -142,12 +142,14 @@ function settingsFor({ store, temporal }: { store: string; temporal: string }): 
 }
 
 test('argsByCommand lists every command', () => {
-  expect(new Set(Object.keys(argsByCommand))).toEqual(new Set(allCommands(program()).filter(hasOwnAction).map(pathOf)));
+  expect(new Set(Object.keys(argsByCommand))).toEqual(
+    new Set(allCommands(program()).filter(hasOwnAction).map(fullCommandName)),
+  );
 });
 
 describe.each([
-  ['the management etcd', () => ({ store: `https://${silent.address}`, temporal: silent.address })],
-  ['Temporal and Vault', () => ({ store: etcd.member('m1').clientUrl, temporal: silent.address })],
+  ['the management etcd', () => ({ store: `https://${silentServer.address}`, temporal: silentServer.address })],
+  ['Temporal and Vault', () => ({ store: etcd.member('m1').clientUrl, temporal: silentServer.address })],
   [
     'Temporal after it has accepted the connection',
     () => ({ store: etcd.member('m1').clientUrl, temporal: hangingTemporal.address }),
@@ -156,7 +158,7 @@ describe.each([
   const outcomes = new Map<string, string>();
 
   beforeAll(async () => {
-    vi.stubEnv('CKE_CONFIG', settingsFor(servers()));
+    vi.stubEnv('CKE_CONFIG', writeSettingsFile(servers()));
     vi.stubEnv('CKE_CLUSTER', 'production');
     vi.stubEnv('XDG_CONFIG_HOME', directory);
     vi.stubEnv('VAULT_TOKEN', 'planted');
@@ -181,7 +183,7 @@ describe.each([
 });
 
 test('the client exits even if an unresponsive server keeps the connection open', async () => {
-  const config = settingsFor({ store: `https://${silent.address}`, temporal: silent.address });
+  const config = writeSettingsFile({ store: `https://${silentServer.address}`, temporal: silentServer.address });
   const main = new URL('../../client/main.ts', import.meta.url).pathname;
   const argv = [main, 'status', '--config', config, '--cluster', 'production'];
   const child = spawn(execPath, argv, { env, stdio: ['ignore', 'ignore', 'pipe'], timeout: limitMs });

@@ -198,7 +198,7 @@ describe('events', () => {
     const controller = new AbortController();
     const seen: ContainerEvent[] = [];
     const open = Promise.withResolvers<void>();
-    const following = docker.events({
+    const eventStream = docker.events({
       signal: controller.signal,
       onEvent: (event) => seen.push(event),
       onOpen: () => open.resolve(),
@@ -209,18 +209,18 @@ describe('events', () => {
     await expect.poll(() => seen.map(({ action }) => action), longTimeout).toEqual(['create', 'start', 'die']);
     expect(seen.at(-1)).toMatchObject({ container: 'etcd', id, exitCode: 5 });
     controller.abort();
-    await following;
+    await eventStream;
   });
 
   test('end with an error when Docker stops', async () => {
     const open = Promise.withResolvers<void>();
-    const following = complaintOf(
+    const streamComplaint = complaintOf(
       docker.events({ signal: AbortSignal.timeout(60_000), onEvent: () => undefined, onOpen: () => open.resolve() }),
     );
     await open.promise;
     await testNode.host.stopService('dockerd');
     try {
-      expect(await following).toMatchObject({ code: 'DockerFailed', node: 'cp-1' });
+      expect(await streamComplaint).toMatchObject({ code: 'DockerFailed', node: 'cp-1' });
     } finally {
       await testNode.host.startService('dockerd');
       await expect

@@ -22,7 +22,7 @@ const inNode = (script: string) => testNode.host.exec(['sh', '-c', script]);
 const operation = (epoch: number, cluster = 'demo') => ({ cluster, epoch });
 
 /** A fake certificate and key. Both files have the same content, so a reader can check that they belong together. */
-function pairSet(component: string, content: string): FileSet {
+function certificateAndKeySet(component: string, content: string): FileSet {
   const file = (name: string, mode: '0600' | '0644') => ({
     path: `/etc/kubernetes/pki/${component}.${name}`,
     mode,
@@ -47,13 +47,14 @@ function cniSet(name: string): FileSet {
   };
 }
 
-async function installFour(worker: NodeFiles, component: string): Promise<void> {
-  for (let turn = 0; turn < 4; turn += 1) await worker.installFileSet(pairSet(component, `${component}-${turn}`));
+async function installFourGenerations(worker: NodeFiles, component: string): Promise<void> {
+  for (let turn = 0; turn < 4; turn += 1)
+    await worker.installFileSet(certificateAndKeySet(component, `${component}-${turn}`));
 }
 
 describe('a set of files', () => {
   test('is installed at the paths that its readers use, with the right modes, owners and manifest', async () => {
-    const { generation } = await files.installFileSet(pairSet('apiserver', 'one'));
+    const { generation } = await files.installFileSet(certificateAndKeySet('apiserver', 'one'));
     const listing = await inNode(
       'cd /etc/kubernetes/pki && stat -L -c "%n %a %U %G" * && cat apiserver.key && readlink apiserver.crt',
     );
@@ -74,9 +75,9 @@ describe('a set of files', () => {
   });
 
   test('is switched atomically: no reader ever sees a key with the wrong certificate', async () => {
-    await files.installFileSet(pairSet('proxy', 'start'));
+    await files.installFileSet(certificateAndKeySet('proxy', 'start'));
     await inNode('rm -f /tmp/reading /tmp/enough');
-    const reader = testNode.host.exec(['sh', '-c', readPairs]);
+    const reader = testNode.host.exec(['sh', '-c', pairReaderScript]);
     const durations: number[] = [];
     try {
       await expect
@@ -84,7 +85,7 @@ describe('a set of files', () => {
         .toBe(0);
       for (let turn = 0; turn < 12; turn += 1) {
         const start = performance.now();
-        await files.installFileSet(pairSet('proxy', `turn-${turn}`));
+        await files.installFileSet(certificateAndKeySet('proxy', `turn-${turn}`));
         durations.push(performance.now() - start);
       }
     } finally {
@@ -103,10 +104,10 @@ describe('a set of files', () => {
   });
 
   test('keeps only its current and previous generations; the symlink of a file that left the set is removed', async () => {
-    const set = pairSet('scheduler', 'a');
+    const set = certificateAndKeySet('scheduler', 'a');
     await files.installFileSet(set);
-    await files.installFileSet(pairSet('scheduler', 'b'));
-    await files.installFileSet({ ...pairSet('scheduler', 'c'), files: set.files.slice(0, 1) });
+    await files.installFileSet(certificateAndKeySet('scheduler', 'b'));
+    await files.installFileSet({ ...certificateAndKeySet('scheduler', 'c'), files: set.files.slice(0, 1) });
     expect((await inNode('ls -A /etc/kubernetes/.sets/scheduler')).trim().split('\n')).toEqual([
       '..data',
       expect.stringMatching(/^\.\.gen-db0000/),
@@ -116,15 +117,15 @@ describe('a set of files', () => {
   });
 
   test('whose upload was interrupted or damaged is never published', async () => {
-    await files.installFileSet(pairSet('kubelet', 'good'));
+    await files.installFileSet(certificateAndKeySet('kubelet', 'good'));
     await inNode(
       `cd /etc/kubernetes/.sets/kubelet && cp -a "$(readlink ..data)" ..gen-harmed && : >..gen-harmed/pki/kubelet.key && echo ..gen-harmed >..pending`,
     );
-    await files.installFileSet(pairSet('other', 'x'));
+    await files.installFileSet(certificateAndKeySet('other', 'x'));
     expect(await inNode('docker logs cke-files 2>&1 | tail -n 1')).toContain('..gen-harmed is damaged');
     expect(await inNode('cat /etc/kubernetes/pki/kubelet.key')).toBe('good');
     expect(await inNode('cat /etc/kubernetes/pki/other.key'), 'other sets are still published').toBe('x');
-    await files.installFileSet(pairSet('kubelet', 'better'));
+    await files.installFileSet(certificateAndKeySet('kubelet', 'better'));
     expect(await inNode('cat /etc/kubernetes/pki/kubelet.key')).toBe('better');
   });
 
@@ -132,7 +133,7 @@ describe('a set of files', () => {
     await inNode(
       'rm /etc/kubernetes/pki/apiserver.crt; rm /etc/kubernetes/pki/apiserver.key; echo mine >/etc/kubernetes/pki/apiserver.key',
     );
-    await files.installFileSet(pairSet('apiserver', 'two'));
+    await files.installFileSet(certificateAndKeySet('apiserver', 'two'));
     expect(await inNode('cat /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key')).toBe('twotwo');
   });
 
@@ -145,20 +146,24 @@ describe('a set of files', () => {
 
   test('can be installed while another worker installs a different set', async () => {
     const second = testNode.open().files(testNode.declaration, testNode.node);
-    await Promise.all([installFour(files, 'left'), installFour(second, 'right'), installFour(files, 'middle')]);
+    await Promise.all([
+      installFourGenerations(files, 'left'),
+      installFourGenerations(second, 'right'),
+      installFourGenerations(files, 'middle'),
+    ]);
     expect(await inNode('cat /etc/kubernetes/pki/left.key /etc/kubernetes/pki/right.crt')).toBe('left-3right-3');
   });
 
   test('leaves no secret in Docker’s inspect, logs or diff output for the file container', async () => {
     const secret = randomBytes(16).toString('hex');
-    await files.installFileSet(pairSet('secret', secret));
+    await files.installFileSet(certificateAndKeySet('secret', secret));
     const output = await inNode('docker inspect cke-files; docker logs cke-files 2>&1; docker diff cke-files');
     expect(output).not.toContain(secret);
     expect(await inNode('cat /etc/kubernetes/pki/secret.key')).toBe(secret);
   });
 
   test('with a path outside its root is refused', async () => {
-    const set = pairSet('apiserver', 'x');
+    const set = certificateAndKeySet('apiserver', 'x');
     for (const path of ['/etc/shadow', '/etc/kubernetes/../shadow', '/etc/kubernetes/a b', '/etc/kubernetes']) {
       const bad = { ...set, files: [{ path, mode: '0600' as const, bytes: Buffer.from('x') }] };
       expect((await complaintOf(files.installFileSet(bad))).code).toBe('InvalidRequest');
@@ -167,15 +172,15 @@ describe('a set of files', () => {
 
   test('can’t be replaced or removed by an operation with a lower epoch, unless the operation is another cluster’s', async () => {
     const content = () => inNode('cat /etc/kubernetes/pki/fenced.key');
-    await files.installFileSet({ ...pairSet('fenced', 'newer'), by: operation(9) });
-    expect((await complaintOf(files.installFileSet({ ...pairSet('fenced', 'late'), by: operation(8) }))).code).toBe(
-      'Fenced',
-    );
+    await files.installFileSet({ ...certificateAndKeySet('fenced', 'newer'), by: operation(9) });
+    expect(
+      (await complaintOf(files.installFileSet({ ...certificateAndKeySet('fenced', 'late'), by: operation(8) }))).code,
+    ).toBe('Fenced');
     expect(await content()).toBe('newer');
     await complaintOf(files.removeFileSets(operation(8)));
     expect(await content()).toBe('newer');
-    await files.installFileSet({ ...pairSet('fenced', 'again'), by: operation(9) });
-    await files.installFileSet({ ...pairSet('fenced', 'theirs'), by: operation(2, 'other') });
+    await files.installFileSet({ ...certificateAndKeySet('fenced', 'again'), by: operation(9) });
+    await files.installFileSet({ ...certificateAndKeySet('fenced', 'theirs'), by: operation(2, 'other') });
     expect(await content()).toBe('theirs');
     await files.removeFileSets(operation(9));
     expect(await inNode('find /etc/kubernetes /etc/cni/net.d -type f -o -type l')).toBe('');
@@ -183,13 +188,13 @@ describe('a set of files', () => {
 
   test('is installed even if somebody removed the file container: the container is recreated', async () => {
     await inNode('docker rm -f cke-files');
-    await files.installFileSet(pairSet('apiserver', 'three'));
+    await files.installFileSet(certificateAndKeySet('apiserver', 'three'));
     expect(await inNode('cat /etc/kubernetes/pki/apiserver.key')).toBe('three');
   });
 });
 
 /** A script that reads the current certificate and key in a loop until /tmp/enough exists. Prints `torn` if they do not match. */
-const readPairs = `cd /etc/kubernetes/.sets/proxy; : >/tmp/reading; read=0 different=0 last=
+const pairReaderScript = `cd /etc/kubernetes/.sets/proxy; : >/tmp/reading; read=0 different=0 last=
 while [ ! -e /tmp/enough ]; do
   generation=$(readlink ..data) || { echo torn: no generation; continue; }
   IFS= read -r certificate <$generation/pki/proxy.crt; IFS= read -r key <$generation/pki/proxy.key

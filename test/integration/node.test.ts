@@ -23,7 +23,7 @@ const longTimeout = { timeout: 60_000 };
 const inNode = (script: string) => testNode.host.exec(['sh', '-c', script]);
 
 /** Runs `then` with `lines` added at the top of sshd's configuration. Restarts sshd before and after, which closes open connections. */
-async function withSshd(lines: string, then: () => Promise<void>): Promise<void> {
+async function withSshdConfig(lines: string, then: () => Promise<void>): Promise<void> {
   await inNode(
     `cp /etc/ssh/sshd_config /tmp/sshd_config; { echo '${lines}'; cat /tmp/sshd_config; } >/etc/ssh/sshd_config`,
   );
@@ -156,7 +156,7 @@ describe('the error explains why a node cannot be used', () => {
   });
 
   test('sshd has socket forwarding disabled', async () => {
-    await withSshd('AllowStreamLocalForwarding no', async () => {
+    await withSshdConfig('AllowStreamLocalForwarding no', async () => {
       const complaint = await complaintOf(testNode.open().docker(testNode.target).list());
       expect(complaint).toMatchObject({ code: 'DockerForwardingOff', remedy: 'never' });
     });

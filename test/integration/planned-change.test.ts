@@ -8,7 +8,7 @@ import { defaultKubernetesVersion as kubernetesVersion } from '../../cluster/dec
 import type { Observation } from '../../cluster/observation.ts';
 import type { PlannedChange } from '../../cluster/saved-plan.ts';
 import { approvalFacts } from '../../activities/approvals.ts';
-import { newCluster, startTestStore } from '../fixtures/test-store.ts';
+import { uniqueClusterName, startTestStore } from '../fixtures/test-store.ts';
 
 const { store, down } = await startTestStore();
 afterAll(down);
@@ -55,7 +55,7 @@ async function tryAccept(saved: PlannedChange, observation: Observation): Promis
 
 describe('a saved plan with its declaration', () => {
   test('is accepted if the cluster is unchanged, and a repeated attempt succeeds without a new revision', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     await store.declarations.put(cluster, declarationText(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
     const saved = await savedPlanOf(cluster, declarationText(cluster, 2));
     expect(await tryAccept(saved, originalObservation)).toBe(2);
@@ -64,7 +64,7 @@ describe('a saved plan with its declaration', () => {
   });
 
   test('is refused if a node has changed since planning, and no revision is stored', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     await store.declarations.put(cluster, declarationText(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
     const saved = await savedPlanOf(cluster, declarationText(cluster, 2));
     await expect(tryAccept(saved, changedObservation)).rejects.toThrow(
@@ -74,7 +74,7 @@ describe('a saved plan with its declaration', () => {
   });
 
   test('is refused if somebody has applied another declaration since planning', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     await store.declarations.put(cluster, declarationText(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
     const saved = await savedPlanOf(cluster, declarationText(cluster, 2));
     await store.declarations.put(cluster, declarationText(cluster, 3), { kubernetesVersion, defaults: 1, by: 'bob' });
@@ -83,7 +83,7 @@ describe('a saved plan with its declaration', () => {
   });
 
   test('can be the first revision of a cluster', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     expect(await tryAccept(await savedPlanOf(cluster, declarationText(cluster, 1)), originalObservation)).toBe(1);
   });
 });

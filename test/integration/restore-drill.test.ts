@@ -10,7 +10,7 @@ import { declare } from '../../cluster/decide/testing/fleet.ts';
 import type { BackupRecord } from '../../cluster/etcd/backup.ts';
 import { silentProgress } from '../../lab/progress.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
-import { reachOf, startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
+import { etcdTargetOf, startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
 let etcd: TestEtcd;
 let clusters: EtcdClusters;
@@ -20,7 +20,7 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-drill-'));
 beforeAll(async () => {
   etcd = await startTestEtcd(1);
   clusters = createEtcdClusters();
-  await clusters.enableAuthentication(reachOf(etcd));
+  await clusters.enableAuthentication(etcdTargetOf(etcd));
   const client = openEtcdClient({ endpoint: etcd.member('m1').clientUrl, ...etcd, timeoutMs: 5_000 });
   for (const key of ['/registry/pods/a/1', '/registry/pods/a/2', '/registry/secrets/a/1', '/mine/1', 'plain'])
     await client.put(key).value('x');
@@ -37,7 +37,7 @@ afterEach(() => void vi.unstubAllEnvs());
 const parsed = declare();
 const declaration = { ...parsed, etcd_backup: { schedule: '0 * * * *', retention: 2, directory } };
 
-function ports() {
+function fakeDependencies() {
   const change = async (_cluster: string, update: (before: BackupRecord) => BackupRecord) =>
     void (record = update(record));
   const { ca, ...drill } = etcd.authority.credentials('drill');
@@ -50,15 +50,15 @@ function ports() {
 }
 
 async function runDrill() {
-  const paths = (await resolveTools(['etcd', 'etcdutl'], silentProgress())) as (name: string) => string;
-  vi.stubEnv('PATH', `${dirname(paths('etcd'))}:${dirname(paths('etcdutl'))}:${process.env['PATH']}`);
-  return drillActivities(ports()).restoreForTest({ cluster: 'test' });
+  const toolPath = (await resolveTools(['etcd', 'etcdutl'], silentProgress())) as (name: string) => string;
+  vi.stubEnv('PATH', `${dirname(toolPath('etcd'))}:${dirname(toolPath('etcdutl'))}:${process.env['PATH']}`);
+  return drillActivities(fakeDependencies()).restoreForTest({ cluster: 'test' });
 }
 
 test('the drill passes if the restored snapshot has the cluster’s keys, and leaves no files behind', async () => {
-  const { store, credentials } = ports();
+  const { store, credentials } = fakeDependencies();
   const records = { all: async () => ({ etcd: { state: 'never' } }) };
-  const { nodes } = reachOf(etcd);
+  const { nodes } = etcdTargetOf(etcd);
   const snapshot: EtcdClusters['snapshot'] = (order) => clusters.snapshot({ ...order, nodes });
   const snapshotPorts = { store: { ...store, records }, credentials, etcd: { snapshot }, snapshots: directory };
   await snapshotBeforeChange(snapshotPorts as never, declaration);
@@ -83,7 +83,7 @@ test('keys that are missing after the restore fail the drill', async () => {
 
 test('without the etcd binaries the drill is skipped, and reports which binaries are missing', async () => {
   vi.stubEnv('PATH', directory);
-  const drill = await drillActivities(ports()).restoreForTest({ cluster: 'test' });
+  const drill = await drillActivities(fakeDependencies()).restoreForTest({ cluster: 'test' });
   expect(drill).toMatchObject({
     outcome: 'skipped',
     because: expect.stringContaining("etcd and etcdutl can't be run"),

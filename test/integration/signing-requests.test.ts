@@ -65,13 +65,13 @@ async function approvedRequests(): Promise<unknown> {
   return observation.approvedRequests;
 }
 
-async function openRequest(name: string) {
+async function readOpenRequest(name: string) {
   const open = await kubernetes.openRequest({ ...servers(), name });
   if (open === undefined) throw new Error(`${name} is not open`);
   return open;
 }
 
-const statusOf = (name: string) =>
+const getRequest = (name: string) =>
   pool.call(servers(), 'a look', ({ send }) => send({ method: 'GET', path: `${requestsPath}/${name}` }));
 
 describe('signing requests that await a certificate', () => {
@@ -84,29 +84,29 @@ describe('signing requests that await a certificate', () => {
     expect(await approvedRequests()).toEqual([{ name: 'approved', signer: clientSigner }]);
     for (const name of ['nobody-said-anything', 'denied', 'of-another-signer', 'never-there'])
       expect(await kubernetes.openRequest({ ...servers(), name })).toBeUndefined();
-    expect((await openRequest('approved')).asked).toMatchObject({
+    expect((await readOpenRequest('approved')).asked).toMatchObject({
       state: 'readable',
       request: { signer: clientSigner, commonName: 'alice', organizations: ['viewers'], expirationSeconds: 3600 },
     });
   });
 
   test('a request that has its certificate no longer awaits one, and cannot be answered again', async () => {
-    const open = await openRequest('approved');
+    const open = await readOpenRequest('approved');
     const { certificate } = credentials;
     await kubernetes.answerRequest({ ...servers(), open, answer: { certificate } });
     expect(await approvedRequests()).toBeUndefined();
     const late = kubernetes.answerRequest({ ...servers(), open, answer: { failed: 'too late' } });
     expect(await codeOf(late)).toBe('KubernetesRefused');
     const status = { certificate: Buffer.from(certificate).toString('base64'), conditions: [{ type: 'Approved' }] };
-    expect(await statusOf('approved')).toMatchObject({ status });
+    expect(await getRequest('approved')).toMatchObject({ status });
   });
 
   test('a failed request no longer awaits a certificate, and its status gives the reason', async () => {
     await createRequest({ name: 'bad', decision: 'Approved' });
-    await kubernetes.answerRequest({ ...servers(), open: await openRequest('bad'), answer: { failed: 'no' } });
+    await kubernetes.answerRequest({ ...servers(), open: await readOpenRequest('bad'), answer: { failed: 'no' } });
     expect(await approvedRequests()).toBeUndefined();
     const failed = { type: 'Failed', status: 'True', reason: 'SignerValidationFailure', message: 'no' };
-    expect(await statusOf('bad')).toMatchObject({ status: { conditions: [{ type: 'Approved' }, failed] } });
+    expect(await getRequest('bad')).toMatchObject({ status: { conditions: [{ type: 'Approved' }, failed] } });
   });
 });
 

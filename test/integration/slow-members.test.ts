@@ -38,7 +38,7 @@ beforeEach(async () => {
   await Promise.all(members.map((member) => member.open()));
   proxy = startProxy({ root, directory, configuration: configuration() });
   await expect.poll(() => open().then(({ isOpen }) => isOpen, String), longTimeout).toBe(true);
-  sessions = await sessionsWithAll();
+  sessions = await openSessionPerMember();
 });
 afterEach(async () => {
   proxy.stop();
@@ -62,7 +62,7 @@ function configuration(): string {
 const open = (): Promise<Session> => Session.open(proxyAddress, authority.credentials('client'));
 
 /** Opens one connection to each member. This takes several tries, because the proxy picks a member at random. */
-async function sessionsWithAll(): Promise<Session[]> {
+async function openSessionPerMember(): Promise<Session[]> {
   const found = new Map<string, Session>();
   while (found.size < members.length) {
     const session = await open();
@@ -123,7 +123,7 @@ describe('etcd-rivers', () => {
 
   test('connections to a powered-off machine are closed, whether idle or in use; other connections stay open', async () => {
     const [gone, others] = oneAndOthers();
-    const [inUse] = await sessionsWithAll();
+    const [inUse] = await openSessionPerMember();
     await dropPackets(gone.address);
     inUse?.currentMember().catch(() => undefined);
     try {

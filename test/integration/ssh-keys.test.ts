@@ -15,12 +15,12 @@ const inNode = (script: string) => testNode.host.exec(['sh', '-c', script]);
 
 /** Sets sshd's AuthorizedKeysFile and reloads sshd. Existing connections stay open. */
 async function setAuthorizedKeysFile(files: string): Promise<void> {
-  const starts = async () => (await inNode('cat /var/log/lab/sshd.log')).split('Server listening on').length;
-  const before = await starts();
+  const countSshdStarts = async () => (await inNode('cat /var/log/lab/sshd.log')).split('Server listening on').length;
+  const before = await countSshdStarts();
   await inNode(`sed -i 's#^AuthorizedKeysFile .*#AuthorizedKeysFile ${files}#' /etc/ssh/sshd_config
     kill -HUP "$(pgrep -ox sshd)"`);
   // Until sshd has restarted, it still uses the old configuration.
-  await expect.poll(starts, longTimeout).toBeGreaterThan(before);
+  await expect.poll(countSshdStarts, longTimeout).toBeGreaterThan(before);
 }
 
 /** The machine that runs the lab may be busy. */
@@ -28,7 +28,7 @@ const longTimeout = { timeout: 60_000 };
 
 const newKey = (): string => newSshKey('test');
 const oldKey = (): string => readFileSync(testNode.lab.paths.sshKey, 'utf8');
-const lineOf = (key: string): string => authorizedKeyLineOf(key, 'cke-test');
+const authorizedLineOf = (key: string): string => authorizedKeyLineOf(key, 'cke-test');
 
 function authorizedKeysAt(file: string) {
   const declaration: Declaration = {
@@ -43,7 +43,7 @@ async function resetToOldKey(sshdFile: string): Promise<void> {
   await inNode(`set -e
     home=$(getent passwd cke | cut -d : -f 6)
     rm -rf "$home/.ssh" && mkdir -p -m 700 "$home/.ssh"
-    echo '${lineOf(oldKey())}' | tee "$home/.ssh/authorized_keys" >/etc/ssh/authorized_keys/cke
+    echo '${authorizedLineOf(oldKey())}' | tee "$home/.ssh/authorized_keys" >/etc/ssh/authorized_keys/cke
     chown -R cke "$home" /etc/ssh/authorized_keys/cke
     chmod 755 "$home"; chmod 600 "$home/.ssh/authorized_keys" /etc/ssh/authorized_keys/cke`);
   await setAuthorizedKeysFile(sshdFile);
@@ -59,30 +59,30 @@ describe.each([
     const [nextKey, foreignKey] = [newKey(), newKey()];
     const authorizedKeys = authorizedKeysAt(declared);
     expect(await authorizedKeys.tryKey(nextKey)).toBe('is refused');
-    await authorizedKeys.add(lineOf(foreignKey));
-    await authorizedKeys.add(lineOf(nextKey));
-    await authorizedKeys.add(lineOf(nextKey));
+    await authorizedKeys.add(authorizedLineOf(foreignKey));
+    await authorizedKeys.add(authorizedLineOf(nextKey));
+    await authorizedKeys.add(authorizedLineOf(nextKey));
     expect(await Promise.all([oldKey(), nextKey, foreignKey].map((key) => authorizedKeys.tryKey(key)))).toEqual([
       'opens',
       'opens',
       'opens',
     ]);
-    await authorizedKeys.remove(lineOf(oldKey()));
-    await authorizedKeys.remove(lineOf(oldKey()));
+    await authorizedKeys.remove(authorizedLineOf(oldKey()));
+    await authorizedKeys.remove(authorizedLineOf(oldKey()));
     expect(await Promise.all([oldKey(), nextKey, foreignKey].map((key) => authorizedKeys.tryKey(key)))).toEqual([
       'is refused',
       'opens',
       'opens',
     ]);
-    const fresh = testNode.open({ privateKey: () => Promise.resolve(nextKey) });
-    expect(await fresh.docker(testNode.target).list()).toEqual([]);
+    const connectionWithNextKey = testNode.open({ privateKey: () => Promise.resolve(nextKey) });
+    expect(await connectionWithNextKey.docker(testNode.target).list()).toEqual([]);
   });
 });
 
 test('if our user cannot write authorized_keys, the error names the node, the file and the fix', async () => {
   await resetToOldKey('/etc/ssh/authorized_keys/%u');
   await inNode('chown root /etc/ssh/authorized_keys/cke; chmod 644 /etc/ssh/authorized_keys/cke');
-  const complaint = await complaintOf(authorizedKeysAt('/etc/ssh/authorized_keys/%u').add(lineOf(newKey())));
+  const complaint = await complaintOf(authorizedKeysAt('/etc/ssh/authorized_keys/%u').add(authorizedLineOf(newKey())));
   expect(complaint).toMatchObject({ code: 'NodeAuthentication', node: 'cp-1', remedy: 'never' });
   expect(complaint.message).toContain('/etc/ssh/authorized_keys/cke could not be changed');
   expect(complaint.fix).toContain('ssh.authorized_keys_file');

@@ -38,7 +38,7 @@ async function storeOf(user: string, role?: PersonRole): Promise<Store> {
   return client;
 }
 
-async function admit(name: string, role: PersonRole): Promise<Store> {
+async function loginWithRole(name: string, role: PersonRole): Promise<Store> {
   return storeOf(await store.access.grantRole(name, role, [cluster]), role);
 }
 
@@ -191,7 +191,7 @@ describe('certificates created by deploy/prepare.sh', () => {
 });
 
 test.each(['viewer', 'approver'] as const)('a person with the role %s can read but not write', async (role) => {
-  const reader = await admit(`a-${role}`, role);
+  const reader = await loginWithRole(`a-${role}`, role);
   expect(await reader.declarations.clusters()).toEqual([cluster]);
   expect(await reader.history.list(cluster, 10)).toEqual([]);
   const refused = { message: `the management etcd does not let a-${role} change this` };
@@ -203,7 +203,7 @@ test.each(['viewer', 'approver'] as const)('a person with the role %s can read b
 });
 
 test('an operator can pause and get certificates, but cannot write anything that approvals depend on', async () => {
-  const operator = await admit('otto', 'operator');
+  const operator = await loginWithRole('otto', 'operator');
   const refused = 'does not let otto change this';
   await expect(declare(operator)).rejects.toThrow(refused);
   await expect(operator.inventory.setTemplate(cluster, { text: '', replaces: 0, by: 'x' })).rejects.toThrow(refused);
@@ -225,10 +225,10 @@ test('an operator can pause and get certificates, but cannot write anything that
 });
 
 test.each<[string, () => Promise<unknown>]>([
-  ['when the next person gets the role', () => admit('oleg', 'operator')],
+  ['when the next person gets the role', () => loginWithRole('oleg', 'operator')],
   ['when the manager is set up again, as after an upgrade', () => store.access.setUp('client')],
 ])('a role’s permissions are reset to those that this release defines %s', async (_when, refresh) => {
-  const operator = await admit('olga', 'operator');
+  const operator = await loginWithRole('olga', 'operator');
   const { clientUrl: endpoint } = etcd.member('m1');
   const root = openEtcdGateway({ endpoint, credentials: etcd.authority.credentials('client'), timeoutMs: 3_000 });
   const range = (key: string, end: string) => ({ key: Buffer.from(key), range_end: Buffer.from(end) });
@@ -245,7 +245,7 @@ test.each<[string, () => Promise<unknown>]>([
 });
 
 test('an administrator can also record who rotated the SSH key, but cannot write anything that approvals depend on', async () => {
-  const administrator = await admit('ada', 'administrator');
+  const administrator = await loginWithRole('ada', 'administrator');
   await administrator.pauses.set(cluster, { by: 'ada', because: 'a test' });
   await administrator.pauses.clear(cluster);
   await administrator.loginKeys.append(cluster, { at, by: 'ada', change: 'used', fingerprint: 'SHA256:AAAA' });
@@ -256,7 +256,7 @@ test('an administrator can also record who rotated the SSH key, but cannot write
 });
 
 test('a new role replaces the old role, and deleting a user revokes the user’s logins', async () => {
-  const login = await admit('lea', 'operator');
+  const login = await loginWithRole('lea', 'operator');
   const pause = () => login.pauses.set(cluster, { by: 'lea', because: 'a test' });
   await pause();
   await store.access.grantRole('lea', 'viewer', [cluster]);
@@ -268,9 +268,9 @@ test('a new role replaces the old role, and deleting a user revokes the user’s
 });
 
 test('after a person’s logins are revoked, a new login works and the revoked logins stay invalid', async () => {
-  const stolen = await admit('bob', 'operator');
+  const stolen = await loginWithRole('bob', 'operator');
   await store.access.revoke('bob');
-  const newLogin = await admit('bob', 'operator');
+  const newLogin = await loginWithRole('bob', 'operator');
   await newLogin.pauses.set(cluster, { by: 'bob', because: 'a test' });
   await expect(stolen.pauses.clear(cluster)).rejects.toThrow('does not let bob change this');
   await expect(stolen.declarations.clusters()).rejects.toThrow('does not know bob');
@@ -286,7 +286,7 @@ test('a login from an earlier release, whose etcd user is just the person’s na
   const earlier = await storeOf('olaf', 'viewer');
   expect(await earlier.declarations.clusters()).toEqual([cluster]);
   expect(await store.access.revoke('olaf')).toBe('ended');
-  await admit('olaf', 'viewer');
+  await loginWithRole('olaf', 'viewer');
   await expect(earlier.declarations.clusters()).rejects.toThrow('does not know olaf');
 });
 

@@ -1,13 +1,13 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { openEtcdClient } from '../../activities/etcd/client.ts';
 import type { OperationReport } from '../../cluster/plan.ts';
-import { newCluster, startTestStore } from '../fixtures/test-store.ts';
+import { uniqueClusterName, startTestStore } from '../fixtures/test-store.ts';
 
 const { store, etcd, down } = await startTestStore();
 afterAll(down);
 
 test('a host key is pinned once, and kept until a person accepts another key', async () => {
-  const cluster = newCluster();
+  const cluster = uniqueClusterName();
   expect(await store.hostKeys.get(cluster, 'fd00::1')).toBeUndefined();
   expect(await store.hostKeys.pin(cluster, 'fd00::1', 'SHA256:aaa')).toBe('SHA256:aaa');
   expect(await store.hostKeys.pin(cluster, 'fd00::1', 'SHA256:bbb')).toBe('SHA256:aaa');
@@ -35,7 +35,7 @@ const entry = (epoch: number) => ({
 });
 
 test('history keeps the latest 1000 operations, newest first', async () => {
-  const cluster = newCluster();
+  const cluster = uniqueClusterName();
   for (let epoch = 1; epoch <= 1005; epoch++) await store.history.append(cluster, entry(epoch));
   await store.history.append(cluster, entry(1005));
   const listed = await store.history.list(cluster, 2000);
@@ -45,7 +45,7 @@ test('history keeps the latest 1000 operations, newest first', async () => {
 });
 
 test('history stores a wait without `until: started`, which an older worker could not read', async () => {
-  const cluster = newCluster();
+  const cluster = uniqueClusterName();
   const starting = { on: 'etcd on cp-1', because: 'it has just started' };
   const approval = { on: 'kubelet on cp-1', because: 'alice is asked', until: 'approval' as const };
   const waits = [{ ...starting, until: 'started' as const }, approval];
@@ -56,7 +56,7 @@ test('history stores a wait without `until: started`, which an older worker coul
 
 describe('access granted to people', () => {
   test('is recorded for a year, in time order, and only for its own cluster', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const issuedRecord = (at: string, serial: string) => ({
       at,
       by: 'alice@bastion',
@@ -73,7 +73,7 @@ describe('access granted to people', () => {
     await store.issued.append(cluster, first);
     expect(await store.issued.list(cluster, 10)).toEqual([second, first]);
     expect(await store.issued.list(cluster, 1)).toEqual([second]);
-    expect(await store.issued.list(newCluster(), 10)).toEqual([]);
+    expect(await store.issued.list(uniqueClusterName(), 10)).toEqual([]);
     const [endpoint = ''] = etcd.members.map(({ clientUrl }) => clientUrl);
     const client = openEtcdClient({ endpoint, credentials: etcd.credentials, timeoutMs: 1_500 });
     const { kvs } = await client.getAll().prefix(`cke/${cluster}/issued/`).exec();
@@ -87,7 +87,7 @@ describe('access granted to people', () => {
 });
 
 test('SSH key rotations are recorded with their author, in time order, and only for their own cluster', async () => {
-  const cluster = newCluster();
+  const cluster = uniqueClusterName();
   const record = (at: string, change: 'used' | 'alone') => ({
     at,
     by: 'alice@bastion',
@@ -98,5 +98,5 @@ test('SSH key rotations are recorded with their author, in time order, and only 
   await store.loginKeys.append(cluster, second);
   await store.loginKeys.append(cluster, first);
   expect(await store.loginKeys.list(cluster)).toEqual([first, second]);
-  expect(await store.loginKeys.list(newCluster())).toEqual([]);
+  expect(await store.loginKeys.list(uniqueClusterName())).toEqual([]);
 });

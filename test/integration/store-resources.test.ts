@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { IntentChange } from '../../activities/store/watch.ts';
 import { codeOf } from '../fixtures/code-of.ts';
-import { newCluster, startTestStore } from '../fixtures/test-store.ts';
+import { uniqueClusterName, startTestStore } from '../fixtures/test-store.ts';
 
 const { store, down } = await startTestStore();
 afterAll(down);
@@ -22,7 +22,7 @@ describe('resources', () => {
   const many = new Map(Array.from({ length: 250 }, (_, index) => [key(index), definition(index)]));
 
   test('a change too large for one etcd request is stored in parts, and each resource has a revision', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     await store.resources.change(cluster, { put: many, remove: [] });
     const revisions = await store.resources.revisions(cluster);
     expect(revisions.size).toBe(250);
@@ -36,7 +36,7 @@ describe('resources', () => {
   });
 
   test('the store records who deleted a definition, and forgets that person when the resource is defined and applied again', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const epoch = await store.epochs.acquire(cluster);
     const define = async () => {
       await store.resources.change(cluster, { put: new Map([[key(1), definition(1)]]), remove: [] });
@@ -53,7 +53,7 @@ describe('resources', () => {
   });
 
   test('only the current operation can record what was applied', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const old = await store.epochs.acquire(cluster);
     const record = { apiVersion: 'v1', revision: '7', fields: 'f' };
     await store.resources.putApplied(cluster, new Map([[key(1), record]]), { epoch: old });
@@ -66,7 +66,7 @@ describe('resources', () => {
   });
 
   test('a change notifies watchers', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const seen: IntentChange[] = [];
     const controller = new AbortController();
     const watching = store.watch({ cluster, signal: controller.signal, onChange: (change) => seen.push(change) });

@@ -8,7 +8,7 @@ import type { IntentChange } from '../../activities/store/watch.ts';
 import type { RepairRecord } from '../../cluster/observation.ts';
 import { codeOf } from '../fixtures/code-of.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
-import { newCluster } from '../fixtures/test-store.ts';
+import { uniqueClusterName } from '../fixtures/test-store.ts';
 
 /** Polls get 60 s, because the machine that runs the tests may be busy. */
 const longTimeout = { timeout: 60_000 };
@@ -29,7 +29,7 @@ afterAll(async () => {
 
 describe('declarations', () => {
   test('revisions are numbered 1, 2, 3 per cluster, and each revision can be read', async () => {
-    const [a, b] = [newCluster(), newCluster()];
+    const [a, b] = [uniqueClusterName(), uniqueClusterName()];
     expect(await store.declarations.put(a, 'name: a', { kubernetesVersion, defaults: 1, by: 'alice' })).toBe(1);
     expect(
       await store.declarations.put(a, 'name: a2', { kubernetesVersion, defaults: 1, by: 'bob', expectedRevision: 1 }),
@@ -40,12 +40,12 @@ describe('declarations', () => {
     expect(await store.declarations.get(a, 1)).toMatchObject({ revision: 1, text: 'name: a', by: 'alice' });
     expect(await store.declarations.get(a, 'latest')).toMatchObject({ revision: 2, text: 'name: a2', by: 'bob' });
     expect(await store.declarations.get(a, 3)).toBeUndefined();
-    expect(await store.declarations.get(newCluster(), 'latest')).toBeUndefined();
+    expect(await store.declarations.get(uniqueClusterName(), 'latest')).toBeUndefined();
     expect(await store.declarations.clusters()).toEqual(expect.arrayContaining([a, b].sort()));
   });
 
   test('a change based on an outdated revision is refused, unless the latest revision already has the same text', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     await store.declarations.put(cluster, 'one', { kubernetesVersion, defaults: 1, by: 'alice' });
     await store.declarations.put(cluster, 'two', { kubernetesVersion, defaults: 1, by: 'bob', expectedRevision: 1 });
     expect(
@@ -59,14 +59,14 @@ describe('declarations', () => {
   });
 
   test('a text larger than etcd’s size limit is stored intact', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const text = '- {address: 10.0.0.1, labels: {räck: "7"}}\n'.repeat(45_000);
     await store.declarations.put(cluster, text, { kubernetesVersion, defaults: 1, by: 'alice' });
     expect((await store.declarations.get(cluster, 'latest'))?.text === text).toBe(true);
   });
 
   test('exactly one of many concurrent writers of the same revision wins', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const writers = Array.from({ length: 8 }, (_, index) =>
       codeOf(
         store.declarations.put(cluster, `text ${index}`, {
@@ -83,7 +83,7 @@ describe('declarations', () => {
   });
 
   test('a CA rotation keeps the declaration’s text and versions', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     await store.declarations.put(cluster, 'one', { kubernetesVersion: '1.36.8', defaults: 1, by: 'alice' });
     const trust = { kubernetes: { stage: 'settled', issuer: 'new' } } as const;
     expect(await store.declarations.putTrust(cluster, trust, { by: 'bob', expectedRevision: 1 })).toBe(2);
@@ -98,7 +98,7 @@ describe('declarations', () => {
   });
 
   test('only the last 50 revisions are kept', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     for (let n = 1; n <= 55; n++)
       await store.declarations.put(cluster, `text ${n}`, { kubernetesVersion, defaults: 1, by: 'x' });
     expect(await store.declarations.get(cluster, 5)).toBeUndefined();
@@ -115,7 +115,7 @@ describe('declarations', () => {
 
 describe('fencing', () => {
   test('is an older epoch refused once a newer one was taken?', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     expect(await store.epochs.current(cluster)).toBe(0);
     const taken = await Promise.all(Array.from({ length: 3 }, () => store.epochs.acquire(cluster)));
     const [first = 0, second = 0, third = 0] = taken.toSorted((a, b) => a - b);
@@ -126,7 +126,7 @@ describe('fencing', () => {
 
   test('the first reboot request for a node is kept, and a cancelled request is no longer updated', async () => {
     const { reboots, records, epochs } = store;
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const old = await epochs.acquire(cluster);
     const epoch = await epochs.acquire(cluster);
     const request = await reboots.ask(cluster, 'n', 'alice');
@@ -157,7 +157,7 @@ describe('fencing', () => {
 
   test('a cancelled repair is no longer updated, and a finished repair is kept until it is deleted', async () => {
     const { repairs, records, epochs } = store;
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const old = await epochs.acquire(cluster);
     const epoch = await epochs.acquire(cluster);
     const request = { address: '10.0.0.9', machineType: 'a', operation: 'b', by: 'alice', source: 'person' } as const;
@@ -183,7 +183,7 @@ describe('fencing', () => {
 
   test('repair requests from an inventory skip machines that have a stored repair, and respect the limit', async () => {
     const { repairs } = store;
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const requestFor = (address: string) =>
       ({ address, machineType: 'a', operation: 'b', by: 'sabakan', source: 'inventory' }) as const;
     const ask = (addresses: string[], limit: number) =>
@@ -197,7 +197,7 @@ describe('fencing', () => {
   });
 
   test('a record is written only under the current epoch, and only if it is unchanged since it was read', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const old = await store.epochs.acquire(cluster);
     const { record, version } = await store.records.getEtcdRecord(cluster);
     expect(record).toEqual({ state: 'never' });
@@ -249,7 +249,7 @@ describe('fencing', () => {
 });
 
 test('pausing a paused cluster does not change who paused it, and a pause can be cleared', async () => {
-  const cluster = newCluster();
+  const cluster = uniqueClusterName();
   expect(await store.pauses.get(cluster)).toBeUndefined();
   await store.pauses.set(cluster, { by: 'alice', because: 'moving racks' });
   expect(await store.pauses.set(cluster, { by: 'bob', because: 'other' })).toMatchObject({ by: 'alice' });
@@ -258,7 +258,7 @@ test('pausing a paused cluster does not change who paused it, and a pause can be
 });
 
 test('a value that this program did not write is not used, and the error names its key', async () => {
-  const cluster = newCluster();
+  const cluster = uniqueClusterName();
   const raw = openEtcdClient({ endpoint: etcd.member('m1').clientUrl, credentials: etcd.credentials, timeoutMs: 2000 });
   await raw.put(`cke/${cluster}/records/etcd`).value('{"state":"done"}').exec();
   raw.close();
@@ -281,7 +281,7 @@ const withoutResources = (seen: Seen) => seen.filter((what) => what !== 'resourc
 
 describe('watch', () => {
   test('a watch reports new declarations and pauses, but not the program’s own writes', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const seen: Seen = [];
     const stop = new AbortController();
     const watching = store.watch({ cluster, onChange: ({ what }) => seen.push(what), signal: stop.signal });
@@ -303,7 +303,7 @@ describe('when members of the management etcd fail', () => {
   });
 
   test('a member that is down or frozen is skipped, and a watch continues on another member', async () => {
-    const cluster = newCluster();
+    const cluster = uniqueClusterName();
     const client = open();
     const seen: Seen = [];
     const stop = new AbortController();

@@ -8,7 +8,7 @@ import { createVault } from '../../activities/vault/vault.ts';
 import type { Vault } from '../../activities/vault/vault.ts';
 import { loginByCertificate } from './vault-login.ts';
 import { codeOf } from '../fixtures/code-of.ts';
-import { requestFor } from './vault-requests.ts';
+import { requestForKind } from './vault-requests.ts';
 import { startVault } from './vault-server.ts';
 import type { TestVault } from './vault-server.ts';
 
@@ -34,7 +34,7 @@ beforeAll(async () => {
       credentialsByCluster.get(cluster) ?? { roleId: 'unknown-role', secretId: 'unknown-secret' },
     saveCredentials: async (cluster, fresh) => void credentialsByCluster.set(cluster, fresh),
   });
-  const { issued } = await vault.issue({ cluster: 'alpha', request: requestFor('kubelet') });
+  const { issued } = await vault.issue({ cluster: 'alpha', request: requestForKind('kubelet') });
   kubeletSerial = issued.serial;
 });
 
@@ -95,7 +95,10 @@ describe('what a stolen token of the worker cannot do', () => {
         ['give the KMS plugin another policy', { token_policies: ['root'] }],
         ['allow the plugin to log in from any address', { token_bound_cidrs: [] }],
         ['allow another name to log in as the plugin', { allowed_common_names: ['*'] }],
-        ['allow another name to log in as the plugin while updating the plugin CA', { certificate: 'x', allowed_common_names: ['*'] }],
+        [
+          'allow another name to log in as the plugin while updating the plugin CA',
+          { certificate: 'x', allowed_common_names: ['*'] },
+        ],
       ] as const
     ).map(([what, body]): [string, 'POST', string, Record<string, unknown>] => [
       what,
@@ -128,18 +131,18 @@ describe('what a stolen token of the worker cannot do', () => {
     ['revoke certificates', 'POST', 'cke/alpha/ca-kubernetes/revoke', { serial_number: 'of a kubelet' }],
   ])('%s', async (_what, method, path, body = {}) => {
     const token = await loginToken('alpha');
-    const filled = 'serial_number' in body ? { serial_number: kubeletSerial } : body;
+    const bodyWithRealSerial = 'serial_number' in body ? { serial_number: kubeletSerial } : body;
     const request = { path, token, shape: anything };
     const call = {
       GET: () => server.operator.read(request),
       LIST: () => server.operator.list(request),
-      POST: () => server.operator.write({ ...request, body: filled }),
+      POST: () => server.operator.write({ ...request, body: bodyWithRealSerial }),
     }[method];
     expect(await codeOf(call())).toBe('VaultDenied');
   });
 
   test('log in as the plugin from the worker’s address, even with a plugin certificate that the worker may issue', async () => {
-    const pair = await vault.issue({ cluster: 'alpha', request: requestFor('vault-kms') });
+    const pair = await vault.issue({ cluster: 'alpha', request: requestForKind('vault-kms') });
     expect(await loginByCertificate(server, { cluster: 'alpha', pair })).toBe(403);
   });
 
@@ -189,7 +192,9 @@ describe('the secret-id', () => {
     expect(await vault.renewSecretId({ cluster: 'alpha', when: 'now' })).toBe('renewed');
     expect(await codeOf(loginToken('alpha', old))).toBe('VaultFailed');
     expect(await loginToken('alpha')).toMatch(/^hvs/);
-    expect((await vault.issue({ cluster: 'alpha', request: requestFor('scheduler') })).issued.kind).toBe('scheduler');
+    expect((await vault.issue({ cluster: 'alpha', request: requestForKind('scheduler') })).issued.kind).toBe(
+      'scheduler',
+    );
   });
 
   test('is not replaced by a later init while it is still valid', async () => {

@@ -7,7 +7,7 @@ import { initialiseCluster } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
 import { authorities, type Authority } from '../../cluster/certificates/certificate.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { requestOf } from './vault-requests.ts';
+import { requestForAuthority } from './vault-requests.ts';
 import { startVault, type TestVault } from './vault-server.ts';
 
 const cluster = 'prod';
@@ -18,7 +18,7 @@ const privateKey = (): string =>
   generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }).toString();
 
 /** The keys that the original CKE has left in its etcd and in Vault. */
-const cke = {
+const originalCkeKeys = {
   serviceAccountKey: privateKey(),
   ssh: { '': privateKey(), '10.0.0.14': privateKey() },
   aescbc: ['2021-01-01T00:00:00Z', '2020-01-01T00:00:00Z'].map((name) => ({
@@ -30,16 +30,16 @@ const cke = {
 let server: TestVault;
 let vault: Vault;
 let appRole: AppRoleCredentials = { roleId: 'none', secretId: 'none' };
-const leaves = new Map<Authority, X509Certificate>();
+const certificatesFromCke = new Map<Authority, X509Certificate>();
 
 beforeAll(async () => {
   server = await startVault();
   vault = createVault({ addresses: [server.address], caFile: server.caFile, credentials: async () => appRole });
   await write('sys/auth/approle', { type: 'approle' });
-  for (const authority of authorities) leaves.set(authority, await setUpCkeCa(authority));
+  for (const authority of authorities) certificatesFromCke.set(authority, await setUpCkeCa(authority));
   await write('sys/mounts/cke/secrets', { type: 'kv' });
-  await write('cke/secrets/ssh', cke.ssh);
-  await write('cke/secrets/k8s', { aescbc: JSON.stringify({ keys: cke.aescbc }) });
+  await write('cke/secrets/ssh', originalCkeKeys.ssh);
+  await write('cke/secrets/k8s', { aescbc: JSON.stringify({ keys: originalCkeKeys.aescbc }) });
   await write('sys/policies/acl/cke', { policy: 'path "cke/*" { capabilities = ["read", "sudo"] }' });
   await write('auth/approle/role/cke', { policies: 'cke', period: '1h' });
 });
@@ -65,7 +65,7 @@ async function setUpCkeCa(authority: Authority): Promise<X509Certificate> {
   return new X509Certificate(data.certificate);
 }
 
-async function importCluster(name = cluster, serviceAccountKey = cke.serviceAccountKey) {
+async function importCluster(name = cluster, serviceAccountKey = originalCkeKeys.serviceAccountKey) {
   const connection = { addresses: [server.address], caFile: server.caFile, token: server.rootToken };
   const result = await initialiseCluster({
     ...connection,
@@ -107,8 +107,8 @@ describe('importing a cluster from CKE', () => {
     async (authority) => {
       const root = new X509Certificate(await bundleOf(authority));
       expect(root.subject).toBe(`CN=${authority} CA`);
-      expect(leaves.get(authority)?.verify(root.publicKey)).toBe(true);
-      const { certificate } = await vault.issue({ cluster, request: requestOf(authority) });
+      expect(certificatesFromCke.get(authority)?.verify(root.publicKey)).toBe(true);
+      const { certificate } = await vault.issue({ cluster, request: requestForAuthority(authority) });
       expect(new X509Certificate(certificate).verify(root.publicKey)).toBe(true);
       const roles = { path: `cke/${cluster}/ca-${authority}/roles/system`, token: server.rootToken, shape: anything };
       expect(await server.operator.read(roles), 'CKE’s role that allows any name is deleted').toBeUndefined();
@@ -116,19 +116,19 @@ describe('importing a cluster from CKE', () => {
   );
 
   test('Secrets are read with CKE’s keys, and written with the first of those keys', async () => {
-    expect(await vault.firstCiphers({ cluster })).toEqual(cke.aescbc.map(({ name }) => `aescbc ${name}`));
+    expect(await vault.firstCiphers({ cluster })).toEqual(originalCkeKeys.aescbc.map(({ name }) => `aescbc ${name}`));
     const { resources }: { resources: { providers: object[] }[] } = parse(
       await vault.encryptionConfiguration({ cluster }),
     );
-    expect(resources[0]?.providers).toEqual([{ aescbc: { keys: cke.aescbc } }, { identity: {} }]);
+    expect(resources[0]?.providers).toEqual([{ aescbc: { keys: originalCkeKeys.aescbc } }, { identity: {} }]);
   });
 
   test('service account tokens and SSH logins stay valid', async () => {
     const [pair] = await vault.serviceAccountKeys({ cluster });
-    const publicKey = createPublicKey(cke.serviceAccountKey).export({ type: 'spki', format: 'pem' });
+    const publicKey = createPublicKey(originalCkeKeys.serviceAccountKey).export({ type: 'spki', format: 'pem' });
     expect(pair?.publicKey).toBe(publicKey);
-    expect(await vault.sshPrivateKey({ cluster, address: '10.0.0.14' })).toBe(cke.ssh['10.0.0.14']);
-    expect(await vault.sshPrivateKey({ cluster, address: '10.0.0.15' })).toBe(cke.ssh['']);
+    expect(await vault.sshPrivateKey({ cluster, address: '10.0.0.14' })).toBe(originalCkeKeys.ssh['10.0.0.14']);
+    expect(await vault.sshPrivateKey({ cluster, address: '10.0.0.15' })).toBe(originalCkeKeys.ssh['']);
   });
 
   test('repeating the import changes nothing', async () => {
@@ -141,7 +141,7 @@ describe('importing a cluster from CKE', () => {
     await vault.prepareIssuer({ cluster, of, name: 'root-2' });
     await vault.retireIssuer({ cluster, of, name: 'root-1', successor: 'root-2' });
     const root = new X509Certificate(await bundleOf(of));
-    expect(leaves.get(of)?.verify(root.publicKey)).toBe(false);
+    expect(certificatesFromCke.get(of)?.verify(root.publicKey)).toBe(false);
     const shape = z.object({ data: z.object({ keys: z.array(z.string()) }) });
     const keys = await server.operator.list({ path: `cke/${cluster}/ca-${of}/keys`, token: server.rootToken, shape });
     expect(keys?.data.keys).toHaveLength(1);

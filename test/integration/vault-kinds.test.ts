@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import ssh2 from 'ssh2';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { drillCertificate } from '../../activities/backups/drill.ts';
+import { drillCertificateRequest } from '../../activities/backups/drill.ts';
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { initialiseCluster, type InitialiseOptions, sshKeyState } from '../../activities/vault/initialise.ts';
 import { createVault, type Vault } from '../../activities/vault/vault.ts';
@@ -10,14 +10,14 @@ import { converged } from '../../cluster/decide/testing/fleet.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 import { silentProgress } from '../../lab/progress.ts';
 import { findOpenBao } from './openbao.ts';
-import { requestFor } from './vault-requests.ts';
+import { requestForKind } from './vault-requests.ts';
 import { startVault, type TestVault } from './vault-server.ts';
 
 const cluster = 'prod';
 const anything = z.unknown();
 const newKey = () => ssh2.utils.generateKeyPairSync('ed25519').private;
 
-const servers = {
+const serverProgramFinders = {
   Vault: async () => (await resolveTools(['vault'], silentProgress()))('vault'),
   OpenBao: findOpenBao,
 };
@@ -28,7 +28,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   let appRole: AppRoleCredentials;
 
   beforeAll(async () => {
-    program = await servers[kind]();
+    program = await serverProgramFinders[kind]();
     if (program === undefined) return;
     server = await startVault(program);
     appRole = (await init({ kmsFrom: ['10.0.0.0/24'], sshPrivateKey: newKey() })).credentials;
@@ -59,8 +59,8 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
 
   testIfAvailable('a worker can issue, sign, read and rotate with what init has created', async () => {
     const vault = worker();
-    expect((await vault.issue({ cluster, request: requestFor('kubelet') })).issued.kind).toBe('kubelet');
-    const drill = drillCertificate(converged().declaration);
+    expect((await vault.issue({ cluster, request: requestForKind('kubelet') })).issued.kind).toBe('kubelet');
+    const drill = drillCertificateRequest(converged().declaration);
     expect((await vault.issue({ cluster, request: drill })).issued.kind).toBe('etcd-server');
     await vault.prepareIssuer({ cluster, of: 'etcd-peer', name: 'next' });
     expect((await vault.authorityBundle({ cluster, authority: 'etcd-peer' })).match(/BEGIN/g)).toHaveLength(2);

@@ -2,12 +2,12 @@ import { X509Certificate } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { z } from 'zod';
-import { preparedRoles } from '../../activities/vault/roles.ts';
+import { rolesWrittenByInit } from '../../activities/vault/roles.ts';
 import { certificateKinds } from '../../cluster/certificates/certificate.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { codeOf } from '../fixtures/code-of.ts';
 import { startManager, type TestManager, vaultPrograms } from './vault-manager.ts';
-import { requestFor } from './vault-requests.ts';
+import { requestForKind } from './vault-requests.ts';
 
 const cluster = 'production';
 const anything = z.unknown();
@@ -86,37 +86,40 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
 
   testIfAvailable('kubeconfigs can still be issued for groups that were never used before', async ({ worker }) => {
     for (const organizations of [['ops', 'dev'], ['system:masters', 'dev'], ['cke:administrators-eu']]) {
-      const request = { ...requestFor('admin'), commonName: 'alice', organizations };
+      const request = { ...requestForKind('admin'), commonName: 'alice', organizations };
       const { certificate } = await worker().issue({ cluster, request });
       const subject = organizations.toSorted().map((group) => `O=${group}`);
       expect(new X509Certificate(certificate).subject).toBe(`${subject.join(' + ')}\nCN=alice`);
     }
   });
 
-  testIfAvailable('a repeated init deletes PKI roles that allow too much, even if nothing else is left to do', async (setup) => {
-    const { server, worker, init } = setup;
-    const request = { ...requestFor('admin'), organizations: ['ops'] };
-    await worker().issue({ cluster, request });
-    await init();
-    const planted = {
-      'ca-kubernetes/roles/mine': {},
-      'ca-kubernetes/roles/admin-groups-mine': { max_ttl: '8000h' },
-      'ca-kubernetes/roles/admin-groups-endless': { max_ttl: '172800', not_after: '2036-01-01T00:00:00Z' },
-      'ca-kubernetes/roles/csr-mine': { organization: 'system:masters' },
-      'ca-etcd-client/roles/admin-groups-mine': { max_ttl: '172800' },
-    };
-    for (const [path, body] of Object.entries(planted)) {
-      const role = { allow_any_name: true, ...body };
-      await server.operator.write({
-        path: `cke/${cluster}/${path}`,
-        token: server.rootToken,
-        body: role,
-        shape: anything,
-      });
-    }
-    expect(await init()).toEqual(['deleted other PKI roles: 5']);
-    expect(await init()).toEqual([]);
-  });
+  testIfAvailable(
+    'a repeated init deletes PKI roles that allow too much, even if nothing else is left to do',
+    async (setup) => {
+      const { server, worker, init } = setup;
+      const request = { ...requestForKind('admin'), organizations: ['ops'] };
+      await worker().issue({ cluster, request });
+      await init();
+      const planted = {
+        'ca-kubernetes/roles/mine': {},
+        'ca-kubernetes/roles/admin-groups-mine': { max_ttl: '8000h' },
+        'ca-kubernetes/roles/admin-groups-endless': { max_ttl: '172800', not_after: '2036-01-01T00:00:00Z' },
+        'ca-kubernetes/roles/csr-mine': { organization: 'system:masters' },
+        'ca-etcd-client/roles/admin-groups-mine': { max_ttl: '172800' },
+      };
+      for (const [path, body] of Object.entries(planted)) {
+        const role = { allow_any_name: true, ...body };
+        await server.operator.write({
+          path: `cke/${cluster}/${path}`,
+          token: server.rootToken,
+          body: role,
+          shape: anything,
+        });
+      }
+      expect(await init()).toEqual(['deleted other PKI roles: 5']);
+      expect(await init()).toEqual([]);
+    },
+  );
 
   testIfAvailable(
     'if a role is missing, the error names the command that writes it, and that command works',
@@ -124,7 +127,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       const { server, worker, init } = setup;
       const path = `cke/${cluster}/ca-kubernetes/roles/scheduler`;
       await server.operator.remove({ path, token: server.rootToken });
-      const input = { cluster, request: requestFor('scheduler') };
+      const input = { cluster, request: requestForKind('scheduler') };
       await expect(worker().issue(input)).rejects.toMatchObject({
         complaint: {
           message:
@@ -134,7 +137,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
           remedy: 'retry',
         },
       });
-      expect(await codeOf(worker().issue({ cluster, request: requestFor('kubelet') }))).toBe('no error');
+      expect(await codeOf(worker().issue({ cluster, request: requestForKind('kubelet') }))).toBe('no error');
       expect(await init()).toEqual(['wrote the PKI roles scheduler']);
       expect(await codeOf(worker().issue(input))).toBe('no error');
     },
@@ -149,22 +152,25 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect(expiries.map((end) => Math.round((end.getTime() - Date.now()) / 86_400_000))).toEqual([3650, 3650]);
   });
 
-  testIfAvailable('a certificate lifetime over a year needs a new run of init, and the error says so', async ({ worker, init }) => {
-    const lifetimeHours = 10_000;
-    const input = { cluster, request: { ...requestFor('scheduler'), lifetimeHours } };
-    const error = await worker()
-      .issue(input)
-      .catch((reason: unknown) => reason);
-    expect(error instanceof CkeError && error.complaint).toMatchObject({
-      got: expect.stringContaining(`want ${lifetimeHours}`) as string,
-      fix: 'cke-client init production',
-    });
-    const limited = (await init({ declaredLifetime: async () => lifetimeHours })).map((change) =>
-      change.replace(/ of .* to /u, ' to '),
-    );
-    expect(new Set(limited)).toEqual(new Set([`limited certificates to ${lifetimeHours} hours`]));
-    expect(await codeOf(worker().issue(input))).toBe('no error');
-  });
+  testIfAvailable(
+    'a certificate lifetime over a year needs a new run of init, and the error says so',
+    async ({ worker, init }) => {
+      const lifetimeHours = 10_000;
+      const input = { cluster, request: { ...requestForKind('scheduler'), lifetimeHours } };
+      const error = await worker()
+        .issue(input)
+        .catch((reason: unknown) => reason);
+      expect(error instanceof CkeError && error.complaint).toMatchObject({
+        got: expect.stringContaining(`want ${lifetimeHours}`) as string,
+        fix: 'cke-client init production',
+      });
+      const limited = (await init({ declaredLifetime: async () => lifetimeHours })).map((change) =>
+        change.replace(/ of .* to /u, ' to '),
+      );
+      expect(new Set(limited)).toEqual(new Set([`limited certificates to ${lifetimeHours} hours`]));
+      expect(await codeOf(worker().issue(input))).toBe('no error');
+    },
+  );
 
   testIfAvailable(
     'a token has a hard expiry, and the worker logs in again automatically',
@@ -206,16 +212,16 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       const write = (path: string, body: Record<string, unknown>) =>
         server.operator.write({ path, token: server.rootToken, body, shape: anything });
       await write(`sys/policies/acl/cke-${cluster}`, { policy: olderPolicy });
-      for (const { authority, name } of preparedRoles.filter((role) => role.authority !== 'vault-kms'))
+      for (const { authority, name } of rolesWrittenByInit.filter((role) => role.authority !== 'vault-kms'))
         await server.operator.remove({ path: `cke/${cluster}/ca-${authority}/roles/${name}`, token: server.rootToken });
       await write(`auth/approle/role/cke-${cluster}`, { token_explicit_max_ttl: 0 });
       await write(`sys/mounts/cke/${cluster}/ca-server/tune`, { max_lease_ttl: '87600h' });
       await write(`cke/${cluster}/ca-kubernetes/roles/planted`, { allow_any_name: true, max_ttl: '87600h' });
       const issueAll = async () => {
         for (const one of certificateKinds.filter((name) => name !== 'vault-kms'))
-          expect(await codeOf(worker().issue({ cluster, request: requestFor(one) })), one).toBe('no error');
+          expect(await codeOf(worker().issue({ cluster, request: requestForKind(one) })), one).toBe('no error');
         const issuer = await worker().currentIssuer({ cluster, of: 'kubernetes' });
-        expect(await codeOf(worker().issue({ cluster, request: { ...requestFor('kubelet'), issuer } }))).toBe(
+        expect(await codeOf(worker().issue({ cluster, request: { ...requestForKind('kubelet'), issuer } }))).toBe(
           'no error',
         );
       };

@@ -71,13 +71,13 @@ export async function startManager(program: string): Promise<TestManager> {
     credentials,
     init,
     worker: (copy) => {
-      let held = copy;
+      let copiedCredentials = copy;
       return createVault({
         ...connection,
-        credentials: async () => held ?? credentials(),
+        credentials: async () => copiedCredentials ?? credentials(),
         saveCredentials: async (_cluster, fresh) => {
-          if (held === undefined) await writeAppRoleCredentials({ directory, cluster }, fresh);
-          else held = fresh;
+          if (copiedCredentials === undefined) await writeAppRoleCredentials({ directory, cluster }, fresh);
+          else copiedCredentials = fresh;
         },
       });
     },

@@ -14,7 +14,7 @@ import { silentProgress } from '../../lab/progress.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 import { codeOf } from '../fixtures/code-of.ts';
 import { startManager, type TestManager, vaultPrograms } from './vault-manager.ts';
-import { requestFor } from './vault-requests.ts';
+import { requestForKind } from './vault-requests.ts';
 
 const cluster = 'production';
 const sshPrivateKey = generateKeyPairSync('rsa', { modulusLength: 2048 })
@@ -127,22 +127,22 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
           expect(await codeOf(write(path, { common_name: name })), name).toBe('VaultDenied');
         expect(await codeOf(write(path, { common_name: ['root'] }))).not.toBe('no error');
       }
-      expect((await vault.issue({ cluster, request: requestFor('etcd-user') })).issued.kind).toBe('etcd-user');
+      expect((await vault.issue({ cluster, request: requestForKind('etcd-user') })).issued.kind).toBe('etcd-user');
     },
   );
 
   testIfAvailable('an operator can write a PKI role only if it limits certificates to 48 hours', async (setup) => {
     const { write } = await operatorWithVault(setup);
     const role = 'ca-kubernetes/roles/admin-groups-mine';
-    const any = { allow_any_name: true, enforce_hostnames: false };
+    const anyNameAllowed = { allow_any_name: true, enforce_hostnames: false };
     for (const limit of [
       {},
       { max_ttl: '8000h' },
       { max_ttl: 0 },
       { max_ttl: '172800', not_after: '2036-01-01T00:00:00Z' },
     ])
-      expect(await codeOf(write(role, { ...any, ...limit })), JSON.stringify(limit)).toBe('VaultDenied');
-    await write(role, { ...any, max_ttl: '172800' });
+      expect(await codeOf(write(role, { ...anyNameAllowed, ...limit })), JSON.stringify(limit)).toBe('VaultDenied');
+    await write(role, { ...anyNameAllowed, max_ttl: '172800' });
     const request = { common_name: 'system:kube-controller-manager', ttl: '8000h' };
     const { expiration = 0 } = (await write('ca-kubernetes/issue/admin-groups-mine', request))?.data ?? {};
     expect(Math.round((expiration - Date.now() / 1000) / 3600)).toBe(48);
@@ -174,8 +174,8 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       writeFileSync(join(home, 'own.key'), privateKey);
       const files = { certFile: join(home, 'own.crt'), keyFile: join(home, 'own.key'), caFile: server.caFile };
       await initialiseByCertificate({ addresses: [server.address], ...files, token: server.rootToken, cluster });
-      const forPeople = readFileSync(join(home, 'cke.yaml'), 'utf8');
-      const { vault, ...otherSettings } = JSON.parse(forPeople);
+      const peopleSettingsText = readFileSync(join(home, 'cke.yaml'), 'utf8');
+      const { vault, ...otherSettings } = JSON.parse(peopleSettingsText);
       const byCertificate = { ...vault, cert_file: files.certFile, key_file: files.keyFile };
       writeFileSync(join(home, 'three.yaml'), JSON.stringify({ ...otherSettings, vault: byCertificate }));
       const threeManagersEnv = { CKE_CONFIG: join(home, 'three.yaml') };

@@ -26,7 +26,7 @@ const node = {
 };
 
 /** The request for this kind of certificate on the control plane cp-1, as catalogue.ts defines it. */
-export function requestFor(kind: CertificateKind, { sans }: { sans?: string[] } = {}): CertificateRequest {
+export function requestForKind(kind: CertificateKind, { sans }: { sans?: string[] } = {}): CertificateRequest {
   const declaration = {
     ...plainDeclaration,
     certificates: { ...plainDeclaration.certificates, ...(sans && { sans }) },
@@ -38,8 +38,8 @@ export function requestFor(kind: CertificateKind, { sans }: { sans?: string[] } 
 }
 
 /** The request for the first kind of certificate that this authority signs. */
-export function requestOf(authority: Authority): CertificateRequest {
-  const request = certificateKinds.map((kind) => requestFor(kind)).find((one) => one.authority === authority);
+export function requestForAuthority(authority: Authority): CertificateRequest {
+  const request = certificateKinds.map((kind) => requestForKind(kind)).find((one) => one.authority === authority);
   if (request === undefined) throw new Error(`${authority} signs no certificate`);
   return request;
 }

@@ -5,7 +5,7 @@ import { initialiseCluster } from '../../activities/vault/initialise.ts';
 import type { Vault } from '../../activities/vault/vault.ts';
 import { codeOf } from '../fixtures/code-of.ts';
 import { startManager, type TestManager, vaultPrograms } from './vault-manager.ts';
-import { requestFor } from './vault-requests.ts';
+import { requestForKind } from './vault-requests.ts';
 import type { TestVault } from './vault-server.ts';
 
 const loginResponse = z.object({ auth: z.object({ client_token: z.string() }) });
@@ -35,7 +35,8 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       await body(manager);
     });
 
-  const tryIssue = (vault: Vault) => codeOf(vault.issue({ cluster: 'production', request: requestFor('scheduler') }));
+  const tryIssue = (vault: Vault) =>
+    codeOf(vault.issue({ cluster: 'production', request: requestForKind('scheduler') }));
 
   testIfAvailable('a copied login survives rotate-secret-id, but not revoke-access', async ({ worker, ...setup }) => {
     const running = worker();

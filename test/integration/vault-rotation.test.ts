@@ -9,7 +9,7 @@ import { authorities } from '../../cluster/certificates/certificate.ts';
 import type { CertificateRequest } from '../../cluster/certificates/certificate.ts';
 import { tokenSigner } from '../../cluster/certificates/trust.ts';
 import { codeOf } from '../fixtures/code-of.ts';
-import { requestOf } from './vault-requests.ts';
+import { requestForAuthority } from './vault-requests.ts';
 import { startVault } from './vault-server.ts';
 import type { TestVault } from './vault-server.ts';
 
@@ -45,32 +45,32 @@ const certificatesOf = (bundle: string): X509Certificate[] =>
     .map((pem) => new X509Certificate(pem));
 
 describe('a CA is rotated with the worker’s own AppRole', () => {
-  test.each(authorities)('%s: a new issuer is added, both sign, then the old one is removed', async (of) => {
-    const from = await vault.currentIssuer({ cluster, of });
+  test.each(authorities)('%s: a new issuer is added, both sign, then the old one is removed', async (ca) => {
+    const from = await vault.currentIssuer({ cluster, of: ca });
     const to = 'root-2-abc123';
     expect(from).toBe('root-1');
-    await vault.prepareIssuer({ cluster, of, name: to });
-    await vault.prepareIssuer({ cluster, of, name: to });
-    expect(await vault.currentIssuer({ cluster, of }), 'the default issuer is unchanged').toBe(from);
+    await vault.prepareIssuer({ cluster, of: ca, name: to });
+    await vault.prepareIssuer({ cluster, of: ca, name: to });
+    expect(await vault.currentIssuer({ cluster, of: ca }), 'the default issuer is unchanged').toBe(from);
 
-    const both = await vault.authorityBundle({ cluster, authority: of, issuers: [from, to] });
-    expect(new Set(certificatesOf(both).map(({ subject }) => subject)).size).toBe(2);
-    const request = requestOf(of);
-    expect(await signerOf(request, both)).toBe(`alpha ${of} CA`);
-    expect(await signerOf({ ...request, issuer: from }, both)).toBe(`alpha ${of} CA`);
-    expect(await signerOf({ ...request, issuer: to }, both)).toBe(`alpha ${of} CA ${to}`);
+    const bundleWithBothCas = await vault.authorityBundle({ cluster, authority: ca, issuers: [from, to] });
+    expect(new Set(certificatesOf(bundleWithBothCas).map(({ subject }) => subject)).size).toBe(2);
+    const request = requestForAuthority(ca);
+    expect(await signerOf(request, bundleWithBothCas)).toBe(`alpha ${ca} CA`);
+    expect(await signerOf({ ...request, issuer: from }, bundleWithBothCas)).toBe(`alpha ${ca} CA`);
+    expect(await signerOf({ ...request, issuer: to }, bundleWithBothCas)).toBe(`alpha ${ca} CA ${to}`);
 
-    await vault.retireIssuer({ cluster, of, name: from, successor: to });
-    await vault.retireIssuer({ cluster, of, name: from, successor: to });
-    expect(await vault.currentIssuer({ cluster, of })).toBe(to);
-    expect(await vault.issuers({ cluster, authority: of })).toEqual([to]);
-    expect(await vault.authorityBundle({ cluster, authority: of })).toBe(
-      await vault.authorityBundle({ cluster, authority: of, issuers: [to] }),
+    await vault.retireIssuer({ cluster, of: ca, name: from, successor: to });
+    await vault.retireIssuer({ cluster, of: ca, name: from, successor: to });
+    expect(await vault.currentIssuer({ cluster, of: ca })).toBe(to);
+    expect(await vault.issuers({ cluster, authority: ca })).toEqual([to]);
+    expect(await vault.authorityBundle({ cluster, authority: ca })).toBe(
+      await vault.authorityBundle({ cluster, authority: ca, issuers: [to] }),
     );
-    expect(await signerOf(request, both)).toBe(`alpha ${of} CA ${to}`);
+    expect(await signerOf(request, bundleWithBothCas)).toBe(`alpha ${ca} CA ${to}`);
     expect(await codeOf(vault.issue({ cluster, request: { ...request, issuer: from } }))).toBe('VaultFailed');
     const keys = await server.operator.list({
-      path: `cke/alpha/ca-${of}/keys`,
+      path: `cke/alpha/ca-${ca}/keys`,
       token: server.rootToken,
       shape: z.object({ data: z.object({ keys: z.array(z.string()) }) }),
     });
@@ -85,17 +85,17 @@ describe('a CA is rotated with the worker’s own AppRole', () => {
 });
 
 test('the token signing key is rotated: Vault holds the old and the new key pair, then only the new pair', async () => {
-  const of = tokenSigner;
-  const from = await vault.currentIssuer({ cluster, of });
+  const rotationTarget = tokenSigner;
+  const from = await vault.currentIssuer({ cluster, of: rotationTarget });
   const [first] = await vault.serviceAccountKeys({ cluster });
-  await vault.prepareIssuer({ cluster, of, name: 'key-2' });
-  await vault.prepareIssuer({ cluster, of, name: 'key-2' });
+  await vault.prepareIssuer({ cluster, of: rotationTarget, name: 'key-2' });
+  await vault.prepareIssuer({ cluster, of: rotationTarget, name: 'key-2' });
   const [one, two] = await vault.serviceAccountKeys({ cluster, names: [from, 'key-2'] });
   expect(one).toEqual(first);
   expect(createPublicKey(two?.privateKey ?? '').export({ type: 'spki', format: 'pem' })).toBe(two?.publicKey);
   expect(two).not.toEqual(one);
-  await vault.retireIssuer({ cluster, of, name: from, successor: 'key-2' });
-  await vault.retireIssuer({ cluster, of, name: from, successor: 'key-2' });
+  await vault.retireIssuer({ cluster, of: rotationTarget, name: from, successor: 'key-2' });
+  await vault.retireIssuer({ cluster, of: rotationTarget, name: from, successor: 'key-2' });
   expect(await vault.serviceAccountKeys({ cluster, names: ['key-2'] })).toEqual([two]);
   expect(await vault.serviceAccountKeys({ cluster }), 'the keys used when no names are given').toEqual([two]);
 });

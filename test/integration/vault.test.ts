@@ -9,13 +9,13 @@ import { readAppRoleCredentials, writeAppRoleCredentials } from '../../activitie
 import type { AppRoleCredentials } from '../../activities/vault/credentials.ts';
 import { initialiseCluster, sshKeyState } from '../../activities/vault/initialise.ts';
 import type { InitialiseOptions } from '../../activities/vault/initialise.ts';
-import { preparedRoles } from '../../activities/vault/roles.ts';
+import { rolesWrittenByInit } from '../../activities/vault/roles.ts';
 import { createVault } from '../../activities/vault/vault.ts';
 import type { Vault } from '../../activities/vault/vault.ts';
 import { authorities, certificateKinds } from '../../cluster/certificates/certificate.ts';
 import type { CertificateRequest } from '../../cluster/certificates/certificate.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { requestFor } from './vault-requests.ts';
+import { requestForKind } from './vault-requests.ts';
 import { startVault } from './vault-server.ts';
 import type { TestVault } from './vault-server.ts';
 
@@ -123,7 +123,7 @@ describe('init', () => {
 
 describe('certificates', () => {
   test.each(certificateKinds)('the %s certificate is issued as requested, by the right CA', async (kind) => {
-    const request = requestFor(kind);
+    const request = requestForKind(kind);
     const { certificate, privateKey, issued } = await vault.issue({ cluster: 'alpha', request });
     const leaf = new X509Certificate(certificate);
     const root = new X509Certificate(await vault.authorityBundle({ cluster: 'alpha', authority: request.authority }));
@@ -153,7 +153,7 @@ describe('certificates', () => {
   });
 
   test('the reported serial is the serial under which Vault stores the certificate', async () => {
-    const { issued, certificate } = await vault.issue({ cluster: 'alpha', request: requestFor('kubelet') });
+    const { issued, certificate } = await vault.issue({ cluster: 'alpha', request: requestForKind('kubelet') });
     const path = `cke/alpha/ca-kubernetes/cert/${issued.serial.replaceAll(':', '-')}`;
     const shape = z.object({ data: z.object({ certificate: z.string() }) });
     const stored = await server.operator.read({ path, token: server.rootToken, shape });
@@ -161,7 +161,7 @@ describe('certificates', () => {
   });
 
   test('short-lived certificates are not stored in Vault', async () => {
-    const { issued } = await vault.issue({ cluster: 'alpha', request: requestFor('admin') });
+    const { issued } = await vault.issue({ cluster: 'alpha', request: requestForKind('admin') });
     const path = 'cke/alpha/ca-kubernetes/certs';
     const stored = await server.operator.list({ path, token: server.rootToken, shape: listing });
     expect(stored?.data.keys).not.toContain(issued.serial);
@@ -176,12 +176,14 @@ describe('certificates', () => {
       const { certificate, privateKey } = await vault.issue({ cluster: 'alpha', request });
       return handshake({ cert: certificate, key: privateKey, ca, host });
     };
-    expect(await handshakeWith(requestFor('apiserver'))).toBe('ERR_TLS_CERT_ALTNAME_INVALID');
-    expect(await handshakeWith(requestFor('apiserver', { sans: ['k8s.example.com', '10.0.0.10'] }))).toBe('verified');
+    expect(await handshakeWith(requestForKind('apiserver'))).toBe('ERR_TLS_CERT_ALTNAME_INVALID');
+    expect(await handshakeWith(requestForKind('apiserver', { sans: ['k8s.example.com', '10.0.0.10'] }))).toBe(
+      'verified',
+    );
   });
 
   test('if a node’s address changes, its next certificate has the new address', async () => {
-    const old = requestFor('kubelet');
+    const old = requestForKind('kubelet');
     await vault.issue({ cluster: 'alpha', request: old });
     const moved = { ...old, ipAddresses: ['127.0.0.1', 'fd00::11'], dnsNames: [...old.dnsNames, 'new.example.com'] };
     const leaf = new X509Certificate((await vault.issue({ cluster: 'alpha', request: moved })).certificate);
@@ -192,13 +194,17 @@ describe('certificates', () => {
   test.each([
     ['to allow more key usages', { server_flag: true }, 'usages: got client server, want client'],
     ['to shorten the lifetime', { max_ttl: 3600 }, 'it expires in 1.0 hours, want 720'],
-    ['to allow only another name', { allowed_domains: ['elsewhere.example.com'] }, 'HTTP 400: common name system:kube-proxy'],
+    [
+      'to allow only another name',
+      { allowed_domains: ['elsewhere.example.com'] },
+      'HTTP 400: common name system:kube-proxy',
+    ],
     ['to set another group', { organization: ['system:masters'] }, 'organizations: got system:masters'],
   ])(
     'if somebody rewrites a role %s, its certificates are rejected, and init restores the role',
     async (_, change, got) => {
-      const input = { cluster: 'alpha', request: requestFor('kube-proxy') };
-      const { parameters } = preparedRoles.find(({ name }) => name === 'kube-proxy') ?? {};
+      const input = { cluster: 'alpha', request: requestForKind('kube-proxy') };
+      const { parameters } = rolesWrittenByInit.find(({ name }) => name === 'kube-proxy') ?? {};
       const path = 'cke/alpha/ca-kubernetes/roles/kube-proxy';
       const body = { ...parameters, ...change };
       await server.operator.write({ path, token: server.rootToken, body, shape: anything });
@@ -213,7 +219,7 @@ describe('certificates', () => {
 
   test('a certificate can be issued with an email address as the user name, and with two groups', async () => {
     const request: CertificateRequest = {
-      ...requestFor('admin'),
+      ...requestForKind('admin'),
       commonName: 'alice@example.com',
       organizations: ['ops', 'dev'],
     };
@@ -222,7 +228,7 @@ describe('certificates', () => {
   });
 
   test('a lifetime beyond the limit fails, and the error names the fix', async () => {
-    const request = { ...requestFor('scheduler'), lifetimeHours: 100_000 };
+    const request = { ...requestForKind('scheduler'), lifetimeHours: 100_000 };
     const complaint = await complaintOf(vault.issue({ cluster: 'alpha', request }));
     expect(complaint.code).toBe('VaultFailed');
     expect(complaint.got).toMatch(/^it expires in 878[34]\.\d hours, want 100000$/);
@@ -230,7 +236,7 @@ describe('certificates', () => {
   });
 
   test('concurrent requests that share a Vault login get different certificates', async () => {
-    const request = requestFor('front-proxy');
+    const request = requestForKind('front-proxy');
     const pairs = await Promise.all(Array.from({ length: 20 }, () => vault.issue({ cluster: 'alpha', request })));
     expect(new Set(pairs.map(({ issued }) => issued.serial)).size).toBe(20);
   });
@@ -307,7 +313,7 @@ describe('access', () => {
   });
 
   test('a sealed Vault is reported, and calls succeed again after it is unsealed', async () => {
-    const request = requestFor('scheduler');
+    const request = requestForKind('scheduler');
     await server.seal();
     const complaint = await complaintOf(vault.issue({ cluster: 'alpha', request }));
     expect(complaint).toMatchObject({ code: 'VaultSealed', remedy: 'retry' });

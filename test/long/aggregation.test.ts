@@ -46,9 +46,9 @@ function createHandler({ names }: FrontProxyConfig) {
       return {
         status: 200,
         body: {
-          ...typeOf('ReportList'),
+          ...typeMetaOf('ReportList'),
           metadata: {},
-          items: [{ ...typeOf('Report'), metadata, spec: { for: user } }],
+          items: [{ ...typeMetaOf('Report'), metadata, spec: { for: user } }],
         },
       };
     }
@@ -68,7 +68,7 @@ function createHandler({ names }: FrontProxyConfig) {
   };
 }
 
-const typeOf = (kind: string) => ({ apiVersion: `${group}/v1`, kind });
+const typeMetaOf = (kind: string) => ({ apiVersion: `${group}/v1`, kind });
 
 async function frontProxyConfig(): Promise<FrontProxyConfig> {
   const args = ['configmap', 'extension-apiserver-authentication', '--namespace', 'kube-system', '--output', 'json'];
@@ -80,7 +80,7 @@ async function frontProxyConfig(): Promise<FrontProxyConfig> {
 }
 
 /** cke writes the Service's certificate into the Secret, and injects the CA into the APIService. No pod backs the Service. */
-const objects = (port: number): KubernetesObject[] => [
+const aggregationObjects = (port: number): KubernetesObject[] => [
   {
     apiVersion: 'v1',
     kind: 'Secret',
@@ -108,11 +108,11 @@ const objects = (port: number): KubernetesObject[] => [
   },
 ];
 
-const file = () => join(lab.paths.directory, 'aggregation.yaml');
+const manifestPath = () => join(lab.paths.directory, 'aggregation.yaml');
 
 async function setResources(wanted: readonly KubernetesObject[]): Promise<OperationReport> {
-  writeAtomically(file(), wanted.map((object) => stringify(object)).join('---\n'));
-  const result = await cke('resource', 'set', file(), '--wait', '--cluster', cluster, '--output', 'json');
+  writeAtomically(manifestPath(), wanted.map((object) => stringify(object)).join('---\n'));
+  const result = await cke('resource', 'set', manifestPath(), '--wait', '--cluster', cluster, '--output', 'json');
   expect(result.code, result.stderr).toBe(0);
   return fromJson<OperationReport>(result.stdout);
 }
@@ -146,16 +146,16 @@ describe('an aggregated API server', () => {
   let server: OutsideServer | undefined;
   beforeAll(async () => {
     await ensureCluster();
-    const [secret = objects(0)[0]] = objects(0);
+    const [secret = aggregationObjects(0)[0]] = aggregationObjects(0);
     if (secret !== undefined) await setResources([secret]);
     const proxy = await frontProxyConfig();
     const tls = { ...(await issuedPair()), ca: proxy.authority, requestCert: true, rejectUnauthorized: false };
     server = await serveOutside(createHandler(proxy), tls);
-    expect(await setResources(objects(server.port))).toMatchObject({ failed: [], blockers: [] });
+    expect(await setResources(aggregationObjects(server.port))).toMatchObject({ failed: [], blockers: [] });
     await kubectl('wait', `apiservice/${apiService}`, '--for=condition=Available', '--timeout=120s');
   });
   afterAll(async () => {
-    await cke('resource', 'delete', '--file', file(), '--cluster', cluster);
+    await cke('resource', 'delete', '--file', manifestPath(), '--cluster', cluster);
     const gone = async () => (await lab.run('kubectl', ['get', 'apiservice', apiService])).code === 1 || undefined;
     await until('the APIService is gone', gone, pollOptions);
     await server?.stop();

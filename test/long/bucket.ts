@@ -28,14 +28,14 @@ export async function startBucket(address: string, directory: string) {
   // Pass a copy of the credentials, because the client adds a field to that object.
   const client = new S3Client({ endpoint, region: 'us-east-1', credentials: { ...credentials }, forcePathStyle: true });
   const createBucket = async () => {
-    for (let failure = ''; ; await sleep(1000)) {
+    for (let lastErrorText = ''; ; await sleep(1000)) {
       try {
         await client.send(new CreateBucketCommand({ Bucket: bucket }));
         return;
       } catch (error) {
         const message = String(error);
-        if (message !== failure) process.stdout.write(`    waiting for the bucket: ${message}\n`);
-        failure = message;
+        if (message !== lastErrorText) process.stdout.write(`    waiting for the bucket: ${message}\n`);
+        lastErrorText = message;
       }
     }
   };

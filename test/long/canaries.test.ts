@@ -4,9 +4,9 @@ import { writeDeclaration } from '../e2e/declaration.ts';
 import {
   canaries,
   deleteSecrets,
-  hits,
+  countMatches,
   knownSecrets,
-  openReceiver,
+  startWebhookReceiver,
   collectRefusalOutput,
   setSecret,
   type Secret,
@@ -15,9 +15,9 @@ import {
   clusterEtcd,
   commandLines,
   exportedHistories,
-  inspections,
+  containerInspectOutput,
   managementEtcd,
-  nodesOwnLogs,
+  nodeLogsAndTempFiles,
   temporalDatabase,
   workerLogs,
   workerMetrics,
@@ -35,7 +35,7 @@ describe('no secret leaks to places that people and programs can read', () => {
 
   beforeAll(async () => {
     await ensureCluster();
-    const { requests, url, server } = await openReceiver();
+    const { requests, url, server } = await startWebhookReceiver();
     receiver = server;
     captured.webhookRequests = requests;
     const entries = [`canary=${url}`, `signing_key=${canaries.signingKey}`];
@@ -69,7 +69,8 @@ describe('no secret leaks to places that people and programs can read', () => {
 
   test('control: the search finds each secret in the place where it belongs', () => {
     printMeasurement('secrets that are looked for', secrets.length);
-    for (const { what, needles } of secrets) expect(hits(captured.secretSources, needles), what).toBeGreaterThan(0);
+    for (const { what, needles } of secrets)
+      expect(countMatches(captured.secretSources, needles), what).toBeGreaterThan(0);
   });
 
   test.each<[string, () => Promise<string> | string, RegExp]>([
@@ -77,8 +78,8 @@ describe('no secret leaks to places that people and programs can read', () => {
     ['the exported history of all workflows', exportedHistories, /installFiles/],
     ['the logs of the workers, debug level included', workerLogs, /\[DEBUG\][^]*modem/],
     ['the metrics of a worker', workerMetrics, /^cke_certificate_expiry_timestamp_seconds\{/m],
-    ['docker inspect of all containers', inspections, /kube-apiserver/],
-    ['the logs of all containers', nodesOwnLogs, /etcdserver/],
+    ['docker inspect of all containers', containerInspectOutput, /kube-apiserver/],
+    ['the logs of all containers', nodeLogsAndTempFiles, /etcdserver/],
     ['the dump of the management etcd', managementEtcd, /^cke\/story\//m],
     ['the dump of the cluster’s etcd', clusterEtcd, /\/registry\/secrets\/default\/canary/],
     ['the command lines and environments of all processes', commandLines, /kube-apiserver/],
@@ -88,7 +89,8 @@ describe('no secret leaks to places that people and programs can read', () => {
     const text = await read();
     printMeasurement(`searched ${what}`, `${Math.round(text.length / 1024)} KiB`);
     expect(marker.test(text), `${marker} in what was searched`).toBe(true);
-    for (const { what: secret, needles } of secrets) expect(hits(text, needles), `${secret} in ${what}`).toBe(0);
+    for (const { what: secret, needles } of secrets)
+      expect(countMatches(text, needles), `${secret} in ${what}`).toBe(0);
     expect(
       /hvs\.[\w-]{20,}|PRIVATE KEY-----/.exec(text)?.[0],
       `text that looks like a secret in ${what}`,

@@ -7,10 +7,10 @@ import { resolveTools } from '../../lab/toolchain.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { apply, cluster, kubectl, lab, run, until } from '../e2e/story.ts';
-import { blocksOf } from './guide.ts';
+import { shellBlocksOfChapter } from './guide.ts';
 import { moduleSources } from './sources.ts';
 
-const [command = ''] = blocksOf('cis-benchmark.md', 'CIS benchmark', 1);
+const [command = ''] = shellBlocksOfChapter('cis-benchmark.md', 'CIS benchmark', 1);
 const skipped = /--skip (\S+)/.exec(command)?.[1]?.split(',') ?? [];
 
 interface Results {

@@ -9,11 +9,20 @@ import { apply, cke, kubectl, lab, run, status } from '../e2e/story.ts';
 const node = 'old-1';
 const pod = 'tenant';
 
-const withOldNode = () =>
+const declarationWithOldNode = () =>
   writeDeclaration((document) => document.addIn(['nodes'], document.createNode(nodeEntry(node))));
 
 async function prepare(...options: string[]): Promise<PreparedNode[]> {
-  const { stdout } = await cke('nodes', 'prepare', withOldNode(), node, '--yes', '--output', 'json', ...options);
+  const { stdout } = await cke(
+    'nodes',
+    'prepare',
+    declarationWithOldNode(),
+    node,
+    '--yes',
+    '--output',
+    'json',
+    ...options,
+  );
   return fromJson<PreparedNode[]>(stdout);
 }
 
@@ -24,7 +33,7 @@ describe('a node in service runs containerd 1', () => {
     await ensureCluster();
     await lab.addNode(node, { system: 'trixie', setup: 'as-installed' });
     await prepare();
-    expect(await apply(withOldNode())).toMatchObject({ outcome: 'converged' });
+    expect(await apply(declarationWithOldNode())).toMatchObject({ outcome: 'converged' });
     await untilReady(node, 'True');
     await run('kubectl', 'run', pod, '--image=cke.lab/echo:1', `--overrides=${JSON.stringify(overrides)}`);
     await kubectl('wait', `pod/${pod}`, '--for=condition=Ready', '--timeout=60s');
@@ -64,7 +73,7 @@ describe('a node in service runs containerd 1', () => {
 
   test('a second nodes prepare changes nothing, and apply then runs no step', async () => {
     expect(await prepare('--upgrade-runtime')).toEqual([{ node, state: 'ready', ran: [] }]);
-    expect(await apply(withOldNode())).toMatchObject({ outcome: 'converged', done: [] });
+    expect(await apply(declarationWithOldNode())).toMatchObject({ outcome: 'converged', done: [] });
   });
 });
 

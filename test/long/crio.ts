@@ -13,7 +13,7 @@ import { moduleSources, unpackPackages } from './sources.ts';
 export const crioSocket = '/var/run/crio/crio.sock';
 
 /** The programs' directory on a node. It is under /var/lib, which is backed by a directory of the host. */
-const onNode = '/var/lib/crio-programs';
+const programsDirectoryOnNode = '/var/lib/crio-programs';
 
 /** Collects CRI-O and its helpers in one directory: `crio` and `pinns` from CRI-O's Go module, `conmon` and its library from Debian. */
 export async function crioPrograms(): Promise<string> {
@@ -35,11 +35,11 @@ async function compilePinns(program: string): Promise<void> {
 export async function startCrio(name: string, programs: string, registry: Registry): Promise<void> {
   const node = lab.node(name);
   cpSync(programs, join(node.disk, 'crio-programs'), { recursive: true, verbatimSymlinks: true });
-  await node.exec(['sh', '-ec', install]);
+  await node.exec(['sh', '-ec', installScript]);
   const write = (path: string, text: string) =>
     node.exec(['sh', '-ec', `mkdir -p $(dirname ${path}); cat >${path}`], text);
-  await write(runtime, runtimeWrapper);
-  await node.exec(['chmod', '755', runtime]);
+  await write(runtimeWrapperPath, runtimeWrapper);
+  await node.exec(['chmod', '755', runtimeWrapperPath]);
   await write('/etc/crio/crio.conf', configuration);
   await write('/etc/containers/policy.json', JSON.stringify({ default: [{ type: 'insecureAcceptAnything' }] }));
   await write('/etc/containers/registries.conf', mirrors(registry.host));
@@ -55,13 +55,13 @@ export async function startCrio(name: string, programs: string, registry: Regist
   );
 }
 
-const install = `cp ${onNode}/crio ${onNode}/pinns /usr/local/bin/
-cp ${onNode}/usr/bin/conmon /usr/bin/
-cp -a ${onNode}/usr/lib/x86_64-linux-gnu/libglib-2.0.so.0* /usr/lib/x86_64-linux-gnu/
+const installScript = `cp ${programsDirectoryOnNode}/crio ${programsDirectoryOnNode}/pinns /usr/local/bin/
+cp ${programsDirectoryOnNode}/usr/bin/conmon /usr/bin/
+cp -a ${programsDirectoryOnNode}/usr/lib/x86_64-linux-gnu/libglib-2.0.so.0* /usr/lib/x86_64-linux-gnu/
 mkdir -p /var/lib/containers
 `;
 
-const runtime = '/usr/local/sbin/runc-crio';
+const runtimeWrapperPath = '/usr/local/sbin/runc-crio';
 
 /** Removes the huge page limits that CRI-O sets whenever the kernel supports huge pages. A lab node has no cgroup hierarchy for them. */
 const runtimeWrapper = `#!/bin/sh
@@ -83,7 +83,7 @@ conmon_cgroup = "pod"
 default_runtime = "runc"
 pinns_path = "/usr/local/bin/pinns"
 [crio.runtime.runtimes.runc]
-runtime_path = "${runtime}"
+runtime_path = "${runtimeWrapperPath}"
 monitor_path = "/usr/bin/conmon"
 monitor_cgroup = "pod"
 [crio.image]

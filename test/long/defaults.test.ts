@@ -4,7 +4,7 @@ import type { Document } from 'yaml';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { components } from '../../cluster/components/component.ts';
 import { repository } from '../../lab/state.ts';
-import { allContainers, containerIds, dockerOf, replaced, type Container } from '../e2e/containers.ts';
+import { allContainers, containerIds, dockerOf, changedContainers, type Container } from '../e2e/containers.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { beginKeyChange, untilKeyChanged, readEncryptionRecord } from '../e2e/key-changes.ts';
 import { freshLab, prepareKubectl } from '../e2e/cluster-setup.ts';
@@ -25,7 +25,7 @@ const componentContainers = async (): Promise<Container[]> =>
   (await allContainers()).filter(({ name, running }) => running && components.some((component) => component === name));
 
 /** Returns the components whose files are visible inside the container. Each component's files are stored under `.sets/COMPONENT`. */
-async function visibleSets({ node, pid }: Container): Promise<string[]> {
+async function visibleFileSets({ node, pid }: Container): Promise<string[]> {
   const roots = ['kubernetes', 'etcd', 'rivers'].map((name) => `/proc/${pid}/root/etc/${name}`).join(' ');
   const found = await lab.node(node).exec(['sh', '-c', `find ${roots} -type f 2>/dev/null || true`]);
   return [...new Set([...found.matchAll(/\/\.sets\/([^/]+)\//gu)].map(([, set = '']) => set))];
@@ -34,7 +34,7 @@ async function visibleSets({ node, pid }: Container): Promise<string[]> {
 async function expectContainersIsolated(): Promise<void> {
   for (const container of await componentContainers()) {
     const where = `${container.name} on ${container.node}`;
-    expect(await visibleSets(container), where).toEqual([container.name]);
+    expect(await visibleFileSets(container), where).toEqual([container.name]);
     const { HostConfig } = await dockerOf(lab.node(container.node)).getContainer(container.name).inspect();
     const isPrivileged = container.name === 'kubelet' || container.name === 'kube-proxy';
     expect([where, HostConfig.Privileged, HostConfig.CapDrop]).toEqual([
@@ -59,7 +59,7 @@ describe('a cluster with defaults 1', () => {
   test('keeps defaults 1 if its declaration does not set `defaults`', async () => {
     const before = await containerIds();
     expect(await apply(writeDeclaration())).toMatchObject({ outcome: 'converged', done: [] });
-    expect(replaced(before, await containerIds())).toEqual([]);
+    expect(changedContainers(before, await containerIds())).toEqual([]);
   });
 
   test('moves to defaults 2 when declared: the plan gives the reason, and each container sees only its own files', async () => {
@@ -99,9 +99,9 @@ describe('a cluster with defaults 1', () => {
     const before = await containerIds();
     const result = await cke('certificates', 'rotate', '--cluster', cluster);
     expect(result.code, result.stderr).toBe(0);
-    expect(replaced(before, await containerIds()).filter((container) => /etcd$|apiserver$/u.test(container))).toEqual(
-      [],
-    );
+    expect(
+      changedContainers(before, await containerIds()).filter((container) => /etcd$|apiserver$/u.test(container)),
+    ).toEqual([]);
   });
 
   test('the Vault KMS plugin wraps keys, and its container is isolated like the others', async () => {

@@ -6,8 +6,8 @@ import {
   serviceDnsName,
   untilResolved,
   lookUp,
-  pods,
-  somePod,
+  runningPods,
+  firstDnsClientPod,
   startPods,
 } from '../e2e/dns-pods.ts';
 import { fromJson } from '../e2e/json.ts';
@@ -24,7 +24,7 @@ import {
   seconds,
   until,
 } from '../e2e/story.ts';
-import { startUpstream } from '../e2e/upstream-dns.ts';
+import { startUpstreamDns } from '../e2e/upstream-dns.ts';
 
 const externalAddress = '192.0.2.7';
 /** The kubelet refreshes a pod's mounted ConfigMaps about once a minute. */
@@ -39,13 +39,13 @@ afterAll(async () => {
 describe('names outside of the cluster', () => {
   let stopUpstream: () => Promise<void> = async () => {};
   beforeAll(async () => {
-    stopUpstream = await startUpstream(outsideAddress(), externalAddress);
+    stopUpstream = await startUpstreamDns(outsideAddress(), externalAddress);
   });
   afterAll(() => stopUpstream());
 
   test('changed dns_servers take effect on every node without a restart of any DNS pod', async () => {
     const restarts = async () =>
-      (await pods('cke.cybozu.com/appname=node-dns', 'kube-system'))
+      (await runningPods('cke.cybozu.com/appname=node-dns', 'kube-system'))
         .map(({ metadata: { uid }, status: { containerStatuses } }) =>
           [uid, ...containerStatuses.map(({ restartCount }) => restartCount)].join(' '),
         )
@@ -54,7 +54,10 @@ describe('names outside of the cluster', () => {
     // Use a new name for each run, because the caches remember the names of earlier runs.
     const externalName = `www-${Date.now()}.example.org`;
     const before = await restarts();
-    expect(await lookUp(await somePod(), externalName), 'no upstream DNS server is declared yet').toBeUndefined();
+    expect(
+      await lookUp(await firstDnsClientPod(), externalName),
+      'no upstream DNS server is declared yet',
+    ).toBeUndefined();
     const file = writeDeclaration((document) => document.set('dns_servers', [outsideAddress()]));
     const changedAt = Date.now();
     expect(await apply(file)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
@@ -97,7 +100,7 @@ describe('CoreDNS is scaled to zero and then restored', () => {
   const coreDnsDeployment = ['--namespace', 'kube-system', 'deployment/cluster-dns'];
 
   test('names that were queried before still resolve; reconcile reverts the edited field and nothing else', async () => {
-    const pod = await somePod();
+    const pod = await firstDnsClientPod();
     await untilResolved(pod, serviceDnsName('kubernetes'));
     await run('cke-client', 'pause', '--cluster', cluster, '--reason', 'a test without CoreDNS');
     await kubectl('scale', ...coreDnsDeployment, '--replicas=0');

@@ -27,12 +27,12 @@ describe('Docker is restarted on a node', () => {
 
   test('a pod keeps running and all our containers restart automatically, even with no Temporal worker running', async () => {
     const before = await podContainer();
-    const pid = await processOf(before.id);
+    const processBefore = await pidAndStartTimeOf(before.id);
     await lab.endWorkers();
     const begun = performance.now();
     await lab.node(node).stopService('dockerd');
     await until('a stopped Docker', dockerIsDown, { seconds: 30 });
-    expect(await processOf(before.id), 'the pod’s process while Docker is down').toBe(pid);
+    expect(await pidAndStartTimeOf(before.id), 'the pod’s process while Docker is down').toBe(processBefore);
     await lab.node(node).startService('dockerd');
     for (const name of ['rivers', 'kubelet', 'kube-proxy'])
       await until(`${name} after the restart`, () => isRunning(name), { seconds: 60 });
@@ -42,7 +42,7 @@ describe('Docker is restarted on a node', () => {
     );
     await untilReady(node, 'True');
     expect(await podContainer()).toEqual(before);
-    expect(await processOf(before.id)).toBe(pid);
+    expect(await pidAndStartTimeOf(before.id)).toBe(processBefore);
   });
 
   test('the Temporal worker finds nothing to do afterwards', async () => {
@@ -64,7 +64,7 @@ async function podContainer(): Promise<{ id: string; restarts: number }> {
 }
 
 /** The PID and start time of the pod's process, according to the node's kernel. */
-async function processOf(id: string): Promise<string> {
+async function pidAndStartTimeOf(id: string): Promise<string> {
   const tasks = await lab.node(node).exec(['ctr', '--namespace', 'k8s.io', 'tasks', 'list']);
   const pid = tasks
     .split('\n')

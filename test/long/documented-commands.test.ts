@@ -8,14 +8,14 @@ import { repository } from '../../lab/state.ts';
 import { presentVersions } from '../../lab/versions.ts';
 import { loseData } from '../e2e/emptied.ts';
 import { lab } from '../e2e/story.ts';
-import { blocksOf, applySubstitutions, type GuideSubstitution, inlineCommands } from './guide.ts';
+import { shellBlocksOfChapter, applySubstitutions, type GuideSubstitution, inlineCommands } from './guide.ts';
 import {
   inReaderDirectory,
   declaredNodes,
   directory,
-  edit,
+  editDeclaration,
   editNode,
-  linesOf,
+  chapterCommandLines,
   runDocumentedCommands,
   untilShown,
 } from './reader.ts';
@@ -28,10 +28,12 @@ import { typeAtTerminal } from './terminal.ts';
 const testOptions = { retry: 0, timeout: 900_000 };
 
 const inDemo: GuideSubstitution = { guide: 'prod', here: 'demo' };
-const yes = { 'Type yes': 'yes' };
-const system = 'forky';
+const confirmWithYes = { 'Type yes': 'yes' };
+const debianRelease = 'forky';
 
-const [demo = '', , removal = ''] = (blocksOf('README.md', 'CKE on Temporal', 3)[0] ?? '').split('\n');
+const [startDemoCommand = '', , removeDemoCommand = ''] = (
+  shellBlocksOfChapter('README.md', 'CKE on Temporal', 3)[0] ?? ''
+).split('\n');
 
 /** Runs a command from README.md in the checkout, with this test's lab name. */
 async function runInCheckout(commands: string): Promise<void> {
@@ -53,7 +55,7 @@ async function keepPowered(): Promise<void> {
 beforeAll(async () => {
   await lab.down();
   await lab.up({ controlPlanes: 0, workers: 0, images: 'kms too' });
-  await runInCheckout(demo);
+  await runInCheckout(startDemoCommand);
   copyFileSync(join(lab.paths.directory, 'cluster.yaml'), inReaderDirectory('cluster.yaml'));
   copyFileSync(lab.paths.kubeconfig, inReaderDirectory('admin.kubeconfig'));
   powerOnLoop = keepPowered();
@@ -61,30 +63,33 @@ beforeAll(async () => {
 afterAll(async () => {
   powerOnAbort.abort();
   await powerOnLoop;
-  await runInCheckout(removal);
+  await runInCheckout(removeDemoCommand);
   rmSync(directory, { recursive: true });
 });
 
 test('a plan is saved, and carried out later (approvals.md)', testOptions, async () => {
-  const [plan = '', apply = ''] = linesOf('approvals.md', 'Save a plan');
+  const [plan = '', apply = ''] = chapterCommandLines('approvals.md', 'Save a plan');
   editNode('worker-1', { labels: { rack: 'r1' } });
   await runDocumentedCommands(plan, { code: 2 });
   expect(await runDocumentedCommands(apply)).toContain('converged');
 });
 
 test('a node is changed (nodes.md)', testOptions, async () => {
-  const [plan = '', apply = ''] = linesOf('nodes.md', 'Nodes');
+  const [plan = '', apply = ''] = chapterCommandLines('nodes.md', 'Nodes');
   editNode('worker-1', { labels: { rack: 'r2' } });
   expect(await runDocumentedCommands(plan, { code: 2 })).toContain('1 step to do');
   expect(await runDocumentedCommands(apply)).toContain('converged');
 });
 
 test('reboots wait for an approval (reboots.md, approvals.md)', testOptions, async () => {
-  const [some = '', all = '', list = '', cancel = '', pause = '', resume = ''] = linesOf('reboots.md', 'Reboots');
-  const [status = '', approve = '', reject = ''] = linesOf('approvals.md', 'Steps that wait');
-  edit((document) => document.set('approvals', { required_for: ['reboot'] }));
+  const [rebootNamedNodes = '', all = '', list = '', cancel = '', pause = '', resume = ''] = chapterCommandLines(
+    'reboots.md',
+    'Reboots',
+  );
+  const [status = '', approve = '', reject = ''] = chapterCommandLines('approvals.md', 'Steps that wait');
+  editDeclaration((document) => document.set('approvals', { required_for: ['reboot'] }));
   await runDocumentedCommands('cke-client apply cluster.yaml');
-  expect(await runDocumentedCommands(some)).toContain('to be rebooted: worker-1, worker-2');
+  expect(await runDocumentedCommands(rebootNamedNodes)).toContain('to be rebooted: worker-1, worker-2');
   await untilShown('cke-client status', /approve \w+[^]*approve \w+/u);
   const approvalRequests = [
     ...(await runDocumentedCommands(status, { code: 3 })).matchAll(/cke-client approve (\w+)/gu),
@@ -98,32 +103,32 @@ test('reboots wait for an approval (reboots.md, approvals.md)', testOptions, asy
   expect(await runDocumentedCommands(cancel)).toContain('cancelled: worker-1');
   await runDocumentedCommands(pause);
   await runDocumentedCommands(resume);
-  edit((document) => document.delete('approvals'));
+  editDeclaration((document) => document.delete('approvals'));
   await untilShown('cke-client apply cluster.yaml', /converged/u);
   expect(await runDocumentedCommands(all)).toContain('rebooted: worker-1, worker-2');
 });
 
 test('machines are repaired (repairs.md)', testOptions, async () => {
-  const lines = linesOf('repairs.md', 'Repairs');
-  const [add = '', outside = '', list = '', cancel = '', forget = '', pause = '', resume = ''] = lines;
+  const lines = chapterCommandLines('repairs.md', 'Repairs');
+  const [add = '', addOutsideMachine = '', list = '', cancel = '', forget = '', pause = '', resume = ''] = lines;
   const operation = {
     operation: 'unreachable',
     health_check_command: ['sh', '-c', 'echo true'],
     repair_steps: [{ repair_command: ['true'], watch_seconds: 60 }],
   };
   const procedure = { machine_types: ['type1'], repair_operations: [operation] };
-  edit((document) => document.set('repair', { repair_procedures: [procedure] }));
+  editDeclaration((document) => document.set('repair', { repair_procedures: [procedure] }));
   await runDocumentedCommands('cke-client apply cluster.yaml');
   await runDocumentedCommands(pause);
   await runDocumentedCommands(add);
   await untilShown(list, /worker-1 +unreachable +queued/u);
   expect(await runDocumentedCommands(cancel)).toContain('cancelled: worker-1');
   await runDocumentedCommands(resume);
-  expect(await runDocumentedCommands(outside)).toContain('repaired: 10.0.0.99');
+  expect(await runDocumentedCommands(addOutsideMachine)).toContain('repaired: 10.0.0.99');
   expect(await runDocumentedCommands(forget)).toContain('deleted: worker-1, 10.0.0.99');
 });
 
-const web = `
+const webManifests = `
 apiVersion: v1
 kind: Namespace
 metadata: { name: web }
@@ -139,10 +144,10 @@ spec:
 `;
 
 test('Kubernetes objects are managed in the cluster (resources.md)', testOptions, async () => {
-  const lines = linesOf('resources.md', 'Kubernetes objects');
+  const lines = chapterCommandLines('resources.md', 'Kubernetes objects');
   const [diff = '', set = '', chart = '', list = '', get = '', remove = ''] = lines;
   mkdirSync(inReaderDirectory('manifests'));
-  writeFileSync(inReaderDirectory('manifests/web.yaml'), web);
+  writeFileSync(inReaderDirectory('manifests/web.yaml'), webManifests);
   writeFileSync(
     inReaderDirectory('rendered.yaml'),
     'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: chart, namespace: web }\n',
@@ -156,9 +161,9 @@ test('Kubernetes objects are managed in the cluster (resources.md)', testOptions
 });
 
 test('the manager’s secrets are stored in Vault (backups.md, images.md, notifications.md)', testOptions, async () => {
-  const [bucket = ''] = blocksOf('backups.md', 'Where the snapshots are', 1);
-  const [login = ''] = blocksOf('images.md', 'Private registries', 1);
-  const [webhooks = ''] = blocksOf('notifications.md', 'Notifications', 1);
+  const [bucket = ''] = shellBlocksOfChapter('backups.md', 'Where the snapshots are', 1);
+  const [login = ''] = shellBlocksOfChapter('images.md', 'Private registries', 1);
+  const [webhooks = ''] = shellBlocksOfChapter('notifications.md', 'Notifications', 1);
   await runDocumentedCommands(bucket, { instead: [{ guide: 'cke/NAME', here: 'cke/demo' }] });
   await runDocumentedCommands(login, { instead: [inDemo] });
   await runDocumentedCommands(webhooks, { instead: [inDemo] });
@@ -166,7 +171,7 @@ test('the manager’s secrets are stored in Vault (backups.md, images.md, notifi
 });
 
 test('the commands for troubleshooting name resolution work (dns.md)', testOptions, async () => {
-  const [logs = '', pods = '', lookup = ''] = blocksOf('dns.md', 'Something does not resolve', 3);
+  const [logs = '', pods = '', lookup = ''] = shellBlocksOfChapter('dns.md', 'Something does not resolve', 3);
   const [cacheLogs = '', listening = ''] = logs.split('\n');
   expect(await runDocumentedCommands(cacheLogs)).toContain('[pod/node-dns-');
   expect(await lab.node('worker-1').exec(['sh', '-c', listening])).toContain(':53');
@@ -181,42 +186,42 @@ test('the commands for troubleshooting name resolution work (dns.md)', testOptio
 });
 
 test('a cluster and a node are paused and resumed (operations.md, nodes.md)', testOptions, async () => {
-  const [pause = '', resume = ''] = linesOf('operations.md', 'Something is wrong');
-  const [onNode = ''] = blocksOf('nodes.md', 'Work on a node', 1);
+  const [pause = '', resume = ''] = chapterCommandLines('operations.md', 'Something is wrong');
+  const [onNode = ''] = shellBlocksOfChapter('nodes.md', 'Work on a node', 1);
   expect(await runDocumentedCommands(pause)).toContain('paused');
   expect(await runDocumentedCommands(resume)).toContain('resumed');
   await runDocumentedCommands(onNode, { instead: [{ guide: 'worker-3', here: 'worker-2' }] });
 });
 
 test('people get access by a CertificateSigningRequest (certificates.md)', testOptions, async () => {
-  const [request = ''] = blocksOf('certificates.md', 'CertificateSigningRequests', 1);
+  const [request = ''] = shellBlocksOfChapter('certificates.md', 'CertificateSigningRequests', 1);
   expect(await runDocumentedCommands(request)).toMatch(/Username +alice/u);
 });
 
 test('kubeconfigs and Vault logins are revoked (keys.md)', testOptions, async () => {
-  const [kubeconfigs = ''] = blocksOf('keys.md', 'Take kubeconfigs back', 1);
-  const [exchange = ''] = blocksOf('keys.md', 'Rotate the worker', 1);
-  const [logins = ''] = blocksOf('keys.md', 'End copied logins', 1);
+  const [kubeconfigs = ''] = shellBlocksOfChapter('keys.md', 'Take kubeconfigs back', 1);
+  const [rotateSecretId = ''] = shellBlocksOfChapter('keys.md', 'Rotate the worker', 1);
+  const [logins = ''] = shellBlocksOfChapter('keys.md', 'End copied logins', 1);
   await runDocumentedCommands(kubeconfigs);
   expect(await runDocumentedCommands('kubectl get nodes', { code: 1 })).toContain('Forbidden');
   await runDocumentedCommands('cke-client resume');
   await untilShown('kubectl auth can-i get nodes', /yes/u);
-  expect(await runDocumentedCommands(exchange)).toContain('the secret-id was replaced');
-  const answers = { "Operator's token": lab.environment()['VAULT_TOKEN'] ?? '', ...yes };
+  expect(await runDocumentedCommands(rotateSecretId)).toContain('the secret-id was replaced');
+  const answers = { "Operator's token": lab.environment()['VAULT_TOKEN'] ?? '', ...confirmWithYes };
   expect(await runDocumentedCommands(`unset VAULT_TOKEN\n${logins}`, { answers })).toContain(
     'this machine has a new secret-id',
   );
 });
 
 test('the nodes of the cluster are generated from an inventory (inventory.md)', testOptions, async () => {
-  const [plan = '', set = '', run = ''] = linesOf('inventory.md', 'Machines from an inventory');
+  const [plan = '', set = '', run = ''] = chapterCommandLines('inventory.md', 'Machines from an inventory');
   const machines = declaredNodes().map(({ address, hostname, control_plane: isControlPlane }) => {
     const role = isControlPlane ? 'cs' : 'compute';
     return { serial: hostname, address, hostname, role };
   });
   writeFileSync(inReaderDirectory('machines.json'), JSON.stringify(machines));
   copyFileSync(inReaderDirectory('cluster.yaml'), inReaderDirectory('template.yaml'));
-  edit((document) => {
+  editDeclaration((document) => {
     document.set('nodes', [
       { user: 'cke', control_plane: true, labels: { 'cke.cybozu.com/role': 'cs' } },
       { user: 'cke', labels: { 'cke.cybozu.com/role': 'compute' } },
@@ -241,11 +246,11 @@ test.each(inlineCommands)('$command ($page)', testOptions, async ({ command, cod
 });
 
 test('a control plane is replaced (nodes.md)', testOptions, async () => {
-  const [replace = ''] = blocksOf('nodes.md', 'Replace a node', 1);
-  const { address } = await lab.addNode('cp-7', { system });
+  const [replace = ''] = shellBlocksOfChapter('nodes.md', 'Replace a node', 1);
+  const { address } = await lab.addNode('cp-7', { system: debianRelease });
   const output = await runDocumentedCommands(replace, {
     instead: [{ guide: '10.0.0.17', here: address }],
-    answers: yes,
+    answers: confirmWithYes,
   });
   expect(output, 'a control plane gets no keys before a person has confirmed its host key').toMatch(/cp-7 .* SHA256:/u);
   expect(output).toContain('converged');
@@ -254,13 +259,16 @@ test('a control plane is replaced (nodes.md)', testOptions, async () => {
 });
 
 test('a field that requires a stopped kubelet is changed (nodes.md)', testOptions, async () => {
-  const [pause = '', stop = '', apply = '', resume = ''] = linesOf('nodes.md', 'Fields that need a stopped kubelet');
+  const [pause = '', stop = '', apply = '', resume = ''] = chapterCommandLines(
+    'nodes.md',
+    'Fields that need a stopped kubelet',
+  );
   const instead = [{ guide: 'gpu-1', here: 'worker-2' }];
   await runDocumentedCommands(pause, { instead });
   await lab.node('worker-2').exec(['sh', '-c', stop]);
   const kind = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration' };
   const kubelet = { config: { ...kind, topologyManagerPolicy: 'best-effort' } };
-  edit((document) => document.set('pools', [{ name: 'static-cpus', kubelet }]));
+  editDeclaration((document) => document.set('pools', [{ name: 'static-cpus', kubelet }]));
   editNode('worker-2', { pool: 'static-cpus' });
   await runDocumentedCommands(apply);
   await runDocumentedCommands(resume, { instead });
@@ -268,7 +276,7 @@ test('a field that requires a stopped kubelet is changed (nodes.md)', testOption
 });
 
 test('the new host key of a reinstalled machine is accepted (errors.md)', testOptions, async () => {
-  const [scan = '', accept = ''] = linesOf('errors.md', 'NodeHostKeyChanged');
+  const [scan = '', accept = ''] = chapterCommandLines('errors.md', 'NodeHostKeyChanged');
   const node = lab.node('worker-2');
   await node.exec(['sh', '-c', 'cd /etc/ssh; rm ssh_host_*; ssh-keygen -q -t ed25519 -N "" -f ssh_host_ed25519_key']);
   await node.powerOff();
@@ -287,9 +295,9 @@ test('the new host key of a reinstalled machine is accepted (errors.md)', testOp
 });
 
 test('certificates and keys are renewed (certificates.md, keys.md, secrets-encryption.md)', testOptions, async () => {
-  const [certificates = '', access = ''] = blocksOf('certificates.md', 'Certificates', 2);
-  const [authority = ''] = blocksOf('keys.md', 'Rotate a CA', 1);
-  const [secrets = ''] = blocksOf('secrets-encryption.md', 'Rotate the key, or', 1);
+  const [certificates = '', access = ''] = shellBlocksOfChapter('certificates.md', 'Certificates', 2);
+  const [authority = ''] = shellBlocksOfChapter('keys.md', 'Rotate a CA', 1);
+  const [secrets = ''] = shellBlocksOfChapter('secrets-encryption.md', 'Rotate the key, or', 1);
   expect(await runDocumentedCommands(certificates)).toMatch(/sound +worker-1/u);
   expect(await runDocumentedCommands(access, { instead: [{ guide: 'NAME', here: 'app' }] })).toContain(
     'BEGIN CERTIFICATE',
@@ -301,12 +309,12 @@ test('certificates and keys are renewed (certificates.md, keys.md, secrets-encry
 });
 
 test('the encryption key for Secrets moves into Vault (secrets-encryption.md)', testOptions, async () => {
-  const [prepare = '', change = ''] = blocksOf('secrets-encryption.md', 'Keys that never leave Vault', 2);
+  const [prepare = '', change = ''] = shellBlocksOfChapter('secrets-encryption.md', 'Keys that never leave Vault', 2);
   const [apply = '', rotate = ''] = change.split('\n');
   const { gateway, ports, subnet } = lab.record();
   await runDocumentedCommands(prepare, { instead: [inDemo, { guide: '10.0.0.0/28', here: subnet }] });
   const vault = { address: `https://${gateway}:${ports.vault}`, ca: readFileSync(lab.paths.pki('ca.crt'), 'utf8') };
-  edit((document) => document.set('secrets_encryption', { provider: 'kms', vault }));
+  editDeclaration((document) => document.set('secrets_encryption', { provider: 'kms', vault }));
   // Exit code 3 (blocked): the cluster waits for `rotate-key`.
   expect(await runDocumentedCommands(apply, { code: 3 })).toContain('rotate-key');
   expect(await runDocumentedCommands(rotate)).toContain('kms');
@@ -323,13 +331,13 @@ async function declareProd(create: string): Promise<void> {
     'addresses of the control planes': lab.node('server-1').address,
     'addresses of the workers': '',
     'SSH user for': 'kate',
-    ...yes,
+    ...confirmWithYes,
   };
   await runDocumentedCommands(forProd(create), { answers });
   const { options } = parseDocument(readFileSync(inReaderDirectory('cluster.yaml'), 'utf8')).toJS() as {
     options: unknown;
   };
-  edit((document) => {
+  editDeclaration((document) => {
     document.set('options', options);
     // Turn off backups, which would write to a directory on the machine that runs this test.
     document.delete('etcd_backup');
@@ -340,26 +348,26 @@ test(
   'a cluster is built on a new server, and its SSH key rotated (README.md, servers.md, keys.md)',
   testOptions,
   async () => {
-    const [key = '', user = ''] = blocksOf('servers.md', 'Create the key', 2);
-    const [, build = ''] = blocksOf('README.md', 'CKE on Temporal', 3);
+    const [key = '', user = ''] = shellBlocksOfChapter('servers.md', 'Create the key', 2);
+    const [, build = ''] = shellBlocksOfChapter('README.md', 'CKE on Temporal', 3);
     const [init = '', create = '', prepare = '', plan = '', ...apply] = build.split('\n');
-    const [all = '', one = ''] = linesOf('servers.md', 'Prepare servers with');
-    const [upgrade = ''] = blocksOf('servers.md', 'Container runtimes', 1);
-    const [rotate = ''] = blocksOf('keys.md', 'Rotate the SSH key', 1);
-    await lab.addNode('server-1', { system, setup: 'as-installed' });
+    const [prepareAllServers = '', prepareOneServer = ''] = chapterCommandLines('servers.md', 'Prepare servers with');
+    const [upgrade = ''] = shellBlocksOfChapter('servers.md', 'Container runtimes', 1);
+    const [rotate = ''] = shellBlocksOfChapter('keys.md', 'Rotate the SSH key', 1);
+    await lab.addNode('server-1', { system: debianRelease, setup: 'as-installed' });
     mkdirSync(inReaderDirectory('prod'));
-    const [line = ''] = /^ssh-ed25519 \S+/mu.exec(await runDocumentedCommands(forProd(init))) ?? [];
-    expect(await runDocumentedCommands(forProd(key)), 'the same key').toContain(line);
-    await asRoot(applySubstitutions(user, [{ guide: 'PUBLIC-KEY', here: line }]), 'kate');
+    const [publicKey = ''] = /^ssh-ed25519 \S+/mu.exec(await runDocumentedCommands(forProd(init))) ?? [];
+    expect(await runDocumentedCommands(forProd(key)), 'the same key').toContain(publicKey);
+    await asRoot(applySubstitutions(user, [{ guide: 'PUBLIC-KEY', here: publicKey }]), 'kate');
     await declareProd(create);
     const ready = '1 of 1 node ready';
-    expect(await runDocumentedCommands(forProd(prepare), { answers: yes })).toContain(ready);
-    expect(await runDocumentedCommands(forProd(all))).toContain(ready);
+    expect(await runDocumentedCommands(forProd(prepare), { answers: confirmWithYes })).toContain(ready);
+    expect(await runDocumentedCommands(forProd(prepareAllServers))).toContain(ready);
     await runDocumentedCommands(forProd(plan), { code: 2 });
     expect(await runDocumentedCommands(forProd(apply.join('\n')))).toContain('converged');
-    expect(await runDocumentedCommands(forProd(one), { instead: [{ guide: 'worker-4', here: 'cp-1' }] })).toContain(
-      ready,
-    );
+    expect(
+      await runDocumentedCommands(forProd(prepareOneServer), { instead: [{ guide: 'worker-4', here: 'cp-1' }] }),
+    ).toContain(ready);
     expect(await runDocumentedCommands(forProd(upgrade), { instead: [{ guide: 'worker-1', here: 'cp-1' }] })).toContain(
       ready,
     );
@@ -369,15 +377,15 @@ test(
 );
 
 test('Kubernetes is upgraded, and an etcd downgrade is enabled and cancelled (upgrades.md)', testOptions, async () => {
-  const [versions = '', , plan = '', pull = '', apply = ''] = linesOf('upgrades.md', 'Upgrade Kubernetes');
-  const [downgradeCommands = ''] = blocksOf('upgrades.md', 'Go back to an older etcd', 1);
+  const [versions = '', , plan = '', pull = '', apply = ''] = chapterCommandLines('upgrades.md', 'Upgrade Kubernetes');
+  const [downgradeCommands = ''] = shellBlocksOfChapter('upgrades.md', 'Go back to an older etcd', 1);
   expect(await runDocumentedCommands(forProd(versions))).toContain(presentVersions.kubernetes);
   // The lab has no later patch release, so tag the current images with that version too.
   const later = presentVersions.kubernetes.replace(/\d+$/u, (patch) => String(Number(patch) + 1));
   const retagScript = `docker images --format '{{.Repository}}:{{.Tag}}' | sed -n 's/:v${presentVersions.kubernetes}$//p' |
   while read -r name; do docker tag "$name:v${presentVersions.kubernetes}" "$name:v${later}"; done`;
   await lab.node('server-1').exec(['sh', '-c', retagScript]);
-  edit((document) => document.set('kubernetes_version', later), 'prod/cluster.yaml');
+  editDeclaration((document) => document.set('kubernetes_version', later), 'prod/cluster.yaml');
   expect(await runDocumentedCommands(forProd(plan), { code: 2 })).toContain('kube-apiserver');
   await runDocumentedCommands(forProd(pull));
   expect(await runDocumentedCommands(forProd(apply))).toContain('converged');
@@ -392,8 +400,11 @@ test('Kubernetes is upgraded, and an etcd downgrade is enabled and cancelled (up
 });
 
 test('a cluster is destroyed, built again, and destroyed by a script (daily.md)', testOptions, async () => {
-  const [destroy = '', byScript = ''] = linesOf('daily.md', 'Destroy a cluster');
-  const [init = '', create = '', validate = '', plan = '', ...apply] = linesOf('daily.md', 'Build another cluster');
+  const [destroy = '', byScript = ''] = chapterCommandLines('daily.md', 'Destroy a cluster');
+  const [init = '', create = '', validate = '', plan = '', ...apply] = chapterCommandLines(
+    'daily.md',
+    'Build another cluster',
+  );
   const instead = [{ guide: 'staging', here: 'prod' }];
   await runDocumentedCommands(destroy, { instead, answers: { "Type the cluster's name": 'prod' } });
   // Skip the documented reboot, because it would erase the SSH user on this lab machine. The reboot only serves to clear the old pod
@@ -410,8 +421,8 @@ test(
   'root creates a user with a password, and configures a proxy for Docker (getting-started.md, servers.md)',
   testOptions,
   async () => {
-    const [user = ''] = blocksOf('getting-started.md', 'Getting started', 1);
-    const [proxy = ''] = blocksOf('servers.md', 'Servers behind a proxy', 1);
+    const [user = ''] = shellBlocksOfChapter('getting-started.md', 'Getting started', 1);
+    const [proxy = ''] = shellBlocksOfChapter('servers.md', 'Servers behind a proxy', 1);
     await asRoot(user, 'carl', 'a password\na password\n');
     const node = lab.node('server-1');
     expect(await node.exec(['su', 'carl', '-c', 'sudo -n id -un'])).toBe('root\n');
@@ -426,40 +437,42 @@ const allowBlocked = (command: string) => `${command.trimEnd()} || test $? = 3`;
 const snapshot = { place: '' };
 
 test('etcd recovers from the remaining member (backups.md)', testOptions, async () => {
-  const [backups = ''] = blocksOf('backups.md', 'Backups', 1);
-  const [recover = ''] = blocksOf('backups.md', 'Recover from the member', 1);
+  const [backups = ''] = shellBlocksOfChapter('backups.md', 'Backups', 1);
+  const [recover = ''] = shellBlocksOfChapter('backups.md', 'Recover from the member', 1);
   const output = await runDocumentedCommands(backups);
   expect(output).toContain('the restore drill passed');
   snapshot.place = /\S+:\/\S+\.db/u.exec(output)?.[0] ?? '';
   for (const name of ['cp-3', 'cp-7']) await loseData(name);
   await untilShown('cke-client status', /EtcdUnavailable/u);
-  await runDocumentedCommands(allowBlocked(recover), { answers: yes });
+  await runDocumentedCommands(allowBlocked(recover), { answers: confirmWithYes });
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
 
 test('the cluster continues without its lost control planes (backups.md)', testOptions, async () => {
-  const [apply = '', recover = ''] = linesOf('backups.md', 'Go on without');
+  const [apply = '', recover = ''] = chapterCommandLines('backups.md', 'Go on without');
   const lost = ['cp-3', 'cp-7'];
   // Add the new machine before removing the old machines, so that it does not reuse one of their addresses.
-  await lab.addNode('cp-4', { system, setup: 'as-installed' });
+  await lab.addNode('cp-4', { system: debianRelease, setup: 'as-installed' });
   for (const name of ['cp-2', ...lost]) await lab.removeNode(name);
   await untilShown('cke-client status', /EtcdUnavailable/u);
-  edit((document) =>
+  editDeclaration((document) =>
     document.set(
       'nodes',
       declaredNodes().filter(({ hostname }) => !lost.includes(hostname)),
     ),
   );
   const instead = [{ guide: 'cp-2 cp-3', here: lost.join(' ') }];
-  expect(await runDocumentedCommands(apply, { instead, answers: yes, code: 3 })).toContain("etcd can't be observed");
-  expect(await runDocumentedCommands(allowBlocked(recover), { instead, answers: yes })).not.toContain(
+  expect(await runDocumentedCommands(apply, { instead, answers: confirmWithYes, code: 3 })).toContain(
+    "etcd can't be observed",
+  );
+  expect(await runDocumentedCommands(allowBlocked(recover), { instead, answers: confirmWithYes })).not.toContain(
     'cke-client approve',
   );
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
 
 test('a snapshot is restored (backups.md)', testOptions, async () => {
-  const [restore = ''] = blocksOf('backups.md', 'Restore a snapshot', 1);
+  const [restore = ''] = shellBlocksOfChapter('backups.md', 'Restore a snapshot', 1);
   await loseData('cp-1');
   await untilShown('cke-client status', /EtcdUnavailable/u);
   const instead = [{ guide: 'PLACE', here: snapshot.place }];
@@ -468,17 +481,21 @@ test('a snapshot is restored (backups.md)', testOptions, async () => {
 });
 
 test('a snapshot is restored onto a new machine (backups.md)', testOptions, async () => {
-  const [declare = '', restore = ''] = blocksOf('backups.md', 'Restore onto new machines', 2);
+  const [declare = '', restore = ''] = shellBlocksOfChapter('backups.md', 'Restore onto new machines', 2);
   const [prepare = '', plan = '', apply = ''] = declare.split('\n');
   const { address } = lab.node('cp-4');
   await lab.removeNode('cp-1');
   editNode('cp-1', { address, hostname: 'cp-4' });
   // Prepare only cp-4: the command needs sudo, which the lab's other nodes lack.
   const only = { guide: 'cluster.yaml', here: 'cluster.yaml cp-4' };
-  expect(await runDocumentedCommands(prepare, { instead: [only], answers: yes })).toContain('1 of 1 node ready');
+  expect(await runDocumentedCommands(prepare, { instead: [only], answers: confirmWithYes })).toContain(
+    '1 of 1 node ready',
+  );
   const instead = [{ guide: 'cp-1 cp-2 cp-3', here: 'cp-1' }];
   await runDocumentedCommands(plan, { instead: [...instead, { guide: / +#.*/gu, here: ' || test $? -gt 1' }] });
-  expect(await runDocumentedCommands(apply, { instead, answers: yes, code: 3 })).toContain("etcd can't be observed");
+  expect(await runDocumentedCommands(apply, { instead, answers: confirmWithYes, code: 3 })).toContain(
+    "etcd can't be observed",
+  );
   await runDocumentedCommands(allowBlocked(restore), {
     instead: [...instead, { guide: 'PLACE', here: snapshot.place }],
     answers: { "Type the cluster's name": 'demo' },
@@ -489,6 +506,6 @@ test('a snapshot is restored onto a new machine (backups.md)', testOptions, asyn
 
 /** Runs commands as root on server-1, with the user name cke replaced by `name`, because lab machines already have a user cke. */
 function asRoot(commands: string, name: string, input?: string): Promise<string> {
-  const here = applySubstitutions(commands, [{ guide: /\bcke\b/gu, here: name }]);
-  return lab.node('server-1').exec(['bash', '-ec', `cd /root\n${here}`], input);
+  const substituted = applySubstitutions(commands, [{ guide: /\bcke\b/gu, here: name }]);
+  return lab.node('server-1').exec(['bash', '-ec', `cd /root\n${substituted}`], input);
 }

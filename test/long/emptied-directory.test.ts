@@ -39,9 +39,9 @@ describe('an etcd member’s data directory is emptied without CKE’s knowledge
     }));
 
   test('the member refuses to start without its data, even when it is started by hand', async () => {
-    const begun = Math.floor(Date.now() / 1000);
+    const startSeconds = Math.floor(Date.now() / 1000);
     await dockerOf(lab.node(victim)).getContainer('etcd').start();
-    const etcdLogs = () => lab.node(victim).exec(['sh', '-c', `docker logs --since ${begun} etcd 2>&1`]);
+    const etcdLogs = () => lab.node(victim).exec(['sh', '-c', `docker logs --since ${startSeconds} etcd 2>&1`]);
     await until(
       'etcd’s log to show that the member refuses to start',
       async () => {

@@ -21,7 +21,7 @@ interface Subject {
 
 const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
 
-const configuration = `[ca]
+const opensslCaConfig = `[ca]
 default_ca = own
 [own]
 new_certs_dir = .
@@ -44,7 +44,7 @@ export async function issueFromUntrustedCa({
   const openssl = (...argv: string[]) => promisify(execFile)('openssl', argv, { cwd: directory });
   const readText = (name: string) => readFileSync(join(directory, name), 'utf8');
   try {
-    writeFileSync(join(directory, 'configuration'), configuration);
+    writeFileSync(join(directory, 'configuration'), opensslCaConfig);
     writeFileSync(join(directory, 'database'), '');
     await openssl(
       'req',

@@ -6,7 +6,7 @@ import { allContainers, containerIds } from '../e2e/containers.ts';
 import { recordCreations } from '../e2e/creations.ts';
 import { replaceDespiteDeaths } from '../e2e/deaths.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
-import { freezeDuringActivity, wake, withFrozenWorkers } from '../e2e/freezing.ts';
+import { freezeDuringActivity, resumeFrozen, withFrozenWorkers } from '../e2e/freezing.ts';
 import { ensureCluster, untilClean } from '../e2e/cluster-setup.ts';
 import {
   apply,
@@ -50,7 +50,7 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
           seconds: 400,
           everyMilliseconds: 500,
         });
-        wake(frozen);
+        resumeFrozen(frozen);
         await replacing;
         await untilClean(outgoing);
         await untilConverged(400);
@@ -113,7 +113,7 @@ async function isMember(node: string): Promise<true | undefined> {
 async function expectHarmless(frozen: readonly number[]): Promise<void> {
   const before = { ids: await containerIds(), members: await memberNames() };
   const creations = await recordCreations();
-  wake(frozen);
+  resumeFrozen(frozen);
   await sleep(awakeMilliseconds);
   expect(await creations.end()).toEqual({});
   expect({ ids: await containerIds(), members: await memberNames() }).toEqual(before);

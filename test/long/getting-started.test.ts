@@ -6,9 +6,9 @@ import { openLab } from '../../lab/lab.ts';
 import { makeManagerImages } from '../../lab/manager/images.ts';
 import { Progress } from '../../lab/progress.ts';
 import { repository } from '../../lab/state.ts';
-import { startUpstream } from '../e2e/upstream-dns.ts';
+import { startUpstreamDns } from '../e2e/upstream-dns.ts';
 import { runAsCkeUser } from '../fixtures/person.ts';
-import { blocksOf, applySubstitutions, type GuideSubstitution } from './guide.ts';
+import { shellBlocksOfChapter, applySubstitutions, type GuideSubstitution } from './guide.ts';
 
 const page = 'getting-started.md';
 const progress = new Progress();
@@ -23,7 +23,7 @@ function runChapter(
   directory: string,
   substitutions: readonly GuideSubstitution[] = [],
 ): Promise<string> {
-  const commands = applySubstitutions(blocksOf(page, chapter).join(''), substitutions);
+  const commands = applySubstitutions(shellBlocksOfChapter(page, chapter).join(''), substitutions);
   // Each chapter runs in a new shell here, so define the guide's alias again.
   const alias = 'alias cke-client="docker compose --file ~/cke/docker-compose.yml run --rm client"';
   return runOnManager(`${alias}\ncd ${directory}\n${commands}`);
@@ -35,7 +35,7 @@ const addressSubstitutions = (): GuideSubstitution[] =>
   servers.map((name, index) => ({ guide: `10.0.0.1${index + 1}`, here: lab.node(name).address }));
 
 /** A shell expression that reads one field from the saved output of `vault operator init`. */
-const fromVault = (field: string): string =>
+const vaultInitField = (field: string): string =>
   `$(tr -d ' \\n' <~/vault.json | sed 's/.*"${field}":\\[*"\\([^"]*\\)".*/\\1/')`;
 
 /** Replaces flannel, whose image is not available in the lab, with the ptp plugin. Also adds the settings that the lab's kernel needs. */
@@ -58,7 +58,7 @@ beforeAll(async () => {
   await lab.up({ controlPlanes: 0, workers: 0 });
   for (const name of ['manager', ...servers]) await lab.addNode(name, asInstalled);
   // Containers wait for the upstream DNS server to answer, even when they only look up each other's names.
-  stopDns = await startUpstream(lab.record().gateway, lab.record().gateway);
+  stopDns = await startUpstreamDns(lab.record().gateway, lab.record().gateway);
   const manager = lab.node('manager');
   await makeManagerImages(manager, progress);
   const checkout = join(manager.disk, 'checkout');
@@ -92,15 +92,15 @@ test(
   'following docs/getting-started.md word for word turns three servers into a cluster that serves a page',
   { retry: 0 },
   async () => {
-    const [onDebian = '', , groups = ''] = blocksOf(page, '1.');
+    const [onDebian = '', , groups = ''] = shellBlocksOfChapter(page, '1.');
     await runOnManager(onDebian + groups);
     const doctor = await runChapter('2.', '~/cke', [
       { guide: 'compose exec', here: 'compose exec -T' },
       { guide: '-key-threshold=1', here: '-key-threshold=1 -format=json >~/vault.json' },
-      { guide: 'operator unseal', here: `operator unseal "${fromVault('unseal_keys_b64')}"` },
+      { guide: 'operator unseal', here: `operator unseal "${vaultInitField('unseal_keys_b64')}"` },
     ]);
     expect(doctor).toContain('All is well.');
-    const token = { guide: 'cke-client init', here: `VAULT_TOKEN="${fromVault('root_token')}" cke-client init` };
+    const token = { guide: 'cke-client init', here: `VAULT_TOKEN="${vaultInitField('root_token')}" cke-client init` };
     const saveInitOutput = { guide: /init first$/gm, here: 'init first >~/init' };
     const pasteSshKey = { guide: /^read .*$/gm, here: "key=$(grep '^ssh-ed25519 ' ~/init)" };
     await runChapter('3.', '~', [token, saveInitOutput, pasteSshKey, ...addressSubstitutions()]);

@@ -103,7 +103,7 @@ export const pages: readonly string[] = ['README.md', ...globSync('*.md', { cwd:
 const textOf = (page: string) => readFileSync(join(repository, page === 'README.md' ? '' : 'docs', page), 'utf8');
 
 /** Returns every code block of a page. */
-export function blocksIn(page: string): Block[] {
+export function codeBlocksOfPage(page: string): Block[] {
   const lines = textOf(page).split('\n');
   const blocks: Block[] = [];
   let chapter = '';
@@ -123,8 +123,8 @@ export function blocksIn(page: string): Block[] {
 }
 
 /** Returns the shell blocks of one chapter. If `count` is given, checks that there are exactly that many. */
-export function blocksOf(page: string, chapter: string, count?: number): string[] {
-  const blocks = blocksIn(page).filter((one) => one.chapter.startsWith(chapter) && one.language === 'sh');
+export function shellBlocksOfChapter(page: string, chapter: string, count?: number): string[] {
+  const blocks = codeBlocksOfPage(page).filter((one) => one.chapter.startsWith(chapter) && one.language === 'sh');
   if (count !== undefined) expect(blocks, `blocks below ${chapter} in ${page}`).toHaveLength(count);
   return blocks.map(({ text }) => text);
 }

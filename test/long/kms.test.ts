@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ports } from '../../cluster/components/endpoint.ts';
 import { kmsPluginName } from '../../cluster/encryption/cipher.ts';
 import { kmsVersionsOf } from '../../cluster/encryption/kms-value.ts';
-import { allContainers, containerIds, dockerOf, replaced } from '../e2e/containers.ts';
+import { allContainers, containerIds, dockerOf, changedContainers } from '../e2e/containers.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { captureCredentials } from '../e2e/credential-probes.ts';
 import { fromJson } from '../e2e/json.ts';
@@ -33,7 +33,7 @@ import {
   status,
   until,
 } from '../e2e/story.ts';
-import { blocksOf } from './guide.ts';
+import { shellBlocksOfChapter } from './guide.ts';
 
 const secretCount = 500;
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
@@ -93,7 +93,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
   });
 
   test('the plugin’s port is open to every host, until the commands in docs/security.md restrict it to its own node', async () => {
-    const [closePort = ''] = blocksOf('security.md', 'Close the port of', 1);
+    const [closePort = ''] = shellBlocksOfChapter('security.md', 'Close the port of', 1);
     for (const name of controlPlanes) {
       const node = lab.node(name);
       const fetchMetrics = () => fetch(`http://${node.address}:${ports.kmsHealth}/metrics`);
@@ -141,7 +141,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     );
     expect(Object.keys(await storedVersions())).toEqual(['v2, wrapped by v2']);
     expect(await minDecryptionVersion()).toBe(2);
-    expect(replaced(before, await containerIds())).toEqual([]);
+    expect(changedContainers(before, await containerIds())).toEqual([]);
   });
 
   test('after the plugins’ CA is rotated, each control plane logs in with a new certificate and the old ones are refused', async () => {
@@ -153,7 +153,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     printMeasurement('rotation of vault-kms', seconds(performance.now() - begun));
     expect(from).not.toBe(to);
     expect(await issuersOf('vault-kms')).toEqual([to]);
-    expect(replaced(ids, await containerIds())).toEqual(controlPlanes.map((name) => `${name}/vault-kms`));
+    expect(changedContainers(ids, await containerIds())).toEqual(controlPlanes.map((name) => `${name}/vault-kms`));
     for (const { what, check } of await captureCredentials('vault-kms'))
       expect(await check(), `${what}, signed by the new CA`).toBe('yes');
     for (const { what, check } of before) expect(await check(), `${what}, signed by the old CA`).not.toBe('yes');

@@ -5,7 +5,7 @@ import { execPath } from 'node:process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { run } from '../../lab/command.ts';
 import { repository } from '../../lab/state.ts';
-import { containerIds, replaced } from '../e2e/containers.ts';
+import { containerIds, changedContainers } from '../e2e/containers.ts';
 import {
   addManagerMachine,
   startBareControlPlanes,
@@ -15,7 +15,7 @@ import {
 } from '../e2e/manager-machine.ts';
 import { cluster, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
 import { runAsCkeUser } from '../fixtures/person.ts';
-import { blocksIn, blocksOf, applySubstitutions, type GuideSubstitution } from './guide.ts';
+import { codeBlocksOfPage, shellBlocksOfChapter, applySubstitutions, type GuideSubstitution } from './guide.ts';
 import { directory, runDocumentedCommands, type DocumentedRunOptions } from './reader.ts';
 
 const vault = { unsealKeys: [''], rootToken: '' };
@@ -44,7 +44,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     workingDirectory = '~/cke',
   ) {
     const { node } = manager;
-    const [alias = ''] = (blocksOf('client.md', 'On the manager', 1)[0] ?? '').split('\n');
+    const [alias = ''] = (shellBlocksOfChapter('client.md', 'On the manager', 1)[0] ?? '').split('\n');
     const script = `set -e\ncd ${workingDirectory}\n${alias}\n${applySubstitutions(commands, instead)}`;
     await node.exec(['sudo', '--user', 'cke', 'sh', '-c', 'cat >~cke/.typed'], script);
     const key = `-i ${lab.paths.sshKey} -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null`;
@@ -60,7 +60,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   }
 
   async function untilDoctorPasses(): Promise<void> {
-    const [doctor = ''] = blocksOf('client.md', 'On the manager', 1);
+    const [doctor = ''] = shellBlocksOfChapter('client.md', 'On the manager', 1);
     const doctorCommands = applySubstitutions(doctor, [
       { guide: 'cke-client doctor', here: 'cke-client doctor || true' },
     ]);
@@ -80,22 +80,28 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   });
 
   test('the manager is installed and builds a cluster (install-manager.md, keys.md)', { retry: 0 }, async () => {
-    const [start = ''] = blocksOf('install-manager.md', 'Install the manager', 1);
-    const [initialise = '', unseal = '', switchOnAudit = ''] = blocksOf('install-manager.md', 'Initialise Vault', 3);
-    const [init = '', lookAtAudit = ''] = blocksOf('keys.md', 'An operator', 2);
-    const settings = fillInEnv({ POSTGRES_PASSWORD: 'one', CKE_UID: '$(id -u)' });
-    await runOnManager(start, { instead: [{ guide: 'clone …', here: 'clone ~/released' }, settings] }, '~');
+    const [start = ''] = shellBlocksOfChapter('install-manager.md', 'Install the manager', 1);
+    const [initialise = '', unseal = '', switchOnAudit = ''] = shellBlocksOfChapter(
+      'install-manager.md',
+      'Initialise Vault',
+      3,
+    );
+    const [init = '', listAuditDevices = ''] = shellBlocksOfChapter('keys.md', 'An operator', 2);
+    const envSubstitution = fillInEnv({ POSTGRES_PASSWORD: 'one', CKE_UID: '$(id -u)' });
+    await runOnManager(start, { instead: [{ guide: 'clone …', here: 'clone ~/released' }, envSubstitution] }, '~');
     const output = await runOnManager(initialise);
     vault.unsealKeys = [...output.matchAll(/Unseal Key \d: (\S+)/gu)].map(([, key = '']) => key);
     vault.rootToken = /Initial Root Token: (\S+)/u.exec(output)?.[1] ?? '';
     expect(vault.unsealKeys).toHaveLength(5);
     await unsealVault(unseal);
     expect(await runOnManager(switchOnAudit, pastingToken())).toContain('Enabled the file audit device');
-    expect(await runOnManager(lookAtAudit, pastingToken())).toContain('file/');
+    expect(await runOnManager(listAuditDevices, pastingToken())).toContain('file/');
 
     await writeSshKey(manager);
-    const name = { guide: 'init prod', here: `init ${cluster} --ssh-key id_ed25519` };
-    expect(await runOnManager(`token=${vault.rootToken}\n${init}`, { instead: [name] })).toMatch(/^ssh-ed25519 \S+/mu);
+    const initSubstitution = { guide: 'init prod', here: `init ${cluster} --ssh-key id_ed25519` };
+    expect(await runOnManager(`token=${vault.rootToken}\n${init}`, { instead: [initSubstitution] })).toMatch(
+      /^ssh-ed25519 \S+/mu,
+    );
     await declare(manager);
     const apply = 'rm id_ed25519\ncke-client apply cluster.yaml';
     const applied = await runOnManager(apply, { answers: { 'Are they right? Type yes': 'yes' } });
@@ -114,9 +120,9 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   });
 
   test('a user connects from another machine with a login file (README.md, client.md)', { retry: 0 }, async () => {
-    const [onManager = '', onLaptop = ''] = blocksOf('client.md', 'On another machine', 2);
-    const [, , inReadme = ''] = blocksOf('README.md', 'CKE on Temporal', 3);
-    const [install = '', ...use] = withoutComments(onLaptop).split('\n');
+    const [onManager = '', onLaptop = ''] = shellBlocksOfChapter('client.md', 'On another machine', 2);
+    const [, , inReadme = ''] = shellBlocksOfChapter('README.md', 'CKE on Temporal', 3);
+    const [install = '', ...usageCommands] = withoutComments(onLaptop).split('\n');
     expect(withoutComments(inReadme), 'README.md has the same commands').toBe(withoutComments(onLaptop));
     const address = manager.node.address;
 
@@ -125,16 +131,16 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     expect(await manager.run('stat --format %a login.cke')).toBe('600\n');
     expect(await manager.run(`grep -rlF ${vault.rootToken} . || true`), 'files with the token').toBe('');
     const logIn = async () =>
-      laptop(`cat >login.cke <<'END'\n${await manager.run('cat login.cke')}\nEND\n${use.join('\n')}`);
+      laptop(`cat >login.cke <<'END'\n${await manager.run('cat login.cke')}\nEND\n${usageCommands.join('\n')}`);
     expect(await logIn()).toContain(cluster);
 
-    const [temporalCommands = ''] = blocksOf('manager-care.md', 'Read what Temporal stores');
+    const [temporalCommands = ''] = shellBlocksOfChapter('manager-care.md', 'Read what Temporal stores');
     const ports = ['7232', '9465'].map((port) => `-L ${port}:127.0.0.1:${port}`).join(' ');
     await laptop(`ssh -f -N ${ports} cke@${address} >/dev/null 2>&1`);
     const workflow = { guide: 'cluster/NAME', here: `cluster/${cluster}` };
     expect(await laptop(applySubstitutions(temporalCommands, [workflow]))).toContain('WorkflowExecutionStarted');
 
-    const [createViewerLogin = ''] = blocksOf('client.md', 'Roles', 1);
+    const [createViewerLogin = ''] = shellBlocksOfChapter('client.md', 'Roles', 1);
     await runOnManager(createViewerLogin, pastingToken({ guide: 'bob@manager.example.com', here: `cke@${address}` }));
     expect(await logIn()).toContain(cluster);
     expect(await laptop('cke-client history')).toContain('converged');
@@ -152,8 +158,8 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const temporal = 'docker compose run --rm -T --entrypoint temporal';
     const list = 'temporal-namespace workflow list --namespace cke --command-timeout 10s';
     expect(await manager.run(`${temporal} ${list}`)).toContain(`cluster/${cluster}`);
-    const without = '-e TEMPORAL_TLS_CLIENT_CERT_PATH= -e TEMPORAL_TLS_CLIENT_KEY_PATH=';
-    await expect(manager.run(`${temporal} ${without} ${list}`)).rejects.toThrow('failed reaching server');
+    const withoutCertificate = '-e TEMPORAL_TLS_CLIENT_CERT_PATH= -e TEMPORAL_TLS_CLIENT_KEY_PATH=';
+    await expect(manager.run(`${temporal} ${withoutCertificate} ${list}`)).rejects.toThrow('failed reaching server');
     const asServer = '-e ETCDCTL_CERT=/tls/server.crt -e ETCDCTL_KEY=/tls/server.key';
     await expect(manager.run(`docker compose exec -T ${asServer} etcd etcdctl get --prefix cke/`)).rejects.toThrow();
   });
@@ -172,8 +178,8 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     expect(await evalOnManager(settingsOfUi)).toContain('"DisableWriteActions":true');
     const workflow = `http://127.0.0.1:8080/api/v1/namespaces/cke/workflows/cluster%2F${cluster}`;
     // Send the CSRF headers that the UI's own pages send. Without them the UI refuses every such request.
-    const asPage = '{method: "POST", body: "{}", headers: {cookie: "_csrf=1", "x-csrf-token": "1"}}';
-    expect(await evalOnManager(`fetch("${workflow}/terminate", ${asPage}).then((answer) => answer.status)`)).toBe(
+    const postWithCsrf = '{method: "POST", body: "{}", headers: {cookie: "_csrf=1", "x-csrf-token": "1"}}';
+    expect(await evalOnManager(`fetch("${workflow}/terminate", ${postWithCsrf}).then((answer) => answer.status)`)).toBe(
       '405\n',
     );
     const decode = (server: string) =>
@@ -188,8 +194,8 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     'the audit log shows who used which key, and the payload key can be rotated (manager-care.md)',
     { retry: 0 },
     async () => {
-      const [whoUsedKeys = ''] = blocksOf('manager-care.md', 'Who used which key', 1);
-      const [, rotate = ''] = blocksOf('manager-care.md', 'Read what Temporal stores', 2);
+      const [whoUsedKeys = ''] = shellBlocksOfChapter('manager-care.md', 'Who used which key', 1);
+      const [, rotate = ''] = shellBlocksOfChapter('manager-care.md', 'Read what Temporal stores', 2);
       expect(await runOnManager(whoUsedKeys)).toMatch(/ca-kubernetes\/issue\//u);
       const answers = { "Operator's token": vault.rootToken };
       expect(await runOnManager(rotate, { answers })).toContain('encrypts from now on, 2 keys decrypt');
@@ -200,9 +206,9 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     'the manager’s certificates are renewed, and the manager is upgraded (manager-care.md)',
     { retry: 0 },
     async () => {
-      const [renew = ''] = blocksOf('manager-care.md', 'Certificates of the manager', 1);
-      const [unseal = ''] = blocksOf('manager-care.md', 'Unseal Vault', 1);
-      const [upgrade = ''] = blocksOf('manager-care.md', 'Upgrade the manager', 1);
+      const [renew = ''] = shellBlocksOfChapter('manager-care.md', 'Certificates of the manager', 1);
+      const [unseal = ''] = shellBlocksOfChapter('manager-care.md', 'Unseal Vault', 1);
+      const [upgrade = ''] = shellBlocksOfChapter('manager-care.md', 'Upgrade the manager', 1);
       const [pull = '', unsealAgain = ''] = upgrade.split('\n');
       const before = await containerIds();
       await runOnManager(renew);
@@ -214,14 +220,14 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
       expect(await manager.run('docker compose exec -T vault vault status || true')).toMatch(/Sealed +true/u);
       await unsealVault(unsealAgain);
       await untilDoctorPasses();
-      expect(replaced(before, await containerIds())).toEqual([]);
+      expect(changedContainers(before, await containerIds())).toEqual([]);
     },
   );
 
   test('a backup is created, and verified alongside the running manager (manager-care.md)', { retry: 0 }, async () => {
-    const [make = '', check = ''] = blocksOf('manager-care.md', 'Backups', 2);
+    const [createBackup = '', check = ''] = shellBlocksOfChapter('manager-care.md', 'Backups', 2);
     const begun = performance.now();
-    await runOnManager(make, { answers: { 'Operator token': vault.rootToken } });
+    await runOnManager(createBackup, { answers: { 'Operator token': vault.rootToken } });
     printMeasurement('a backup', seconds(performance.now() - begun));
     const controlC = '\u0003';
     await runOnManager(check, { answers: { 'Unseal Key': controlC }, code: 1 });
@@ -234,7 +240,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   });
 
   test('cron backs up the manager every night, and keeps the last good backup (manager-care.md)', async () => {
-    const line = blocksIn('manager-care.md').find(({ language }) => language === 'crontab')?.text ?? '';
+    const line = codeBlocksOfPage('manager-care.md').find(({ language }) => language === 'crontab')?.text ?? '';
     const nightlyBackup = applySubstitutions(line, [
       { guide: /^(\S+ ){5}/gu, here: '' },
       { guide: '/mnt/backups', here: '~/backups' },
@@ -252,7 +258,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     'restoring the manager on a new machine changes nothing on the cluster (manager-care.md)',
     { retry: 0 },
     async () => {
-      const [restore = ''] = blocksOf('manager-care.md', 'Restore the manager', 1);
+      const [restore = ''] = shellBlocksOfChapter('manager-care.md', 'Restore the manager', 1);
       const [configure = '', build = '', runRestore = '', , unseal = '', , plan = '', apply = ''] = restore.split('\n');
       const before = await containerIds();
       // The script reuses the token from the previous backup, so it does not prompt.
@@ -272,12 +278,12 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
       expect(await runOnManager(plan)).toContain('Nothing to do');
       expect(await runOnManager(apply)).toContain('converged');
       await manager.run('cke-client status');
-      expect(replaced(before, await containerIds())).toEqual([]);
+      expect(changedContainers(before, await containerIds())).toEqual([]);
     },
   );
 
   test('the manager is rolled back to the release before the upgrade (manager-care.md)', { retry: 0 }, async () => {
-    const [goBack = ''] = blocksOf('manager-care.md', 'Go back to', 1);
+    const [goBack = ''] = shellBlocksOfChapter('manager-care.md', 'Go back to', 1);
     const [check = '', ...rollbackCommands] = goBack.trim().split('\n');
     const before = await containerIds();
     const volumeCreatedAt = () => manager.run("docker volume inspect --format '{{.CreatedAt}}' cke_snapshots");
@@ -308,7 +314,7 @@ ${restore}`,
     await untilDoctorPasses();
     expect(await runOnManager('cke-client plan cluster.yaml')).toContain('Nothing to do');
     expect(await volumeCreatedAt(), 'the volume with the clusters’ snapshots was not recreated').toBe(createdAtBefore);
-    expect(replaced(before, await containerIds())).toEqual([]);
+    expect(changedContainers(before, await containerIds())).toEqual([]);
     expect(await manager.run('git switch - 2>&1')).toContain('Switched to branch');
   });
 });
@@ -353,8 +359,8 @@ async function laptopWithClient(install: string): Promise<(commands: string) => 
   for (const [name, file] of Object.entries(programs))
     cpSync(realpathSync(file), join(node.disk, 'client', 'bin', name));
   rmSync(installed, { recursive: true });
-  const key = ['sudo', '--user', 'cke', 'sh', '-c', 'umask 077; cat >~cke/.ssh/id_ed25519'];
-  await node.exec(key, readFileSync(lab.paths.sshKey, 'utf8'));
+  const writeKeyCommand = ['sudo', '--user', 'cke', 'sh', '-c', 'umask 077; cat >~cke/.ssh/id_ed25519'];
+  await node.exec(writeKeyCommand, readFileSync(lab.paths.sshKey, 'utf8'));
   const asPerson = (commands: string) => runAsCkeUser(node, `export PATH=/var/lib/client/bin:$PATH\n${commands}`);
   await asPerson('echo "StrictHostKeyChecking accept-new" >.ssh/config');
   return asPerson;

@@ -6,10 +6,10 @@ import { printMeasurement, memberNames, reconcile, seconds, untilConverged } fro
 import { underLoad } from '../e2e/under-load.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
-const after = (activity: string): Boundary => ({ activity, when: 'after' });
+const killAfter = (activity: string): Boundary => ({ activity, when: 'after' });
 
 /** The worker is killed after each of these activities. The replacement of a control plane runs them in this order. */
-const boundaries: Boundary[] = [
+const killPoints: Boundary[] = [
   'recordMembership',
   'addLearner',
   'startLearner',
@@ -19,7 +19,7 @@ const boundaries: Boundary[] = [
   'stopRemovedMember',
   'trashDirectory',
   'removeFiles',
-].map(after);
+].map(killAfter);
 
 describe('the Temporal worker is killed right after it has made a change, before it can report the change', () => {
   beforeAll(ensureCluster);
@@ -28,13 +28,13 @@ describe('the Temporal worker is killed right after it has made a change, before
     const { outgoing, remaining, incoming } = await pickReplacementNodes();
     await underLoad('replacement with the worker killed after each change', async () => {
       const begun = performance.now();
-      await withDeaths(boundaries, async () => {
+      await withDeaths(killPoints, async () => {
         await replaceDespiteDeaths(outgoing, incoming);
         await untilClean(outgoing);
         await untilConverged(400);
       });
       printMeasurement(
-        `replacement with the Temporal worker killed ${boundaries.length} times`,
+        `replacement with the Temporal worker killed ${killPoints.length} times`,
         seconds(performance.now() - begun),
       );
       expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [] });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { spare } from '../e2e/declaration.ts';
-import { applyAndFinish, otherSpare, withControlPlanes } from '../e2e/sizes.ts';
+import { applyUntilConverged, otherSpare, withControlPlanes } from '../e2e/sizes.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { cke, lab, memberNames, reconcile, untilConverged } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
@@ -22,7 +22,7 @@ describe('the cluster grows from three control planes to five and shrinks back, 
 
   test('3 → 5: learners are added one at a time', () =>
     underLoad('3 → 5 control planes', async () => {
-      await applyAndFinish('3 → 5', withControlPlanes(five));
+      await applyUntilConverged('3 → 5', withControlPlanes(five));
       expect(await memberNames()).toEqual(five.toSorted());
       await expectLabAsDeclared();
     }));
@@ -44,7 +44,7 @@ describe('the cluster grows from three control planes to five and shrinks back, 
 
   test('5 → 3: members are removed one at a time, and their machines are cleaned up', () =>
     underLoad('5 → 3 control planes', async () => {
-      await applyAndFinish('5 → 3', withControlPlanes(three));
+      await applyUntilConverged('5 → 3', withControlPlanes(three));
       expect(await memberNames()).toEqual(three);
       await expectLabAsDeclared();
     }));

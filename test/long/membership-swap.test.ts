@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { spare } from '../e2e/declaration.ts';
-import { applyAndFinish, otherSpare, withControlPlanes } from '../e2e/sizes.ts';
+import { applyUntilConverged, otherSpare, withControlPlanes } from '../e2e/sizes.ts';
 import { ensureCluster, untilClean } from '../e2e/cluster-setup.ts';
 import { cke, lab, memberNames, reconcile } from '../e2e/story.ts';
 import { underLoad } from '../e2e/under-load.ts';
@@ -30,7 +30,7 @@ describe('one declaration replaces all three control planes with other machines,
 
   test('with rolling_replace the control planes are replaced one by one, and the old machines are cleaned up', () =>
     underLoad('all three control planes swapped', async () => {
-      await applyAndFinish('three swapped', withControlPlanes(after, { replaced: 'rolling' }));
+      await applyUntilConverged('three swapped', withControlPlanes(after, { replaced: 'rolling' }));
       expect(await memberNames()).toEqual(after);
       for (const name of before) await untilClean(name);
       await expectLabAsDeclared();
@@ -39,7 +39,7 @@ describe('one declaration replaces all three control planes with other machines,
 
   test('the control planes can be moved back to the original machines', () =>
     underLoad('all three control planes swapped back', async () => {
-      await applyAndFinish('three swapped back', withControlPlanes(before, { replaced: 'rolling' }));
+      await applyUntilConverged('three swapped back', withControlPlanes(before, { replaced: 'rolling' }));
       expect(await memberNames()).toEqual(before);
       for (const name of after) await untilClean(name);
       await expectLabAsDeclared();

@@ -17,7 +17,7 @@ const image = 'registry.k8s.io/metrics-server/metrics-server:v0.8.0';
 const waitOptions = { seconds: 180, everyMilliseconds: 2000 };
 
 /** Writes the shared test cluster's declaration plus the add-on, overriding the image that the add-on's manifests name. */
-const withAddon = (): string =>
+const writeDeclarationWithAddon = (): string =>
   writeDeclaration((document) =>
     document.set(
       'addons',
@@ -58,7 +58,7 @@ beforeAll(async () => {
 
 describe('metrics-server is an add-on', () => {
   test('the add-on is applied with the declaration, and uses the declared image', async () => {
-    expect(await apply(withAddon())).toMatchObject({ outcome: 'converged', failed: [] });
+    expect(await apply(writeDeclarationWithAddon())).toMatchObject({ outcome: 'converged', failed: [] });
     const path = 'jsonpath={.spec.template.spec.containers[0].image}';
     expect(await kubectl('get', 'deployment', 'metrics-server', '-n', 'kube-system', '-o', path)).toBe(image);
     await kubectl('rollout', 'status', '-n', 'kube-system', 'deployment/metrics-server', '--timeout=180s');
@@ -73,7 +73,7 @@ describe('metrics-server is an add-on', () => {
 
   test('a further reconcile has nothing to do, and the plan is empty', async () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
-    expect((await planOf(withAddon())).steps).toEqual([]);
+    expect((await planOf(writeDeclarationWithAddon())).steps).toEqual([]);
   });
 
   test('the add-on’s objects are deleted when it is removed from the declaration', async () => {

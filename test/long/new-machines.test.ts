@@ -23,9 +23,9 @@ import {
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 import { startBucket } from './bucket.ts';
 
-const before = ['cp-1', 'cp-2', 'cp-3'];
+const oldControlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 const added = [otherSpare, 'spare-3'];
-const after = [spare, ...added];
+const newControlPlanes = [spare, ...added];
 
 describe(
   'all control planes are gone, and etcd is restored from a bucket onto machines with other names and addresses',
@@ -52,7 +52,7 @@ describe(
       if (outcome.outcome !== 'kept') throw new Error(outcome.outcome);
       snapshotUrl = outcome.backup.place;
       expect(snapshotUrl).toMatch(/^s3:/u);
-      newDeclaration = withControlPlanes(after);
+      newDeclaration = withControlPlanes(newControlPlanes);
       appendFileSync(newDeclaration, stringify({ etcd_backup }));
     });
     afterAll(async () => {
@@ -66,18 +66,18 @@ describe(
       cke('etcd', 'restore', snapshotUrl, '--accept-loss', '--confirm', cluster, '--cluster', cluster, ...options);
 
     test('the old control planes can’t be declared lost while etcd has its quorum', async () => {
-      const { code, stderr } = await applyNewDeclaration('--lost', ...before);
+      const { code, stderr } = await applyNewDeclaration('--lost', ...oldControlPlanes);
       expect(code, stderr).toBe(1);
       expect(stderr).toContain('etcd has its quorum');
     });
 
     test('once the old control planes are gone, a declaration with new machines is accepted, but only with --lost', async () => {
-      for (const name of before) await lab.removeNode(name);
+      for (const name of oldControlPlanes) await lab.removeNode(name);
       const refused = await applyNewDeclaration();
       expect(refused.code, refused.stderr).toBe(1);
-      const planned = await cke('plan', newDeclaration, '--lost', ...before);
+      const planned = await cke('plan', newDeclaration, '--lost', ...oldControlPlanes);
       expect([2, 3], planned.stderr).toContain(planned.code);
-      const { code, stderr } = await applyNewDeclaration('--lost', ...before);
+      const { code, stderr } = await applyNewDeclaration('--lost', ...oldControlPlanes);
       expect([0, 3], stderr).toContain(code);
     });
 
@@ -85,22 +85,24 @@ describe(
       const refused = await restore();
       expect(refused.code, refused.stderr).toBe(1);
       expect(refused.stderr).toContain("can't be queried");
-      const dryRun = await restore('--lost', ...before, '--dry-run');
+      const dryRun = await restore('--lost', ...oldControlPlanes, '--dry-run');
       expect(dryRun.code, dryRun.stderr).toBe(0);
-      expect(dryRun.stdout).toContain(`etcd starts again on ${after.join(', ')}, with the snapshot ${snapshotUrl}`);
+      expect(dryRun.stdout).toContain(
+        `etcd starts again on ${newControlPlanes.join(', ')}, with the snapshot ${snapshotUrl}`,
+      );
       const begun = performance.now();
-      const { code, stderr } = await restore('--lost', ...before);
+      const { code, stderr } = await restore('--lost', ...oldControlPlanes);
       expect([0, 3], stderr).toContain(code);
       await until('an operation that finds nothing to do', reconcileIsNoOp, { seconds: 900, everyMilliseconds: 2000 });
       printMeasurement('restore onto new machines', seconds(performance.now() - begun));
-      expect(await memberNames()).toEqual(after.toSorted());
+      expect(await memberNames()).toEqual(newControlPlanes.toSorted());
     });
 
     test('the data is restored, the old machines’ Node objects are gone, and the cluster works', async () => {
       await prepareKubectl();
       expect(await kubectl('get', 'configmap', '-o', 'name')).toContain('configmap/kept');
       const names = (await kubernetesNodes()).map(({ metadata }) => metadata.name);
-      expect(names.toSorted()).toEqual([...after, 'worker-1', 'worker-2'].toSorted());
+      expect(names.toSorted()).toEqual([...newControlPlanes, 'worker-1', 'worker-2'].toSorted());
       await expectLabAsDeclared();
     });
   },

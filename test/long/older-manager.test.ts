@@ -5,7 +5,7 @@ import process from 'node:process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { run } from '../../lab/command.ts';
 import { repository, writeAtomically } from '../../lab/state.ts';
-import { containerIds, replaced } from '../e2e/containers.ts';
+import { containerIds, changedContainers } from '../e2e/containers.ts';
 import {
   addManagerMachine,
   startBareControlPlanes,
@@ -115,7 +115,9 @@ docker compose build --quiet && docker compose up --detach`);
     const reconciled = async () =>
       (await manager.run('cke-client reconcile --wait || true')).includes('converged') || undefined;
     await until('a newer worker', reconciled, { seconds: 300, everyMilliseconds: 5_000 });
-    const recreated = replaced(before, await containerIds()).map((container) => container.replace(/^.*\//u, ''));
+    const recreated = changedContainers(before, await containerIds()).map((container) =>
+      container.replace(/^.*\//u, ''),
+    );
     expect([...new Set(recreated)].sort(), 'recreated').toEqual(expectedRecreated);
     expect(await manager.run('cke-client certificates rotate')).toContain('converged');
   });
@@ -126,7 +128,7 @@ docker compose build --quiet && docker compose up --detach`);
     const isWell = async () => (await manager.run('cke-client doctor || true')).includes('All is well') || undefined;
     await until('a manager that is well', isWell, { seconds: 300, everyMilliseconds: 5_000 });
     expect(await manager.run('cke-client apply cluster.yaml --yes')).toContain('converged');
-    expect(replaced(before, await containerIds())).toEqual([]);
+    expect(changedContainers(before, await containerIds())).toEqual([]);
     expect(await manager.run('cke-client history')).toContain('applied cluster.yaml');
     expect(await manager.run('cke-client status')).toContain('v1.34.4');
   });

@@ -26,7 +26,7 @@ const bind = { source, destination, read_only: true };
 const worker = workerNames[0] ?? '';
 const taint = { key: 'example.com/story', value: 'yes', effect: 'PreferNoSchedule' };
 
-function withEverything(document: Document): void {
+function declareAllExtras(document: Document): void {
   for (const [name, { args }] of Object.entries(additions)) {
     const params = { extra_args: [args], extra_binds: [bind], extra_env: { STORY: name } };
     for (const [key, value] of Object.entries(params))
@@ -53,7 +53,7 @@ describe('extra arguments, binds and environment variables for every component, 
 
   test('the declared options appear on every container and on the Node', async () => {
     const begun = performance.now();
-    const report = await apply(writeDeclaration(withEverything));
+    const report = await apply(writeDeclaration(declareAllExtras));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     printMeasurement('apply with extra options for every component', seconds(performance.now() - begun));
     const ours = await ourContainers();

@@ -25,7 +25,7 @@ export const canaries = {
 } as const;
 
 /** Starts a webhook receiver that fails the first request, and records the headers and body of every request. */
-export async function openReceiver(): Promise<{ requests: string[]; url: string; server: Server }> {
+export async function startWebhookReceiver(): Promise<{ requests: string[]; url: string; server: Server }> {
   const requests: string[] = [];
   const server = createServer((request, response) => {
     let body = '';
@@ -46,11 +46,11 @@ const secretNamed = (name: string, fields: object) => ({
   ...fields,
 });
 
-const file = (name: string): string => join(lab.paths.directory, `canary-${name}`);
+const canaryPath = (name: string): string => join(lab.paths.directory, `canary-${name}`);
 
 function writeCanaryFile(name: string, text: string): string {
-  writeAtomically(file(name), text, 0o600);
-  return file(name);
+  writeAtomically(canaryPath(name), text, 0o600);
+  return canaryPath(name);
 }
 
 /** Applies a user's Secret that contains the marker password. */
@@ -169,7 +169,7 @@ function wordSearchStrings(text: string): string[] {
 }
 
 /** Counts the search strings that occur in a text, ignoring those under 16 characters. Also matches JSON's escaped slashes (`\/`). */
-export const hits = (text: string, needles: readonly string[]): number =>
+export const countMatches = (text: string, needles: readonly string[]): number =>
   needles.filter(
     (needle) => needle.length > 15 && (text.includes(needle) || text.includes(needle.replaceAll('/', String.raw`\/`))),
   ).length;

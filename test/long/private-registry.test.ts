@@ -1,15 +1,15 @@
 import type { Document } from 'yaml';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { presentVersions } from '../../lab/versions.ts';
-import { allContainers, containerIds, dockerOf, replaced } from '../e2e/containers.ts';
+import { allContainers, containerIds, dockerOf, changedContainers } from '../e2e/containers.ts';
 import { declaredNames, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { startRegistry } from './registry.ts';
 import type { Registry } from './registry.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, kubectl, lab, run } from '../e2e/story.ts';
 
-const tagged = `kube-proxy:v${presentVersions.kubernetes}`;
-const original = `registry.k8s.io/${tagged}`;
+const proxyNameAndTag = `kube-proxy:v${presentVersions.kubernetes}`;
+const upstreamProxyImage = `registry.k8s.io/${proxyNameAndTag}`;
 const vaultKey = 'lab';
 const node = workerNames[0] ?? '';
 
@@ -37,8 +37,8 @@ describe('images come from a registry that requires a login', () => {
   beforeAll(async () => {
     await ensureCluster();
     registry = await startRegistry();
-    firstImage = await registry.push(original, tagged);
-    secondImage = await registry.push(original, `again/${tagged}`);
+    firstImage = await registry.push(upstreamProxyImage, proxyNameAndTag);
+    secondImage = await registry.push(upstreamProxyImage, `again/${proxyNameAndTag}`);
     echoImage = await registry.push('cke.lab/echo:1', 'echo:1');
   });
   afterAll(async () => {
@@ -58,7 +58,9 @@ describe('images come from a registry that requires a login', () => {
     expect(reportText).toContain(registry.host);
     expect(reportText).toContain(`registries ${vaultKey}=`);
     expect(reportText).not.toContain('wrong-password');
-    expect(replaced(before, await containerIds()).filter((container) => container.endsWith('/kube-proxy'))).toEqual([]);
+    expect(
+      changedContainers(before, await containerIds()).filter((container) => container.endsWith('/kube-proxy')),
+    ).toEqual([]);
   });
 
   test('with the right login every node pulls the image, and the password is in Vault but not in the management etcd', async () => {
@@ -110,7 +112,7 @@ async function proxyImagesOn(name: string): Promise<string[]> {
 
 /** Restores kube-proxy's original image tag, which image cleanup removes. Other test files need it, and can't pull it in the lab. */
 async function restoreOriginalTag(): Promise<void> {
-  const [repo = '', tag = ''] = original.split(':');
+  const [repo = '', tag = ''] = upstreamProxyImage.split(':');
   for (const name of declaredNames)
     for (const image of await proxyImagesOn(name)) await dockerOf(lab.node(name)).getImage(image).tag({ repo, tag });
 }

@@ -40,9 +40,13 @@ describe(
     test('recovery from a member without data is refused', async () => {
       for (const name of configMapNames) await kubectl('create', 'configmap', name, '--from-literal=a=1');
       for (const name of ['cp-2', 'cp-3']) await loseData(name);
-      await until('the lost quorum blocks an operation', async () => (await reconcile()).outcome === 'blocked' || undefined, {
-        seconds: 120,
-      });
+      await until(
+        'the lost quorum blocks an operation',
+        async () => (await reconcile()).outcome === 'blocked' || undefined,
+        {
+          seconds: 120,
+        },
+      );
       expect((await cke('status', '--cluster', cluster)).stdout).toContain('cke-client etcd recover --from cp-1');
       const { code, stderr } = await recover('cp-2');
       expect(code, stderr).toBe(1);

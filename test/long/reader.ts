@@ -5,7 +5,7 @@ import process from 'node:process';
 import { expect } from 'vitest';
 import { type Document, parseDocument } from 'yaml';
 import { lab, until } from '../e2e/story.ts';
-import { blocksOf, applySubstitutions, type GuideSubstitution } from './guide.ts';
+import { shellBlocksOfChapter, applySubstitutions, type GuideSubstitution } from './guide.ts';
 import { type Answers, typeAtTerminal } from './terminal.ts';
 
 /** The working directory of a user who follows the documentation. It holds the cluster.yaml of the lab's cluster. */
@@ -26,15 +26,15 @@ export async function runDocumentedCommands(
   { instead = [], answers = {}, code = 0 }: DocumentedRunOptions = {},
 ): Promise<string> {
   const environment = { ...process.env, ...lab.environment(), KUBECONFIG: inReaderDirectory('admin.kubeconfig') };
-  const here = applySubstitutions(commands, instead);
-  const result = await typeAtTerminal({ directory, environment, commands: here, answers });
-  expect(result.code, `${here}\n${result.shown.slice(-4000)}`).toBe(code);
+  const substitutedCommands = applySubstitutions(commands, instead);
+  const result = await typeAtTerminal({ directory, environment, commands: substitutedCommands, answers });
+  expect(result.code, `${substitutedCommands}\n${result.shown.slice(-4000)}`).toBe(code);
   return result.shown;
 }
 
 /** Returns the command lines of a chapter that has exactly one shell block. */
-export function linesOf(page: string, chapter: string): string[] {
-  const [block = ''] = blocksOf(page, chapter, 1);
+export function chapterCommandLines(page: string, chapter: string): string[] {
+  const [block = ''] = shellBlocksOfChapter(page, chapter, 1);
   return block.split('\n').filter(Boolean);
 }
 
@@ -49,7 +49,7 @@ export const untilShown = (command: string, wanted: RegExp, seconds = 300): Prom
     { seconds, everyMilliseconds: 2000 },
   );
 
-export function edit(change: (document: Document) => void, file = 'cluster.yaml'): void {
+export function editDeclaration(change: (document: Document) => void, file = 'cluster.yaml'): void {
   const document = parseDocument(readFileSync(inReaderDirectory(file), 'utf8'));
   change(document);
   writeFileSync(inReaderDirectory(file), document.toString());
@@ -66,7 +66,7 @@ export const declaredNodes = (): NodeEntry[] =>
 
 /** Changes one node in cluster.yaml. */
 export const editNode = (name: string, fields: Readonly<Record<string, unknown>>): void =>
-  edit((document) =>
+  editDeclaration((document) =>
     document.set(
       'nodes',
       declaredNodes().map((node) => (node.hostname === name ? { ...node, ...fields } : node)),

@@ -51,21 +51,21 @@ spec:
 const workloads = ['deployment/web', 'pdb/web', 'statefulset/db', 'daemonset/agent', 'job/sum'];
 
 /** Machines that `keepPowered` leaves switched off. */
-const dead = new Set<string>();
+const keptOff = new Set<string>();
 const powerOnAbort = new AbortController();
 /** Machines that have been powered on again, in the order of their starts. */
-const started: string[] = [];
+const poweredOnOrder: string[] = [];
 /** Machines that were off at the same time as a control plane. */
 const offWithControlPlane = new Set<string>();
 
 /** Simulates firmware: a machine that has shut down to reboot is powered on again a few seconds later. */
 async function keepPowered(): Promise<void> {
   while (!powerOnAbort.signal.aborted) {
-    for (const name of names.filter((one) => !dead.has(one))) {
+    for (const name of names.filter((one) => !keptOff.has(one))) {
       if ((await lab.node(name).state()) !== 'off') continue;
       if (name.startsWith('cp-')) for (const other of await othersOff(name)) offWithControlPlane.add(other);
       await sleep(3_000);
-      started.push(name);
+      poweredOnOrder.push(name);
       await lab.node(name).powerOn();
     }
     await sleep(500);
@@ -117,33 +117,33 @@ async function untilAllUncordoned(): Promise<void> {
 }
 
 /** Changes a DaemonSet's pod template and sets the OnDelete strategy, so each pod is updated only when it is deleted. */
-const onDelete = {
+const onDeletePatch = {
   spec: { updateStrategy: { type: 'OnDelete' }, template: { metadata: { labels: { release: 'b' } } } },
 };
 
 test('eight nodes reboot, control planes last and one by one; no disruption budget is violated, and a Job completes', async () => {
-  started.length = 0;
+  poweredOnOrder.length = 0;
   const { code, stderr: applyErrors } = await lab.run('kubectl', ['apply', '--filename=-'], workload);
   expect(code, applyErrors).toBe(0);
   for (const set of ['deployment/web', 'statefulset/db', 'daemonset/agent'])
     await kubectl('rollout', 'status', set, '--timeout=120s');
-  await kubectl('patch', 'daemonset/agent', '--patch', JSON.stringify(onDelete));
+  await kubectl('patch', 'daemonset/agent', '--patch', JSON.stringify(onDeletePatch));
   const before = await bootIds();
   const available: (number | undefined)[] = [];
   const sampling = new AbortController();
-  const sampled = (async () => {
+  const samplingLoop = (async () => {
     for (; !sampling.signal.aborted; await sleep(500)) available.push(await availablePods());
   })();
   const begun = performance.now();
   const result = await cke('reboot', '--all', '--wait', '--cluster', cluster);
   printMeasurement('eight nodes rebooted', seconds(performance.now() - begun));
   sampling.abort();
-  await sampled;
+  await samplingLoop;
   expect(result.code, result.stderr).toBe(0);
   const after = await bootIds();
   expect(names.filter((name) => after[name] === before[name])).toEqual([]);
-  expect(started.slice(0, 5).toSorted(), 'started first').toEqual(['worker-1', 'worker-2', ...extraWorkers]);
-  expect(started.slice(5).toSorted(), 'started last').toEqual(['cp-1', 'cp-2', 'cp-3']);
+  expect(poweredOnOrder.slice(0, 5).toSorted(), 'started first').toEqual(['worker-1', 'worker-2', ...extraWorkers]);
+  expect(poweredOnOrder.slice(5).toSorted(), 'started last').toEqual(['cp-1', 'cp-2', 'cp-3']);
   expect([...offWithControlPlane], 'machines that were off at the same time as a control plane').toEqual([]);
   const updated = async () => (await kubectl('get', 'pods', '-l', 'release=b', '--output=name')).trim().split('\n');
   // The node that rebooted last may still be replacing its pod.
@@ -157,7 +157,7 @@ test('eight nodes reboot, control planes last and one by one; no disruption budg
 });
 
 test('the Temporal worker dies before and after each activity of a reboot: the machine reboots once and is uncordoned', async () => {
-  started.length = 0;
+  poweredOnOrder.length = 0;
   const deaths = await withDeathAtEach(async () => {
     const { code, stderr } = await cke('reboot', 'worker-2', '--wait', '--cluster', cluster);
     expect(code, stderr).toBe(0);
@@ -168,7 +168,7 @@ test('the Temporal worker dies before and after each activity of a reboot: the m
   expect(deaths).toEqual(
     expect.arrayContaining(rebootActivities.flatMap((name) => [`before ${name}`, `after ${name}`])),
   );
-  expect(started).toEqual(['worker-2']);
+  expect(poweredOnOrder).toEqual(['worker-2']);
 }, 1_800_000);
 
 test('a machine that does not come back delays other reboots only until its timeout, and status reports it as absent', async () => {
@@ -177,7 +177,7 @@ test('a machine that does not come back delays other reboots only until its time
     names,
   );
   expect(await apply(file)).toMatchObject({ outcome: 'converged' });
-  dead.add('worker-1');
+  keptOff.add('worker-1');
   await cke('reboot', 'worker-1', 'worker-2', '--cluster', cluster);
   await until(
     'a rebooted worker-2',
@@ -192,7 +192,7 @@ test('a machine that does not come back delays other reboots only until its time
   await until('worker-1 in status', async () => (await status()).includes('worker-1: absent') || undefined, {
     seconds: 120,
   });
-  dead.clear();
+  keptOff.clear();
   await until('a worker-1 that is back', async () => (await reboots()).length === 0 || undefined, {
     seconds: 300,
     everyMilliseconds: 2000,
@@ -206,12 +206,12 @@ test('after a power loss, boot taints are on the node before its kubelet is Read
   const path = '--output=jsonpath={.status.conditions[?(@.type=="Ready")].status} {.spec.taints[*].key}';
   const readyAndTaints = async () => (await kubectl('get', 'node', 'worker-2', path)).split(' ');
   expect(await readyAndTaints(), 'replacing the kubelet without a reboot adds no boot taint').not.toContain(taint.key);
-  dead.add('worker-2');
+  keptOff.add('worker-2');
   await lab.node('worker-2').powerOff();
   await until('a worker-2 that is not Ready', async () => (await readyAndTaints())[0] !== 'True' || undefined, {
     seconds: 120,
   });
-  dead.delete('worker-2');
+  keptOff.delete('worker-2');
   const whenFirstReady = await until(
     'a worker-2 that is Ready',
     async () => {

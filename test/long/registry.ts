@@ -30,11 +30,20 @@ export async function startRegistry(): Promise<Registry> {
   const directory = join(lab.paths.directory, 'registry');
   mkdirSync(join(directory, 'data'), { recursive: true });
   const pathOf = (name: string) => join(directory, name);
-  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', pathOf('key.pem')];
-  const names = ['-subj', '/CN=registry', '-addext', `subjectAltName=IP:${gateway}`];
+  const keyArguments = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', pathOf('key.pem')];
+  const subjectArguments = ['-subj', '/CN=registry', '-addext', `subjectAltName=IP:${gateway}`];
   // Keep one certificate for the lifetime of the lab, because containerd reads the system's root CAs only once.
   if (!existsSync(pathOf('ca.crt')))
-    await runProgram('openssl', ['req', '-x509', ...key, '-days', '2', ...names, '-out', pathOf('ca.crt')]);
+    await runProgram('openssl', [
+      'req',
+      '-x509',
+      ...keyArguments,
+      '-days',
+      '2',
+      ...subjectArguments,
+      '-out',
+      pathOf('ca.crt'),
+    ]);
   writeFileSync(pathOf('htpasswd'), `${login.username}:${await bcrypt(login.password)}\n`, { mode: 0o600 });
   writeFileSync(pathOf('config.yml'), configuration(host, pathOf));
   const child = spawn(await registryProgram(), ['serve', pathOf('config.yml')], { stdio: 'ignore', env: { ...env } });

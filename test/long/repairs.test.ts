@@ -15,7 +15,7 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-repairs-'));
 const powerCycleRequestsFile = join(directory, 'orders');
 /** This file exists while a machine needs a power cycle. */
 const needsPowerCycleFile = join(directory, 'worn');
-const program = (name: string) => join(directory, name);
+const scriptPath = (name: string) => join(directory, name);
 
 /**
  * The worker requests a power cycle by appending the machine's address to a file.
@@ -30,14 +30,19 @@ const isHealthy = `#!/bin/bash
 timeout 2 bash -c "</dev/tcp/$1/22" 2>/dev/null && echo true
 `;
 /** A script that prints `true` unless the machine needs a power cycle. */
-const isFresh = `#!/bin/sh
+const needsNoPowerCycleScript = `#!/bin/sh
 [ -e ${needsPowerCycleFile} ] || echo true
 `;
 /** A script that prints `true` if the simulated power distribution unit has switched on the machine with address $1 since time $2. */
 const hasBooted = `#!/bin/sh
 [ "$(cat ${directory}/on-$1)" -ge "$2" ] && echo true
 `;
-const programs = { 'power-cycle': powerCycle, 'is-healthy': isHealthy, 'is-fresh': isFresh, 'has-booted': hasBooted };
+const programs = {
+  'power-cycle': powerCycle,
+  'is-healthy': isHealthy,
+  'is-fresh': needsNoPowerCycleScript,
+  'has-booted': hasBooted,
+};
 
 const repair = {
   repair_procedures: [
@@ -46,13 +51,13 @@ const repair = {
       repair_operations: [
         {
           operation: 'unreachable',
-          health_check_command: [program('is-healthy')],
-          repair_steps: [{ repair_command: [program('power-cycle')], watch_seconds: 300 }],
+          health_check_command: [scriptPath('is-healthy')],
+          repair_steps: [{ repair_command: [scriptPath('power-cycle')], watch_seconds: 300 }],
         },
         {
           operation: 'worn',
-          health_check_command: [program('is-fresh')],
-          repair_steps: [{ repair_command: [program('power-cycle')], need_drain: true, watch_seconds: 300 }],
+          health_check_command: [scriptPath('is-fresh')],
+          repair_steps: [{ repair_command: [scriptPath('power-cycle')], need_drain: true, watch_seconds: 300 }],
         },
         {
           operation: 'hopeless',
@@ -64,7 +69,7 @@ const repair = {
   ],
 };
 
-const reboot = { reboot_command: [program('power-cycle')], boot_check_command: [program('has-booted')] };
+const reboot = { reboot_command: [scriptPath('power-cycle')], boot_check_command: [scriptPath('has-booted')] };
 
 const powerCycleRequests = () => readFileSync(powerCycleRequestsFile, 'utf8').split('\n').filter(Boolean);
 const powerUnitAbort = new AbortController();
@@ -86,8 +91,8 @@ let powerUnitLoop: Promise<void>;
 
 beforeAll(async () => {
   for (const [name, text] of Object.entries(programs)) {
-    writeFileSync(program(name), text);
-    chmodSync(program(name), 0o755);
+    writeFileSync(scriptPath(name), text);
+    chmodSync(scriptPath(name), 0o755);
   }
   writeFileSync(powerCycleRequestsFile, '');
   chmodSync(powerCycleRequestsFile, 0o666);

@@ -20,10 +20,10 @@ import {
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
-const lost = ['cp-2', 'cp-3'];
+const nodesThatLoseData = ['cp-2', 'cp-3'];
 
 /** The points at which the Temporal worker is killed, in order. */
-const deaths: Boundary[] = ['beginRestore', 'stopForRestore', 'restoreDirectory', 'concludeBootstrap'].flatMap(
+const killPoints: Boundary[] = ['beginRestore', 'stopForRestore', 'restoreDirectory', 'concludeBootstrap'].flatMap(
   (activity) => (['before', 'after'] as const).map((when) => ({ activity, when })),
 );
 
@@ -51,7 +51,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
   });
 
   test('after two of three members have lost their data, a restore is refused without --accept-loss', async () => {
-    for (const name of lost) await loseData(name);
+    for (const name of nodesThatLoseData) await loseData(name);
     await until('a quorum that is lost', async () => (await reconcile()).outcome === 'blocked' || undefined, {
       seconds: 120,
     });
@@ -60,9 +60,9 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
     expect(stderr).toContain('--accept-loss');
   });
 
-  test(`etcd restarts from the snapshot, although the worker is killed ${deaths.map(boundaryText).join(', ')}`, async () => {
+  test(`etcd restarts from the snapshot, although the worker is killed ${killPoints.map(boundaryText).join(', ')}`, async () => {
     const begun = performance.now();
-    await withDeaths(deaths, async () => {
+    await withDeaths(killPoints, async () => {
       await until('a recorded restore request', requestRestore, { seconds: 300, everyMilliseconds: 1000 });
       await until('an operation that finds nothing to do', reconcileIsNoOp, { seconds: 900, everyMilliseconds: 2000 });
     });

@@ -15,12 +15,14 @@ export async function temporalDatabase(): Promise<string> {
   return files.map((file) => readFileSync(join(directory, file), 'latin1')).join('\n');
 }
 
-interface Listed {
+interface ListedWorkflow {
   execution: { workflowId: string; runId: string };
 }
 
 export async function exportedHistories(): Promise<string> {
-  const listed = fromJson<Listed[]>(await run('temporal', 'workflow', 'list', '--limit', '200', '--output', 'json'));
+  const listed = fromJson<ListedWorkflow[]>(
+    await run('temporal', 'workflow', 'list', '--limit', '200', '--output', 'json'),
+  );
   const texts: string[] = [];
   for (const { execution } of listed) {
     const { workflowId, runId } = execution;
@@ -43,7 +45,7 @@ export async function workerMetrics(): Promise<string> {
   return (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
 }
 
-export async function inspections(): Promise<string> {
+export async function containerInspectOutput(): Promise<string> {
   const perNode = await Promise.all(
     lab.nodes().map(async (node) => {
       const docker = dockerOf(node);
@@ -55,7 +57,7 @@ export async function inspections(): Promise<string> {
 }
 
 /** The container logs and the temporary files of all nodes. */
-export function nodesOwnLogs(): Promise<string> {
+export function nodeLogsAndTempFiles(): Promise<string> {
   const logs = 'for id in $(docker ps --all --quiet); do docker logs --tail 20000 "$id" 2>&1; done';
   const leftovers = String.raw`find /tmp /var/tmp -xdev -type f -size -4096k -exec cat {} + 2>/dev/null || true`;
   return onNodes(`${logs}; ${leftovers}`);

@@ -33,7 +33,7 @@ interface ExtenderArgs {
 const extenderCalls: { pod: string; nodes: readonly string[] }[] = [];
 
 /** The extender's filter: accepts one node, and rejects every other node with a reason. */
-function filter(body: unknown) {
+function extenderFilter(body: unknown) {
   const { Pod, NodeNames = [] } = body as ExtenderArgs;
   extenderCalls.push({ pod: Pod.metadata.name, nodes: NodeNames });
   const rejected = NodeNames.filter((name) => name !== acceptedNode);
@@ -86,19 +86,19 @@ async function schedulePod(pod: { metadata: { name: string } }): Promise<string>
   return until(`a node for ${pod.metadata.name}`, node, waitOptions);
 }
 
-const modeOn = (name: string) => lab.node(name).fetch('http://127.0.0.1:10249/proxyMode');
+const proxyModeOn = (name: string) => lab.node(name).fetch('http://127.0.0.1:10249/proxyMode');
 
 /** Waits for kube-proxy to report the mode. On a busy machine it may have only just started, or may answer slowly. */
 const untilMode = (name: string, mode: string) =>
-  until(`${mode} on ${name}`, async () => (await modeOn(name)) === mode || undefined, waitOptions);
+  until(`${mode} on ${name}`, async () => (await proxyModeOn(name)) === mode || undefined, waitOptions);
 
-const apiVia = (name: string) => ['--server', `https://${lab.node(name).address}:6443`];
+const serverFlagsFor = (name: string) => ['--server', `https://${lab.node(name).address}:6443`];
 
 describe('component settings take effect in the cluster', () => {
   let extender: OutsideServer | undefined;
   beforeAll(async () => {
     await ensureCluster();
-    extender = await serveOutside((_, body) => ({ status: 200, body: filter(body) }));
+    extender = await serveOutside((_, body) => ({ status: 200, body: extenderFilter(body) }));
     const begun = performance.now();
     const report = await apply(writeDeclaration(withSettings(extender)));
     printMeasurement('audit log, extender and another mode of kube-proxy', seconds(performance.now() - begun));
@@ -134,8 +134,8 @@ describe('component settings take effect in the cluster', () => {
   test('the audit log of every control plane contains the events that the policy selects, and nothing else', async () => {
     for (const name of controlPlanes) {
       const configMap = `audited-by-${name}`;
-      await kubectl(...apiVia(name), 'create', 'configmap', configMap, '--from-literal=colour=red');
-      await kubectl(...apiVia(name), 'delete', 'configmap', configMap);
+      await kubectl(...serverFlagsFor(name), 'create', 'configmap', configMap, '--from-literal=colour=red');
+      await kubectl(...serverFlagsFor(name), 'delete', 'configmap', configMap);
       const lines = (await lab.node(name).exec(['cat', auditLog]))
         .trim()
         .split('\n')
@@ -158,10 +158,10 @@ describe('component settings take effect in the cluster', () => {
     };
     const text = JSON.stringify({ ...big, data: { big: 'x'.repeat(200_000) } });
     for (let times = 0; times < 10; times += 1) {
-      const { code, stderr } = await lab.run('kubectl', [...apiVia(name), 'create', '-f', '-'], text);
+      const { code, stderr } = await lab.run('kubectl', [...serverFlagsFor(name), 'create', '-f', '-'], text);
       expect(code, stderr).toBe(0);
     }
-    await kubectl(...apiVia(name), 'delete', 'configmap', '-l', 'story=settings');
+    await kubectl(...serverFlagsFor(name), 'delete', 'configmap', '-l', 'story=settings');
     const hasTwoOldLogs = async () => {
       const listed = (await lab.node(name).exec(['ls', '/var/log/audited'])).trim().split('\n');
       return listed.filter((file) => file !== 'audit.log').length === 2 || undefined;
@@ -184,7 +184,7 @@ describe('component settings take effect in the cluster', () => {
     expect(await apply(withoutKubeProxy)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     for (const name of declaredNames) {
       expect(await containerOn(lab.node(name), 'kube-proxy')).toBeUndefined();
-      expect(await modeOn(name)).toBeUndefined();
+      expect(await proxyModeOn(name)).toBeUndefined();
     }
     await apply(writeDeclaration());
     for (const name of declaredNames) {

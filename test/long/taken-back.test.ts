@@ -6,7 +6,7 @@ import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, untilConverged } from '../e2e/story.ts';
 
 /** A Kubernetes version for which no registry has an image. */
-const mistyped = presentVersions.kubernetes.replace(/\d+$/u, '99');
+const mistypedVersion = presentVersions.kubernetes.replace(/\d+$/u, '99');
 
 describe('a version that does not exist is declared', () => {
   const before: { containers: Record<string, string> } = { containers: {} };
@@ -20,9 +20,9 @@ describe('a version that does not exist is declared', () => {
   });
 
   test('the apply fails on the missing image, and the running containers are left alone', async () => {
-    const report = await apply(writeDeclaration((document) => document.set('kubernetes_version', mistyped)));
+    const report = await apply(writeDeclaration((document) => document.set('kubernetes_version', mistypedVersion)));
     expect(report.outcome).not.toBe('converged');
-    expect(JSON.stringify(report)).toContain(mistyped);
+    expect(JSON.stringify(report)).toContain(mistypedVersion);
     expect(await containerIds()).toEqual(before.containers);
   });
 

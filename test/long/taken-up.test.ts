@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { OperationReport } from '../../cluster/plan.ts';
 import { run } from '../../lab/command.ts';
 import { repository } from '../../lab/state.ts';
-import { allContainers, containerIds, replaced } from '../e2e/containers.ts';
+import { allContainers, containerIds, changedContainers } from '../e2e/containers.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { prepareKubectl } from '../e2e/cluster-setup.ts';
 import { cke, cluster, printMeasurement, kubectl, lab, planOf, reconcile, status } from '../e2e/story.ts';
-import { expectEtcd, expectNoDrift, expectVersion, podsOf } from './upgrading.ts';
+import { expectEtcdVersion, expectNoDrift, expectVersion, podsOf } from './upgrading.ts';
 
 /** The oldest commit whose clusters every later release must be able to take over, and that commit's default versions. */
 const oldestSupported = { commit: 'd74172c', kubernetes: '1.34.4', etcd: '3.6.16' };
@@ -75,11 +75,13 @@ describe('a cluster that an older release built from a declaration without a ver
     const report = await reconcile();
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     for (const step of report.done) printMeasurement('done by the new worker', step);
-    const recreated = replaced(containers, await containerIds()).map((container) => container.replace(/^.*\//u, ''));
+    const recreated = changedContainers(containers, await containerIds()).map((container) =>
+      container.replace(/^.*\//u, ''),
+    );
     expect([...new Set(recreated)].sort(), 'recreated').toEqual(expectedRecreated);
     expect(await imagesOfKubernetes()).toEqual(images);
     await expectVersion(oldestSupported.kubernetes);
-    await expectEtcd(oldestSupported.etcd);
+    await expectEtcdVersion(oldestSupported.etcd);
     expect(await podsOf('app=echo')).toEqual(pods);
     await expectNoDrift();
   });

@@ -13,7 +13,7 @@ import { fromJson } from '../e2e/json.ts';
 import { startBareControlPlanes } from '../e2e/manager-machine.ts';
 import { cluster, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
 import { runAsCkeUser } from '../fixtures/person.ts';
-import { blocksOf, applySubstitutions, type GuideSubstitution } from './guide.ts';
+import { shellBlocksOfChapter, applySubstitutions, type GuideSubstitution } from './guide.ts';
 
 const page = 'three-managers.md';
 const composeFile = 'deploy/three/docker-compose.yml';
@@ -43,12 +43,12 @@ export async function startMachines(images?: ImageChoice): Promise<() => Promise
   return stopDns;
 }
 
-/** Adds a machine and installs the checkout on it. Copies from `other` the published images that are mentioned in `files`. */
-export async function addMachine(name: string, other: LabNode, files = [composeFile]): Promise<LabNode> {
+/** Adds a machine and installs the checkout on it. Copies from `imageSource` the published images that are mentioned in `files`. */
+export async function addMachine(name: string, imageSource: LabNode, files = [composeFile]): Promise<LabNode> {
   const machine = await lab.addNode(name, asInstalled);
   const fileContents = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
   const images = Object.keys(managerImages).filter((image) => fileContents.includes(image));
-  const [command = '', ...saveArgs] = nsenterCommand(other.pid() ?? 0, ['docker', 'save', ...images]);
+  const [command = '', ...saveArgs] = nsenterCommand(imageSource.pid() ?? 0, ['docker', 'save', ...images]);
   await runInside(machine.pid() ?? 0, ['docker', 'load', '--quiet'], spawnOutputStream(command, saveArgs));
   await installCheckout(machine);
   return machine;
@@ -85,14 +85,14 @@ export const runInDeployDirectory = (machine: LabNode, commands: string): Promis
   runAsCkeUser(machine, `cd ~/cke/deploy/three\n${commands}`);
 
 /** Runs shell commands on a machine, in the directory of cluster.yaml, with the guide's `cke-client` alias defined. */
-export function cke(machine: LabNode, commands: string): Promise<string> {
-  const [alias = ''] = blocksOf(page, '4.').join('').split('\n');
+export function runWithCkeClient(machine: LabNode, commands: string): Promise<string> {
+  const [alias = ''] = shellBlocksOfChapter(page, '4.').join('').split('\n');
   return runAsCkeUser(machine, `${alias}\ncd ~/cke\n${commands}`);
 }
 
 /** Runs chapter 1 of getting-started.md, except for the clone: the checkout already exists. */
 export async function installDocker(machine: LabNode): Promise<void> {
-  const [onDebian = '', , groups = ''] = blocksOf('getting-started.md', '1.');
+  const [onDebian = '', , groups = ''] = shellBlocksOfChapter('getting-started.md', '1.');
   await runAsCkeUser(machine, onDebian + groups);
 }
 
@@ -101,9 +101,9 @@ export async function startManager(): Promise<void> {
   const [first] = managers();
   await Promise.all(managers().map(installDocker));
   const begun = performance.now();
-  await runAsCkeUser(first, applySubstitutions(blocksOf(page, '2.').join(''), addressSubstitutions()));
+  await runAsCkeUser(first, applySubstitutions(shellBlocksOfChapter(page, '2.').join(''), addressSubstitutions()));
   printMeasurement('set-up.sh', seconds(performance.now() - begun));
-  const [initialise = '', , switchOnAudit = ''] = blocksOf(page, '3.', 3);
+  const [initialise = '', , switchOnAudit = ''] = shellBlocksOfChapter(page, '3.', 3);
   const oneKey = {
     guide: '-key-shares=5 -key-threshold=3',
     here: '-key-shares=1 -key-threshold=1 -format=json >~/vault.json',
@@ -135,7 +135,7 @@ export async function unseal(machine: LabNode): Promise<void> {
     async () => /Initialized +true/.test(await vaultStatus(machine)) || undefined,
     { seconds: 120, everyMilliseconds: 1000 },
   );
-  const [, command = ''] = blocksOf(page, '3.');
+  const [, command = ''] = shellBlocksOfChapter(page, '3.');
   const key = { guide: 'operator unseal', here: `operator unseal '${(await vaultKeys()).unsealKey}'` };
   await runAsCkeUser(machine, applySubstitutions(command, [noTerminal, key]));
 }
@@ -155,7 +155,8 @@ export async function setUpAndUnseal(commands: string): Promise<void> {
 export async function untilDoctorPasses(machine: LabNode): Promise<void> {
   await until(
     `"All is well" from cke-client doctor on ${machine.name}`,
-    async () => (await runAsCkeUser(machine, blocksOf(page, '4.').join(''))).includes('All is well') || undefined,
+    async () =>
+      (await runAsCkeUser(machine, shellBlocksOfChapter(page, '4.').join(''))).includes('All is well') || undefined,
     { seconds: 180, everyMilliseconds: 3000 },
   );
 }
@@ -168,8 +169,8 @@ export async function buildCluster(): Promise<string> {
     writeDeclaration(() => undefined, ['cp-1', 'worker-1']),
   );
   const init = `VAULT_TOKEN='${(await vaultKeys()).rootToken}' cke-client init ${cluster} --ssh-key id_ed25519`;
-  await cke(first, `cp ~/.ssh/id_ed25519 .\n${init}\nrm id_ed25519`);
-  return cke(first, 'cke-client apply cluster.yaml --yes');
+  await runWithCkeClient(first, `cp ~/.ssh/id_ed25519 .\n${init}\nrm id_ed25519`);
+  return runWithCkeClient(first, 'cke-client apply cluster.yaml --yes');
 }
 
 /** Copies a declaration to a machine, as cluster.yaml. */
@@ -188,11 +189,11 @@ export async function workerAndSpare(): Promise<[worker: string, spare: string]>
  * Replaces the worker node with the free server, and runs `event` as soon as that server has a container.
  * Returns the output of `replace`.
  */
-export async function replaceWorkerDuring(other: LabNode, event: () => Promise<void>): Promise<string> {
+export async function replaceWorkerDuring(clientMachine: LabNode, event: () => Promise<void>): Promise<string> {
   const [oldWorker, newWorker] = await workerAndSpare();
   const begun = performance.now();
-  const replacing = cke(
-    other,
+  const replacing = runWithCkeClient(
+    clientMachine,
     `cke-client replace ${oldWorker} --with ${lab.node(newWorker).address} --hostname ${newWorker}`,
   );
   replacing.catch(() => undefined);

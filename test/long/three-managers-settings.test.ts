@@ -3,13 +3,13 @@ import type { LabNode } from '../../lab/lab-node.ts';
 import { containerOn } from '../e2e/containers.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { cluster, lab } from '../e2e/story.ts';
-import { startUpstream } from '../e2e/upstream-dns.ts';
+import { startUpstreamDns } from '../e2e/upstream-dns.ts';
 import { runAsCkeUser } from '../fixtures/person.ts';
-import { blocksOf, applySubstitutions } from './guide.ts';
+import { shellBlocksOfChapter, applySubstitutions } from './guide.ts';
 import {
   untilDoctorPasses,
   buildCluster,
-  cke,
+  runWithCkeClient,
   runInDeployDirectory,
   addressSubstitutions,
   managers,
@@ -57,14 +57,14 @@ beforeAll(async () => {
   stopDns = await startMachines('kms too');
   database = await lab.addNode('database', { system: 'trixie', setup: 'as-installed' });
   await stopDns();
-  stopDns = await startUpstream(lab.record().gateway, database.address);
+  stopDns = await startUpstreamDns(lab.record().gateway, database.address);
 });
 afterAll(async () => stopDns?.());
 
 test('a manager whose Temporal uses an external PostgreSQL builds a cluster', testOptions, async () => {
   await database.exec(['sh', '-ec', startPostgresql]);
   const ca = await database.exec(['cat', '/etc/postgresql/17/main/ca.crt']);
-  const envFile = applySubstitutions(blocksOf(page, 'Your own PostgreSQL').join(''), [
+  const envFile = applySubstitutions(shellBlocksOfChapter(page, 'Your own PostgreSQL').join(''), [
     { guide: /-----BEGIN.*END CERTIFICATE-----/gs, here: ca.trim() },
     { guide: '…', here: password },
     { guide: '5432', here: '6432' },
@@ -81,7 +81,7 @@ test(
   testOptions,
   async () => {
     const [, second] = managers();
-    const [exposeVault = ''] = blocksOf(page, 'Keys that never leave Vault');
+    const [exposeVault = ''] = shellBlocksOfChapter(page, 'Keys that never leave Vault');
     const output = await replaceWorkerDuring(second, () =>
       setUpAndUnseal(applySubstitutions(exposeVault, addressSubstitutions())),
     );
@@ -107,9 +107,12 @@ test('a cluster can use the managers’ Vault as the KMS for its Secrets', testO
   );
   await sendDeclaration(first, kmsDeclaration);
   const { rootToken } = await vaultKeys();
-  await cke(first, `VAULT_TOKEN='${rootToken}' cke-client init ${cluster} --kms-from ${lab.node('cp-1').address}/32`);
+  await runWithCkeClient(
+    first,
+    `VAULT_TOKEN='${rootToken}' cke-client init ${cluster} --kms-from ${lab.node('cp-1').address}/32`,
+  );
   // The apply exits with code 3, because the key rotation is left to the operator.
-  await cke(first, 'cke-client apply cluster.yaml --yes || [ $? = 3 ]');
-  await cke(first, 'cke-client secrets rotate-key');
-  expect(await cke(first, 'cke-client secrets status')).toContain('kms v1');
+  await runWithCkeClient(first, 'cke-client apply cluster.yaml --yes || [ $? = 3 ]');
+  await runWithCkeClient(first, 'cke-client secrets rotate-key');
+  expect(await runWithCkeClient(first, 'cke-client secrets status')).toContain('kms v1');
 });

@@ -3,17 +3,17 @@ import type { LabNode } from '../../lab/lab-node.ts';
 import { makeManagerImages } from '../../lab/manager/images.ts';
 import { Progress } from '../../lab/progress.ts';
 import program from '../../package.json' with { type: 'json' };
-import { containerIds, containerOn, replaced } from '../e2e/containers.ts';
+import { containerIds, containerOn, changedContainers } from '../e2e/containers.ts';
 import { addLaptop } from '../e2e/laptop.ts';
 import { managerMachine, writeEnvFileCommand } from '../e2e/manager-machine.ts';
 import { cluster, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
 import { runAsCkeUser } from '../fixtures/person.ts';
-import { blocksOf, applySubstitutions, type GuideSubstitution } from './guide.ts';
+import { shellBlocksOfChapter, applySubstitutions, type GuideSubstitution } from './guide.ts';
 import {
   addMachine,
   untilDoctorPasses,
   buildCluster,
-  cke,
+  runWithCkeClient,
   runInDeployDirectory,
   installDocker,
   addressSubstitutions,
@@ -69,7 +69,7 @@ test(
   testOptions,
   async () => {
     const [first] = managers();
-    const [command = ''] = blocksOf(page, 'People');
+    const [command = ''] = shellBlocksOfChapter(page, 'People');
     const { rootToken } = await vaultKeys();
     const makeLogin = (...substitutions: GuideSubstitution[]) => {
       const token = { guide: 'read -rs token', here: `token='${rootToken}'` };
@@ -86,7 +86,10 @@ test(
     await laptop('cke-client pause --reason "a test" && cke-client resume');
     expect(await laptop('cke-client reconcile --wait')).toContain('converged');
 
-    const revokeOutput = await cke(first, `VAULT_TOKEN='${rootToken}' cke-client vault revoke-access --login alice`);
+    const revokeOutput = await runWithCkeClient(
+      first,
+      `VAULT_TOKEN='${rootToken}' cke-client vault revoke-access --login alice`,
+    );
     expect(revokeOutput).toContain('management etcd and Temporal: deleted the user alice');
     expect(await laptop('cke-client status 2>&1 || true')).toContain('does not know alice');
 
@@ -109,7 +112,7 @@ test('renewed certificates take effect without a restart of etcd, Vault or Postg
       found.map((one) => one?.startedAt),
     );
   const [serial, startTimesBefore] = [await runAsCkeUser(first, printSerial), await startTimes()];
-  const renew = applySubstitutions(blocksOf(page, 'Certificates').join(''), addressSubstitutions());
+  const renew = applySubstitutions(shellBlocksOfChapter(page, 'Certificates').join(''), addressSubstitutions());
   await runAsCkeUser(first, renew);
   expect(await runAsCkeUser(first, printSerial)).not.toBe(serial);
   expect(await startTimes()).toEqual(startTimesBefore);
@@ -182,13 +185,13 @@ test(
   testOptions,
   async () => {
     const [first, second, lost] = managers();
-    const startOfVault = async () => (await containerOn(first, 'cke-three-vault-1'))?.startedAt;
-    const startBefore = await startOfVault();
+    const vaultStartedAt = async () => (await containerOn(first, 'cke-three-vault-1'))?.startedAt;
+    const startBefore = await vaultStartedAt();
     // Add the new machine first. Otherwise it would reuse the lost machine's address, for which ssh knows a different host key.
     const replacement = await addMachine('manager-4', first);
     await lab.removeNode(lost.name);
     await installDocker(replacement);
-    const commands = applySubstitutions(blocksOf(page, 'Replace a machine').join(''), [
+    const commands = applySubstitutions(shellBlocksOfChapter(page, 'Replace a machine').join(''), [
       noTerminal,
       { guide: '10.0.0.21', here: first.address },
       { guide: '10.0.0.22', here: second.address },
@@ -197,15 +200,18 @@ test(
     await runAsCkeUser(first, `export VAULT_TOKEN='${(await vaultKeys()).rootToken}'\n${commands}`);
     await unseal(replacement);
     for (const machine of managers()) await untilDoctorPasses(machine);
-    const [statusCommands = ''] = blocksOf(page, 'When something dies');
-    const areComplete = async () => {
+    const [statusCommands = ''] = shellBlocksOfChapter(page, 'When something dies');
+    const haveThreeMembersEach = async () => {
       const output = await runInDeployDirectory(replacement, applySubstitutions(statusCommands, [noTerminal]));
       return (
         (output.match(/ started /g)?.length === 3 && output.match(/ (running|streaming) /g)?.length === 3) || undefined
       );
     };
-    await until('three members of etcd and of PostgreSQL', areComplete, { seconds: 180, everyMilliseconds: 3000 });
-    expect(await startOfVault()).toBe(startBefore);
+    await until('three members of etcd and of PostgreSQL', haveThreeMembersEach, {
+      seconds: 180,
+      everyMilliseconds: 3000,
+    });
+    expect(await vaultStartedAt()).toBe(startBefore);
   },
 );
 
@@ -215,9 +221,9 @@ test(
   async () => {
     const [first, second, last] = managers();
     const next = '99.0.0';
-    const checkOut = `"sed -i 's/\\(version.*\\|cke-.*\\)${program.version}/\\1${next}/' cke/package.json cke/deploy/three/docker-compose.yml"`;
-    const upgrade = applySubstitutions(blocksOf(page, 'Upgrade').join(''), [
-      { guide: 'git -C cke pull', here: checkOut },
+    const bumpVersionCommand = `"sed -i 's/\\(version.*\\|cke-.*\\)${program.version}/\\1${next}/' cke/package.json cke/deploy/three/docker-compose.yml"`;
+    const upgrade = applySubstitutions(shellBlocksOfChapter(page, 'Upgrade').join(''), [
+      { guide: 'git -C cke pull', here: bumpVersionCommand },
       ...addressSubstitutions(),
     ]);
     const before = await containerIds();
@@ -233,14 +239,16 @@ test(
     // As the page warns, cke-client may stop following the operation during the upgrade.
     const output = await replaceWorkerDuring(second, () => upgrading).catch((error: unknown) => {
       expect(String(error)).toContain('ended with 4');
-      return cke(second, 'cke-client reconcile --wait');
+      return runWithCkeClient(second, 'cke-client reconcile --wait');
     });
     expect(output).toContain('converged');
     for (const machine of managers()) {
       expect(await runInDeployDirectory(machine, 'docker compose ps worker')).toContain(`cke-temporal:${next}`);
       await untilDoctorPasses(machine);
     }
-    expect(replaced(before, await containerIds()).filter((container) => container.startsWith('cp-'))).toEqual([]);
+    expect(changedContainers(before, await containerIds()).filter((container) => container.startsWith('cp-'))).toEqual(
+      [],
+    );
   },
 );
 
@@ -258,7 +266,7 @@ test(
         `docker compose exec -T --env VAULT_TOKEN='${rootToken}' vault vault operator step-down`,
       );
     await expect.poll(() => vaultStatus(first), { timeout: 120_000 }).toMatch(/Active Node Address +https/);
-    const commands = `export VAULT_TOKEN='${rootToken}'\n${blocksOf(page, 'Backups').join('')}`;
+    const commands = `export VAULT_TOKEN='${rootToken}'\n${shellBlocksOfChapter(page, 'Backups').join('')}`;
     const checked = await runAsCkeUser(first, `echo BACKUP_PASSWORD=two >>~/cke/deploy/three/.env\n${commands}`);
     expect(checked).toContain(`clusters: ${cluster}`);
     const backup = await runAsCkeUser(first, 'base64 manager.backup');
@@ -279,6 +287,6 @@ VAULT_TOKEN='${rootToken}' cke-client init ${cluster}`);
     const isWell = async () => (await manager.run('cke-client doctor || true')).includes('All is well') || undefined;
     await until('doctor passes on the restored manager', isWell, { seconds: 300, everyMilliseconds: 5_000 });
     expect(await manager.run('cke-client reconcile --wait')).toContain('converged');
-    expect(replaced(before, await containerIds())).toEqual([]);
+    expect(changedContainers(before, await containerIds())).toEqual([]);
   },
 );

@@ -9,9 +9,9 @@ import {
   buildClusterWithWorkload,
   controlPlanes,
   etcdctl,
-  expectEtcd,
+  expectEtcdVersion,
   expectNoDrift,
-  expectOrder,
+  expectUpgradeOrder,
   expectVersion,
   podsOf,
   upgradeTo,
@@ -87,7 +87,7 @@ describe('a cluster is upgraded while clients use it', () => {
     const pods = await podsOf('app=echo');
     const file = declarationWith({ ...previousVersions, kubernetes: presentVersions.kubernetes });
     await withClients('upgrade of Kubernetes', () => upgradeTo(presentVersions.kubernetes, file));
-    await expectOrder();
+    await expectUpgradeOrder();
     await expectVersion(presentVersions.kubernetes);
     expect(await podsOf('app=echo'), 'pods that were there before').toEqual(pods);
     await expectNoDrift();
@@ -99,7 +99,7 @@ describe('a cluster is upgraded while clients use it', () => {
     );
     const restarts = report.done.filter((step) => step.startsWith('restart the etcd member'));
     expect(restarts.map((step) => /cp-\d/.exec(step)?.[0] ?? step).sort()).toEqual(controlPlanes);
-    await expectEtcd(presentVersions.etcd);
+    await expectEtcdVersion(presentVersions.etcd);
     await expectNoDrift();
   });
 
@@ -110,7 +110,7 @@ describe('a cluster is upgraded while clients use it', () => {
     await etcdctl('downgrade', 'enable', '3.6');
     await until('all members have converted their data for etcd 3.6', hasDataVersion36, { seconds: 60 });
     await withClients('minor downgrade of etcd', () => upgradeTo(`etcd ${previousVersions.etcd}`, file));
-    await expectEtcd(previousVersions.etcd);
+    await expectEtcdVersion(previousVersions.etcd);
     await expectNoDrift();
   });
 });

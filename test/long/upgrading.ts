@@ -65,7 +65,7 @@ export async function buildClusterWithWorkload(declaration: () => string, images
 }
 
 /** Checks rule S-03 from container start times: the components that depend on the API servers started after the last API server. */
-export async function expectOrder(): Promise<void> {
+export async function expectUpgradeOrder(): Promise<void> {
   const containers = await allContainers();
   const started = (name: string) =>
     containers.filter((one) => one.name === name).map((one) => Date.parse(one.startedAt));
@@ -108,7 +108,7 @@ export async function etcdctl(...args: string[]): Promise<void> {
   await run('env', `ETCDCTL_ENDPOINTS=${root.endpoints.join(',')}`, ...variables, 'etcdctl', ...args);
 }
 
-export async function expectEtcd(version: string): Promise<void> {
+export async function expectEtcdVersion(version: string): Promise<void> {
   const containers = (await allContainers()).filter(({ name }) => name === 'etcd');
   const images = containers.map(({ node, labels }) => `${node} ${/etcd:v[\d.]+/u.exec(labels['cke.spec'] ?? '')?.[0]}`);
   expect(images.sort()).toEqual(controlPlanes.map((name) => `${name} etcd:v${version}`));

@@ -4,9 +4,9 @@ import { writeDeclaration } from '../e2e/declaration.ts';
 import { cke, lab, planOf } from '../e2e/story.ts';
 import {
   buildClusterWithWorkload,
-  expectEtcd,
+  expectEtcdVersion,
   expectNoDrift,
-  expectOrder,
+  expectUpgradeOrder,
   expectVersion,
   podsOf,
   upgradeTo,
@@ -33,16 +33,16 @@ describe('a cluster is upgraded from the oldest minor version to the newest whil
   // The test is not retried: a retry would have to downgrade the cluster first, and downgrades are refused.
   test('the minor versions are applied in order, and no request fails', { timeout: 7_200_000, retry: 0 }, async () => {
     const pods = await podsOf('app=echo');
-    await expectEtcd(previousVersions.etcd);
+    await expectEtcdVersion(previousVersions.etcd);
     await withClients(`${oldest} → ${presentVersions.kubernetes}`, async () => {
       for (const version of upgrades) {
         await upgradeTo(version, declarationAt(version));
-        await expectOrder();
+        await expectUpgradeOrder();
         await expectVersion(version);
         await expectNoDrift();
       }
     });
-    await expectEtcd(presentVersions.etcd);
+    await expectEtcdVersion(presentVersions.etcd);
     expect(await podsOf('app=echo'), 'the upgrades replaced no pod').toEqual(pods);
   });
 });

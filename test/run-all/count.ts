@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /** How one part of `npm test` ended. */
-export interface Outcome {
+export interface SuiteOutcome {
   readonly suite: string;
   readonly passed: number;
   readonly failed: number;
@@ -12,7 +12,7 @@ export interface Outcome {
 }
 
 /** How a runner's process ended. */
-export interface Ending {
+export interface RunnerExit {
   readonly kind: 'exited' | 'out of time' | 'cancelled';
   readonly code: number;
   readonly milliseconds: number;
@@ -34,7 +34,7 @@ type FileResult = z.infer<typeof report>['testResults'][number];
 
 export interface CountInput {
   readonly suite: string;
-  readonly ending: Ending;
+  readonly ending: RunnerExit;
   /** Text of the JSON report; undefined when the runner wrote none. */
   readonly json: string | undefined;
 }
@@ -43,7 +43,7 @@ export interface CountInput {
  * Counts a project's tests. Anything that could hide failures counts as a failure itself: a file that could not be loaded, a failed
  * hook, a run with no tests, and a runner that ended with an error but named no failed test.
  */
-export function countTestResults({ suite, ending, json }: CountInput): Outcome {
+export function countTestResults({ suite, ending, json }: CountInput): SuiteOutcome {
   const files = json === undefined ? [] : filesIn(json);
   const tests = files.flatMap(({ assertionResults }) => assertionResults);
   const withStatus = (status: string) => tests.filter((test) => test.status === status);
@@ -77,7 +77,7 @@ const isBrokenFile = ({ status, assertionResults }: FileResult): boolean =>
 const firstLine = (text = ''): string => text.split('\n')[0] || 'the file failed while loading or in a hook';
 
 interface RunnerTotals {
-  ending: Ending;
+  ending: RunnerExit;
   json: string | undefined;
   tests: number;
   failures: number;

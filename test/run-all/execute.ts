@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { stdout } from 'node:process';
 import { signalIfRunning } from '../../lab/processes.ts';
-import type { Ending } from './count.ts';
+import type { RunnerExit } from './count.ts';
 
 export interface Execution {
   /** The program's name in progress lines. */
@@ -17,14 +17,14 @@ const tickMilliseconds = 60_000;
 const graceMilliseconds = 10_000;
 
 /** Runs a program in its own process group, sharing our stdout and stderr. When the program exits, the rest of the group is killed. */
-export function execute({ title, argv, env, limitMilliseconds, signal }: Execution): Promise<Ending> {
+export function execute({ title, argv, env, limitMilliseconds, signal }: Execution): Promise<RunnerExit> {
   const begun = performance.now();
   const elapsed = () => performance.now() - begun;
   const [command = '', ...args] = argv;
   return new Promise((resolve) => {
-    let kind: Ending['kind'] = 'exited';
+    let kind: RunnerExit['kind'] = 'exited';
     const child = spawn(command, args, { env, detached: true, stdio: ['ignore', 'inherit', 'inherit'] });
-    const terminate = (why: Ending['kind']) => {
+    const terminate = (why: RunnerExit['kind']) => {
       kind = why;
       signalGroup(child.pid, 'SIGTERM');
       setTimeout(() => signalGroup(child.pid, 'SIGKILL'), graceMilliseconds).unref();

@@ -1,7 +1,7 @@
 import { stdout } from 'node:process';
 import type { Reporter, TestCase, TestModule, TestSuite } from 'vitest/node';
 
-type Failed = readonly { readonly message?: string; readonly stack?: string }[];
+type TestErrors = readonly { readonly message?: string; readonly stack?: string }[];
 
 /** Prints each failure immediately, so that failures are visible even if the run is cut short. */
 export class ImmediateFailureReporter implements Reporter {
@@ -19,7 +19,7 @@ export class ImmediateFailureReporter implements Reporter {
   }
 }
 
-function printFailures(what: string, errors: Failed): void {
+function printFailures(what: string, errors: TestErrors): void {
   for (const { message, stack } of errors)
     stdout.write(`    failed  ${what}: ${message ?? ''}\n${ownStackFrames(stack)}`);
 }

@@ -1,7 +1,7 @@
 import { stdout } from 'node:process';
 import { join } from 'node:path';
 import { repository } from '../../lab/state.ts';
-import type { Ending, Outcome } from './count.ts';
+import type { RunnerExit, SuiteOutcome } from './count.ts';
 import { execute } from './execute.ts';
 import type { RunContext } from './run-directory.ts';
 
@@ -14,8 +14,8 @@ const commands: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Runs the linter, the format check and the type check. Together they count as one test. */
-export async function lint({ runDirectory, signal }: RunContext): Promise<Outcome> {
-  const endings: [name: string, ending: Ending][] = [];
+export async function lint({ runDirectory, signal }: RunContext): Promise<SuiteOutcome> {
+  const endings: [name: string, ending: RunnerExit][] = [];
   for (const [name, [program = '', ...args]] of Object.entries(commands)) {
     stdout.write(`\n=== lint: ${name}\n`);
     const argv = [join(repository, 'node_modules', '.bin', program), ...args];

@@ -12,13 +12,13 @@ const neededBytes = 12 * gibibyte;
  * some disks. No test depends on the flushes, because a lab simulates a power failure by killing processes. Without enough memory, or
  * without the right to mount, the directory stays on the disk.
  */
-export async function keepInMemory(directory: string): Promise<void> {
+export async function tryMountTmpfs(directory: string): Promise<void> {
   // `freemem` ignores a container's memory limit, and `availableMemory` ignores how much memory the host has left.
   if (Math.min(freemem(), availableMemory()) < neededBytes) return;
   await tryRun('mount', ['-t', 'tmpfs', '-o', `size=${neededBytes},mode=755`, 'cke-test', directory]);
 }
 
-/** Unmounts the tmpfs of `keepInMemory`, if there is one. */
-export async function releaseMemory(directory: string): Promise<void> {
+/** Unmounts the tmpfs of `tryMountTmpfs`, if there is one. */
+export async function unmountTmpfs(directory: string): Promise<void> {
   await tryRun('umount', ['--lazy', directory]);
 }

@@ -1,7 +1,7 @@
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
 
-const first = [
+const filesToRunFirst = [
   // The slowest files start first, so that none of them is still running alone at the end.
   'integration/kms-rotation',
   'integration/vault-people',
@@ -14,7 +14,7 @@ const first = [
 ];
 
 const isFirst = ({ moduleId }: TestSpecification): boolean =>
-  first.some((name) => moduleId.endsWith(`/${name}.test.ts`));
+  filesToRunFirst.some((name) => moduleId.endsWith(`/${name}.test.ts`));
 
 /** Runs the files listed in `first` before all other test files. */
 export class Order extends BaseSequencer {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { execPath, stdout } from 'node:process';
 import { repository } from '../../lab/state.ts';
-import type { Outcome } from './count.ts';
+import type { SuiteOutcome } from './count.ts';
 import { execute } from './execute.ts';
 import type { RunContext } from './run-directory.ts';
 import { failedSuiteOutcome } from './verdict.ts';
@@ -10,7 +10,7 @@ import { failedSuiteOutcome } from './verdict.ts';
 const limitMilliseconds = 40 * 60_000;
 
 /** Installs and builds everything needed by the tests that use servers. Appears in the results only if it fails. */
-export async function prepare({ runDirectory, signal }: RunContext): Promise<Outcome[]> {
+export async function prepare({ runDirectory, signal }: RunContext): Promise<SuiteOutcome[]> {
   stdout.write('\n=== building servers, node root file systems and images, unless they are cached\n');
   const argv = [execPath, join(repository, 'test', 'run-all', 'build.ts')];
   const ending = await execute({ title: 'building', argv, env: runDirectory.environment, limitMilliseconds, signal });

@@ -14,7 +14,7 @@ import process, { env } from 'node:process';
 import { tryRun } from '../../lab/command.ts';
 import { signalIfRunning, startTimeOf } from '../../lab/processes.ts';
 import { repository } from '../../lab/state.ts';
-import { keepInMemory, releaseMemory } from './memory.ts';
+import { tryMountTmpfs, unmountTmpfs } from './memory.ts';
 
 /** The directory where one run of `npm test` keeps its labs, reports and temporary files, so that all of them can be cleaned up. */
 export interface TestRunDirectory {
@@ -40,19 +40,19 @@ const prefix = 'test-run-';
 /** A symlink to the run's temporary directory. That directory is kept elsewhere because Unix sockets need short paths. */
 const temporaryLink = 'temporary';
 /** An environment variable that marks every process started by a run. */
-const mark = 'CKE_TEST_RUN';
+const runMarkerVariable = 'CKE_TEST_RUN';
 
 /** Creates the directory of this run, after removing the leftovers of killed runs. */
 export async function createTestRunDirectory(): Promise<TestRunDirectory> {
   const parent = join(repository, '.lab');
   mkdirSync(parent, { recursive: true });
   for (const name of readdirSync(parent)) {
-    if (name.startsWith(prefix) && !isAlive(name)) await cleanUpTestRun(join(parent, name));
+    if (name.startsWith(prefix) && !isRunAlive(name)) await cleanUpTestRun(join(parent, name));
   }
   const directory = join(parent, `${prefix}${process.pid}-${startTimeOf(process.pid)}`);
   mkdirSync(directory);
   const temporary = mkdtempSync(join(tmpdir(), 'cke-test-'));
-  for (const path of [directory, temporary]) await keepInMemory(path);
+  for (const path of [directory, temporary]) await tryMountTmpfs(path);
   symlinkSync(temporary, join(directory, temporaryLink));
   return {
     directory,
@@ -60,7 +60,7 @@ export async function createTestRunDirectory(): Promise<TestRunDirectory> {
       ...withoutClusterVariables(env),
       CKE_LAB_STATE: directory,
       TMPDIR: temporary,
-      [mark]: basename(directory),
+      [runMarkerVariable]: basename(directory),
       CI: 'true',
       FORCE_COLOR: env['FORCE_COLOR'] ?? '0',
     },
@@ -74,7 +74,7 @@ function withoutClusterVariables(variables: NodeJS.ProcessEnv): NodeJS.ProcessEn
   return Object.fromEntries(Object.entries(variables).filter(([name]) => !excluded.test(name)));
 }
 
-function isAlive(name: string): boolean {
+function isRunAlive(name: string): boolean {
   const [pid, startTime] = name.slice(prefix.length).split('-');
   return startTimeOf(Number(pid)) === startTime;
 }
@@ -96,12 +96,12 @@ async function cleanUpTestRun(directory: string): Promise<string[]> {
 }
 
 async function remove(directory: string): Promise<void> {
-  await releaseMemory(directory);
+  await unmountTmpfs(directory);
   rmSync(directory, { recursive: true, force: true });
 }
 
 function processesMarked(run: string): number[] {
-  const wanted = `${mark}=${run}`;
+  const wanted = `${runMarkerVariable}=${run}`;
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && environmentOf(name).includes(wanted))
     .map(Number);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execPath, stdout } from 'node:process';
 import { repository } from '../../lab/state.ts';
 import { countTestResults } from './count.ts';
-import type { Outcome } from './count.ts';
+import type { SuiteOutcome } from './count.ts';
 import { execute } from './execute.ts';
 import type { RunContext } from './run-directory.ts';
 
@@ -15,14 +15,14 @@ export interface Suite {
 }
 
 /** These suites keep the CPUs busy, so they run one after the other. */
-export const busySuites: readonly Suite[] = [
+export const cpuBoundSuites: readonly Suite[] = [
   { name: 'unit', limitMinutes: 20 },
   { name: 'simulation', limitMinutes: 20 },
   { name: 'workflow', limitMinutes: 20 },
 ];
 
 /** This suite often waits for servers and deadlines, so it runs beside the busy suites. */
-export const waitingSuite: Suite = { name: 'integration', limitMinutes: 35 };
+export const ioBoundSuite: Suite = { name: 'integration', limitMinutes: 35 };
 
 /** The e2e tests run alone. A cluster that lacks CPU time retries its steps, and the whole run then takes longer. */
 export const e2eSuite: Suite = { name: 'e2e', limitMinutes: 75 };
@@ -31,7 +31,7 @@ export const e2eSuite: Suite = { name: 'e2e', limitMinutes: 75 };
 export async function runSuite(
   { name, limitMinutes }: Suite,
   { runDirectory, signal, deadline }: RunContext,
-): Promise<Outcome> {
+): Promise<SuiteOutcome> {
   const json = join(runDirectory.directory, `${name}.json`);
   const vitest = join(repository, 'node_modules', 'vitest', 'vitest.mjs');
   stdout.write(`\n=== ${name}\n`);

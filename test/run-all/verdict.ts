@@ -1,20 +1,20 @@
 import Table from 'cli-table3';
-import type { Outcome } from './count.ts';
+import type { SuiteOutcome } from './count.ts';
 import { minutesAndSeconds } from './execute.ts';
 
 /** The outcome of a suite that failed as a whole: one failure, with the reason. */
-export function failedSuiteOutcome(suite: string, why: string): Outcome {
+export function failedSuiteOutcome(suite: string, why: string): SuiteOutcome {
   return { suite, passed: 0, failed: 1, skipped: 0, milliseconds: 0, failures: [why] };
 }
 
 /** Counts the passed and the failed tests of all suites. */
-export function totalsOf(outcomes: readonly Outcome[]): { passed: number; failed: number } {
+export function totalsOf(outcomes: readonly SuiteOutcome[]): { passed: number; failed: number } {
   const sum = (key: 'passed' | 'failed') => outcomes.reduce((total, outcome) => total + outcome[key], 0);
   return { passed: sum('passed'), failed: sum('failed') };
 }
 
 /** The summary: a table of suites, the name of each failure, and `N passed, N failed` as the very last line. */
-export function verdictText(outcomes: readonly Outcome[]): string {
+export function verdictText(outcomes: readonly SuiteOutcome[]): string {
   const table = new Table({
     head: ['', 'passed', 'failed', 'skipped', 'time'],
     colAligns: ['left', 'right', 'right', 'right', 'right'],

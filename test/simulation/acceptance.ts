@@ -1,4 +1,4 @@
-import { judgeObservedChange } from '../../cluster/decide/change-rules.ts';
+import { controlPlaneRemovalProblems } from '../../cluster/decide/change-rules.ts';
 import { isMinorUpgrade, judgeObservedUpgrade } from '../../cluster/decide/upgrade-rules.ts';
 import { validateChange } from '../../cluster/declaration/changes.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
@@ -7,7 +7,7 @@ import { quorum } from '../../cluster/etcd/quorum.ts';
 import { viewCluster } from '../../cluster/view.ts';
 import { voters } from './model/etcd.ts';
 import { observe } from './model/observe.ts';
-import { latest, type World } from './model/world.ts';
+import { newestDeclaration, type World } from './model/world.ts';
 
 /** Whether a new declaration may replace the currently accepted declaration. */
 export type Acceptance = (world: World, after: Declaration) => boolean;
@@ -19,30 +19,31 @@ export type Acceptance = (world: World, after: Declaration) => boolean;
 export const keepsVoterQuorum: Acceptance = (world, after) => {
   const newControlPlanes = controlPlaneNames(after);
   const voterNodes = voters(world).map(({ node }) => node);
-  if (world.records.etcd.state !== 'done') return keepsFirstMembers(world, after);
+  if (world.records.etcd.state !== 'done') return keepsControlPlanesDuringBootstrap(world, after);
   const staying = voterNodes.filter((name) => newControlPlanes.includes(name)).length;
   return newControlPlanes.length % 2 === 1 && staying >= quorum(voterNodes.length);
 };
 
 /** The checks of client/change-rules.ts: compares the two declarations and, if the change requires it, also checks a fresh observation. */
 export const passesApplyChecks: Acceptance = (world, wished) => {
-  const accepted = latest(world);
-  if (controlPlanes(wished).length % 2 === 0 || !keepsFirstMembers(world, wished)) return false;
+  const accepted = newestDeclaration(world);
+  if (controlPlanes(wished).length % 2 === 0 || !keepsControlPlanesDuringBootstrap(world, wished)) return false;
   if (validateChange(accepted, wished).length > 0) return false;
   const newControlPlanes = controlPlaneNames(wished);
   const removesControlPlane = controlPlaneNames(accepted).some((name) => !newControlPlanes.includes(name));
   if (!removesControlPlane && !isMinorUpgrade(accepted, wished)) return true;
   const view = viewCluster({ declaration: accepted, revision: world.declarations.length, observation: observe(world) });
   const problems = [
-    ...judgeObservedChange({ accepted, wished, etcd: view.etcd }),
+    ...controlPlaneRemovalProblems({ accepted, wished, etcd: view.etcd }),
     ...judgeObservedUpgrade({ accepted, wished, view }),
   ];
   return problems.length === 0;
 };
 
 /** The set of control planes can't change during etcd's bootstrap. The program reports such a change, and a person has to revert it. */
-function keepsFirstMembers(world: World, after: Declaration): boolean {
+function keepsControlPlanesDuringBootstrap(world: World, after: Declaration): boolean {
   return (
-    world.records.etcd.state === 'done' || controlPlaneNames(after).join() === controlPlaneNames(latest(world)).join()
+    world.records.etcd.state === 'done' ||
+    controlPlaneNames(after).join() === controlPlaneNames(newestDeclaration(world)).join()
   );
 }

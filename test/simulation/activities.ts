@@ -24,13 +24,13 @@ export function modelActivities(simulation: Simulation, run: Run): StepActivitie
   const pause = (seconds: number) => calls.sleep(seconds);
   const ports = { ...modelEtcdPorts(simulation, run), places, fence, pause };
   const kubernetes = modelKubernetes(simulation, run);
-  const reachNode = ({ node }: { node: string }) => calls.read(hostOf(world, node), () => undefined);
+  const requireNodeReachable = ({ node }: { node: string }) => calls.read(hostOf(world, node), () => undefined);
   const activities: Partial<StepActivities> = {
-    checkNode: reachNode,
-    pullImages: reachNode,
+    checkNode: requireNodeReachable,
+    pullImages: requireNodeReachable,
     installFiles: async (mandate) => {
       await fence.mayAct(mandate);
-      await reachNode(mandate);
+      await requireNodeReachable(mandate);
     },
     createFileContainer: async (mandate) => {
       const host = hostOf(world, mandate.node);

@@ -1,6 +1,6 @@
 import type { ApprovalRecord } from '../../activities/store/approvals.ts';
 import { answer, expire, isApprovalLive } from './model/approvals.ts';
-import { latest, logTrace, type World } from './model/world.ts';
+import { newestDeclaration, logTrace, type World } from './model/world.ts';
 import { pick } from './schedules.ts';
 
 const person = 'somebody';
@@ -40,6 +40,6 @@ export function rejections(world: World): ApprovalRecord[] {
 
 /** Adds a revision with the same content, as if only a comment had changed. Every approval is then requested again. */
 export function addIdenticalRevision(world: World): void {
-  world.declarations.push({ ...latest(world) });
+  world.declarations.push({ ...newestDeclaration(world) });
   logTrace(world, 'the declaration gets a comment');
 }

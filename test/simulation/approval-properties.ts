@@ -8,7 +8,7 @@ import { memberOn } from './model/etcd.ts';
 import { directoryState } from './model/observe.ts';
 import { serves } from './model/serving.ts';
 import { imageOf } from './model/versions.ts';
-import { hostOf, violate, type Host, type ModelContainer, type World } from './model/world.ts';
+import { hostOf, recordViolation, type Host, type ModelContainer, type World } from './model/world.ts';
 
 // This file checks property P11: an action that needs approval under the policy happens only if an approval for exactly that action was
 // valid when the action was decided.
@@ -31,7 +31,7 @@ function checkApproved({ world, decision }: ActionContext, { risk, subject, what
   const allowed = decision.approved.some((one) =>
     wanted.every(([field, value]) => one[field as keyof ApprovalSubject] === value),
   );
-  if (!allowed) violate(world, 'P11', `${what}, but nobody has approved ${JSON.stringify(subject)}`);
+  if (!allowed) recordViolation(world, 'P11', `${what}, but nobody has approved ${JSON.stringify(subject)}`);
 }
 
 /** D-05: shrinking to one control plane always needs approval, whatever the policy says. */
@@ -48,8 +48,8 @@ export function checkMemberRemovalApproved(context: ActionContext, memberId: str
   const { node } = member;
   const what = `the voter on ${node} was removed`;
   const declaredNode = nodeNamed(decision.declaration, node);
-  const isLost = declaredNode?.control_plane === true && directoryState(world, hostOf(world, node)) !== 'intact';
-  if (isLost) {
+  const hasLostData = declaredNode?.control_plane === true && directoryState(world, hostOf(world, node)) !== 'intact';
+  if (hasLostData) {
     const subject = { kind: 'make-member-anew', target: node, from: `member ${memberId}` };
     return checkApproved(context, { risk: 'data-loss', subject, what });
   }
@@ -83,7 +83,7 @@ export function checkStopApproved(context: StopContext, newSpec: string | undefi
   if (component === 'etcd' && (newSpec === undefined || world.records.etcd.state !== 'done')) return;
   if (newSpec === undefined) return checkTeardownApproved(context, host.name, `${component} was stopped`);
   checkUpgradeApproved(context, newSpec);
-  if (isOutage(context)) {
+  if (stopCausesOutage(context)) {
     const kind = component === 'etcd' ? 'restart-etcd-member' : 'run-component';
     const subject = { kind, target: host.name, from: container.id.slice(0, 12) };
     checkApproved(context, {
@@ -112,7 +112,7 @@ const productOf = (component: Component): string => (component.startsWith('kube'
  * Whether stopping the container causes an outage: it is healthy, and is the only API server or one of at most two etcd members.
  * A container that started less than 10 s ago does not count, because the operation may not have seen it healthy yet.
  */
-function isOutage({ world, decision, host, container }: StopContext): boolean {
+function stopCausesOutage({ world, decision, host, container }: StopContext): boolean {
   const { component, startedAt } = container;
   if (world.now - startedAt < 10 || !serves(world, host, component)) return false;
   if (component === 'etcd') return memberOn(world, host.name)?.role === 'voter' && world.etcd.members.length <= 2;

@@ -1,7 +1,7 @@
 import type { ApprovalRecord } from '../../activities/store/approvals.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { isReachable, violate, type Host, type World } from './model/world.ts';
+import { isReachable, recordViolation, type Host, type World } from './model/world.ts';
 
 /** One run of the operation. The manager's process may die during a run, and calls that are in flight can still take effect later. */
 export interface Run {
@@ -25,14 +25,14 @@ export interface Decision {
 }
 
 /** How a call to the outside world ends. */
-export type Ending = 'done' | 'answer lost' | 'not sent';
+export type CallOutcome = 'done' | 'answer lost' | 'not sent';
 
 /** A pending call: a requested effect that has not happened yet, or a yield point (`moment`). */
 export interface Call {
   kind: 'effect' | 'moment';
   what: string;
   run: Run;
-  end(ending: Ending): void;
+  end(ending: CallOutcome): void;
 }
 
 interface Sleep {
@@ -73,7 +73,7 @@ export function createCalls(world: World): Calls {
           end: (ending) => {
             pending.splice(pending.indexOf(call), 1);
             if (ending !== 'not sent' && run.epoch < world.epoch)
-              violate(world, 'P5', `"${what}" from epoch ${run.epoch} took effect in epoch ${world.epoch}`);
+              recordViolation(world, 'P5', `"${what}" from epoch ${run.epoch} took effect in epoch ${world.epoch}`);
             if (ending === 'not sent' || (host && !isReachable(host))) return reject(unreachable(what));
             try {
               const result = act();

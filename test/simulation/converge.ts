@@ -4,14 +4,14 @@ import { endFaults } from './events.ts';
 import { lacksLeavingVoter, lostMembers } from './faults.ts';
 import { isMemberUp, memberOn } from './model/etcd.ts';
 import { observe } from './model/observe.ts';
-import { logTrace, violate } from './model/world.ts';
+import { logTrace, recordViolation } from './model/world.ts';
 import { whyNodesRemain, whyNotConverged, whyUnrelatedWorkRemains } from './plan-properties.ts';
-import { finish, settle, startOperation, tick, type Simulation } from './simulation.ts';
+import { finishCall, settle, startOperation, tick, type Simulation } from './simulation.ts';
 import { advisedDeclaration } from './upgrade-edits.ts';
 import type { OperatorBehaviour } from './event-profiles.ts';
 
 /** The cluster must converge within this many simulated seconds after the faults end. */
-const convergesWithin = 600;
+const convergenceLimitSeconds = 600;
 
 /**
  * Ends the faults and checks that the cluster converges. If a person rejected an approval request, all unrelated work must finish first.
@@ -29,7 +29,7 @@ export async function converge(simulation: Simulation, operatorBehaviour: Operat
     addIdenticalRevision(world);
     await runUntilAtRest(simulation, operatorBehaviour);
   }
-  if (world.violations.length === 0) checkEnd(simulation);
+  if (world.violations.length === 0) checkFinalState(simulation);
 }
 
 /**
@@ -48,7 +48,7 @@ function applyUpgradeAdvice({ world, lastReport }: Simulation): boolean {
 
 async function runUntilAtRest(simulation: Simulation, operatorBehaviour: OperatorBehaviour): Promise<void> {
   const { world } = simulation;
-  const deadline = world.now + convergesWithin;
+  const deadline = world.now + convergenceLimitSeconds;
   // An operation that started during the faults may still report them, so only operations that started afterwards count.
   for (let startsAfterFaults = simulation.run === undefined; ; startsAfterFaults = true) {
     // Give an etcd election in progress time to finish.
@@ -56,10 +56,10 @@ async function runUntilAtRest(simulation: Simulation, operatorBehaviour: Operato
     const finished = await runOperationToEnd(simulation, deadline);
     if (world.violations.length > 0) return;
     if (!finished)
-      return violate(
+      return recordViolation(
         world,
         'P13',
-        `not converged ${convergesWithin} s after the last fault: ${convergenceDiagnosis(simulation)}`,
+        `not converged ${convergenceLimitSeconds} s after the last fault: ${convergenceDiagnosis(simulation)}`,
       );
     if (startsAfterFaults && isAtRest(simulation, operatorBehaviour)) return;
     if (operatorBehaviour === 'say yes in the end') approveAll(world);
@@ -72,9 +72,13 @@ function checkRejectionHandled(simulation: Simulation): void {
   const isReported = lastReport?.blockers.some(({ gate }) => gate === 'approval-rejected');
   const problem = whyUnrelatedWorkRemains(world, specCache);
   if (problem !== undefined)
-    violate(world, 'P11', `a rejection blocks unrelated work: ${problem}; ${convergenceDiagnosis(simulation)}`);
+    recordViolation(world, 'P11', `a rejection blocks unrelated work: ${problem}; ${convergenceDiagnosis(simulation)}`);
   if (!isReported && lastReport?.outcome !== 'converged')
-    violate(world, 'P16', `an approval was rejected, but no blocker reports it: ${convergenceDiagnosis(simulation)}`);
+    recordViolation(
+      world,
+      'P16',
+      `an approval was rejected, but no blocker reports it: ${convergenceDiagnosis(simulation)}`,
+    );
 }
 
 /** Runs one operation to its end, completing every call in order. Returns false on a timeout or a violation. */
@@ -84,7 +88,7 @@ async function runOperationToEnd(simulation: Simulation, deadline: number): Prom
   await settle(simulation);
   while (simulation.run !== undefined) {
     const [call] = calls.pending;
-    if (call) finish(world, call, 'done');
+    if (call) finishCall(world, call, 'done');
     else tick(simulation);
     await settle(simulation);
     if (world.now > deadline || world.violations.length > 0) return false;
@@ -117,25 +121,29 @@ function convergenceDiagnosis({ world, specCache, lastReport }: Simulation): str
 }
 
 /** After the faults, the cluster must have converged, or be blocked only by etcd members that lost their data. */
-function checkEnd(simulation: Simulation): void {
+function checkFinalState(simulation: Simulation): void {
   const { world, lastReport, specCache } = simulation;
   const lost = lostMembers(world);
   if (lost.length === 0 && lastReport?.outcome !== 'converged')
-    return violate(
+    return recordViolation(
       world,
       'P16',
       `nothing is broken any more, but the operation does not converge: ${convergenceDiagnosis(simulation)}`,
     );
   if (lost.length === 0) {
     const problem = whyNotConverged(world, specCache) ?? whyNodesRemain(world);
-    if (problem !== undefined) violate(world, 'converged', `the operation reports convergence, but ${problem}`);
+    if (problem !== undefined) recordViolation(world, 'converged', `the operation reports convergence, but ${problem}`);
     return;
   }
   if (lastReport?.outcome === 'converged' && lost.some((name) => !isMemberUp(world, name)))
-    violate(world, 'W-05', `the data of ${lost.join(', ')} are gone, but the operation reports convergence`);
+    recordViolation(world, 'W-05', `the data of ${lost.join(', ')} are gone, but the operation reports convergence`);
   for (const name of lost)
     if (!isMemberUp(world, name) && !lastReport?.blockers.some(({ gate, node }) => node === name && gate === 'W-05'))
-      violate(world, 'W-05', `the data of ${name} are gone, but no blocker reports it: ${convergenceDiagnosis(simulation)}`);
+      recordViolation(
+        world,
+        'W-05',
+        `the data of ${name} are gone, but no blocker reports it: ${convergenceDiagnosis(simulation)}`,
+      );
   logTrace(world, `at rest without the data of ${lost.join(', ')}`);
 }
 

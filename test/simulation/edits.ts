@@ -1,12 +1,19 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import type { Acceptance } from './acceptance.ts';
 import type { DeclarationEdit } from './change.ts';
-import { badFlag, editable, withExtraArgs, withLabel, type Editable, type FleetShape } from './model/fleet.ts';
-import { latest, logTrace } from './model/world.ts';
-import { nodesChange, roleChange } from './node-edits.ts';
+import {
+  badFlag,
+  editableComponents,
+  withExtraArgs,
+  withTierLabel,
+  type EditableComponent,
+  type FleetShape,
+} from './model/fleet.ts';
+import { newestDeclaration, logTrace } from './model/world.ts';
+import { addOrRemoveNodesEdit, roleChange } from './node-edits.ts';
 import { pick } from './schedules.ts';
 import type { Simulation } from './simulation.ts';
-import { etcdUpgrade, kubernetesUpgrade } from './upgrade-edits.ts';
+import { pickEtcdUpgrade, pickKubernetesUpgrade } from './upgrade-edits.ts';
 
 export type EditKind =
   | 'args'
@@ -23,20 +30,20 @@ export type EditKind =
   | 'kubernetes version'
   | 'etcd version';
 
-export interface Editing {
+export interface EditContext {
   simulation: Simulation;
   shape: FleetShape;
   /** The components whose options may be edited. */
-  edited: readonly Editable[];
+  edited: readonly EditableComponent[];
   /** The kinds of edit to choose from. A kind that is listed more often is chosen more often. */
   edits: readonly EditKind[];
   isAccepted: Acceptance;
 }
 
 /** Simulates a person who edits the declaration. `choice` is a number from the schedule that selects the edit. */
-export function edit(editing: Editing, choice: number): void {
+export function edit(editing: EditContext, choice: number): void {
   const { world, safety } = editing.simulation;
-  const before = latest(world);
+  const before = newestDeclaration(world);
   const change = changeOf(editing, before, choice);
   const after = change === undefined ? before : change.apply(before);
   if (change === undefined || after === before || !editing.isAccepted(world, after)) return;
@@ -46,41 +53,47 @@ export function edit(editing: Editing, choice: number): void {
 }
 
 function changeOf(
-  { shape, edited, edits }: Editing,
+  { shape, edited, edits }: EditContext,
   declaration: Declaration,
   choice: number,
 ): DeclarationEdit | undefined {
   const kind = pick(edits, choice);
-  const rest = Math.floor(choice / edits.length);
-  const option = pick(edited, rest);
+  const remainingChoice = Math.floor(choice / edits.length);
+  const editedComponent = pick(edited, remainingChoice);
   switch (kind) {
     case 'args': {
-      const argument = `--v=${(rest >> 3) % 3}`;
-      return { name: `${option} ${argument}`, apply: (before) => withExtraArgs(before, option, [argument]) };
+      const argument = `--v=${(remainingChoice >> 3) % 3}`;
+      return {
+        name: `${editedComponent} ${argument}`,
+        apply: (before) => withExtraArgs(before, editedComponent, [argument]),
+      };
     }
     case 'bad flag':
-      return { name: `${option} ${badFlag}`, apply: (before) => withExtraArgs(before, option, [badFlag]) };
+      return {
+        name: `${editedComponent} ${badFlag}`,
+        apply: (before) => withExtraArgs(before, editedComponent, [badFlag]),
+      };
     case 'good again':
       return removeBadFlagsEdit;
     case 'label': {
-      const [name, value] = [pick(declaration.nodes, rest).name, `tier-${(rest >> 3) % 3}`];
-      return { name: `label ${value} on ${name}`, apply: (before) => withLabel(before, name, value) };
+      const [name, value] = [pick(declaration.nodes, remainingChoice).name, `tier-${(remainingChoice >> 3) % 3}`];
+      return { name: `label ${value} on ${name}`, apply: (before) => withTierLabel(before, name, value) };
     }
     case 'role':
-      return roleChange(declaration, rest);
+      return roleChange(declaration, remainingChoice);
     case 'kubernetes version':
-      return kubernetesUpgrade(declaration, rest);
+      return pickKubernetesUpgrade(declaration, remainingChoice);
     case 'etcd version':
-      return etcdUpgrade(declaration, rest);
+      return pickEtcdUpgrade(declaration, remainingChoice);
     default:
-      return nodesChange({ kind, shape, declaration, rest });
+      return addOrRemoveNodesEdit({ kind, shape, declaration, rest: remainingChoice });
   }
 }
 
 export const removeBadFlagsEdit: DeclarationEdit = { name: 'no bad flags', apply: withoutBadFlags };
 
 function withoutBadFlags(declaration: Declaration): Declaration {
-  return editable
+  return editableComponents
     .filter((component) => declaration.options[component].extra_args.includes(badFlag))
     .reduce((after, component) => withExtraArgs(after, component, []), declaration);
 }

@@ -1,21 +1,21 @@
 import type { etcdActivities } from '../../activities/steps/etcd.ts';
 import type { ClusterRecords, DrainRecord, EnrolledNode, EtcdRecord } from '../../cluster/observation.ts';
-import { putEtcdRecord, violate, type World } from './model/world.ts';
+import { putEtcdRecord, recordViolation, type World } from './model/world.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Run } from './calls.ts';
 import { memberOn, transferLeadership } from './model/etcd.ts';
-import { lookAtEtcd, modelMemberships } from './membership-ports.ts';
+import { lookAtEtcd, createModelMembershipClient } from './membership-ports.ts';
 import type { Simulation } from './simulation.ts';
 
 type EtcdPorts = Parameters<typeof etcdActivities>[0];
 
-interface Guard {
+interface EpochGuard {
   epoch: number;
 }
 
 /** The records of nodes. Writes are fenced by epoch, as in the management etcd. */
 function nodeRecords(world: World) {
-  const checkEpoch = ({ epoch }: Guard) => {
+  const checkEpoch = ({ epoch }: EpochGuard) => {
     if (epoch !== world.epoch)
       throw new CkeError({ code: 'Fenced', message: `epoch ${epoch} is over`, remedy: 'never' });
   };
@@ -23,22 +23,26 @@ function nodeRecords(world: World) {
     world.records = { ...world.records, ...change };
   };
   return {
-    enrolNode: async (_cluster: string, name: string, node: EnrolledNode, guard: Guard) => {
+    enrolNode: async (_cluster: string, name: string, node: EnrolledNode, guard: EpochGuard) => {
       checkEpoch(guard);
       put({ nodes: { ...world.records.nodes, [name]: node } });
     },
-    putDrain: async (_cluster: string, name: string, drain: DrainRecord, guard: Guard) => {
+    putDrain: async (_cluster: string, name: string, drain: DrainRecord, guard: EpochGuard) => {
       checkEpoch(guard);
       put({ drains: { ...world.records.drains, [name]: drain } });
     },
-    removeDrain: async (_cluster: string, name: string, guard: Guard) => {
+    removeDrain: async (_cluster: string, name: string, guard: EpochGuard) => {
       checkEpoch(guard);
       put({ drains: without(world.records.drains, name) });
     },
-    removeNode: async (_cluster: string, name: string, guard: Guard) => {
+    removeNode: async (_cluster: string, name: string, guard: EpochGuard) => {
       checkEpoch(guard);
       if (memberOn(world, name) !== undefined)
-        violate(world, 'W-08', `${name} was cleaned and its records were deleted while it is still an etcd member`);
+        recordViolation(
+          world,
+          'W-08',
+          `${name} was cleaned and its records were deleted while it is still an etcd member`,
+        );
       const { nodes, drains, ownedAttributes, cniConfigurations } = world.records;
       put({
         nodes: without(nodes, name),
@@ -84,7 +88,7 @@ export function modelEtcdPorts(simulation: Simulation, run: Run): Omit<EtcdPorts
     },
     etcd: {
       observe: async () => lookAtEtcd(simulation),
-      ...modelMemberships(simulation, run),
+      ...createModelMembershipClient(simulation, run),
       moveLeader: ({ to }: { to: string }) =>
         calls.effect({
           what: `move the leadership of etcd to ${to}`,

@@ -1,7 +1,7 @@
 import { passesApplyChecks, keepsVoterQuorum, type Acceptance } from './acceptance.ts';
 import type { EditKind } from './edits.ts';
 import { isUpkeepSeed } from './fleets.ts';
-import { editable, type Editable } from './model/fleet.ts';
+import { editableComponents, type EditableComponent } from './model/fleet.ts';
 import { pick } from './schedules.ts';
 
 /** `go on` completes pending calls, `blur` adds a blind spot to an observation, `harm` injects a fault, `heal` restores a host. */
@@ -14,7 +14,7 @@ export interface EventProfile {
   /** The event kinds to pick from. A kind is repeated to make it more likely. */
   kinds: EventKind[];
   /** The components whose options may be edited. */
-  edited: readonly Editable[];
+  edited: readonly EditableComponent[];
   /** The declaration edits to pick from. An edit is repeated to make it more likely. */
   edits: readonly EditKind[];
   isAccepted: Acceptance;
@@ -35,68 +35,98 @@ const usualEdits: EditKind[] = [
   'another worker',
   'swap',
 ];
-const members: EditKind[] = ['swap', 'swap', 'swap', 'grow', 'shrink', 'shrink', 'no worker', 'another worker', 'args'];
-const versions: EditKind[] = ['kubernetes version', 'kubernetes version', 'kubernetes version', 'etcd version'];
+const membershipEdits: EditKind[] = [
+  'swap',
+  'swap',
+  'swap',
+  'grow',
+  'shrink',
+  'shrink',
+  'no worker',
+  'another worker',
+  'args',
+];
+const versionEdits: EditKind[] = ['kubernetes version', 'kubernetes version', 'kubernetes version', 'etcd version'];
 
 const eventProfiles = withOperatorBehaviour({ isAccepted: keepsVoterQuorum, people: 'are silent' }, [
   {
-    kinds: mix({ 'go on': 13, time: 2, 'break call': 1, crash: 1, edit: 1, blur: 1, heal: 1, harm: 4 }),
-    edited: editable,
+    kinds: weightedKinds({ 'go on': 13, time: 2, 'break call': 1, crash: 1, edit: 1, blur: 1, heal: 1, harm: 4 }),
+    edited: editableComponents,
     edits: usualEdits,
   },
   {
-    kinds: mix({ 'go on': 12, time: 1, 'break call': 3, crash: 4, edit: 2, blur: 0, heal: 1, harm: 1 }),
+    kinds: weightedKinds({ 'go on': 12, time: 1, 'break call': 3, crash: 4, edit: 2, blur: 0, heal: 1, harm: 1 }),
     edited: ['kube-api', 'etcd'],
     edits: usualEdits,
   },
   {
-    kinds: mix({ 'go on': 14, time: 3, 'break call': 1, crash: 1, edit: 4, blur: 1, heal: 0, harm: 0 }),
-    edited: editable,
+    kinds: weightedKinds({ 'go on': 14, time: 3, 'break call': 1, crash: 1, edit: 4, blur: 1, heal: 0, harm: 0 }),
+    edited: editableComponents,
     edits: usualEdits,
   },
   {
-    kinds: mix({ 'go on': 11, time: 3, 'break call': 1, crash: 0, edit: 2, blur: 4, heal: 2, harm: 1 }),
+    kinds: weightedKinds({ 'go on': 11, time: 3, 'break call': 1, crash: 0, edit: 2, blur: 4, heal: 2, harm: 1 }),
     edited: ['kube-api', 'etcd', 'etcd-rivers', 'kubelet'],
     edits: usualEdits,
   },
   {
-    kinds: mix({ 'go on': 13, time: 3, 'break call': 1, crash: 1, edit: 2, blur: 1, heal: 1, harm: 2 }),
+    kinds: weightedKinds({ 'go on': 13, time: 3, 'break call': 1, crash: 1, edit: 2, blur: 1, heal: 1, harm: 2 }),
     edited: ['etcd'],
-    edits: members,
+    edits: membershipEdits,
   },
   {
-    kinds: mix({ 'go on': 14, time: 4, 'break call': 2, crash: 2, edit: 1, blur: 0, heal: 1, harm: 0 }),
+    kinds: weightedKinds({ 'go on': 14, time: 4, 'break call': 2, crash: 2, edit: 1, blur: 0, heal: 1, harm: 0 }),
     edited: ['etcd'],
-    edits: members,
+    edits: membershipEdits,
   },
 ]);
 
 /** In these profiles, versions and roles change, operators answer approval requests, and every change is validated as in `apply`. */
 const upkeepEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyChecks, people: 'say yes in the end' }, [
   {
-    kinds: mix({ 'go on': 16, time: 2, 'break call': 1, crash: 1, edit: 2, answer: 1, harm: 1 }),
-    edited: editable,
-    edits: versions,
+    kinds: weightedKinds({ 'go on': 16, time: 2, 'break call': 1, crash: 1, edit: 2, answer: 1, harm: 1 }),
+    edited: editableComponents,
+    edits: versionEdits,
   },
   {
-    kinds: mix({ 'go on': 13, time: 2, 'break call': 1, crash: 1, edit: 1, blur: 1, heal: 1, harm: 2, answer: 2 }),
+    kinds: weightedKinds({
+      'go on': 13,
+      time: 2,
+      'break call': 1,
+      crash: 1,
+      edit: 1,
+      blur: 1,
+      heal: 1,
+      harm: 2,
+      answer: 2,
+    }),
     edited: ['kube-api', 'kube-scheduler', 'kubelet'],
-    edits: [...versions, 'args', 'bad flag', 'good again', 'label'],
+    edits: [...versionEdits, 'args', 'bad flag', 'good again', 'label'],
   },
   {
-    kinds: mix({ 'go on': 12, time: 2, 'break call': 2, crash: 2, edit: 2, blur: 1, heal: 1, answer: 2 }),
+    kinds: weightedKinds({ 'go on': 12, time: 2, 'break call': 2, crash: 2, edit: 2, blur: 1, heal: 1, answer: 2 }),
     edited: ['etcd'],
-    edits: [...versions, 'swap', 'role', 'another worker', 'no worker'],
+    edits: [...versionEdits, 'swap', 'role', 'another worker', 'no worker'],
   },
   {
-    kinds: mix({ 'go on': 13, time: 3, 'break call': 1, crash: 1, edit: 1, blur: 1, heal: 1, harm: 1, answer: 2 }),
+    kinds: weightedKinds({
+      'go on': 13,
+      time: 3,
+      'break call': 1,
+      crash: 1,
+      edit: 1,
+      blur: 1,
+      heal: 1,
+      harm: 1,
+      answer: 2,
+    }),
     edited: ['etcd'],
     edits: ['role', 'role', 'swap all', 'swap all', 'swap', 'shrink', 'grow', 'kubernetes version'],
   },
   {
-    kinds: mix({ 'go on': 15, time: 2, edit: 2, answer: 5 }),
+    kinds: weightedKinds({ 'go on': 15, time: 2, edit: 2, answer: 5 }),
     edited: ['kube-api', 'etcd'],
-    edits: [...versions, 'no worker', 'another worker', 'swap', 'args'],
+    edits: [...versionEdits, 'no worker', 'another worker', 'swap', 'args'],
   },
 ]);
 
@@ -109,7 +139,7 @@ function withOperatorBehaviour(
 }
 
 /** Lists each kind of event as many times as its share. The shares must add up to 24, because a schedule entry picks one of 24 slots. */
-function mix(shares: Partial<Record<EventKind, number>>): EventKind[] {
+function weightedKinds(shares: Partial<Record<EventKind, number>>): EventKind[] {
   return (Object.entries(shares) as [EventKind, number][]).flatMap(([kind, share]) =>
     Array.from({ length: share }, () => kind),
   );

@@ -4,12 +4,12 @@ import { edit, removeBadFlagsEdit } from './edits.ts';
 import { injectFault, restoreHost } from './faults.ts';
 import { powerOn } from './model/engine.ts';
 import type { FleetShape } from './model/fleet.ts';
-import { latest, logTrace } from './model/world.ts';
+import { newestDeclaration, logTrace } from './model/world.ts';
 import { pick } from './schedules.ts';
-import { crash, finish, settle, startOperation, tick, type Simulation } from './simulation.ts';
+import { crash, finishCall, settle, startOperation, tick, type Simulation } from './simulation.ts';
 import type { EventProfile } from './event-profiles.ts';
 
-export interface Scene {
+export interface EventContext {
   simulation: Simulation;
   shape: FleetShape;
   profile: EventProfile;
@@ -19,7 +19,7 @@ export interface Scene {
  * Plays one entry of a schedule. An entry is a small number that is interpreted against the current state, so any subsequence of a
  * schedule is a valid schedule too.
  */
-export async function playEvent({ simulation, shape, profile }: Scene, entry: number): Promise<void> {
+export async function playEvent({ simulation, shape, profile }: EventContext, entry: number): Promise<void> {
   const kind = pick(profile.kinds, entry);
   const choice = Math.floor(entry / 24);
   switch (kind) {
@@ -28,7 +28,7 @@ export async function playEvent({ simulation, shape, profile }: Scene, entry: nu
     case 'time':
       return tick(simulation, 1 + (choice % 3));
     case 'break call':
-      return breakCall(simulation, choice);
+      return failPendingCall(simulation, choice);
     case 'crash':
       return crash(simulation);
     case 'answer':
@@ -62,19 +62,19 @@ async function completePendingCalls(simulation: Simulation, choice: number): Pro
     const ofLiveRun = calls.pending.filter(({ run }) => run.state === 'alive');
     const pool = ofLiveRun.length === 0 || choice % 16 === 15 ? [...ofDeadRuns, ...ofLiveRun] : ofLiveRun;
     const call = pool[choice % Math.max(1, pool.length)];
-    if (call) finish(world, call, 'done');
+    if (call) finishCall(world, call, 'done');
     else return tick(simulation);
     await settle(simulation);
   }
 }
 
-function breakCall({ world, calls }: Simulation, choice: number): void {
+function failPendingCall({ world, calls }: Simulation, choice: number): void {
   const call = calls.pending[(choice >> 1) % Math.max(1, calls.pending.length)];
-  if (call) finish(world, call, choice % 2 === 0 ? 'answer lost' : 'not sent');
+  if (call) finishCall(world, call, choice % 2 === 0 ? 'answer lost' : 'not sent');
 }
 
 function addBlindSpot(simulation: Simulation, choice: number): void {
-  const nodes = latest(simulation.world).nodes;
+  const nodes = newestDeclaration(simulation.world).nodes;
   const node = pick(nodes, choice >> 3).name;
   const component = pick([...components], choice >> 6);
   const kinds = [
@@ -96,7 +96,7 @@ export function endFaults(simulation: Simulation): void {
   }
   simulation.blindSpots = [];
   world.faults = 'off';
-  const before = latest(world);
+  const before = newestDeclaration(world);
   const after = removeBadFlagsEdit.apply(before);
   if (after !== before) world.declarations.push(after);
   simulation.safety.badSpecHosts.clear();

@@ -2,7 +2,7 @@ import { controlPlanes, isControlPlane } from '../../cluster/declaration/nodes.t
 import { crashContainer, powerOff, powerOn, stop } from './model/engine.ts';
 import { diskOf, endMember, hasQuorum, voters } from './model/etcd.ts';
 import { directoryState } from './model/observe.ts';
-import { hostOf, latest, logTrace, type Host, type World } from './model/world.ts';
+import { hostOf, newestDeclaration, logTrace, type Host, type World } from './model/world.ts';
 import { pick } from './schedules.ts';
 
 /** Injects one fault, selected by `choice`. */
@@ -68,7 +68,7 @@ export function restoreHost(world: World, choice: number): void {
 export function lostMembers(world: World): string[] {
   const { etcd } = world.records;
   if (etcd.state !== 'done') return [];
-  return controlPlanes(latest(world))
+  return controlPlanes(newestDeclaration(world))
     .map(({ name }) => name)
     .filter(
       (name) => etcd.memberships[name]?.state === 'settled' && directoryState(world, hostOf(world, name)) !== 'intact',
@@ -78,7 +78,8 @@ export function lostMembers(world: World): string[] {
 /** Whether etcd has no quorum, and a voter that is no longer declared as a control plane has lost its data. */
 export function lacksLeavingVoter(world: World): boolean {
   const gone = voters(world).filter(
-    ({ node }) => !isControlPlane(latest(world), node) && directoryState(world, hostOf(world, node)) !== 'intact',
+    ({ node }) =>
+      !isControlPlane(newestDeclaration(world), node) && directoryState(world, hostOf(world, node)) !== 'intact',
   );
   return gone.length > 0 && !hasQuorum(world);
 }

@@ -1,5 +1,5 @@
 /** After this many seconds without a heartbeat, Temporal gives an activity to another worker. */
-const noticedAfterSeconds = 10;
+const heartbeatTimeoutSeconds = 10;
 
 type Call = (...input: never[]) => Promise<unknown>;
 
@@ -30,7 +30,7 @@ export function createKillableWorker(killAfterCall: number, sleep: (seconds: num
       wrapMethods(activities, (_name, activity) => async (...input) => {
         if (calls.length >= killAfterCall) return activity(...input);
         if ((await Promise.race([activity(...input), death.promise])) !== 'killed') return undefined;
-        await sleep(noticedAfterSeconds);
+        await sleep(heartbeatTimeoutSeconds);
         return activity(...input);
       }),
   };

@@ -5,8 +5,8 @@ import { createKillableWorker } from './killable-worker.ts';
 import { createMachines, machineActivities } from './machines.ts';
 import { createSpecCache } from './spec-cache.ts';
 import { convergedWorld } from './model/create-world.ts';
-import { hostOf, violate } from './model/world.ts';
-import { createSimulation, finish, settle, startOperation, tick } from './simulation.ts';
+import { hostOf, recordViolation } from './model/world.ts';
+import { createSimulation, finishCall, settle, startOperation, tick } from './simulation.ts';
 
 /** The commands configured in the declaration run against the model instead of as real processes. */
 const commands = vi.hoisted(() => ({ run: async (_argv: string[]) => '' }));
@@ -67,7 +67,9 @@ interface Scenario {
   goesDownAfter?: number;
 }
 
-/** Runs until no reboot, repair or drain is pending. `killAfterCall` is the number of the call after which the Temporal worker is killed. */
+/**
+ * Runs until no reboot, repair or drain is pending. `killAfterCall` is the number of the call after which the Temporal worker is killed.
+ */
 async function runScenario(scenario: Scenario, killAfterCall = Infinity) {
   const { node, wanted, cordoned, reboot, failures = 0, volumesUntil = 0, goesDownAfter = 15 } = scenario;
   const world = convergedWorld({ shape, seed: 1, specCache });
@@ -94,14 +96,16 @@ async function runScenario(scenario: Scenario, killAfterCall = Infinity) {
   const worker = createKillableWorker(killAfterCall, (seconds) => simulation.calls.sleep(seconds));
   const machines = createMachines(world, { goesDownAfter });
   const postponed = () => (world.records.reboots?.[node] ?? world.records.repairs?.[address])?.postponed;
-  let failed = 0;
+  let powerCycleAttempts = 0;
   const programs: Record<string, () => string> = {
     'is-healthy': () => String(machines.rebootRequests.length > 0 && host.power === 'on'),
     'close-ticket': () => '',
     'power-cycle': () => {
-      if (Date.parse(postponed()?.until ?? at) > Date.now()) violate(world, 'postponed', 'it is tried again too soon');
-      failed += 1;
-      if (failed <= failures) throw new CkeError({ code: 'NotHealthy', message: 'no power', remedy: 'retry' });
+      if (Date.parse(postponed()?.until ?? at) > Date.now())
+        recordViolation(world, 'postponed', 'it is tried again too soon');
+      powerCycleAttempts += 1;
+      if (powerCycleAttempts <= failures)
+        throw new CkeError({ code: 'NotHealthy', message: 'no power', remedy: 'retry' });
       machines.requestReboot(node);
       return '';
     },
@@ -112,7 +116,7 @@ async function runScenario(scenario: Scenario, killAfterCall = Infinity) {
     check: () => {
       vi.setSystemTime(world.now * 1000);
       machines.advance();
-      if ((postponed()?.times ?? 0) > 1) violate(world, 'postponed', 'one postponement is counted twice');
+      if ((postponed()?.times ?? 0) > 1) recordViolation(world, 'postponed', 'one postponement is counted twice');
       const live = world.kubernetes.nodes.get(node);
       if (live) live.volumesInUse = world.now < volumesUntil ? 1 : 0;
     },
@@ -129,7 +133,7 @@ async function runScenario(scenario: Scenario, killAfterCall = Infinity) {
       await settle(simulation);
     }
     const [call] = simulation.calls.pending;
-    if (call) finish(world, call, 'done');
+    if (call) finishCall(world, call, 'done');
     else tick(simulation);
     await settle(simulation);
   }

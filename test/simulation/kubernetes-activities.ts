@@ -14,7 +14,7 @@ import { servingApiServers } from './model/serving.ts';
 import { hostOf, type World } from './model/world.ts';
 import type { Simulation } from './simulation.ts';
 
-type Kubernetes = Pick<
+type KubernetesStepActivities = Pick<
   StepActivities,
   | 'applyObjects'
   | 'applyResources'
@@ -28,9 +28,12 @@ type Kubernetes = Pick<
 >;
 
 /** Fake activities that write to the Kubernetes API and to the related records. Each write is atomic. */
-export function kubernetesActivities(simulation: Simulation, { fence, run }: { fence: Fence; run: Run }): Kubernetes {
+export function kubernetesActivities(
+  simulation: Simulation,
+  { fence, run }: { fence: Fence; run: Run },
+): KubernetesStepActivities {
   const { world, calls } = simulation;
-  const write = writer(simulation, run);
+  const write = apiServerWriter(simulation, run);
   return {
     applyObjects: async ({ keys, ...mandate }) => {
       await fence.mayAct(mandate);
@@ -64,7 +67,9 @@ export function kubernetesActivities(simulation: Simulation, { fence, run }: { f
     },
     updateNodeAttributes: async ({ node, ...mandate }) => {
       await fence.mayAct(mandate);
-      await write(`update attributes of ${node}`, () => update(world, declarationOf(world, mandate.revision), node));
+      await write(`update attributes of ${node}`, () =>
+        applyNodeAttributes(world, declarationOf(world, mandate.revision), node),
+      );
     },
     installCniConfiguration: async ({ node, podCidr, ...mandate }) => {
       await fence.mayAct(mandate);
@@ -91,7 +96,7 @@ type KubernetesOfDepartures = Parameters<typeof departureActivities>[0]['kuberne
 export function modelKubernetes(simulation: Simulation, run: Run): KubernetesOfDepartures {
   const { nodes } = simulation.world.kubernetes;
   const actionContext = () => ({ world: simulation.world, decision: run.decision });
-  const write = writer(simulation, run);
+  const write = apiServerWriter(simulation, run);
   return {
     schedulability: async ({ node }) => (nodes.get(node)?.schedulable === 'no' ? 'cordoned' : 'schedulable'),
     evictPods: async ({ node }) => {
@@ -110,7 +115,7 @@ export function modelKubernetes(simulation: Simulation, run: Run): KubernetesOfD
   };
 }
 
-function writer({ world, calls }: Simulation, run: Run) {
+function apiServerWriter({ world, calls }: Simulation, run: Run) {
   return (what: string, act: () => void) =>
     calls.effect({
       what,
@@ -129,7 +134,7 @@ function declarationOf(world: World, revision: number): Declaration {
   return declaration;
 }
 
-function update(world: World, declaration: Declaration, name: string): void {
+function applyNodeAttributes(world: World, declaration: Declaration, name: string): void {
   const node = nodeNamed(declaration, name);
   const live = world.kubernetes.nodes.get(name);
   if (node === undefined || live === undefined) return;

@@ -2,7 +2,8 @@ import { Worker } from 'node:worker_threads';
 import type { Finding, Seeds } from './play-seeds.ts';
 
 /** A message from a lane (a worker thread): it has run a schedule, found a violation, or finished its batch. */
-export type FromLane = { kind: 'played'; seconds: number } | { kind: 'finding'; finding: Finding } | { kind: 'done' };
+export type LaneMessage =
+  { kind: 'played'; seconds: number } | { kind: 'finding'; finding: Finding } | { kind: 'done' };
 
 interface Listeners {
   onPlayed(seconds: number): void;
@@ -37,7 +38,7 @@ function playOnLane(batches: Generator<Seeds>, listeners: Listeners & { signal: 
       if (value === undefined) end();
       else worker.postMessage(value);
     };
-    worker.on('message', (message: FromLane) => {
+    worker.on('message', (message: LaneMessage) => {
       if (message.kind === 'played') listeners.onPlayed(message.seconds);
       else if (message.kind === 'finding') listeners.onFinding(message.finding);
       else next();

@@ -9,7 +9,7 @@ import { modelEtcdPorts } from './etcd-ports.ts';
 import { modelKubernetes } from './kubernetes-activities.ts';
 import type { KillableWorker } from './killable-worker.ts';
 import { powerOff, powerOn } from './model/engine.ts';
-import { hostOf, isReachable, logTrace, violate, type World } from './model/world.ts';
+import { hostOf, isReachable, logTrace, recordViolation, type World } from './model/world.ts';
 import { modelFence, modelPlaces } from './ports.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -36,7 +36,7 @@ export function createMachines(world: World, { goesDownAfter }: { goesDownAfter:
     requestReboot: (name) => {
       logTrace(world, `${name} is told to reboot`);
       if (world.kubernetes.nodes.get(name)?.schedulable !== 'no')
-        violate(world, 'drained', `${name} was told to reboot while it was not cordoned`);
+        recordViolation(world, 'drained', `${name} was told to reboot while it was not cordoned`);
       rebootRequests.push(name);
       timedRequests.push({ name, at: world.now });
     },
@@ -56,7 +56,7 @@ export function createMachines(world: World, { goesDownAfter }: { goesDownAfter:
   };
 }
 
-interface Scene {
+interface MachineActivityContext {
   simulation: Simulation;
   run: Run;
   worker: KillableWorker;
@@ -64,7 +64,12 @@ interface Scene {
 }
 
 /** The real drain, reboot and repair activities, running against the model's records, API servers and machines. */
-export function machineActivities({ simulation, run, worker, machines }: Scene): Partial<StepActivities> {
+export function machineActivities({
+  simulation,
+  run,
+  worker,
+  machines,
+}: MachineActivityContext): Partial<StepActivities> {
   const { world, calls } = simulation;
   const { store, declarations, credentials } = modelEtcdPorts(simulation, run);
   const places = modelPlaces(simulation, run);
@@ -94,8 +99,8 @@ export function machineActivities({ simulation, run, worker, machines }: Scene):
     }),
     store: {
       records: worker.killable(store.records),
-      reboots: worker.killable(rebootsOf(world)),
-      repairs: worker.killable(repairsOf(world)),
+      reboots: worker.killable(modelRebootStore(world)),
+      repairs: worker.killable(modelRepairStore(world)),
     },
     pause: (seconds: number) => calls.sleep(seconds),
   } as never;
@@ -107,31 +112,31 @@ export function machineActivities({ simulation, run, worker, machines }: Scene):
   return worker.withRetry({ ...drains, ...rebootActivities(ports), ...repairActivities(ports) });
 }
 
-function put(world: World, change: Partial<ClusterRecords>): void {
+function updateRecords(world: World, change: Partial<ClusterRecords>): void {
   world.records = { ...world.records, ...change };
 }
 
-function rebootsOf(world: World) {
+function modelRebootStore(world: World) {
   return {
     get: async (_cluster: string, node: string) => world.records.reboots?.[node],
     update: async (_cluster: string, node: string, record: RebootRecord) => {
-      put(world, { reboots: { ...world.records.reboots, [node]: record } });
+      updateRecords(world, { reboots: { ...world.records.reboots, [node]: record } });
       return 'written';
     },
     conclude: async (_cluster: string, node: string) => {
       const { [node]: _concluded, ...others } = world.records.reboots ?? {};
-      put(world, { reboots: others });
+      updateRecords(world, { reboots: others });
     },
   };
 }
 
-function repairsOf(world: World) {
+function modelRepairStore(world: World) {
   return {
     get: async (_cluster: string, address: string) => world.records.repairs?.[address],
     change: async (_cluster: string, address: string, next: (current: RepairRecord) => RepairRecord | undefined) => {
       const current = world.records.repairs?.[address];
       const written = current === undefined || current.over ? undefined : next(current);
-      if (written) put(world, { repairs: { ...world.records.repairs, [address]: written } });
+      if (written) updateRecords(world, { repairs: { ...world.records.repairs, [address]: written } });
       return written;
     },
   };

@@ -6,19 +6,20 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdMember, EtcdObservation } from '../../cluster/observation.ts';
 import { checkMemberRemovalApproved } from './approval-properties.ts';
 import type { Run } from './calls.ts';
-import { violate } from './model/world.ts';
+import { recordViolation } from './model/world.ts';
 import type { Simulation } from './simulation.ts';
 
 /** The real code that changes etcd's membership, including its safety rules, with fake gateways that edit the model's member list. */
-export function modelMemberships(simulation: Simulation, run: Run): MembershipClient {
+export function createModelMembershipClient(simulation: Simulation, run: Run): MembershipClient {
   const { world, calls, safety } = simulation;
   /** The change takes effect immediately, so nothing can happen between the check of the rules and the call. */
   const change = <T>(what: string, act: () => T) => {
-    if (!hasQuorum(world)) violate(world, 'I-01', `"${what}" was requested while etcd had no quorum`);
+    if (!hasQuorum(world)) recordViolation(world, 'I-01', `"${what}" was requested while etcd had no quorum`);
     return calls.effect({ what, run, act, delay: 'none' });
   };
   const changeAfterSnapshot = <T>(what: string, act: () => T) => {
-    if (safety.snapshot === 'none') violate(world, 'snapshot', `"${what}" was requested without a prior snapshot`);
+    if (safety.snapshot === 'none')
+      recordViolation(world, 'snapshot', `"${what}" was requested without a prior snapshot`);
     safety.snapshot = 'none';
     return change(what, act);
   };
@@ -36,7 +37,7 @@ export function modelMemberships(simulation: Simulation, run: Run): MembershipCl
   };
   type Ports = Parameters<typeof createMembershipClient>[0];
   const ports = {
-    facts: async () => factsOf(lookAtEtcd(simulation)),
+    facts: async () => requireObservedEtcd(lookAtEtcd(simulation)),
     gatewayOf: (_reach: unknown, _member: EtcdMember) => gateway,
     syncedGateway: () => gateway,
   } as unknown as Ports;
@@ -54,7 +55,7 @@ export function lookAtEtcd({ world, syncTracker }: Simulation): EtcdObservation 
   return syncTracker.note('model', observeEtcd(world));
 }
 
-function factsOf(etcd: EtcdObservation) {
+function requireObservedEtcd(etcd: EtcdObservation) {
   if (etcd.state === 'unobservable') throw unavailable(etcd.because);
   return etcd;
 }

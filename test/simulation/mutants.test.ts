@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { seeded } from './model/world.ts';
+import { seededRandom } from './model/world.ts';
 import { judge } from './mutation/judge.ts';
 import { mutants } from './mutation/mutants.ts';
-import { mutated } from './mutation/mutate.ts';
+import { applyEdit } from './mutation/mutate.ts';
 
 const root = new URL('../../', import.meta.url);
 
@@ -11,7 +11,7 @@ test.each(mutants.map(({ rule, removes, edits }) => [rule, removes, edits] as co
   'a mutant of rule %s still finds the code to edit: %s',
   (_rule, _removes, edits) => {
     const texts = new Map(edits.map(({ file }) => [file, readFileSync(new URL(file, root), 'utf8')]));
-    for (const edit of edits) texts.set(edit.file, mutated(texts.get(edit.file) ?? '', edit));
+    for (const edit of edits) texts.set(edit.file, applyEdit(texts.get(edit.file) ?? '', edit));
   },
 );
 
@@ -21,12 +21,12 @@ test.each(
   expect(readFileSync(new URL(file, root), 'utf8')).toContain(name),
 );
 
-const numbered = (letter: string, count: number) =>
+const ruleIds = (letter: string, count: number) =>
   Array.from({ length: count }, (_, index) => `${letter}-${String(index + 1).padStart(2, '0')}`);
 
 test('every rule on etcd members (I), etcd data (W) and concurrent changes (E) has a mutant', () => {
   const rules = new Set(mutants.map(({ rule }) => rule));
-  const all = [...numbered('I', 18), ...numbered('W', 10), ...numbered('E', 7)];
+  const all = [...ruleIds('I', 18), ...ruleIds('W', 10), ...ruleIds('E', 7)];
   expect(all.filter((rule) => !rules.has(rule))).toEqual([]);
 });
 
@@ -39,9 +39,9 @@ const limitMilliseconds = 50_000;
 /** Tests the simulation itself: when a guard is removed, the simulation must find a broken rule. */
 test('the simulation catches every mutant in a random sample', async () => {
   const seed = Number(process.env['SIMULATION_SEED'] ?? Math.floor(Math.random() * 1e6));
-  const random = seeded(seed);
-  const quick = mutants.filter(({ search, rule }) => search.in === 'small states' && rule.startsWith('I-'));
-  const shuffled = quick.map((mutant) => ({ mutant, at: random() })).toSorted((a, b) => a.at - b.at);
+  const random = seededRandom(seed);
+  const quickMutants = mutants.filter(({ search, rule }) => search.in === 'small states' && rule.startsWith('I-'));
+  const shuffled = quickMutants.map((mutant) => ({ mutant, at: random() })).toSorted((a, b) => a.at - b.at);
   const signal = AbortSignal.timeout(limitMilliseconds);
   for (const { mutant } of shuffled) {
     const judgement = await judge(mutant, signal);

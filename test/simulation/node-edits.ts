@@ -14,7 +14,7 @@ interface NodesChange {
 }
 
 /** An edit that adds free machines to the declaration, removes declared nodes, or does both. */
-export function nodesChange({ kind, shape, declaration, rest }: NodesChange): DeclarationEdit | undefined {
+export function addOrRemoveNodesEdit({ kind, shape, declaration, rest }: NodesChange): DeclarationEdit | undefined {
   const masters = controlPlanes(declaration);
   const workerNodes = workers(declaration);
   const free = freeMachines(shape, declaration);

@@ -11,8 +11,8 @@ import { modelActivities } from './activities.ts';
 import type { Simulation } from './simulation.ts';
 import { logTrace } from './model/world.ts';
 
-const longestWait = 25;
-const attempts = 4;
+const maxWaitSeconds = 25;
+const maxAttempts = 4;
 
 export type Report = Pick<OperationReport, 'outcome' | 'done' | 'blockers' | 'waits' | 'pending' | 'rounds'>;
 
@@ -26,16 +26,16 @@ export async function operate(simulation: Simulation, run: Run): Promise<Report>
   const setAside: SetAside[] = [];
   const done: string[] = [];
   let spent: string[] = [];
-  const activities = retried(simulation, run, modelActivities(simulation, run));
+  const activities = withRetries(simulation, run, modelActivities(simulation, run));
   for (let waited = 0, rounds = 1; ; rounds += 1) {
     const { plan, decision } = simulation.decide({ setAside, spent });
     spent = [];
     run.decision = decision;
     await calls.moment(`round ${rounds} of epoch ${run.epoch}: ${plan.phase}`, run);
     await hangIfDead(run);
-    if (run.epoch !== world.epoch) return ended('failed', { plan, done, rounds });
+    if (run.epoch !== world.epoch) return reportOf('failed', { plan, done, rounds });
     if (plan.steps.length === 0) {
-      if (plan.waits.every(({ until }) => until === 'approval') || waited >= longestWait)
+      if (plan.waits.every(({ until }) => until === 'approval') || waited >= maxWaitSeconds)
         return conclude({ plan, done, rounds, setAside });
       const seconds = 1 + Math.floor(waited / 2);
       await calls.sleep(seconds);
@@ -91,19 +91,19 @@ function setAsideFor(step: Step, unit: Unit, error: unknown, { world }: Simulati
 }
 
 /** Mimics Temporal: retries activities after retryable errors, and delivers no result to a run that has died. */
-function retried(simulation: Simulation, run: Run, activities: StepActivities): StepActivities {
+function withRetries(simulation: Simulation, run: Run, activities: StepActivities): StepActivities {
   const entries = Object.entries(activities as unknown as Record<string, (input: unknown) => Promise<void>>);
   const wrapped = entries.map(([name, activity]) => [
     name,
     (input: unknown) => {
       simulation.hooks.onActivity?.(input);
-      return attempt(simulation, run, () => activity(input));
+      return callWithRetries(simulation, run, () => activity(input));
     },
   ]);
   return Object.fromEntries(wrapped) as StepActivities;
 }
 
-async function attempt(simulation: Simulation, run: Run, call: () => Promise<void>): Promise<void> {
+async function callWithRetries(simulation: Simulation, run: Run, call: () => Promise<void>): Promise<void> {
   for (let tried = 1; ; tried += 1) {
     try {
       await call();
@@ -111,7 +111,7 @@ async function attempt(simulation: Simulation, run: Run, call: () => Promise<voi
     } catch (error) {
       if (!(error instanceof CkeError)) throw error;
       await hangIfDead(run);
-      if (error.complaint.remedy === 'never' || tried >= attempts) throw error;
+      if (error.complaint.remedy === 'never' || tried >= maxAttempts) throw error;
       await simulation.calls.sleep(1);
       await hangIfDead(run);
     }
@@ -131,12 +131,12 @@ interface Conclusion {
 }
 
 function conclude({ setAside, ...rest }: Conclusion): Report {
-  if (setAside.length > 0) return ended('failed', rest);
-  if (rest.plan.blockers.length > 0) return ended('blocked', rest);
-  return ended(rest.plan.waits.length > 0 || rest.plan.pending ? 'waiting' : 'converged', rest);
+  if (setAside.length > 0) return reportOf('failed', rest);
+  if (rest.plan.blockers.length > 0) return reportOf('blocked', rest);
+  return reportOf(rest.plan.waits.length > 0 || rest.plan.pending ? 'waiting' : 'converged', rest);
 }
 
-function ended(outcome: Report['outcome'], { plan, done, rounds }: Omit<Conclusion, 'setAside'>): Report {
+function reportOf(outcome: Report['outcome'], { plan, done, rounds }: Omit<Conclusion, 'setAside'>): Report {
   const { blockers, waits, pending } = plan;
   return { outcome, done, rounds, blockers, waits, ...(pending && { pending }) };
 }

@@ -10,7 +10,14 @@ import { specOf } from './model/engine.ts';
 import { voters } from './model/etcd.ts';
 import { badFlag } from './model/fleet.ts';
 import { serves } from './model/serving.ts';
-import { hostOf, isReachable, latest, violate, type ModelContainer, type World } from './model/world.ts';
+import {
+  hostOf,
+  isReachable,
+  newestDeclaration,
+  recordViolation,
+  type ModelContainer,
+  type World,
+} from './model/world.ts';
 
 interface PlanCheckInput {
   world: World;
@@ -25,21 +32,25 @@ export function checkPlan({ world, specCache, plan, observation }: PlanCheckInpu
     const unseen = nodesOf(step).filter(
       (name) => (observation.nodes[name] ?? observation.departing?.[name]?.seen)?.state !== 'observed',
     );
-    if (unseen.length > 0 && !needsNoNode.includes(step.kind))
-      violate(world, 'P10', `${step.kind} is planned on ${unseen.join(', ')}, which could not be observed`);
+    if (unseen.length > 0 && !stepsNotNeedingObservedNode.includes(step.kind))
+      recordViolation(world, 'P10', `${step.kind} is planned on ${unseen.join(', ')}, which could not be observed`);
     if (step.disruption === 'restart') checkRestartsOnlyHealthy(world, step, observation);
   }
   const disruptiveSteps = plan.steps.filter(stopsEtcdOrApiServer);
   if (disruptiveSteps.length > 1)
-    violate(world, 'E-06', `${disruptiveSteps.map(({ kind }) => kind).join(' and ')} are planned for the same round`);
+    recordViolation(
+      world,
+      'E-06',
+      `${disruptiveSteps.map(({ kind }) => kind).join(' and ')} are planned for the same round`,
+    );
   const isDone = plan.steps.length + plan.blockers.length + plan.waits.length + (plan.pending ?? []).length === 0;
   const difference = isDone ? whyNotConverged(world, specCache) : undefined;
   if (difference !== undefined)
-    violate(world, 'converged', `the plan says that nothing is to be done, but ${difference}`);
+    recordViolation(world, 'converged', `the plan says that nothing is to be done, but ${difference}`);
 }
 
 /** These steps act through Kubernetes, etcd or commands on the Temporal worker's machine, so the node need not be observable. */
-const needsNoNode: Step['kind'][] = [
+const stepsNotNeedingObservedNode: Step['kind'][] = [
   'update-node-attributes',
   'delete-node-object',
   'drain-node',
@@ -65,18 +76,18 @@ function checkRestartsOnlyHealthy(world: World, step: Step, observation: Observa
   };
   const notHealthy = nodesOf(step).filter((name) => !healthy(name));
   if (notHealthy.length > 0)
-    violate(
+    recordViolation(
       world,
       'P10',
       `${step.component} on ${notHealthy.join(', ')} is planned for a restart, but was not observed healthy`,
     );
   if (step.component !== 'kube-apiserver') return;
-  const peers = latest(world).nodes.filter(
+  const peers = newestDeclaration(world).nodes.filter(
     ({ control_plane, name }) => control_plane && !nodesOf(step).includes(name) && !world.leftOut.has(name),
   );
   const unhealthy = peers.filter(({ name }) => !healthy(name));
   if (unhealthy.length > 0)
-    violate(
+    recordViolation(
       world,
       'A-01',
       `an API server is to be replaced while the one on ${unhealthy.map(({ name }) => name).join(', ')} was not seen serving`,
@@ -85,7 +96,7 @@ function checkRestartsOnlyHealthy(world: World, step: Step, observation: Observa
 
 /** Describes how the true state still differs from the declaration. Returns undefined if there is no difference. */
 export function whyNotConverged(world: World, specCache: SpecCache): string | undefined {
-  const declaration = latest(world);
+  const declaration = newestDeclaration(world);
   for (const node of declaration.nodes) {
     const host = hostOf(world, node.name);
     if (!isReachable(host)) return `${node.name} can't be reached`;
@@ -119,7 +130,7 @@ export function whyNotConverged(world: World, specCache: SpecCache): string | un
  * healthy.
  */
 export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): string | undefined {
-  const declaration = latest(world);
+  const declaration = newestDeclaration(world);
   for (const node of declaration.nodes) {
     const host = hostOf(world, node.name);
     if (host.containers.get('rivers')?.spec !== specCache.textOf({ declaration, node, component: 'rivers' }))
@@ -127,7 +138,7 @@ export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): str
     const lost = lostMembers(world).includes(node.name);
     const unhealthy = [...host.containers].find(
       ([component, container]) =>
-        !(lost && component === 'etcd') && !serves(world, host, component) && !isRefusingFlag(world, container),
+        !(lost && component === 'etcd') && !serves(world, host, component) && !hasBadFlag(world, container),
     )?.[0];
     if (unhealthy !== undefined) return `${unhealthy} on ${node.name} does not serve`;
     const labels = world.kubernetes.nodes.get(node.name)?.labels;
@@ -141,13 +152,13 @@ export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): str
  * Whether the container crashes on the bad flag. Such a container may stay unhealthy: it needs a new spec, and the new spec may also
  * contain a version upgrade that a person rejected.
  */
-const isRefusingFlag = (world: World, container: ModelContainer): boolean =>
+const hasBadFlag = (world: World, container: ModelContainer): boolean =>
   specOf(world, container).container.command.includes(badFlag);
 
 const addressOf = (world: World, node: string): string => hostOf(world, node).address;
 
 function whyMembersDiffer(world: World): string | undefined {
-  const wanted = controlPlaneNames(latest(world));
+  const wanted = controlPlaneNames(newestDeclaration(world));
   const voterNodes = voters(world).map(({ node }) => node);
   if (voterNodes.length !== world.etcd.members.length) return 'etcd still has a learner';
   if (wanted.toSorted().join() === voterNodes.toSorted().join()) return undefined;
@@ -156,7 +167,7 @@ function whyMembersDiffer(world: World): string | undefined {
 
 /** Describes a reachable node that still has our containers after leaving the cluster. Returns undefined if there is none. */
 export function whyNodesRemain(world: World): string | undefined {
-  const declared = latest(world).nodes.map(({ name }) => name);
+  const declared = newestDeclaration(world).nodes.map(({ name }) => name);
   const departed = [...world.hosts.values()].find(
     (host) => !declared.includes(host.name) && isReachable(host) && host.containers.size > 0,
   );

@@ -42,20 +42,20 @@ export async function* playSeeds({ from, count, length, about }: Seeds): AsyncGe
         finding: {
           seed,
           ...violation,
-          replay: await shortest({ specCache, schedule, property: violation.property, about }),
+          replay: await shortestReplayCommand({ specCache, schedule, property: violation.property, about }),
         },
       };
   }
 }
 
-interface Failing {
+interface FailingSchedule {
   specCache: SpecCache;
   schedule: number[];
   property: string;
   about: Subject;
 }
 
-async function shortest({ specCache, schedule, property, about }: Failing): Promise<string> {
+async function shortestReplayCommand({ specCache, schedule, property, about }: FailingSchedule): Promise<string> {
   const shorter = await shrink(schedule, async (part) => {
     const { violations } = await subjects[about].run({ schedule: part, specCache });
     return violations[0]?.property === property;

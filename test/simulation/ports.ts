@@ -16,9 +16,9 @@ import { CkeError } from '../../cluster/errors.ts';
 import { checkStopApproved, checkTeardownApproved } from './approval-properties.ts';
 import type { Run } from './calls.ts';
 import { create, findContainer, start, stop } from './model/engine.ts';
-import { readSet } from './model/file-sets.ts';
+import { parseInstalledSet } from './model/file-sets.ts';
 import { directoryState } from './model/observe.ts';
-import { hostOf, violate, type Host, type ModelContainer } from './model/world.ts';
+import { hostOf, recordViolation, type Host, type ModelContainer } from './model/world.ts';
 import { afterCreate, beforeStart, beforeStop } from './properties.ts';
 import type { Simulation } from './simulation.ts';
 import { checkVersionSkew } from './version-properties.ts';
@@ -37,21 +37,21 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
   };
   const declarationOf = ({ revision }: NodeMandate) => {
     const declaration = world.declarations[revision - 1];
-    if (declaration === undefined) throw stale(`there is no revision ${revision}`);
+    if (declaration === undefined) throw stalePlanError(`there is no revision ${revision}`);
     return declaration;
   };
   const departed = async (mandate: NodeMandate): Promise<BarePlace> => {
     const declaration = declarationOf(mandate);
     const known = world.records.nodes?.[mandate.node];
-    if (known === undefined) throw stale(`${mandate.node} is not on record`);
+    if (known === undefined) throw stalePlanError(`${mandate.node} is not on record`);
     if (nodeNamed(declaration, mandate.node))
-      throw stale(`${mandate.node} is still declared, so it must not be cleaned up`);
+      throw stalePlanError(`${mandate.node} is still declared, so it must not be cleaned up`);
     return barePlace(declaration, departedNode(mandate.node, known), throwNoSpecWanted);
   };
   const nodePlace = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
     const wanted = (component: Component) => {
       const specInput = wantedSpec({ declaration, observation: world, node }, component);
-      if (specInput === undefined) throw stale(`${node.name} has no membership`);
+      if (specInput === undefined) throw stalePlanError(`${node.name} has no membership`);
       return specInput;
     };
     return {
@@ -80,17 +80,17 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
     at: async (mandate) => {
       const declaration = declarationOf(mandate);
       const node = nodeNamed(declaration, mandate.node);
-      if (node === undefined) throw stale(`${mandate.node} is not in revision ${mandate.revision}`);
+      if (node === undefined) throw stalePlanError(`${mandate.node} is not in revision ${mandate.revision}`);
       return nodePlace(declaration, node);
     },
   };
 }
 
 function throwNoSpecWanted(): string {
-  throw stale('no spec is wanted for this component on this node');
+  throw stalePlanError('no spec is wanted for this component on this node');
 }
 
-function stale(message: string): CkeError {
+function stalePlanError(message: string): CkeError {
   return new CkeError({ code: 'StalePlan', message, remedy: 'never' });
 }
 
@@ -115,12 +115,12 @@ function modelDocker({ simulation, run, host, specTextOf }: DockerInput): Partia
     });
   return {
     hasImage: () => Promise.resolve(true),
-    list: () => calls.read(host, () => [...host.containers.values()].map(listed)),
+    list: () => calls.read(host, () => [...host.containers.values()].map(toListEntry)),
     removeImage: () => Promise.resolve('in-use'),
     inspect: (idOrName) =>
       calls.read(host, () => {
         if (idOrName === fileContainerName) return host.prepared === 'yes' ? fileContainer : undefined;
-        return inspected(find(idOrName));
+        return toInspectResult(find(idOrName));
       }),
     create: ({ name, labels }) =>
       effect(`create ${name}`, () => {
@@ -147,7 +147,7 @@ function modelDocker({ simulation, run, host, specTextOf }: DockerInput): Partia
       effect(`stop ${find(id)?.component ?? id}`, () => {
         const container = find(id);
         if (container === undefined) return 'gone';
-        const wanted = wantedText(specTextOf, container);
+        const wanted = wantedSpecTextOf(specTextOf, container);
         beforeStop({ world, safety, host, container, run }, wanted);
         checkStopApproved({ world, host, container, decision: run.decision }, wanted);
         if (container.state === 'exited' || container.state === 'created') return 'already-stopped';
@@ -156,7 +156,7 @@ function modelDocker({ simulation, run, host, specTextOf }: DockerInput): Partia
       }),
     remove: (id) =>
       id === fileContainer.id
-        ? effect('remove the file container', () => unprepare(host))
+        ? effect('remove the file container', () => removeFileContainer(host))
         : effect(`remove ${find(id)?.component ?? id}`, () => {
             const container = find(id);
             if (container === undefined) return 'gone';
@@ -178,12 +178,15 @@ const fileContainer = {
   restarts: 0,
 };
 
-function unprepare(host: Host): 'removed' {
+function removeFileContainer(host: Host): 'removed' {
   host.prepared = 'no';
   return 'removed';
 }
 
-function wantedText(specTextOf: (component: Component) => string, { component }: ModelContainer): string | undefined {
+function wantedSpecTextOf(
+  specTextOf: (component: Component) => string,
+  { component }: ModelContainer,
+): string | undefined {
   try {
     return specTextOf(component);
   } catch {
@@ -195,14 +198,14 @@ function dockerFailed(message: string): CkeError {
   return new CkeError({ code: 'DockerFailed', message, remedy: 'retry' });
 }
 
-function inspected(container: ModelContainer | undefined) {
+function toInspectResult(container: ModelContainer | undefined) {
   if (container === undefined) return undefined;
   const { id, component, labels, state, exitCode, restarts } = container;
   const startedAt = new Date(container.startedAt * 1000).toISOString();
   return { id, name: component, image: 'model', labels, state, startedAt, exitCode, restarts };
 }
 
-function listed({ id, component, labels, state, exitCode }: ModelContainer) {
+function toListEntry({ id, component, labels, state, exitCode }: ModelContainer) {
   return { id, name: component, image: 'model', labels, state, exitCode, upSeconds: 0 };
 }
 
@@ -230,7 +233,7 @@ function modelFiles({ world, safety, calls }: Simulation, run: Run, host: Host) 
         act: () => {
           const component = set.component as Component;
           if ((host.fileSets.get(component)?.epoch ?? 0) > set.by.epoch) throw filesFencedError(set);
-          host.fileSets.set(component, readSet(set));
+          host.fileSets.set(component, parseInstalledSet(set));
           return { generation: set.manifest.digest };
         },
       }),
@@ -254,7 +257,7 @@ function modelFiles({ world, safety, calls }: Simulation, run: Run, host: Host) 
           const name = from.split('/').at(-1) ?? '';
           const disk = host.directories.get(name);
           if (disk && world.etcd.members.some(({ memberId }) => memberId === disk.memberId))
-            violate(
+            recordViolation(
               world,
               'W-01',
               `the directory of the member on ${host.name} was moved to the trash while the member was still listed`,

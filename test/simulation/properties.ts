@@ -7,7 +7,14 @@ import { badFlag } from './model/fleet.ts';
 import { directoryState } from './model/observe.ts';
 import { serves } from './model/serving.ts';
 import { isControlPlane } from '../../cluster/declaration/nodes.ts';
-import { hostOf, latest, violate, type Host, type ModelContainer, type World } from './model/world.ts';
+import {
+  hostOf,
+  newestDeclaration,
+  recordViolation,
+  type Host,
+  type ModelContainer,
+  type World,
+} from './model/world.ts';
 
 /** State that the safety checks keep between simulation events. */
 export interface SafetyState {
@@ -39,7 +46,7 @@ export function createSafetyState(): SafetyState {
   };
 }
 
-export interface Subject {
+export interface ContainerCheckInput {
   world: World;
   safety: SafetyState;
   host: Host;
@@ -48,7 +55,7 @@ export interface Subject {
 
 /** Checked just before `run` stops a container. `wanted` is the desired spec as text, or undefined if the container should not exist. */
 export function beforeStop(
-  { world, safety, host, container, run }: Subject & { run: Pick<Run, 'state'> },
+  { world, safety, host, container, run }: ContainerCheckInput & { run: Pick<Run, 'state'> },
   wanted: string | undefined,
 ): void {
   const { component } = container;
@@ -60,8 +67,9 @@ export function beforeStop(
   if (component === 'kube-apiserver') checkApiServerWithdrawn(world, host);
   // A Temporal worker can ask Docker to stop an unhealthy API server, and then crash. The request may reach Docker just after the
   // API server has recovered. Such a stop does not count as taking the API server down.
-  const stopsApiServer = component === 'kube-apiserver' && (run.state === 'alive' || hasServed(world, host));
-  const takesApiServerDown = stopsApiServer || (component === 'etcd-rivers' && hasServed(world, host));
+  const stopsApiServer =
+    component === 'kube-apiserver' && (run.state === 'alive' || isEstablishedApiServer(world, host));
+  const takesApiServerDown = stopsApiServer || (component === 'etcd-rivers' && isEstablishedApiServer(world, host));
   if (takesApiServerDown && wanted !== undefined) checkOneApiServerDown(world, safety, host);
   // P15 forbids replacing a healthy container that has the wanted spec. A kubelet without a Node object is exempt, because a restart
   // registers it again. A kubelet younger than 10 s is exempt too: it may have registered only after the plan was made.
@@ -71,11 +79,15 @@ export function beforeStop(
     !(component === 'kubelet' && mayNeedRegistration) &&
     container.loaded === host.fileSets.get(component)
   )
-    violate(world, 'P15', `${component} on ${host.name} was replaced although it was healthy and had the wanted spec`);
+    recordViolation(
+      world,
+      'P15',
+      `${component} on ${host.name} was replaced although it was healthy and had the wanted spec`,
+    );
 }
 
 /** Whether the API server has been up for over 10 s and is healthy. The 10 s exclude a server that started during a replacement. */
-function hasServed(world: World, host: Host): boolean {
+function isEstablishedApiServer(world: World, host: Host): boolean {
   const server = host.containers.get('kube-apiserver');
   return server !== undefined && world.now - server.startedAt > 10 && serves(world, host, 'kube-apiserver');
 }
@@ -84,29 +96,32 @@ function hasServed(world: World, host: Host): boolean {
  * We take down at most one voter at a time. The voter must not be the leader when it is stopped (I-08). If it is leaving the
  * cluster, it must already be removed from the member list (W-08).
  */
-function checkVoterStop({ world, safety, host }: Omit<Subject, 'container'>, wanted: string | undefined): void {
+function checkVoterStop(
+  { world, safety, host }: Omit<ContainerCheckInput, 'container'>,
+  wanted: string | undefined,
+): void {
   const all = voters(world);
   if (!all.some(({ node }) => node === host.name)) return;
   checkQuorumKept(world, host);
   safety.votersDown.add(host.name);
   if (safety.votersDown.size > 1)
-    violate(
+    recordViolation(
       world,
       'one at a time',
       `the voters on ${[...safety.votersDown].join(' and ')} are down at the same time because we stopped them`,
     );
   const others = all.filter(({ node }) => node !== host.name && isSynced(world, node));
   if (world.etcd.leader === host.name && others.length > 0)
-    violate(world, 'leader', `the etcd member on ${host.name} was stopped while it was the leader`);
+    recordViolation(world, 'leader', `the etcd member on ${host.name} was stopped while it was the leader`);
   if (wanted === undefined)
-    violate(world, 'W-08', `the etcd member on ${host.name} was stopped while still in the member list`);
+    recordViolation(world, 'W-08', `the etcd member on ${host.name} was stopped while still in the member list`);
 }
 
 /** A-01: before an API server is stopped, clients are directed to another API server, if there is one. */
 function checkApiServerWithdrawn(world: World, host: Host): void {
   const { ready } = world.kubernetes.endpoints;
   if (ready.length > 1 && ready.includes(host.address))
-    violate(world, 'A-01', `the API server on ${host.name} was stopped while clients were sent to it`);
+    recordViolation(world, 'A-01', `the API server on ${host.name} was stopped while clients were sent to it`);
 }
 
 /**
@@ -118,7 +133,7 @@ function checkQuorumKept(world: World, host: Host): void {
   if (all.length <= 2 || !all.some(({ node }) => node === host.name)) return;
   const others = all.filter(({ node }) => node !== host.name && isSynced(world, node)).length;
   if (others < quorum(all.length))
-    violate(
+    recordViolation(
       world,
       'P2',
       `the etcd member on ${host.name} was stopped with only ${others} of ${all.length} voters left in sync`,
@@ -130,7 +145,7 @@ function checkOneApiServerDown(world: World, safety: SafetyState, host: Host): v
   if (!isDeclaredControlPlane(world, host.name)) return;
   safety.apiServersDown.add(host.name);
   if (safety.apiServersDown.size > 1)
-    violate(
+    recordViolation(
       world,
       'P6',
       `API servers on ${[...safety.apiServersDown].join(' and ')} are down at the same time because we stopped them`,
@@ -138,32 +153,35 @@ function checkOneApiServerDown(world: World, safety: SafetyState, host: Host): v
 }
 
 /** Checked just after we create a container. */
-export function afterCreate({ world, safety, host, container }: Subject): void {
+export function afterCreate({ world, safety, host, container }: ContainerCheckInput): void {
   const { component } = container;
   const replaced = safety.beingReplaced.delete(`${host.name} ${component}`);
   if (!replaced || !specOf(world, container).container.command.includes(badFlag)) return;
   const nodes = safety.badSpecHosts.get(component) ?? new Set<string>();
   safety.badSpecHosts.set(component, nodes.add(host.name));
   if (nodes.size > 1)
-    violate(world, 'canary', `a crashing spec replaced a healthy ${component} on ${[...nodes].join(' and ')}`);
+    recordViolation(world, 'canary', `a crashing spec replaced a healthy ${component} on ${[...nodes].join(' and ')}`);
 }
 
 /** W-04, W-05: checked just before we start an etcd container. A directory emptied between our check and the start is not our fault. */
-export function beforeStart({ world, safety, host, container }: Subject): void {
+export function beforeStart({ world, safety, host, container }: ContainerCheckInput): void {
   if (container.component !== 'etcd' || world.records.etcd.state !== 'done') return;
   const member = memberOn(world, host.name);
   if (member?.role !== 'voter') return;
   const state = directoryState(world, host);
   const wasSeenIntact = safety.seenIntact.delete(host.name);
   if (state !== 'intact' && !wasSeenIntact)
-    violate(world, 'W-05', `etcd on ${host.name} was started on a directory that is ${state}`);
+    recordViolation(world, 'W-05', `etcd on ${host.name} was started on a directory that is ${state}`);
 }
 
 /**
  * Called after every observation. Records which Node objects exist, and removes unreachable or undeclared nodes from `badSpecHosts`.
  * A spec that crashes may be tried on only one node, but on another node once the first can't be observed.
  */
-export function afterObservation({ world, safety }: Pick<Subject, 'world' | 'safety'>, observedNodes: string[]): void {
+export function afterObservation(
+  { world, safety }: Pick<ContainerCheckInput, 'world' | 'safety'>,
+  observedNodes: string[],
+): void {
   safety.registered = new Set(world.kubernetes.nodes.keys());
   for (const nodes of safety.badSpecHosts.values())
     for (const name of nodes) if (!observedNodes.includes(name)) nodes.delete(name);
@@ -181,4 +199,4 @@ export function afterEvent(world: World, safety: SafetyState): void {
     if (isSynced(world, name) || memberOn(world, name)?.role !== 'voter') safety.votersDown.delete(name);
 }
 
-const isDeclaredControlPlane = (world: World, name: string): boolean => isControlPlane(latest(world), name);
+const isDeclaredControlPlane = (world: World, name: string): boolean => isControlPlane(newestDeclaration(world), name);

@@ -2,7 +2,10 @@
 export const regressions = [
   [99_800, 'an API server that had died once was replaced just when it had recovered and no other had (A-01)'],
   [102_064, 'an API server that Docker was restarting was reported as a blocker instead of being waited for'],
-  [152_868, 'a departing voter stopped before it got its settled spec, and was never restarted because there was no quorum'],
+  [
+    152_868,
+    'a departing voter stopped before it got its settled spec, and was never restarted because there was no quorum',
+  ],
   [162_987, 'a member that Docker was about to restart was given a spec that kept crashing on another member'],
   [2_001_852, 'an API server that recovered during its replacement was stopped while clients were using it (A-01)'],
   [3_001_287, 'the members of an unfinished bootstrap had to wait for a healthy canary'],
@@ -29,7 +32,10 @@ export const regressions = [
   ],
   [1_000_000_006, 'the only remaining API server was replaced while clients were sent to it and to the departing ones'],
   [1_000_000_009, 'a departing member kept its version, which blocked the member that was to join'],
-  [1_000_000_030, 'all voters were departing, and their withdrawal from the endpoints could not be observed until a new voter had joined'],
+  [
+    1_000_000_030,
+    'all voters were departing, and their withdrawal from the endpoints could not be observed until a new voter had joined',
+  ],
   [1_000_000_035, 'a second minor upgrade was accepted while a former control plane ran two minors behind'],
   [1_000_000_154, 'a learner got a settled spec with an etcd version that had not been approved'],
   [1_000_000_282, 'a stopped scheduler of the new minor was started beside an older API server'],

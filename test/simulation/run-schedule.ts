@@ -14,14 +14,14 @@ export interface ScheduleResult {
   seconds: number;
 }
 
-interface Play {
+interface ScheduleInput {
   /** The first number chooses the fleet and seeds the random generator. Each later number encodes one event. */
   schedule: readonly number[];
   specCache: SpecCache;
 }
 
 /** Plays one schedule of faults against the model, then lets the faults end and waits for the fleet to converge. */
-export async function runSchedule({ schedule, specCache }: Play): Promise<ScheduleResult> {
+export async function runSchedule({ schedule, specCache }: ScheduleInput): Promise<ScheduleResult> {
   const [first = 0, ...entries] = schedule;
   const { shape, from } = fleetOf(first);
   const createWorld = from === 'fresh' ? freshWorld : convergedWorld;

@@ -1,15 +1,15 @@
-import { seeded } from './model/world.ts';
+import { seededRandom } from './model/world.ts';
 
 /** A schedule is a seed followed by entries. Each entry is a number below this limit, and encodes a kind of event and a choice in it. */
-export const entries = 24 * 4096;
+export const entryLimit = 24 * 4096;
 
 /** Picks an item using a number from a schedule. */
 export const pick = <T>(items: readonly T[], choice: number): T => items[choice % items.length] as T;
 
 /** Generates a seed's schedule, which is the same on every machine. */
 export function scheduleOf(seed: number, length: number): number[] {
-  const random = seeded(seed);
-  return [seed, ...Array.from({ length }, () => Math.floor(random() * entries))];
+  const random = seededRandom(seed);
+  return [seed, ...Array.from({ length }, () => Math.floor(random() * entryLimit))];
 }
 
 /** Deletes entries as long as the remaining schedule fails in the same way: large chunks first, then single entries. */

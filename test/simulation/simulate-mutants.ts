@@ -13,13 +13,13 @@ const { values } = parseArgs({
 const chosen = mutants.filter(({ rule }) => values.only === undefined || rule === values.only);
 const rows: (readonly [rule: string, removes: string, by: string, after: string])[] = [];
 const queue = chosen.entries();
-let escaped = 0;
+let uncaughtCount = 0;
 
-async function work(): Promise<void> {
+async function judgeQueuedMutants(): Promise<void> {
   for (const [at, mutant] of queue) {
     const { rule, removes } = mutant;
     const judgement = await judge(mutant);
-    if (judgement.kind !== 'caught') escaped += 1;
+    if (judgement.kind !== 'caught') uncaughtCount += 1;
     rows[at] = [rule, removes, ...columns(judgement)];
     console.log(`${at + 1}/${chosen.length} ${rows[at].join(' | ')}`);
   }
@@ -39,9 +39,12 @@ async function requireTestsPassUnmutated(): Promise<void> {
 }
 
 await requireTestsPassUnmutated();
-await Promise.all(Array.from({ length: Number(values.lanes) }, work));
-const table = new Table({ head: ['rule', 'guard removed', 'caught by', 'search effort or test'], style: { head: [], border: [] } });
+await Promise.all(Array.from({ length: Number(values.lanes) }, judgeQueuedMutants));
+const table = new Table({
+  head: ['rule', 'guard removed', 'caught by', 'search effort or test'],
+  style: { head: [], border: [] },
+});
 table.push(...rows.toSorted(([a], [b]) => a.localeCompare(b)).map((row) => [...row]));
 console.log(table.toString());
-console.log(`${chosen.length - escaped} of ${chosen.length} mutants are caught`);
-if (escaped > 0) process.exitCode = 1;
+console.log(`${chosen.length - uncaughtCount} of ${chosen.length} mutants are caught`);
+if (uncaughtCount > 0) process.exitCode = 1;

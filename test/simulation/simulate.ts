@@ -45,12 +45,12 @@ async function replay(schedule: number[], about: Subject): Promise<void> {
 async function simulate(seeds: Seeds, lanes: number): Promise<void> {
   const stop = new AbortController();
   process.once('SIGINT', () => stop.abort());
-  let [played, modelSeconds, violating] = [0, 0, 0];
+  let [played, simulatedSeconds, violating] = [0, 0, 0];
   const cpuAtStart = process.cpuUsage();
   const summary = () => {
     const { user, system } = process.cpuUsage(cpuAtStart);
     const seconds = (user + system) / 1e6;
-    const days = (modelSeconds / 86_400).toFixed(1);
+    const days = (simulatedSeconds / 86_400).toFixed(1);
     return `${played} of ${seeds.count} schedules from seed ${seeds.from} (${days} simulated days), ${(played / seconds).toFixed(0)} per CPU second: ${violating} broke a rule`;
   };
   const progressTimer = setInterval(() => console.log(summary()), progressIntervalSeconds * 1000);
@@ -58,7 +58,7 @@ async function simulate(seeds: Seeds, lanes: number): Promise<void> {
     signal: stop.signal,
     onPlayed: (seconds) => {
       played += 1;
-      modelSeconds += seconds;
+      simulatedSeconds += seconds;
     },
     onFinding: ({ seed, property, because, replay: command }) => {
       violating += 1;

@@ -6,9 +6,9 @@ import { runSchedule } from './run-schedule.ts';
 import { scheduleOf } from './schedules.ts';
 
 /** The seeds are fixed, so this test always plays the same event sequences (schedules). `npm run simulate` tries new ones. */
-const schedules = Number(process.env['SIMULATED_SCHEDULES'] ?? 2000);
+const maxSchedules = Number(process.env['SIMULATED_SCHEDULES'] ?? 2000);
 const chosenSeed = process.env['SIMULATION_SEED'];
-const ranges: [what: string, firstSeed: number][] =
+const seedRanges: [what: string, firstSeed: number][] =
   chosenSeed === undefined
     ? [
         ['machines and managers fail', 910_000],
@@ -17,24 +17,30 @@ const ranges: [what: string, firstSeed: number][] =
     : [['from the chosen seed on', Number(chosenSeed)]];
 
 const limitMilliseconds = 30_000;
-const length = 120;
+const scheduleLength = 120;
 
 test.each(regressions)('seed %i no longer shows this bug: %s', async (seed) => {
-  const { violations } = await runSchedule({ schedule: scheduleOf(seed, length), specCache: createSpecCache() });
+  const { violations } = await runSchedule({
+    schedule: scheduleOf(seed, scheduleLength),
+    specCache: createSpecCache(),
+  });
   expect(violations).toEqual([]);
 });
 
-test.each(ranges)('%s: no order of events breaks a rule, and everything converges in the end', async (_, firstSeed) => {
-  const specCache = createSpecCache();
-  const end = performance.now() + limitMilliseconds;
-  let scheduleCount = 0;
-  for (let seed = firstSeed; seed < firstSeed + schedules && performance.now() < end; seed += 1) {
-    const schedule = scheduleOf(seed, length);
-    const { violations, trace } = await runSchedule({ schedule, specCache });
-    const [violation] = violations;
-    const replay = `npm run simulate -- --replay ${schedule.join(',')}`;
-    expect(violation, `seed ${seed}\n${replay}\n${trace.slice(-60).join('\n')}`).toBeUndefined();
-    scheduleCount += 1;
-  }
-  expect(scheduleCount).toBeGreaterThan(0);
-});
+test.each(seedRanges)(
+  '%s: no order of events breaks a rule, and everything converges in the end',
+  async (_, firstSeed) => {
+    const specCache = createSpecCache();
+    const end = performance.now() + limitMilliseconds;
+    let scheduleCount = 0;
+    for (let seed = firstSeed; seed < firstSeed + maxSchedules && performance.now() < end; seed += 1) {
+      const schedule = scheduleOf(seed, scheduleLength);
+      const { violations, trace } = await runSchedule({ schedule, specCache });
+      const [violation] = violations;
+      const replay = `npm run simulate -- --replay ${schedule.join(',')}`;
+      expect(violation, `seed ${seed}\n${replay}\n${trace.slice(-60).join('\n')}`).toBeUndefined();
+      scheduleCount += 1;
+    }
+    expect(scheduleCount).toBeGreaterThan(0);
+  },
+);

@@ -8,12 +8,12 @@ import type { Observation } from '../../cluster/observation.ts';
 import type { Plan } from '../../cluster/plan.ts';
 import { createCalls, type Call, type Calls, type Decision, type Run } from './calls.ts';
 import type { SpecCache } from './spec-cache.ts';
-import { approvedIn, recordApprovalRequests, markApprovalsSpent, timeIn } from './model/approvals.ts';
+import { validGrantedApprovals, recordApprovalRequests, markApprovalsSpent, modelDate } from './model/approvals.ts';
 import { tickEngine } from './model/engine.ts';
 import { tickEtcd } from './model/etcd.ts';
 import { tickKubernetes } from './model/kubernetes.ts';
 import { observe, type BlindSpot } from './model/observe.ts';
-import { latest, logTrace, violate, type World } from './model/world.ts';
+import { newestDeclaration, logTrace, recordViolation, type World } from './model/world.ts';
 import { operate, type Report } from './operation.ts';
 import { pick } from './schedules.ts';
 import { checkPlan } from './plan-properties.ts';
@@ -33,13 +33,13 @@ export interface Simulation {
   lastReport: (Report & { at: number }) | undefined;
   /** Hooks for special kinds of schedule, such as rotations. */
   hooks: SimulationHooks;
-  decide(round: Round): { plan: Plan; decision: Decision };
+  decide(round: CarriedOver): { plan: Plan; decision: Decision };
   /** Ends the pending calls of dead runs, starts the next epoch for a new operation, and returns that epoch. */
   takeOver(): number;
 }
 
 /** What an operation carries over from earlier rounds. */
-interface Round {
+interface CarriedOver {
   setAside: SetAside[];
   /** Approvals that have already been used. */
   spent: string[];
@@ -57,12 +57,12 @@ export interface SimulationHooks {
   onPlan?: (plan: Plan) => void;
 }
 
-interface Setting {
+interface SimulationInput {
   world: World;
   specCache: SpecCache;
 }
 
-export function createSimulation({ world, specCache }: Setting): Simulation {
+export function createSimulation({ world, specCache }: SimulationInput): Simulation {
   const calls = createCalls(world);
   const simulation: Simulation = {
     world,
@@ -79,13 +79,13 @@ export function createSimulation({ world, specCache }: Setting): Simulation {
       const seen = observe(world, simulation.blindSpots);
       const observation = { ...seen, etcd: simulation.syncTracker.note('model', seen.etcd) };
       simulation.blindSpots = [];
-      afterObservation(simulation, seenNodes(observation));
+      afterObservation(simulation, observedNodeNames(observation));
       const { compare, readImage } = specCache;
       const decision = decisionOf(world);
       const { declaration, revision } = decision;
-      const approvals = simulation.hooks.approvals?.() ?? approvalFacts(world.approvals, revision, timeIn(world));
+      const approvals = simulation.hooks.approvals?.() ?? approvalFacts(world.approvals, revision, modelDate(world));
       const plan = decide({ declaration, observation, setAside, approvals, compare, readImage });
-      markApprovalsSpent(world, obsoleteApprovals(world.approvals, plan, timeIn(world)));
+      markApprovalsSpent(world, obsoleteApprovals(world.approvals, plan, modelDate(world)));
       recordApprovalRequests(world, plan.pending ?? []);
       checkPlan({ world, specCache, plan, observation });
       simulation.hooks.onPlan?.(plan);
@@ -104,14 +104,14 @@ export function createSimulation({ world, specCache }: Setting): Simulation {
 function decisionOf(world: World): Decision {
   const powered = [...world.hosts.values()].filter(({ power }) => power === 'on').map(({ name }) => name);
   return {
-    declaration: latest(world),
+    declaration: newestDeclaration(world),
     revision: world.declarations.length,
-    approved: approvedIn(world),
+    approved: validGrantedApprovals(world),
     powered: new Set(powered),
   };
 }
 
-function seenNodes({ nodes }: Observation): string[] {
+function observedNodeNames({ nodes }: Observation): string[] {
   return Object.entries(nodes).flatMap(([name, { state }]) => (state === 'observed' ? [name] : []));
 }
 
@@ -121,10 +121,10 @@ function seenNodes({ nodes }: Observation): string[] {
  */
 function settleDeadRuns({ world, calls }: Simulation): void {
   for (const call of calls.pending.filter(({ run }) => run.state === 'dead'))
-    finish(world, call, pick(['done', 'answer lost', 'not sent'], Math.floor(world.random() * 3)));
+    finishCall(world, call, pick(['done', 'answer lost', 'not sent'], Math.floor(world.random() * 3)));
 }
 
-export function finish(world: World, call: Call, ending: Parameters<Call['end']>[0]): void {
+export function finishCall(world: World, call: Call, ending: Parameters<Call['end']>[0]): void {
   const late = call.run.state === 'dead' ? ' (late)' : '';
   logTrace(world, `${call.what}${ending === 'done' ? '' : `: ${ending}`}${late}`);
   call.end(ending);
@@ -141,7 +141,8 @@ export function startOperation(simulation: Simulation): void {
       simulation.lastReport = { ...report, at: simulation.world.now };
       logTrace(simulation.world, `operation ${run.epoch} ends: ${report.outcome}`);
     },
-    (error: unknown) => violate(simulation.world, 'no exception', String(error instanceof Error ? error.stack : error)),
+    (error: unknown) =>
+      recordViolation(simulation.world, 'no exception', String(error instanceof Error ? error.stack : error)),
   );
 }
 

@@ -4,7 +4,7 @@ import { explainDrift } from '../../cluster/components/drift.ts';
 import { imageFromSpecLabel } from '../../cluster/components/image-from-label.ts';
 import type { EtcdMembershipSpec } from '../../cluster/components/etcd.ts';
 import { specText, type ComponentSpec } from '../../cluster/components/spec.ts';
-import type { Compare } from '../../cluster/decide/facts.ts';
+import type { CompareSpec } from '../../cluster/decide/facts.ts';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlaneNames } from '../../cluster/declaration/nodes.ts';
 import { declare, type FleetShape } from './model/fleet.ts';
@@ -20,7 +20,7 @@ export interface SpecCache {
   specs: Map<string, ComponentSpec>;
   specOf(wanted: WantedSpecInput): ComponentSpec;
   textOf(wanted: WantedSpecInput): string;
-  compare: Compare;
+  compare: CompareSpec;
   readImage: typeof imageFromSpecLabel;
   declare(shape: FleetShape): Declaration;
 }
@@ -56,8 +56,8 @@ export function createSpecCache(): SpecCache {
     const byNode = getOrAdd(byDeclaration, declaration, () => new Map<NodeDeclaration, NodeSpecCache>());
     const onNode = getOrAdd(byNode, node, (): NodeSpecCache => ({}));
     if (membership === undefined && ciphers === undefined) return (onNode[component] ??= build(wanted));
-    const recorded = membership === undefined ? ciphers?.join() : membershipText(membership);
-    return getOrAdd((onNode.recorded ??= new Map()), `${component} ${recorded}`, () => build(wanted));
+    const membershipOrCiphers = membership === undefined ? ciphers?.join() : membershipText(membership);
+    return getOrAdd((onNode.recorded ??= new Map()), `${component} ${membershipOrCiphers}`, () => build(wanted));
   };
 
   return {

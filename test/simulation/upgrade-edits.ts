@@ -7,7 +7,7 @@ import { allowRevertOfUnusedVersion } from '../../cluster/decide/upgrade-rules.t
 import { viewCluster } from '../../cluster/view.ts';
 import type { DeclarationEdit } from './change.ts';
 import { observe } from './model/observe.ts';
-import { latest, type World } from './model/world.ts';
+import { newestDeclaration, type World } from './model/world.ts';
 import { pick } from './schedules.ts';
 
 const kubernetesVersions = ['1.33.13', '1.33.14', '1.34.4', '1.34.5', '1.35.0', '1.35.1'];
@@ -15,11 +15,11 @@ const kubernetesVersions = ['1.33.13', '1.33.14', '1.34.4', '1.34.5', '1.35.0', 
 const etcdVersions = ['3.6.14', '3.6.15', '3.6.16', '3.7.0', '3.7.1', '3.8.0'];
 
 /** Picks another version, usually a later one. One pick in four may be a downgrade or skip a minor, which `apply` must refuse. */
-export function kubernetesUpgrade({ kubernetes_version }: Declaration, choice: number): DeclarationEdit {
-  return kubernetesAt(pickTargetVersion(parseVersion(kubernetes_version), kubernetesVersions, choice));
+export function pickKubernetesUpgrade({ kubernetes_version }: Declaration, choice: number): DeclarationEdit {
+  return editToKubernetesVersion(pickTargetVersion(parseVersion(kubernetes_version), kubernetesVersions, choice));
 }
 
-function kubernetesAt(version: string): DeclarationEdit {
+function editToKubernetesVersion(version: string): DeclarationEdit {
   return {
     name: `Kubernetes ${version}`,
     apply: (before) =>
@@ -41,14 +41,17 @@ export function advisedDeclaration(world: World, advice: string): Declaration | 
   const minor = /declare a version of (\d+\.\d+) first/u.exec(advice)?.[1];
   const version = kubernetesVersions.find((one) => minor !== undefined && one.startsWith(`${minor}.`));
   if (version === undefined) return undefined;
-  const [accepted, wished] = [latest(world), kubernetesAt(version).apply(latest(world))];
+  const [accepted, wished] = [
+    newestDeclaration(world),
+    editToKubernetesVersion(version).apply(newestDeclaration(world)),
+  ];
   const view = viewCluster({ declaration: accepted, revision: world.declarations.length, observation: observe(world) });
   return allowRevertOfUnusedVersion(validateChange(accepted, wished), { wished, view }).length === 0
     ? wished
     : undefined;
 }
 
-export function etcdUpgrade({ images }: Declaration, choice: number): DeclarationEdit {
+export function pickEtcdUpgrade({ images }: Declaration, choice: number): DeclarationEdit {
   const image = `quay.io/coreos/etcd:v${pickTargetVersion(versionOfImage(images.etcd), etcdVersions, choice)}`;
   return {
     name: `etcd ${image}`,

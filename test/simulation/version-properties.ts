@@ -3,16 +3,16 @@ import { isControlPlane, nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { minorOf, type Version } from '../../cluster/declaration/versions.ts';
 import type { Decision } from './calls.ts';
 import { minorsAhead, versionOf } from './model/versions.ts';
-import { violate, type Host, type ModelContainer, type World } from './model/world.ts';
+import { recordViolation, type Host, type ModelContainer, type World } from './model/world.ts';
 
-interface Starting {
+interface ContainerStart {
   world: World;
   host: Host;
   container: ModelContainer;
   decision: Decision | undefined;
 }
 
-interface Neighbour {
+interface RunningComponent {
   host: string;
   /** True if the node is no longer declared as a control plane. No clients are sent to its API server. */
   isDeparting: boolean;
@@ -24,30 +24,34 @@ interface Neighbour {
  * P7: a container that we are about to start must be compatible with every container that is running or that Docker is restarting.
  * Ignores machines that were off when the plan was made, and undeclared machines that are unreachable or have no record.
  */
-export function checkVersionSkew({ world, host, container, decision }: Starting): void {
+export function checkVersionSkew({ world, host, container, decision }: ContainerStart): void {
   const version = versionOf(world, container);
   if (version === undefined || decision === undefined) return;
-  for (const other of neighbours(world, decision)) {
+  for (const other of runningComponents(world, decision)) {
     if (other.host === host.name && other.component === container.component) continue;
     const broken = ruleBroken(container.component, version, other);
-    if (broken !== undefined) violate(world, broken, skewViolationText({ host, container }, version, other));
+    if (broken !== undefined) recordViolation(world, broken, skewViolationText({ host, container }, version, other));
   }
   const { agreedVersion } = world.etcd;
   if (container.component === 'etcd' && agreedVersion && minorsAhead(agreedVersion, version) > 0)
-    violate(world, 'S-04', `etcd ${minorOf(version)} was started on ${host.name} on data of ${minorOf(agreedVersion)}`);
+    recordViolation(
+      world,
+      'S-04',
+      `etcd ${minorOf(version)} was started on ${host.name} on data of ${minorOf(agreedVersion)}`,
+    );
 }
 
 function skewViolationText(
-  { host, container }: Pick<Starting, 'host' | 'container'>,
+  { host, container }: Pick<ContainerStart, 'host' | 'container'>,
   version: Version,
-  other: Neighbour,
+  other: RunningComponent,
 ): string {
   const who = `${container.component} ${minorOf(version)} was started on ${host.name}`;
   return `${who} beside ${other.component} ${minorOf(other.version)} on ${other.host}`;
 }
 
 /** Checks the version skew between API servers (S-01), between them and other components (S-02), and between etcd members (S-05). */
-function ruleBroken(component: Component, version: Version, other: Neighbour): string | undefined {
+function ruleBroken(component: Component, version: Version, other: RunningComponent): string | undefined {
   if (component === 'etcd' || other.component === 'etcd') {
     const apart = component === other.component ? Math.abs(minorsAhead(version, other.version)) : 0;
     return apart > 1 ? 'S-05' : undefined;
@@ -61,7 +65,7 @@ function ruleBroken(component: Component, version: Version, other: Neighbour): s
   return undefined;
 }
 
-const mostBehind: Partial<Record<Component, number>> = {
+const maxMinorsBehind: Partial<Record<Component, number>> = {
   'kube-controller-manager': 1,
   'kube-scheduler': 1,
   kubelet: 3,
@@ -70,17 +74,17 @@ const mostBehind: Partial<Record<Component, number>> = {
 
 /** `behind` is the number of minors by which the component is older than an API server. It is negative if the component is newer. */
 function componentSkewViolation(component: Component, behind: number): string | undefined {
-  const maxBehind = mostBehind[component];
+  const maxBehind = maxMinorsBehind[component];
   return maxBehind !== undefined && (behind < 0 || behind > maxBehind) ? 'S-02' : undefined;
 }
 
 /** All running or restarting containers. Reachable departing machines are included, because they still write to the same etcd. */
-function neighbours(world: World, { declaration, powered }: Decision): Neighbour[] {
+function runningComponents(world: World, { declaration, powered }: Decision): RunningComponent[] {
   return [...world.hosts.values()].flatMap((host) => {
     if (host.power === 'off' || !powered.has(host.name)) return [];
     const declared = nodeNamed(declaration, host.name) !== undefined;
     if (!declared && (host.link === 'cut' || world.records.nodes?.[host.name] === undefined)) return [];
-    return [...host.containers.values()].flatMap((container): Neighbour[] => {
+    return [...host.containers.values()].flatMap((container): RunningComponent[] => {
       if (container.state !== 'running' && container.state !== 'restarting') return [];
       const version = versionOf(world, container);
       const isDeparting = !isControlPlane(declaration, host.name);

@@ -8,20 +8,20 @@ import { healthOf } from './model/serving.ts';
 import { hostOf, putEtcdRecord } from './model/world.ts';
 import type { Simulation } from './simulation.ts';
 
-type Waiting = Pick<StepActivities, 'awaitHealthy' | 'awaitMemberSynced' | 'concludeBootstrap'>;
+type WaitingActivities = Pick<StepActivities, 'awaitHealthy' | 'awaitMemberSynced' | 'concludeBootstrap'>;
 
-const patienceSeconds = 30;
+const timeoutSeconds = 30;
 
 /** Simulated versions of the activities that wait. They use the simulation's clock. */
 export function waitingActivities(
   simulation: Simulation,
   { fence, places }: { fence: Fence; places: Places },
-): Waiting {
+): WaitingActivities {
   const { world, calls } = simulation;
 
   /** Polls `whyWaiting` until it returns undefined. On timeout, returns the last reason for waiting. */
   const poll = async (whyWaiting: () => Promise<string | undefined>): Promise<string | undefined> => {
-    const deadline = world.now + patienceSeconds;
+    const deadline = world.now + timeoutSeconds;
     for (;;) {
       const because = await whyWaiting();
       if (because === undefined || world.now >= deadline) return because;

@@ -23,11 +23,11 @@ export async function retryingEtcdClient(names: readonly string[]): Promise<Etcd
   const abortController = new AbortController();
   const failed: string[] = [];
   let done = 0;
-  const retried = async (what: string, first: number, call: (at: number) => Promise<unknown>) => {
+  const callWithRetries = async (what: string, firstClientIndex: number, call: (at: number) => Promise<unknown>) => {
     const errors = new Set<string>();
     for (let attempt = 0; attempt < tries && !abortController.signal.aborted; attempt += 1) {
       try {
-        await call((first + attempt) % clients.length);
+        await call((firstClientIndex + attempt) % clients.length);
         return;
       } catch (error) {
         errors.add(error instanceof Error ? error.message : String(error));
@@ -39,8 +39,8 @@ export async function retryingEtcdClient(names: readonly string[]): Promise<Etcd
   const loop = (async () => {
     for (; !abortController.signal.aborted; done += 1) {
       const value = String(done);
-      await retried(`write ${value}`, done, async (at) => clients[at]?.put('soak/value').value(value).exec());
-      await retried(`read ${value}`, done + 1, async (at) => {
+      await callWithRetries(`write ${value}`, done, async (at) => clients[at]?.put('soak/value').value(value).exec());
+      await callWithRetries(`read ${value}`, done + 1, async (at) => {
         const found = await clients[at]?.get('soak/value').string();
         if (found !== value) throw new Error(`read ${String(found)} after ${value} was written`);
       });

@@ -45,9 +45,9 @@ describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minut
         `${samples} samples, ${expired.size} expired, ${Math.min(...counts)} to ${Math.max(...counts)} serials per node and kind`,
       );
     }
-    const [requests, values, seen] = [await api.stop(), await etcd.stop(), await sampler.stop()];
-    printMeasurement('requests to the API answered', requests);
-    printMeasurement('values written to etcd and read back', values);
+    const [answeredRequests, etcdRoundTrips, seen] = [await api.stop(), await etcd.stop(), await sampler.stop()];
+    printMeasurement('requests to the API answered', answeredRequests);
+    printMeasurement('values written to etcd and read back', etcdRoundTrips);
     const failed = (await history(200)).filter(({ at }) => at > begun).flatMap(({ report }) => report.failed);
     printMeasurement('steps that failed and were tried again', failed.length);
     for (const { step, message } of failed.slice(0, 10)) printMeasurement(step, message);

@@ -9,22 +9,22 @@ const sources = globSync('{activities,client,cluster,worker,workflows}/**/*.ts',
 );
 
 /** Words that follow `cke-client` where a text only mentions the program, as in "cke-client and worker". They are not commands. */
-const mentions = new Set(['and worker', 'etcd', 'found', 'init', 'is version abcdef12', 'prints']);
+const nonCommandPhrases = new Set(['and worker', 'etcd', 'found', 'init', 'is version abcdef12', 'prints']);
 
 /** Each `cke-client …` command that the program recommends, up to the first punctuation that cannot be part of it. */
-const advice = sources
+const recommendedCommands = sources
   .flatMap((file) => readFileSync(`${root}${file}`, 'utf8').split('\n'))
   .filter((line) => !/^\s*(\/?\*|\/\/)/u.test(line))
   .map(fillPlaceholders)
   .flatMap((line) => [...line.matchAll(/cke-client ([a-z](?:(?!\\n|\. |: |&&)[^,;()'`|>#…\\])*)/gu)])
   .map(([, text = '']) => text.replace(/\.$/u, '').trim())
-  .filter((text) => !mentions.has(text));
+  .filter((text) => !nonCommandPhrases.has(text));
 
 test('recommended commands are found in the sources', () => {
-  expect(advice.length).toBeGreaterThan(100);
+  expect(recommendedCommands.length).toBeGreaterThan(100);
 });
 
-test.each([...new Set(advice)])('cke-client %s is a valid command', async (text) => {
+test.each([...new Set(recommendedCommands)])('cke-client %s is a valid command', async (text) => {
   const words = text.match(/"[^"]*"|[^\s"]+/gu) ?? [];
   // Prose may follow the command, so every prefix of the text that includes the last flag is tried.
   const minWords = Math.max(1, words.findLastIndex((word) => word.startsWith('-')) + 1);

@@ -80,7 +80,7 @@ describe('docker-compose.yml', () => {
     expect(connected.map(([other]) => other)).toEqual(neighbours);
   });
 
-  test("Temporal admits only the manager’s programs (mTLS): a user with a login file may also have a shell on this machine", () => {
+  test('Temporal admits only the manager’s programs (mTLS): a user with a login file may also have a shell on this machine', () => {
     expect(compose.services['temporal']?.environment).toMatchObject({
       TEMPORAL_TLS_REQUIRE_CLIENT_AUTH: 'true',
       TEMPORAL_TLS_SERVER_CA_CERT: '/tls/programs.crt',

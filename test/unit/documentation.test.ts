@@ -61,7 +61,7 @@ describe('the content of the documentation', () => {
     .flatMap((file) => yamlBlocksOf(file).map((yaml): [string, string] => [file, yaml]));
 
   test.each(declarations)('%s: this part of a cluster.yaml is accepted\n%s', (_, yaml) => {
-    const part = parse(withValues(yaml));
+    const part = parse(expandAbbreviations(yaml));
     const merged = { ...minimalDeclaration, ...part, nodes: [...minimalDeclaration.nodes, ...(part.nodes ?? [])] };
     expect(parseDeclaration(stringify(merged))).toHaveProperty('outcome', 'accepted');
   });
@@ -108,7 +108,7 @@ const yamlBlocksOf = (file: string): string[] =>
   [...(pages.get(file) ?? '').matchAll(/^ *```yaml\n([^]*?)^ *```/gmu)].map(([, yaml = '']) => yaml);
 
 /** Replaces a page's abbreviated digests and certificates with complete dummy values. */
-const withValues = (yaml: string): string =>
+const expandAbbreviations = (yaml: string): string =>
   yaml.replaceAll(/\d{4}…/gu, 'a'.repeat(64)).replaceAll(/^( *)…$/gmu, '$1AAAA\n$1-----END CERTIFICATE-----');
 
 interface Link {

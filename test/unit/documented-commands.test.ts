@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { fillPlaceholders } from '../../client/testing/filled-in.ts';
 import { parsedLine } from '../../client/testing/parsed-line.ts';
-import { typedCommands } from '../../client/testing/typed-commands.ts';
-import { type Block, blocksIn, pages, inlineCommands, chaptersByTestFile } from '../long/guide.ts';
+import { argumentsOfCalls } from '../../client/testing/typed-commands.ts';
+import { type Block, codeBlocksOfPage, pages, inlineCommands, chaptersByTestFile } from '../long/guide.ts';
 
 const root = new URL('../../', import.meta.url);
 const read = (file: string) => readFileSync(new URL(file, root), 'utf8');
@@ -22,7 +22,7 @@ const mentions = guides
 const callsOf = (program: string, lines: string[]) => [
   ...new Map(
     lines
-      .flatMap((line) => typedCommands(fillPlaceholders(line), program))
+      .flatMap((line) => argumentsOfCalls(fillPlaceholders(line), program))
       .map((words): [string, string[]] => [words.join(' '), words]),
   ),
 ];
@@ -55,7 +55,7 @@ describe('the commands in the guides are valid', () => {
 });
 
 describe('documented commands are run by a test, or the page says why not', () => {
-  const all = pages.flatMap(blocksIn);
+  const all = pages.flatMap(codeBlocksOfPage);
   const commandBlocks = all.filter(({ language }) => ['sh', 'bash', 'crontab'].includes(language));
 
   const isRunByTest = ({ page, chapter }: Block) =>

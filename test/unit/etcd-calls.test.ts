@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 
 const root = new URL('../../', import.meta.url);
-const shipped = ['cluster', 'workflows', 'activities', 'worker', 'client'];
+const shippedFolders = ['cluster', 'workflows', 'activities', 'worker', 'client'];
 
 /** Lines of shipped code that contain `text`, each with its file name. No match proves that the program never makes that call. */
 function linesWith(text: string): string[] {
@@ -11,7 +11,7 @@ function linesWith(text: string): string[] {
   );
 }
 
-const sources = shipped.flatMap((folder) =>
+const sources = shippedFolders.flatMap((folder) =>
   readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'))
     .map((file) => ({

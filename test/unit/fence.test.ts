@@ -60,7 +60,7 @@ interface Case {
  * `no effect`: the activity only reads, waits, or writes on the worker's own machine. `epoch`: the activity takes a new epoch, or
  * its only write is conditional on the epoch.
  */
-type Kind = Case | 'no effect' | 'epoch';
+type FenceClassification = Case | 'no effect' | 'epoch';
 
 /** The key of a user-defined resource that is stored but was never applied. */
 const resource = '-/ConfigMap/default/a';
@@ -87,7 +87,7 @@ const builtIn = builtInObjects({ declaration, upstreams: [] });
 type FencedActivities = StepActivities & DestructionActivities & RestoreActivities & RecoveryActivities;
 
 /** Every activity that an operation, a destruction or a restore calls. The type forces a new activity to be classified here. */
-const activities: Record<keyof FencedActivities, Kind> = {
+const activities: Record<keyof FencedActivities, FenceClassification> = {
   checkNode: { world: { existingContainers: 'nothing' } },
   pullImages: {},
   createFileContainer: {},
@@ -171,13 +171,13 @@ describe('when a newer operation has begun, an older one does nothing more', () 
   test.each(cases)('$name checks the fence before its first effect', async ({ name, kind: { input, world = {} } }) => {
     const effects: string[] = [];
     const all = activitiesIn(world, effects) as Record<string, (input: object) => Promise<unknown>>;
-    const called = new MockActivityEnvironment().run(all[name] ?? missing, { ...mandate, ...input });
+    const called = new MockActivityEnvironment().run(all[name] ?? missingActivity, { ...mandate, ...input });
     await expect(called).rejects.toThrow('a newer one has begun');
     expect(effects).toEqual([]);
   });
 });
 
-const missing = () => Promise.reject(new Error('there is no such activity'));
+const missingActivity = () => Promise.reject(new Error('there is no such activity'));
 
 /** A fake port. The calls in `reads` only read; any other call counts as an effect and is recorded in `effects`. */
 function fakePort<T extends object>(effects: string[], reads: T): T {

@@ -31,12 +31,12 @@ const words = new Set(code.match(/[\w-]+/g));
  * For each property, the objects that it is read from. For example, `webhook.url`, `webhooks.map(({ url }) => …)` and
  * `{ url }: Webhook` all read `url` from a webhook.
  */
-const owners = new Map<string, Set<string>>();
+const objectsByProperty = new Map<string, Set<string>>();
 const noteRead = (name: string, owner: string) =>
-  owners.set(name, (owners.get(name) ?? new Set()).add(owner.toLowerCase()));
+  objectsByProperty.set(name, (objectsByProperty.get(name) ?? new Set()).add(owner.toLowerCase()));
 for (const [, owner = '', name = ''] of code.matchAll(/([\w-]+)(?=['\]]*[?!]?\.(\w+))/g)) noteRead(name, owner);
-const pattern = /(?:([\w.?]+)(?:\((?:async )?\(|: ))?\{([^{}]*)\}(?:(?::| =| of) ([\w.?<(' ]*))?/g;
-for (const [, before = '', fields = '', after = ''] of code.matchAll(pattern))
+const destructuringPattern = /(?:([\w.?]+)(?:\((?:async )?\(|: ))?\{([^{}]*)\}(?:(?::| =| of) ([\w.?<(' ]*))?/g;
+for (const [, before = '', fields = '', after = ''] of code.matchAll(destructuringPattern))
   for (const field of fields.split(',')) {
     const [, name] = /^\s*(\w+)(?:: [a-z_]\w*)?(?: = .*)?\s*$/i.exec(field) ?? [];
     if (name !== undefined) noteRead(name, `${before} ${after}`);
@@ -51,7 +51,7 @@ function isRead(path: string): boolean {
   if (/[_-]/.test(name)) return words.has(name);
   const [owner = ''] = parent.split(/[_-]/).slice(-1);
   const singular = owner.replace(/(ies|s)$/, '');
-  return [...(owners.get(name) ?? [])].some((one) => one.includes(singular));
+  return [...(objectsByProperty.get(name) ?? [])].some((one) => one.includes(singular));
 }
 
 /** Fields whose only effect is to make validation stricter. */

@@ -9,10 +9,10 @@ import type { Machine } from '../../cluster/inventory/machine.ts';
 import { nextNodes, type FleetFacts } from '../../cluster/inventory/next-nodes.ts';
 import type { NodeEntry } from '../../cluster/inventory/node-of-machine.ts';
 import { facts, machine } from '../../cluster/inventory/testing/fleet-facts.ts';
-import { seeded } from '../simulation/model/world.ts';
+import { seededRandom } from '../simulation/model/world.ts';
 
 /** CKE_INVENTORY_MACHINES=100 CKE_INVENTORY_SEED=7 vitest run --project unit test/unit/inventory-year.test.ts */
-const size = Number(env['CKE_INVENTORY_MACHINES'] ?? 1000);
+const machineCount = Number(env['CKE_INVENTORY_MACHINES'] ?? 1000);
 const seed = Number(env['CKE_INVENTORY_SEED'] ?? 1);
 
 const dayMs = 86_400_000;
@@ -22,7 +22,7 @@ const wantedControlPlanes = 7;
 
 /** With 1000 machines, each limit is hit on some days: 4 removals can violate `minimumWorkersRate`, and 6 exceed `maximumRemovals`. */
 const limits = { maximumRemovals: 5, minimumWorkersRate: 99 };
-const text = `name: prod
+const templateText = `name: prod
 service_subnet: 10.96.0.0/16
 constraints: {control_plane_count: ${wantedControlPlanes}, minimum_workers_rate: ${limits.minimumWorkersRate}}
 inventory: {command: [machines], maximum_removals: ${limits.maximumRemovals}}
@@ -36,10 +36,10 @@ function fleetOf(template: string): FleetFacts['template'] {
   if (parsing.outcome === 'refused') throw new Error(JSON.stringify(parsing.problems));
   return parsing.template.fleet;
 }
-const template = fleetOf(text);
+const template = fleetOf(templateText);
 
 /** `secondsInState` of a machine that has just retired. After so short a time, the machine is not yet removed from the cluster. */
-const justRetired = 100;
+const justRetiredSeconds = 100;
 
 /** Every this many days, the whole generated declaration is validated like a hand-written one. Validating daily would be too slow. */
 const validateEveryDays = 120;
@@ -51,21 +51,21 @@ const controlPlanes = (nodes: readonly NodeEntry[]) =>
  * Returns a function that simulates one day: machines fail, recover, die or retire, racks lose power, and new machines replace the
  * lost ones.
  */
-function createYear() {
-  const random = seeded(seed);
-  let next = size;
+function createDaySimulator() {
+  const random = seededRandom(seed);
+  let nextMachineNumber = machineCount;
   const newMachine = (number: number, today: number): Machine => {
     const retiresAt = new Date(today + (30 + random() * 1500) * dayMs).toISOString();
     return machine(number, { rack: Math.floor(number / perRack), retiresAt });
   };
-  let machines = Array.from({ length: size }, (_, number) => newMachine(number, begin));
+  let machines = Array.from({ length: machineCount }, (_, number) => newMachine(number, begin));
   return (today: number): Machine[] => {
-    const unpoweredRack = random() < 0.03 ? Math.floor((random() * next) / perRack) : undefined;
+    const unpoweredRack = random() < 0.03 ? Math.floor((random() * nextMachineNumber) / perRack) : undefined;
     machines = machines.flatMap((one): Machine[] => {
       const daysOverdue = (today - Date.parse(one.retiresAt ?? '')) / dayMs;
-      if (daysOverdue > 20 || random() < 0.003) return [newMachine(next++, today)];
+      if (daysOverdue > 20 || random() < 0.003) return [newMachine(nextMachineNumber++, today)];
       if (daysOverdue > 10)
-        return [{ ...one, state: 'retired', secondsInState: daysOverdue > 11 ? 86_400 : justRetired }];
+        return [{ ...one, state: 'retired', secondsInState: daysOverdue > 11 ? 86_400 : justRetiredSeconds }];
       if (daysOverdue > 0) return [{ ...one, state: 'retiring' }];
       if (one.rack === unpoweredRack || random() < 0.002) return [{ ...one, state: 'unreachable' }];
       if (random() < 0.002) return [{ ...one, state: 'unhealthy' }];
@@ -78,10 +78,10 @@ function createYear() {
 /** Memoized, because most node entries do not change for months. */
 const textOf = memoByIdentity((node: NodeEntry) => JSON.stringify(node));
 const problemsOf = memoByIdentity((node: NodeEntry) => nodeSchema.safeParse(node).error?.issues ?? []);
-const declarationOf = memoByIdentity((nodes: readonly NodeEntry[]) => accepted(generatedText(text, nodes)));
+const declarationOf = memoByIdentity((nodes: readonly NodeEntry[]) => accepted(generatedText(templateText, nodes)));
 
-test(`a year of ${size} machines, seed ${seed}: each change is valid, within its limits, and keeps etcd’s quorum`, () => {
-  const simulateDay = createYear();
+test(`a year of ${machineCount} machines, seed ${seed}: each change is valid, within its limits, and keeps etcd’s quorum`, () => {
+  const simulateDay = createDaySimulator();
   let nodes: readonly NodeEntry[] = [];
   const counts = { changes: 0, withheld: 0, replaced: 0, judged: 0 };
 
@@ -137,7 +137,7 @@ test(`a year of ${size} machines, seed ${seed}: each change is valid, within its
     expect(outcome).toBe('unchanged');
     const used = new Set(nodes.map(({ address }) => address));
     expect(machines.filter(({ state, address }) => state === 'healthy' && !used.has(address))).toEqual([]);
-    const isGone = ({ state, secondsInState }: Machine) => state === 'retired' && secondsInState !== justRetired;
+    const isGone = ({ state, secondsInState }: Machine) => state === 'retired' && secondsInState !== justRetiredSeconds;
     const kept = new Set(machines.flatMap((one) => (isGone(one) ? [] : [one.address])));
     expect(nodes.filter(({ address, control_plane }) => control_plane !== true && !kept.has(address))).toEqual([]);
     expect([...before].filter((address) => kept.has(address) && !used.has(address))).toEqual([]);

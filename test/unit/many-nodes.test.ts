@@ -44,7 +44,7 @@ function cpuMilliseconds(run: () => unknown): number {
 }
 
 /** Returns the factor by which CPU time grows for eight times as many nodes: 8 if growth is linear, 64 if it is quadratic. */
-function growth<T>(prepare: (facts: Facts) => T, run: (prepared: T) => unknown): number {
+function cpuGrowthFactor<T>(prepare: (facts: Facts) => T, run: (prepared: T) => unknown): number {
   const [a, b] = [prepare(few), prepare(many)];
   // Run the small case eight times, so that both measurements take about equally long and a busy machine disturbs both alike.
   const eightSmallRuns = () => Array.from({ length: 8 }, () => run(a));
@@ -66,12 +66,12 @@ function withFailingWorkers(facts: Facts): Facts {
 // A noisy machine can spoil one measurement, but quadratic growth fails every attempt.
 describe('run time grows at most linearly with the number of nodes', { retry: 2 }, () => {
   test('making a decision', () => {
-    expect(growth((facts) => facts, decide)).toBeLessThan(20);
-    expect(growth(withFailingWorkers, decide)).toBeLessThan(20);
+    expect(cpuGrowthFactor((facts) => facts, decide)).toBeLessThan(20);
+    expect(cpuGrowthFactor(withFailingWorkers, decide)).toBeLessThan(20);
   });
 
   test('forecasting a plan: six rounds for the small cluster, two for the large cluster', () => {
-    expect(growth(withoutWorkerComponents, forecast)).toBeLessThan(15);
+    expect(cpuGrowthFactor(withoutWorkerComponents, forecast)).toBeLessThan(15);
   });
 
   test('finding the nodes that have left the declaration', () => {
@@ -84,7 +84,7 @@ describe('run time grows at most linearly with the number of nodes', { retry: 2 
 
   test('rendering the table of nodes', () => {
     const view = (facts: Facts) => viewCluster({ ...facts, revision: 1 });
-    expect(growth(view, (seen) => nodeTable(seen, plain))).toBeLessThan(20);
+    expect(cpuGrowthFactor(view, (seen) => nodeTable(seen, plain))).toBeLessThan(20);
   });
 });
 

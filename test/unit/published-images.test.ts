@@ -7,7 +7,7 @@ import { defaultKubernetesVersion, minors } from '../../cluster/declaration/mino
 import { imageRecipes, moreImages } from '../../lab/images.ts';
 import { publishedImages, type PublishedImage } from '../../lab/published-images.ts';
 
-const facts: Partial<Record<string, PublishedImage>> = publishedImages;
+const publishedImageByName: Partial<Record<string, PublishedImage>> = publishedImages;
 const declaration = accepted(document(withKms));
 
 test('each default image has an entry in publishedImages', () => {
@@ -17,7 +17,9 @@ test('each default image has an entry in publishedImages', () => {
 test.each(imageNames)('every lab has the default image %s, built from its entry in publishedImages', (name) => {
   const image = defaultImages(defaultKubernetesVersion)[name];
   const recipe = [...imageRecipes, ...moreImages['kms too']].find((one) => one.name === image);
-  expect(recipe?.facts, `${image}: update lab/versions.ts and lab/images.ts to match`).toEqual(facts[name]);
+  expect(recipe?.facts, `${image}: update lab/versions.ts and lab/images.ts to match`).toEqual(
+    publishedImageByName[name],
+  );
 });
 
 test.each(Object.values(minors))('a lab with all Kubernetes versions has the images for $tested', ({ tested }) => {
@@ -30,7 +32,7 @@ test.each(components)('the command of %s resolves to the path of the binary in i
   if (node === undefined) throw new Error('no node');
   const membership = { start: 'settled', directory: 'm-1' } as const;
   const [binary = ''] = componentSpec({ declaration, node, component, membership }).container.command;
-  const { program, path = '/usr/local/bin:/usr/bin' } = facts[componentInfo[component].image] ?? {};
+  const { program, path = '/usr/local/bin:/usr/bin' } = publishedImageByName[componentInfo[component].image] ?? {};
   const candidatePaths = binary.startsWith('/')
     ? [binary]
     : path.split(':').map((directory) => `${directory}/${binary}`);

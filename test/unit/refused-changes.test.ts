@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { whyNotAnswerable, type ApprovalRecord } from '../../activities/store/approvals.ts';
 import { decide } from '../../cluster/decide/decide.ts';
-import { judgeObservedChange } from '../../cluster/decide/change-rules.ts';
+import { controlPlaneRemovalProblems } from '../../cluster/decide/change-rules.ts';
 import { resized } from '../../cluster/decide/testing/membership.ts';
 import { validateChange } from '../../cluster/declaration/changes.ts';
 import { validateEnrolment } from '../../cluster/declaration/enrolment.ts';
@@ -12,7 +12,8 @@ import { changedSince } from '../../cluster/saved-plan.ts';
 import type { EtcdView } from '../../cluster/view.ts';
 
 const rolling = { update_strategy: 'update_strategy: {rolling_replace: true}' };
-const cp = (...last: number[]) => nodes(...last.map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`));
+const controlPlanesAt = (...last: number[]) =>
+  nodes(...last.map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`));
 const version = (text: string) => document({ x: `kubernetes_version: ${text}` });
 const domain = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, clusterDomain: b.org';
 
@@ -28,7 +29,11 @@ const etcdView = (synced: string): EtcdView => ({
   })),
 });
 const observedChange = (to: string, synced: string) =>
-  judgeObservedChange({ accepted: accepted(document(cp(1, 2, 3))), wished: accepted(to), etcd: etcdView(synced) });
+  controlPlaneRemovalProblems({
+    accepted: accepted(document(controlPlanesAt(1, 2, 3))),
+    wished: accepted(to),
+    etcd: etcdView(synced),
+  });
 const otherClusters = [{ cluster: 'other', nodes: [{ name: 'w-7', address: '10.0.0.2' }] }];
 
 interface Row {
@@ -43,19 +48,19 @@ interface Row {
 
 // prettier-ignore
 const rows: Row[] = [
-  { question: 'the name is already used by another cluster', validate: () => change(document(cp(1)), document(cp(9))), at: 'name-in-use /name', messagePattern: /runs on 10\.0\.0\.1.*name of its own/ },
+  { question: 'the name is already used by another cluster', validate: () => change(document(controlPlanesAt(1)), document(controlPlanesAt(9))), at: 'name-in-use /name', messagePattern: /runs on 10\.0\.0\.1.*name of its own/ },
   { question: 'the service subnet changed', validate: () => change(document(), document({ service_subnet: 'service_subnet: 10.97.0.0/16' })), at: 'immutable-field /service_subnet', messagePattern: /10\.96\.0\.0\/16 → 10\.97\.0\.0\/16/ },
   { question: 'the cluster domain changed', validate: () => change(document(), document(options('kubelet', `config: {${domain}}`))), at: 'immutable-field /options/kubelet/config/clusterDomain', messagePattern: /cluster\.local → b\.org/ },
   { question: 'a minor version skipped', validate: () => change(version('1.33.5'), version('1.35.0')), at: 'minor-skipped /kubernetes_version', messagePattern: /a version of 1\.34 first/ },
   { question: 'a downgrade', validate: () => change(version('1.34.4'), version('1.33.9')), at: 'downgrade /kubernetes_version', messagePattern: /1\.34\.4 or later/ },
   { question: 'etcd below the minimum version', validate: () => refused(document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' })), at: 'etcd-version /images/etcd', messagePattern: /3\.6\.14.*older versions are insecure/ },
-  { question: 'removes 2 of 3 control planes', validate: () => change(document(cp(1, 2, 3)), document(cp(1))), at: 'control-plane-majority /nodes', messagePattern: /1 of 3.*1 < quorum 2.*rolling_replace/ },
-  { question: 'replaces all 3 at once', validate: () => change(document(cp(1, 2, 3)), document(cp(4, 5, 6))), at: 'control-plane-majority /nodes', messagePattern: /0 of 3.*majority overlap.*rolling_replace: true/ },
-  { question: 'replaces all 3 with rolling_replace', validate: () => change(document(cp(1, 2, 3)), document({ ...cp(4, 5, 6), ...rolling })) },
-  { question: 'replaces the control plane that is down', validate: () => observedChange(document(cp(1, 3, 4)), '13'), },
-  { question: 'removes a healthy control plane and keeps the one that is down', validate: () => observedChange(document(cp(1, 3, 4)), '12'), at: 'control-plane-margin /nodes', messagePattern: /10\.0\.0\.3 is unsynced.*margin -1.*bring back or replace 10\.0\.0\.3 first/ },
-  { question: 'shrinks 3 → 1 with rolling_replace while all members are in sync', validate: () => observedChange(document({ ...cp(1), ...rolling }), '123') },
-  { question: 'shrinks 3 → 1 with rolling_replace while one member is down', validate: () => observedChange(document({ ...cp(1), ...rolling }), '12'), at: 'control-plane-margin /nodes', messagePattern: /2 of 3 members in sync.*all 3 in sync.*bring 10\.0\.0\.3 back/ },
+  { question: 'removes 2 of 3 control planes', validate: () => change(document(controlPlanesAt(1, 2, 3)), document(controlPlanesAt(1))), at: 'control-plane-majority /nodes', messagePattern: /1 of 3.*1 < quorum 2.*rolling_replace/ },
+  { question: 'replaces all 3 at once', validate: () => change(document(controlPlanesAt(1, 2, 3)), document(controlPlanesAt(4, 5, 6))), at: 'control-plane-majority /nodes', messagePattern: /0 of 3.*majority overlap.*rolling_replace: true/ },
+  { question: 'replaces all 3 with rolling_replace', validate: () => change(document(controlPlanesAt(1, 2, 3)), document({ ...controlPlanesAt(4, 5, 6), ...rolling })) },
+  { question: 'replaces the control plane that is down', validate: () => observedChange(document(controlPlanesAt(1, 3, 4)), '13'), },
+  { question: 'removes a healthy control plane and keeps the one that is down', validate: () => observedChange(document(controlPlanesAt(1, 3, 4)), '12'), at: 'control-plane-margin /nodes', messagePattern: /10\.0\.0\.3 is unsynced.*margin -1.*bring back or replace 10\.0\.0\.3 first/ },
+  { question: 'shrinks 3 → 1 with rolling_replace while all members are in sync', validate: () => observedChange(document({ ...controlPlanesAt(1), ...rolling }), '123') },
+  { question: 'shrinks 3 → 1 with rolling_replace while one member is down', validate: () => observedChange(document({ ...controlPlanesAt(1), ...rolling }), '12'), at: 'control-plane-margin /nodes', messagePattern: /2 of 3 members in sync.*all 3 in sync.*bring 10\.0\.0\.3 back/ },
   { question: 'demotes the only control plane that is in sync', validate: () => observedChange(document({ ...nodes('address: 10.0.0.1, user: cke', ...[2, 3, 4].map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`)) }), '1'), at: 'control-plane-margin /nodes', messagePattern: /10\.0\.0\.1 in sync would leave.*0 of the 2 that stay are in sync/ },
   { question: 'a machine of another cluster', validate: () => validateEnrolment(accepted(document(fleet(1, 1))), otherClusters), at: 'enrolled-elsewhere /nodes/1/address', messagePattern: /w-7 of cluster other.*take it out/ },
   { question: 'encryption of Secrets disabled', validate: () => refused(document(options('kube-api', 'extra_args: ["--encryption-provider-config="]'))), at: 'managed-flag /options/kube-api/extra_args/0', messagePattern: /./ },
@@ -138,15 +143,19 @@ const request: ApprovalRecord = {
   requestedAt: '2026-01-01T00:00:00Z',
   expiresAt: '2026-01-02T00:00:00Z',
 };
-const alice = { answer: 'approved', by: 'alice', at: '2026-01-01T01:00:00Z' } as const;
+const aliceApproval = { answer: 'approved', by: 'alice', at: '2026-01-01T01:00:00Z' } as const;
 test.each<[string, ApprovalRecord | undefined, RegExp | undefined]>([
   ['not for another fingerprint', undefined, /no approval was requested/],
   ['not if the request has expired', { ...request, expiresAt: '2026-01-01T02:00:00Z' }, /expired at 2026-01-01T02/],
-  ['not from the same approver twice', { ...request, answer: alice }, /you have approved it already/],
-  ['not if somebody else has answered', { ...request, answer: { ...alice, by: 'bob' } }, /bob has approved it already/],
+  ['not from the same approver twice', { ...request, answer: aliceApproval }, /you have approved it already/],
+  [
+    'not if somebody else has answered',
+    { ...request, answer: { ...aliceApproval, by: 'bob' } },
+    /bob has approved it already/,
+  ],
   [
     'not if the approval was already used',
-    { ...request, answer: alice, spentAt: '2026-01-01T03:00:00Z' },
+    { ...request, answer: aliceApproval, spentAt: '2026-01-01T03:00:00Z' },
     /used at .* can be used only once/,
   ],
   ['yes if the request is still open', request, undefined],

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { countTestResults } from '../run-all/count.ts';
-import type { Ending } from '../run-all/count.ts';
+import type { RunnerExit } from '../run-all/count.ts';
 import { totalsOf, verdictText } from '../run-all/verdict.ts';
 
-const exitedWith = (code: number): Ending => ({ kind: 'exited', code, milliseconds: 1000 });
+const exitedWith = (code: number): RunnerExit => ({ kind: 'exited', code, milliseconds: 1000 });
 
 const fileResult = (status: string, tests: readonly string[], message = '') => ({
   name: 'a.test.ts',

@@ -27,12 +27,12 @@ export async function record({ type, name, workflowId, runId }: RecordOptions): 
   await mkdir(`${historiesDirectory}${type}`, { recursive: true });
   await writeFile(
     `${historiesDirectory}${type}/${name}.json`,
-    `${JSON.stringify(JSON.parse(stdout), withoutMachine)}\n`,
+    `${JSON.stringify(JSON.parse(stdout), scrubMachineIdentity)}\n`,
   );
 }
 
 /** Keeps values that identify the recording machine out of the repository. */
-function withoutMachine(key: string, value: unknown): unknown {
+function scrubMachineIdentity(key: string, value: unknown): unknown {
   if (key === 'name' && typeof value === 'string' && value.includes('@')) return 'sticky';
   return ['identity', 'stackTrace'].includes(key) ? undefined : value;
 }

@@ -15,7 +15,7 @@ import { scriptActivities } from './script.ts';
 import { withTestCluster, until, type TestCluster } from './test-cluster.ts';
 
 /** Starts the workflow the way `cke-client repair add worker-1 …` does. */
-const repair = ({ client, cluster, taskQueue }: TestCluster) =>
+const startRepairWorkflow = ({ client, cluster, taskQueue }: TestCluster) =>
   client.workflow.start<(input: RepairOrder) => ReturnType<typeof repairNode>>('repairNode', {
     workflowId: repairWorkflowId(cluster, 'worker-1'),
     taskQueue,
@@ -33,7 +33,7 @@ test('a repair is recorded once, triggers a reconcile, and is polled until it is
   });
   await withTestCluster('repaired', scripted, async (testCluster) => {
     await testCluster.waitForTicket(await testCluster.request());
-    const handle = await repair(testCluster);
+    const handle = await startRepairWorkflow(testCluster);
     expect(await handle.result()).toEqual({ stage: 'failed', because: 'no power' });
     expect(requested).toEqual(['worker-1']);
     await until('the repair triggers an operation', async () => scripted.looks[1]);
@@ -51,7 +51,7 @@ test('a person who cancels the workflow cancels the repair', async () => {
   });
   await withTestCluster('repair-cancelled', scripted, async (testCluster) => {
     await testCluster.waitForTicket(await testCluster.request());
-    const handle = await repair(testCluster);
+    const handle = await startRepairWorkflow(testCluster);
     await until('the repair is queued', async () =>
       (await handle.query(repairProgress)).stage === 'queued' ? true : undefined,
     );

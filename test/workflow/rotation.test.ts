@@ -147,7 +147,8 @@ describe('the rotation of a CA', () => {
         const handle = await startRotation(testCluster, of);
         const isWaiting = async () => (await handle.query(rotationProgress)).missing.length > 0 || undefined;
         await until('it waits', isWaiting);
-        if (of === 'vault-kms') await until('Vault’s copy is updated', async () => told.includes('trust-both') || undefined);
+        if (of === 'vault-kms')
+          await until('Vault’s copy is updated', async () => told.includes('trust-both') || undefined);
         expect([...new Set(told)]).toEqual(of === 'vault-kms' ? ['trust-both'] : []);
         blockedStage = '';
         await handle.result();

@@ -6,7 +6,7 @@ import { DefaultLogger, Runtime } from '@temporalio/worker';
 import type { TestProject } from 'vitest/node';
 import { silentProgress } from '../../lab/progress.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
-import { bundle } from '../../worker/bundle.ts';
+import { buildWorkflowBundle } from '../../worker/bundle.ts';
 import { searchAttributes } from '../../workflows/contracts.ts';
 
 declare module 'vitest' {
@@ -40,7 +40,7 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
   });
   const directory = await mkdtemp(join(tmpdir(), 'cke-workflow-tests-'));
   const path = join(directory, 'bundle.js');
-  await writeFile(path, await bundle());
+  await writeFile(path, await buildWorkflowBundle());
   project.provide('temporalAddress', environment.address);
   project.provide('temporalProgram', tools('temporal'));
   project.provide('workflowBundle', path);

@@ -53,12 +53,14 @@ test('a viewer may observe a cluster and plan from its inventory, but may start 
   expect(await tryStart(client, 'replaceNode', 'cluster/gate/observe/0123abcd')).toEqual(refused('vera'));
   const planId = 'cluster/gate/inventory/plan/0123abcd';
   expect(await tryStart(client, 'planFromInventory', planId)).toBe('started');
-  expect(await tryStart(client, 'planFromTemplate', planId), 'a viewer’s template could run any command on the manager').toEqual(
-    refused('vera'),
-  );
-  expect(await tryStart(client, 'observeWorkflow', 'cluster/gate/operation'), 'using this workflow id would block operations').toEqual(
-    refused('vera'),
-  );
+  expect(
+    await tryStart(client, 'planFromTemplate', planId),
+    'a viewer’s template could run any command on the manager',
+  ).toEqual(refused('vera'));
+  expect(
+    await tryStart(client, 'observeWorkflow', 'cluster/gate/operation'),
+    'using this workflow id would block operations',
+  ).toEqual(refused('vera'));
   const approving = client.workflow
     .getHandle('cluster/gate')
     .executeUpdate(approve, { args: [{ id: 'x', by: 'vera' }] as never });
@@ -79,7 +81,9 @@ test('an operator may change a cluster, but only an administrator may destroy it
   expect(await tryStart(client, 'replaceNode', 'cluster/gate/replace/worker-1')).toBe('started');
   expect(await tryStart(client, 'planFromTemplate', 'cluster/gate/inventory/plan/0123abce')).toBe('started');
   expect(await tryStart(client, 'destroyCluster', 'cluster/gate/destroy')).toEqual(refused('otto'));
-  expect(await tryStart(client, 'batch', 'cluster/gate/batch'), 'a batch would bypass approvals').toEqual(refused('otto'));
+  expect(await tryStart(client, 'batch', 'cluster/gate/batch'), 'a batch would bypass approvals').toEqual(
+    refused('otto'),
+  );
   const action = { type: 'startWorkflow', workflowType: 'destroyCluster', taskQueue: 'nobody', args: [] } as const;
   const scheduling = client.schedule.create({ scheduleId: 'gate', spec: {}, action });
   expect(await scheduling.then(String, explainFailure)).toEqual(refused('otto'));

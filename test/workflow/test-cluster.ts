@@ -67,7 +67,7 @@ export async function withTestCluster(
   try {
     await body(testCluster);
   } finally {
-    await endAll(testCluster.client, cluster);
+    await terminateClusterWorkflows(testCluster.client, cluster);
     endWatch();
     worker.shutdown();
     await running;
@@ -117,7 +117,7 @@ function testClusterOf(client: Client, cluster: string): TestCluster {
   };
 }
 
-async function endAll(client: Client, cluster: string): Promise<void> {
+async function terminateClusterWorkflows(client: Client, cluster: string): Promise<void> {
   for (const id of [clusterWorkflowId, watchWorkflowId, operationWorkflowId, destroyWorkflowId].map((idOf) =>
     idOf(cluster),
   ))

@@ -12,7 +12,7 @@ import { connectTestCluster, withTestCluster } from './test-cluster.ts';
 const key = { id: 'a', secret: Buffer.alloc(32, 'a') };
 const codec = createPayloadCodec({ current: async () => key, named: async () => key });
 
-const message = /is not encrypted with a key of this manager: nothing was done.*\n +fix .*cke-client/su;
+const unencryptedRefusal = /is not encrypted with a key of this manager: nothing was done.*\n +fix .*cke-client/su;
 
 test('a client without the encryption key can neither start work nor affect a running workflow', async () => {
   const accepted: string[] = [];
@@ -29,7 +29,7 @@ test('a client without the encryption key can neither start work nor affect a ru
       // Only the manager can read why the workflow failed; the stranger can't.
       await workflow.start('replaceNode', { ...startOptions, args });
       const result = testCluster.client.workflow.getHandle(startOptions.workflowId).result();
-      expect(await result.then(() => 'done', explainFailure)).toMatch(message);
+      expect(await result.then(() => 'done', explainFailure)).toMatch(unencryptedRefusal);
     }
     const entity = workflow.getHandle(clusterWorkflowId(cluster));
     await entity.signal(wake, { because: 'evil' });

@@ -25,12 +25,15 @@ export interface Tally {
 export function tally(history: readonly Operation[]): Tally {
   const writes = history.filter((one) => one.kind === 'write' || one.kind === 'append');
   const count = (wanted: string) => writes.filter(({ outcome }) => outcome === wanted).length;
-  const ends = writes.flatMap(({ outcome, end }) => (outcome === 'ok' ? [end] : [])).sort((a, b) => a - b);
+  const acknowledgedTimes = writes.flatMap(({ outcome, end }) => (outcome === 'ok' ? [end] : [])).sort((a, b) => a - b);
   return {
     acknowledged: count('ok'),
     refused: count('failed'),
     unknown: count('unknown'),
     reads: history.length - writes.length,
-    longestGap: ends.reduce((longest, end, index) => Math.max(longest, end - (ends[index - 1] ?? end)), 0),
+    longestGap: acknowledgedTimes.reduce(
+      (longest, end, index) => Math.max(longest, end - (acknowledgedTimes[index - 1] ?? end)),
+      0,
+    ),
   };
 }

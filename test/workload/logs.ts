@@ -9,38 +9,44 @@ export function checkLog(object: string, history: readonly Operation[]): Violati
   if (last === undefined) return [];
   const positions = new Map(last.entries.map((entry, index) => [entry, index + 1]));
   return [
-    ...judgeEntries(object, last.entries, appends),
+    ...checkEntries(object, last.entries, appends),
     ...appends.flatMap(({ entry, outcome }): Violation[] =>
       outcome === 'ok' && !positions.has(entry)
         ? [{ kind: 'lost', object, because: `${entry} was acknowledged, but is missing` }]
         : [],
     ),
-    ...reads.flatMap((read) => judgeRead(read, last.entries)),
-    ...checkRealTimeOrder([...appends, ...reads].flatMap((one) => placed(one, positions))),
+    ...reads.flatMap((read) => checkRead(read, last.entries)),
+    ...checkRealTimeOrder([...appends, ...reads].flatMap((one) => toOrdered(one, positions))),
   ];
 }
 
-function judgeEntries(object: string, entries: readonly string[], appends: readonly Append[]): Violation[] {
+function checkEntries(object: string, entries: readonly string[], appends: readonly Append[]): Violation[] {
   const outcomes = new Map(appends.map(({ entry, outcome }) => [entry, outcome]));
   return [...Map.groupBy(entries, (entry) => entry)].flatMap(([entry, copies]): Violation[] => {
     if (copies.length > 1) return [{ kind: 'duplicate', object, because: `${entry} is there ${copies.length} times` }];
     const outcome = outcomes.get(entry);
     if (outcome === undefined) return [{ kind: 'thin-air', object, because: `nobody wrote ${entry}` }];
-    return outcome === 'failed' ? [{ kind: 'thin-air', object, because: `${entry} was refused, but is in the log` }] : [];
+    return outcome === 'failed'
+      ? [{ kind: 'thin-air', object, because: `${entry} was refused, but is in the log` }]
+      : [];
   });
 }
 
 /** Checks that a read saw a prefix of the final log. */
-function judgeRead({ object, entries }: LogRead, last: readonly string[]): Violation[] {
-  const index = entries.findIndex((entry, at) => last[at] !== entry);
+function checkRead({ object, entries }: LogRead, finalLog: readonly string[]): Violation[] {
+  const index = entries.findIndex((entry, at) => finalLog[at] !== entry);
   if (index === -1) return [];
   const where = `at position ${index + 1}`;
   return [
-    { kind: 'lost', object, because: `${entries[index]} was read ${where}, but the final log has ${last[index] ?? 'nothing'}` },
+    {
+      kind: 'lost',
+      object,
+      because: `${entries[index]} was read ${where}, but the final log has ${finalLog[index] ?? 'nothing'}`,
+    },
   ];
 }
 
-function placed(operation: Append | LogRead, positions: Map<string, number>): OrderedOperation[] {
+function toOrdered(operation: Append | LogRead, positions: Map<string, number>): OrderedOperation[] {
   const { object, begin, end } = operation;
   if (operation.kind === 'log-read') {
     const position = operation.entries.length;

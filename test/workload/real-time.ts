@@ -20,19 +20,21 @@ export interface OrderedOperation {
 export function checkRealTimeOrder(operations: readonly OrderedOperation[]): Violation[] {
   const byEnd = operations.toSorted((a, b) => a.end - b.end);
   const violations: Violation[] = [];
-  let ended = 0;
-  let latest: OrderedOperation | undefined;
+  let endedCount = 0;
+  let highestEnded: OrderedOperation | undefined;
   for (const operation of operations.toSorted((a, b) => a.begin - b.begin)) {
-    for (let next = byEnd[ended]; next && next.end < operation.begin; next = byEnd[++ended])
-      if (latest === undefined || next.position > latest.position) latest = next;
-    if (latest === undefined) continue;
+    for (let next = byEnd[endedCount]; next && next.end < operation.begin; next = byEnd[++endedCount])
+      if (highestEnded === undefined || next.position > highestEnded.position) highestEnded = next;
+    if (highestEnded === undefined) continue;
     const goesBack =
-      operation.effect === 'read' ? operation.position < latest.position : operation.position <= latest.position;
+      operation.effect === 'read'
+        ? operation.position < highestEnded.position
+        : operation.position <= highestEnded.position;
     if (goesBack)
       violations.push({
         kind: 'stale',
         object: operation.object,
-        because: `${operation.description} (place ${operation.position}) began after ${latest.description} (place ${latest.position}) had ended`,
+        because: `${operation.description} (place ${operation.position}) began after ${highestEnded.description} (place ${highestEnded.position}) had ended`,
       });
   }
   return violations;

@@ -11,13 +11,13 @@ export function checkRegister(object: string, history: readonly Operation[]): Vi
   const reads = history.filter((one): one is Read => one.kind === 'read' && one.object === object);
   const last = reads.toSorted((a, b) => a.begin - b.begin).at(-1);
   if (last === undefined) return [];
-  const positions = placesUpTo(last.value, writes);
+  const positions = valuePositionsUpTo(last.value, writes);
   if (positions === undefined)
     return [{ kind: 'thin-air', object, because: `it holds ${last.value}, which comes from no write` }];
   return [
     ...writes.flatMap((write) => judgeWrite(write, positions)),
     ...reads.flatMap((read) => judgeRead(read, positions, writes)),
-    ...checkRealTimeOrder([...writes, ...reads].flatMap((one) => placed(one, positions))),
+    ...checkRealTimeOrder([...writes, ...reads].flatMap((one) => toOrderedOperations(one, positions))),
   ];
 }
 
@@ -25,7 +25,7 @@ export function checkRegister(object: string, history: readonly Operation[]): Vi
  * Maps each value that the register held to its position. Returns undefined if no chain of writes leads from the first value to
  * `value`.
  */
-function placesUpTo(value: string, writes: readonly Write[]): Map<string, number> | undefined {
+function valuePositionsUpTo(value: string, writes: readonly Write[]): Map<string, number> | undefined {
   const writeOf = new Map(writes.map((write) => [write.to, write]));
   const values = [value];
   for (let current = value; current !== firstValue;) {
@@ -53,7 +53,7 @@ function judgeRead({ object, value }: Read, positions: Map<string, number>, writ
     : [{ kind: 'thin-air', object, because: `${value} was read, and nobody wrote it` }];
 }
 
-function placed(operation: Write | Read, positions: Map<string, number>): OrderedOperation[] {
+function toOrderedOperations(operation: Write | Read, positions: Map<string, number>): OrderedOperation[] {
   const { object, begin, end } = operation;
   const value = operation.kind === 'write' ? operation.to : operation.value;
   const position = positions.get(value);

@@ -14,7 +14,7 @@ import type { RiversRequest } from './rivers-clients.ts';
 const [name = ''] = argv.slice(2);
 const { ca, certificate: cert, privateKey: key } = fromJson<ClientCredentials>(await text(stdin));
 
-const mostAttempts = 5;
+const maxAttempts = 5;
 const pauseMilliseconds = 50;
 const path = '/api/v1/namespaces/default/configmaps';
 
@@ -53,11 +53,15 @@ function call({ method, path: requestPath, body }: Call): Promise<Answer> {
   });
 }
 
-/** Sends a request until `isExpected` accepts the answer, at most `mostAttempts` times, and prints the outcome. */
-async function ask(kind: RiversRequest['kind'], apiCall: Call, isExpected: (answer: Answer) => boolean): Promise<void> {
+/** Sends a request until `isExpected` accepts the answer, at most `maxAttempts` times, and prints the outcome. */
+async function sendWithRetries(
+  kind: RiversRequest['kind'],
+  apiCall: Call,
+  isExpected: (answer: Answer) => boolean,
+): Promise<void> {
   const at = Date.now();
   const failures: string[] = [];
-  for (let attempt = 1; attempt <= mostAttempts; attempt += 1) {
+  for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
     const failure = await call(apiCall).then(
       (answer) => (isExpected(answer) ? undefined : `${answer.status} ${answer.text.slice(0, 200)}`),
       (error: unknown) => String(error),
@@ -66,26 +70,30 @@ async function ask(kind: RiversRequest['kind'], apiCall: Call, isExpected: (answ
     failures.push(failure);
     await sleep(200);
   }
-  const outcome = failures.length === mostAttempts ? 'failed' : 'ok';
+  const outcome = failures.length === maxAttempts ? 'failed' : 'ok';
   const line: RiversRequest = { kind, at, milliseconds: Date.now() - at, outcome, failures };
   stdout.write(`${JSON.stringify(line)}\n`);
 }
 
 const body = { metadata: { name }, data: { value: '0' } };
-await ask('write', { method: 'POST', path, body }, ({ status }) => status === 201 || status === 409);
+await sendWithRetries('write', { method: 'POST', path, body }, ({ status }) => status === 201 || status === 409);
 for (let count = 1; ; count += 1) {
   const value = String(count);
   const objectPath = `${path}/${name}`;
-  await ask('write', { method: 'PATCH', path: objectPath, body: { data: { value } } }, ({ status }) => status === 200);
-  await ask(
+  await sendWithRetries(
+    'write',
+    { method: 'PATCH', path: objectPath, body: { data: { value } } },
+    ({ status }) => status === 200,
+  );
+  await sendWithRetries(
     'read',
     { method: 'GET', path: objectPath },
-    (answer) => answer.status === 200 && holds(answer.text, value),
+    (answer) => answer.status === 200 && holdsValue(answer.text, value),
   );
   await sleep(pauseMilliseconds);
 }
 
 /** Whether the ConfigMap holds the last acknowledged value. Any other value is an error, because only this client writes the ConfigMap. */
-function holds(responseText: string, value: string): boolean {
+function holdsValue(responseText: string, value: string): boolean {
   return fromJson<{ data?: { value?: string } }>(responseText).data?.value === value;
 }

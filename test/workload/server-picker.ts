@@ -5,18 +5,18 @@ export interface ServerPicker<T> {
   markFailed(server: T): void;
 }
 
-const shunMilliseconds = 3_000;
+const avoidMilliseconds = 3_000;
 
 export function createServerPicker<T>(all: readonly T[]): ServerPicker<T> {
   const failedAt = new Map<T, number>();
   return {
     pick() {
       const now = Date.now();
-      const available = all.filter((server) => now - (failedAt.get(server) ?? 0) >= shunMilliseconds);
+      const available = all.filter((server) => now - (failedAt.get(server) ?? 0) >= avoidMilliseconds);
       const candidates = available.length > 0 ? available : all;
-      const door = candidates[Math.floor(Math.random() * candidates.length)];
-      if (door === undefined) throw new Error('there is no server to ask');
-      return door;
+      const picked = candidates[Math.floor(Math.random() * candidates.length)];
+      if (picked === undefined) throw new Error('there is no server to ask');
+      return picked;
     },
     markFailed: (server) => void failedAt.set(server, Date.now()),
   };

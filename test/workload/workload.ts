@@ -26,7 +26,7 @@ export interface Workload {
 }
 
 const timeoutMs = 3_000;
-const patienceMilliseconds = 60_000;
+const retryLimitMilliseconds = 60_000;
 
 /** Starts several clients that concurrently change registers and logs in etcd, and counters in ConfigMaps. */
 export async function startWorkload({
@@ -74,7 +74,7 @@ export async function startWorkload({
   };
 }
 
-interface Part {
+interface ObjectGroup {
   readonly kind: Client['kind'];
   readonly objects: readonly string[];
   readonly stores: readonly Store[];
@@ -88,20 +88,20 @@ function configMapsAt(address: string, credentials: ClientCredentials): Store {
 }
 
 /** Creates an object through the first server that answers. An existing object is fine: an earlier unanswered attempt created it. */
-async function create(object: string, { kind, stores }: Part): Promise<void> {
+async function create(object: string, { kind, stores }: ObjectGroup): Promise<void> {
   await retryOnAnyStore(stores, async (store) => {
     if ((await store.read(object)) === undefined) await store.write(object, undefined, initialValueOf(kind));
   });
 }
 
 /** The final read: reads the object from every server that answers. */
-async function readEverywhere(object: string, { kind, stores }: Part, history: Operation[]): Promise<void> {
+async function readEverywhere(object: string, { kind, stores }: ObjectGroup, history: Operation[]): Promise<void> {
   await retryOnAnyStore(stores, (store) => readOnce({ kind }, { object, store, history }));
   await Promise.allSettled(stores.map((store) => readOnce({ kind }, { object, store, history })));
 }
 
 async function retryOnAnyStore(stores: readonly Store[], call: (store: Store) => Promise<unknown>): Promise<void> {
-  const deadline = Date.now() + patienceMilliseconds;
+  const deadline = Date.now() + retryLimitMilliseconds;
   for (let failure: unknown; ; await sleep(500)) {
     for (const store of stores) {
       try {

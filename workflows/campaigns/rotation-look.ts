@@ -21,7 +21,7 @@ export async function lookAtRotation(
     await activities.settleHolders(ref);
     await activities.advanceRotation({ ...ref, stage: rotation.stage });
     await wake(`${ref.of}: ${rotation.stage} is complete`);
-  } else if (needsHoldersFirst(ref.of, rotation)) {
+  } else if (mustSettleHoldersFirst(ref.of, rotation)) {
     await activities.settleHolders(ref);
   }
   return result;
@@ -31,5 +31,5 @@ export async function lookAtRotation(
  * Whether the stage can complete only after `settleHolders` has restarted pods, or has updated the CAs that Vault trusts for the logins of
  * KMS plugins. Reconciliation updates the CA neither in running pods nor in Vault's login settings.
  */
-const needsHoldersFirst = (of: Rotatable, { pods, stage }: Rotation): boolean =>
+const mustSettleHoldersFirst = (of: Rotatable, { pods, stage }: Rotation): boolean =>
   of === kmsPluginAuthority || (pods === 'restart' && stage === 'trust-both');

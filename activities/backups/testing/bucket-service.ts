@@ -38,7 +38,7 @@ export async function startBucketService(quirks: BucketQuirks = {}) {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://localhost');
     const key = decodeURIComponent(pathname.split('/').slice(2).join('/'));
     if (request.method === 'PUT') {
-      const refused = refusalOf(request, content);
+      const refused = uploadRefusalOf(request, content);
       if (refused === undefined) objects.set(key, content);
       return refused ?? { status: 200 };
     }
@@ -56,7 +56,7 @@ export async function startBucketService(quirks: BucketQuirks = {}) {
     objects.delete(key);
     return { status: 204 };
   };
-  const refusalOf = ({ headers }: IncomingMessage, content: Buffer): Refusal | undefined => {
+  const uploadRefusalOf = ({ headers }: IncomingMessage, content: Buffer): Refusal | undefined => {
     if (quirks.uploads === 'refused') return refusal('QuotaExceeded', 'the bucket is full');
     const checksumHeader = Object.keys(headers).find((name) => /^x-amz-(checksum|sdk-checksum|trailer)/u.test(name));
     if (quirks.checksums === 'refused' && checksumHeader)

@@ -9,7 +9,7 @@ import type { NodeMandate } from '../../contracts/mandates.ts';
 import { readLabels } from '../../labels.ts';
 import { replaceContainer } from '../containers.ts';
 import { staleMembershipError } from '../etcd-bootstrap.ts';
-import { memberDataAtRiskError, updateMembership, membershipOf } from './record.ts';
+import { memberDataAtRiskError, updateMembership, requireMembership } from './record.ts';
 import { etcdAccessOf, observeEtcdOrThrow, observeEtcdUntilAllowed, type EtcdPorts } from '../etcd-access.ts';
 
 /** Adds a member as a learner. Its id is recorded before its process starts. */
@@ -37,7 +37,7 @@ export async function addLearner(ports: EtcdPorts, mandate: NodeMandate): Promis
  */
 export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await ports.places.at(mandate);
-  const membership = await membershipOf(ports, mandate);
+  const membership = await requireMembership(ports, mandate);
   if (membership.state !== 'first-start') throw staleMembershipError(mandate.node);
   const etcd = await observeEtcdOrThrow(ports, place.declaration);
   const member = etcd.members.find(({ id }) => id === membership.memberId);

@@ -33,7 +33,7 @@ export async function recordedMembership(
 }
 
 /** A node's recorded membership. @throws CkeError StalePlan when there is none, because the plan is outdated */
-export async function membershipOf(ports: EtcdPorts, mandate: NodeMandate): Promise<Membership> {
+export async function requireMembership(ports: EtcdPorts, mandate: NodeMandate): Promise<Membership> {
   const membership = await recordedMembership(ports, mandate);
   if (membership === undefined) throw staleMembershipError(mandate.node);
   return membership;

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { etcdWith, memberOf } from '../../../cluster/etcd/test-members.ts';
 import type { Membership } from '../../../cluster/observation.ts';
 import { removeMember } from './remove.ts';
-import { mandate, sceneWith, type Scene } from './testing/scene.ts';
+import { mandate, fakeEtcdPorts, type FakeEtcdState } from './testing/scene.ts';
 
 const settled = (memberId: string): Membership => ({ directory: `m-${memberId}`, memberId, state: 'settled' });
 const memberships = { 'cp-1': settled('1'), 'cp-2': settled('2'), 'cp-3': settled('3'), 'cp-9': settled('9') };
@@ -16,13 +16,13 @@ const withThirdMemberDown = {
 
 type Removal = Omit<Parameters<typeof removeMember>[1], keyof typeof mandate>;
 
-function remove(removal: Removal, scene: Partial<Scene> = {}) {
-  const { ports, happened } = sceneWith({ etcd: withUndeclaredMember, memberships, ...scene });
+function remove(removal: Removal, scene: Partial<FakeEtcdState> = {}) {
+  const { ports, happened } = fakeEtcdPorts({ etcd: withUndeclaredMember, memberships, ...scene });
   return { happened, done: removeMember(ports, { ...mandate, ...removal }) };
 }
 
 describe('a member is removed right away', () => {
-  test.each<[string, Removal, Partial<Scene>]>([
+  test.each<[string, Removal, Partial<FakeEtcdState>]>([
     ['when it has failed and is not declared', { node: 'cp-9', memberId: '9', manner: 'failed-voter' }, {}],
     [
       'when its data is lost, although its node is declared',
@@ -37,7 +37,7 @@ describe('a member is removed right away', () => {
 });
 
 describe('a member is not removed', () => {
-  test.each<[string, Removal, Partial<Scene>, string]>([
+  test.each<[string, Removal, Partial<FakeEtcdState>, string]>([
     [
       'when the id belongs to a member on another node (I-11)',
       { node: 'cp-8', memberId: '9', manner: 'failed-voter' },

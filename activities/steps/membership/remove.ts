@@ -14,7 +14,7 @@ import { refused, type Verdict } from '../../../cluster/etcd/verdict.ts';
 import type { Membership } from '../../../cluster/observation.ts';
 import type { EtcdActivities } from '../../contracts/steps.ts';
 import type { NodeMandate } from '../../contracts/mandates.ts';
-import { memberDataAtRiskError, membershipOf, recordedMembership } from './record.ts';
+import { memberDataAtRiskError, requireMembership, recordedMembership } from './record.ts';
 import { etcdAccessOf, observeEtcdUntilAllowed, type EtcdPorts } from '../etcd-access.ts';
 
 type Removal = Parameters<EtcdActivities['removeMember']>[0];
@@ -36,7 +36,7 @@ export async function removeMember(ports: EtcdPorts, mandate: Removal): Promise<
   if (member.node !== node) requireAllowed(refused('I-11', `member ${memberId} does not belong to ${node}`), action);
   if (manner !== 'learner' && manner !== 'lost-data' && isControlPlane(declaration, node))
     requireAllowed(refused('I-09', `${node} is declared as a control plane`), action);
-  if (manner === 'lost-data') await requireNoData(ports, mandate);
+  if (manner === 'lost-data') await requireDataStillLost(ports, mandate);
   await ports.fence.mayAct(mandate);
   if (manner === 'learner') return ports.etcd.removeLearner({ ...etcdAccess, memberId, recorded });
   if (manner === 'healthy-voter')
@@ -75,9 +75,9 @@ const failedVoterFacts = ({ memberId, manner }: Removal, etcd: ObservedEtcd) => 
  * Confirms, right before the removal, that the member's data is still lost (W-05). If the data is back, the removal is refused, so that
  * the member can be started again.
  */
-async function requireNoData(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
+async function requireDataStillLost(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await ports.places.at(mandate);
-  const membership = await membershipOf(ports, mandate);
+  const membership = await requireMembership(ports, mandate);
   const container = await place.docker.inspect('etcd');
   const state = await place.files.directoryState(etcdDataDirectory(place.declaration, membership.directory));
   if (container?.state !== 'running' && state !== 'intact') return;

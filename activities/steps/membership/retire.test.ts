@@ -2,15 +2,19 @@ import { describe, expect, test } from 'vitest';
 import { etcdWith, memberOf } from '../../../cluster/etcd/test-members.ts';
 import type { Membership } from '../../../cluster/observation.ts';
 import { recordRemoval, stopRemovedMember, trashDirectory } from './retire.ts';
-import { mandate, sceneWith, type Scene } from './testing/scene.ts';
+import { mandate, fakeEtcdPorts, type FakeEtcdState } from './testing/scene.ts';
 
 const node = 'cp-9';
 const nodeMandate = { ...mandate, node };
 const removed: Membership = { directory: 'm-9', memberId: '9', state: 'removed' };
-const three = etcdWith({ synced: 3 });
-const stillListed = { ...three, members: [...three.members, memberOf(9, { sync: 'unsynced' })] };
+const threeSyncedMembers = etcdWith({ synced: 3 });
+const stillListed = {
+  ...threeSyncedMembers,
+  members: [...threeSyncedMembers.members, memberOf(9, { sync: 'unsynced' })],
+};
 
-const scene = (change: Partial<Scene> = {}) => sceneWith({ etcd: three, memberships: { [node]: removed }, ...change });
+const scene = (change: Partial<FakeEtcdState> = {}) =>
+  fakeEtcdPorts({ etcd: threeSyncedMembers, memberships: { [node]: removed }, ...change });
 
 describe('cleaning up after a removed member', () => {
   test('its directory is renamed into the trash, and nothing is deleted (W-02)', async () => {
@@ -19,7 +23,7 @@ describe('cleaning up after a removed member', () => {
     expect(happened).toEqual([expect.stringMatching(/^rename .*etcd-cke\/m-9.*etcd-cke\/trash\/9-7-\d+"/u)]);
   });
 
-  test.each<[string, Partial<Scene>]>([
+  test.each<[string, Partial<FakeEtcdState>]>([
     ['while the member is listed (W-01)', { etcd: stillListed }],
     ['while a container uses the directory (W-07)', { container: 'running' }],
     ['when the directory cannot be observed', { directory: 'unknown' }],
@@ -40,7 +44,7 @@ describe('cleaning up after a removed member', () => {
   });
 
   test('its process is not stopped while a newer, unrecorded member on the same node is listed (W-08)', async () => {
-    const withNewerMember = { ...three, members: [...three.members, memberOf(10, { node })] };
+    const withNewerMember = { ...threeSyncedMembers, members: [...threeSyncedMembers.members, memberOf(10, { node })] };
     const { ports, happened } = scene({ etcd: withNewerMember, container: 'running' });
     await expect(stopRemovedMember(ports, nodeMandate)).rejects.toThrow('member 10 is still in the member list');
     expect(happened).toEqual([]);

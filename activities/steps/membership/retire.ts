@@ -16,7 +16,10 @@ export async function recordRemoval(ports: EtcdPorts, mandate: NodeMandate): Pro
   const etcd = await observeEtcdOrThrow(ports, declaration);
   await updateMembership(ports, mandate, (membership) => {
     if (membership === undefined || membership.state === 'removed') return membership;
-    requireAllowed(checkMemberRemoved(etcd, mandate.node, membership), `record the etcd member of ${mandate.node} as removed`);
+    requireAllowed(
+      checkMemberRemoved(etcd, mandate.node, membership),
+      `record the etcd member of ${mandate.node} as removed`,
+    );
     return { ...membership, state: 'removed' };
   });
 }

@@ -55,7 +55,7 @@ export function converged(declaration: Declaration = declare()): Facts {
     },
     kubernetes: {
       state: 'observed',
-      nodes: declaration.nodes.map((node, index) => registered(declaration, node, index)),
+      nodes: declaration.nodes.map((node, index) => registeredNode(declaration, node, index)),
       apiEndpoints: { ready: controlPlaneNodes.map(({ address }) => address), notReady: [] },
       outdatedObjects: [],
     },
@@ -99,7 +99,7 @@ export function prepared(declaration: Declaration = declare()): Facts {
 function observedNode(declaration: Declaration, node: NodeDeclaration): ObservedNode {
   const containers = componentsOf(declaration, node).map((component) => [
     component,
-    running(declaration, node, component),
+    runningContainer(declaration, node, component),
   ]);
   return {
     state: 'observed',
@@ -109,7 +109,7 @@ function observedNode(declaration: Declaration, node: NodeDeclaration): Observed
   };
 }
 
-function running(declaration: Declaration, node: NodeDeclaration, component: Component): ContainerObservation {
+function runningContainer(declaration: Declaration, node: NodeDeclaration, component: Component): ContainerObservation {
   const membership = { start: 'settled' as const, directory: 'm-1' };
   const spec = componentSpec({ declaration, node, component, ...(component === 'etcd' && { membership }) });
   return {
@@ -137,7 +137,7 @@ function member({ name, address }: NodeDeclaration, index: number) {
   };
 }
 
-function registered(declaration: Declaration, node: NodeDeclaration, index: number): KubernetesNode {
+function registeredNode(declaration: Declaration, node: NodeDeclaration, index: number): KubernetesNode {
   const changes = attributeChanges({
     declaration,
     node,
@@ -172,7 +172,7 @@ export function declareInstead(facts: Facts, declaration: Declaration): Facts {
 }
 
 /** The node that is declared under this name. */
-export function declared({ declaration }: Facts, name: string): NodeDeclaration {
+export function requireDeclaredNode({ declaration }: Facts, name: string): NodeDeclaration {
   const node = nodeNamed(declaration, name);
   if (node === undefined) throw new Error(`${name} is not declared`);
   return node;

@@ -5,7 +5,7 @@ import { corednsPorts } from './corefile.ts';
 import { builtInLabels, corednsSelector, dnsNames } from './labels.ts';
 
 /** UID and GID of the image's unprivileged user. */
-const user = 65532;
+const nonRootId = 65532;
 
 /** Seconds before a pod is evicted from a not-ready or unreachable node. The default of 300 s is too long for DNS. */
 const nodeDownTolerationSeconds = 30;
@@ -90,9 +90,9 @@ function coredns(image: string): Json {
       // The CoreDNS binary has this file capability, so the kernel refuses to run the binary unless the container has it too.
       capabilities: { add: ['NET_BIND_SERVICE'], drop: ['ALL'] },
       readOnlyRootFilesystem: true,
-      runAsGroup: user,
+      runAsGroup: nonRootId,
       runAsNonRoot: true,
-      runAsUser: user,
+      runAsUser: nonRootId,
     },
     // The last log lines become the termination message, which helps an operator to diagnose a DNS outage.
     terminationMessagePolicy: 'FallbackToLogsOnError',

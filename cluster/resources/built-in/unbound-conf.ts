@@ -34,7 +34,7 @@ const privateRanges = [
 export function unboundConf({ declaration, upstreams }: BuiltInInput): string {
   const clusterDns = declaration.cluster_dns_address;
   return [
-    ...server(declaration),
+    ...serverSection(declaration),
     `include: "${unboundPaths.own}"`,
     'remote-control:',
     '  control-enable: yes',
@@ -49,7 +49,7 @@ export function unboundConf({ declaration, upstreams }: BuiltInInput): string {
   ].join('\n');
 }
 
-function server(declaration: Pick<Declaration, 'pod_subnet'>): string[] {
+function serverSection(declaration: Pick<Declaration, 'pod_subnet'>): string[] {
   const pods = declaration.pod_subnet === undefined ? [] : [declaration.pod_subnet];
   const settings = [
     'username: ""',

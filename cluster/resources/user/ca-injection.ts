@@ -16,7 +16,7 @@ type CaBundleSetter = (object: KubernetesObject, caBundle: string) => Kubernetes
 const caBundleSetters: Readonly<Record<string, CaBundleSetter>> = {
   ValidatingWebhookConfiguration: withWebhookCaBundles,
   MutatingWebhookConfiguration: withWebhookCaBundles,
-  APIService: (object, caBundle) => specWith(object, { caBundle }),
+  APIService: (object, caBundle) => withSpecPatch(object, { caBundle }),
   CustomResourceDefinition: withConversionCaBundle,
 };
 
@@ -40,10 +40,10 @@ function withWebhookCaBundles(object: KubernetesObject, caBundle: string): Kuber
 function withConversionCaBundle(object: KubernetesObject, caBundle: string): KubernetesObject {
   const { conversion } = specOf(object);
   if (!isObject(conversion) || !isObject(conversion['webhook'])) return object;
-  return specWith(object, { conversion: { webhook: { clientConfig: { caBundle } } } });
+  return withSpecPatch(object, { conversion: { webhook: { clientConfig: { caBundle } } } });
 }
 
-function specWith(object: KubernetesObject, patch: JsonObject): KubernetesObject {
+function withSpecPatch(object: KubernetesObject, patch: JsonObject): KubernetesObject {
   return { ...object, spec: overlay(specOf(object), patch) };
 }
 

@@ -78,7 +78,7 @@ export const isSecret = ({ apiVersion, kind }: Pick<KubernetesObject, 'apiVersio
   apiVersion === 'v1' && kind === 'Secret';
 
 /** Whether the object stays in the cluster after its definition is deleted. */
-export const isKept = ({ metadata }: KubernetesObject): boolean =>
+export const isExemptFromPruning = ({ metadata }: KubernetesObject): boolean =>
   ['disabled', 'false'].includes(metadata.annotations?.[keepAnnotation] ?? '') ||
   metadata.annotations?.['helm.sh/resource-policy'] === 'keep';
 

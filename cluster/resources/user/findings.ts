@@ -88,7 +88,7 @@ function rotationHoldOf(record: AppliedResource | undefined): Pick<ResourceFindi
  */
 function repeatedConflict(
   record: AppliedResource | undefined,
-  { because, rival }: Reason,
+  { because, rival }: ApplyReason,
 ): (Attempts & Cause) | undefined {
   if (rival === undefined || record?.contested === undefined) return undefined;
   return {
@@ -99,7 +99,7 @@ function repeatedConflict(
 
 type Cause = Pick<ResourceFinding, 'because'>;
 
-interface Reason extends Cause {
+interface ApplyReason extends Cause {
   /** Set when somebody else has changed our fields. */
   rival?: true;
 }
@@ -112,7 +112,7 @@ function whyApply(
   { declaration, at, applied, live, unknown }: ResourceFacts,
   key: ResourceKey,
   revision: string,
-): Reason | undefined {
+): ApplyReason | undefined {
   const record = applied.get(key);
   if (record?.revision === undefined) return { because: 'it is new' };
   if (record.revision !== revision) return { because: 'its definition changed' };

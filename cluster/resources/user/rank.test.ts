@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { definitionOf, isKept, withResourceLabel, serviceToCertify } from './definition.ts';
+import { definitionOf, isExemptFromPruning, withResourceLabel, serviceToCertify } from './definition.ts';
 import { inRankOrder, hasCascadingDeletion } from './rank.ts';
 import { describeResource, nameOf, resourceKey } from './resource-key.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
@@ -71,7 +71,7 @@ test('annotations can request a certificate for a Service, or keep an object fro
   const issue = { 'cke.cybozu.com/issue-cert': 'hook' };
   expect(serviceToCertify(annotated('Secret', issue))).toEqual({ namespace: 'default', name: 'hook' });
   expect(serviceToCertify(annotated('ConfigMap', issue))).toBeUndefined();
-  expect(isKept(annotated('ConfigMap', { 'cke.cybozu.com/prune': 'disabled' }))).toBe(true);
-  expect(isKept(annotated('ConfigMap', { 'helm.sh/resource-policy': 'keep' }))).toBe(true);
-  expect(isKept(annotated('ConfigMap', {}))).toBe(false);
+  expect(isExemptFromPruning(annotated('ConfigMap', { 'cke.cybozu.com/prune': 'disabled' }))).toBe(true);
+  expect(isExemptFromPruning(annotated('ConfigMap', { 'helm.sh/resource-policy': 'keep' }))).toBe(true);
+  expect(isExemptFromPruning(annotated('ConfigMap', {}))).toBe(false);
 });

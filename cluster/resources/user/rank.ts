@@ -4,7 +4,7 @@ import { isBuiltInGroup } from './scope.ts';
 /**
  * Kinds that others depend on come first. Kinds on one line are applied at the same time. Cybozu's CKE and Helm use almost the same order.
  */
-const order: readonly (readonly string[])[] = [
+const kindsAppliedFirst: readonly (readonly string[])[] = [
   ['Namespace'],
   ['CustomResourceDefinition'],
   ['ServiceAccount', 'PriorityClass', 'RuntimeClass', 'StorageClass', 'IngressClass', 'CSIDriver', 'DeviceClass'],
@@ -29,7 +29,11 @@ const workloads = [
 const kindsAppliedLast = ['APIService', 'ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'];
 const policies = ['ValidatingAdmissionPolicy', 'ValidatingAdmissionPolicyBinding'];
 
-const [workloadRank, otherRank, lastRank] = [order.length, order.length + 1, order.length + 2];
+const [workloadRank, otherRank, lastRank] = [
+  kindsAppliedFirst.length,
+  kindsAppliedFirst.length + 1,
+  kindsAppliedFirst.length + 2,
+];
 
 /**
  * Returns the object's rank; lower ranks are applied first. Custom resources come after workloads, because the Kubernetes operator that
@@ -40,7 +44,7 @@ export function rankOf(key: ResourceKey): number {
   if (!isBuiltInGroup(group)) return otherRank;
   if (kindsAppliedLast.includes(kind) || policies.includes(kind)) return lastRank;
   if (workloads.includes(kind)) return workloadRank;
-  const found = order.findIndex((kinds) => kinds.includes(kind));
+  const found = kindsAppliedFirst.findIndex((kinds) => kinds.includes(kind));
   return found === -1 ? otherRank : found;
 }
 

@@ -23,12 +23,12 @@ type Work = () => unknown;
  * Measures the CPU time of a worker and of cke-client for fleets of these sizes. Docker's responses come from memory; connections are
  * measured elsewhere. Each task runs four times, and the fastest of the last three runs counts.
  */
-export async function growth(sizes: readonly number[]): Promise<Growth[]> {
+export async function measureGrowth(sizes: readonly number[]): Promise<Growth[]> {
   const timesByTask = new Map<string, number[]>();
   for (const size of sizes)
     for (const [what, run] of Object.entries(tasksToMeasure(size))) {
       await run();
-      const spent = [await cpuOf(run), await cpuOf(run), await cpuOf(run)];
+      const spent = [await cpuMillisecondsOf(run), await cpuMillisecondsOf(run), await cpuMillisecondsOf(run)];
       timesByTask.set(what, [...(timesByTask.get(what) ?? []), Math.min(...spent)]);
     }
   return [...timesByTask].map(([what, milliseconds]) => ({ what, milliseconds }));
@@ -74,7 +74,7 @@ function clusterFromMemory(nodes: number, { declaration, observation }: ReturnTy
   };
 }
 
-async function cpuOf(run: Work): Promise<number> {
+async function cpuMillisecondsOf(run: Work): Promise<number> {
   const before = cpuUsage();
   await run();
   const { user, system } = cpuUsage(before);

@@ -4,7 +4,7 @@ import { cpuUsage } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { decide } from '../../../cluster/decide/decide.ts';
-import { planFleet, createFleetObserver, type FleetOptions } from '../../fleet/look-at-fleet.ts';
+import { fleetFixture, createFleetObserver, type FleetOptions } from '../../fleet/look-at-fleet.ts';
 import type { FleetStats } from '../../fleet/serve.ts';
 
 export const observationColumns = [
@@ -18,18 +18,18 @@ export const observationColumns = [
 
 /** Measures how a new worker observes and watches hollow (simulated) nodes, which run in a separate process. Returns table rows. */
 export async function measureFleetObservations(options: FleetOptions): Promise<string[][]> {
-  const server = fork(fileURLToPath(import.meta.resolve('../../fleet/serve.ts')), [JSON.stringify(options)]);
+  const fleetProcess = fork(fileURLToPath(import.meta.resolve('../../fleet/serve.ts')), [JSON.stringify(options)]);
   const receiveStats = async (): Promise<FleetStats> => {
-    const [answer] = (await once(server, 'message')) as [FleetStats];
+    const [answer] = (await once(fleetProcess, 'message')) as [FleetStats];
     return answer;
   };
   const requestStats = (): Promise<FleetStats> => {
     const answer = receiveStats();
-    server.send('tell');
+    fleetProcess.send('tell');
     return answer;
   };
   const { port } = await receiveStats();
-  const plan = planFleet(options);
+  const plan = fleetFixture(options);
   const worker = createFleetObserver(plan, port);
   const rows: string[][] = [];
 
@@ -72,6 +72,6 @@ export async function measureFleetObservations(options: FleetOptions): Promise<s
     return '';
   });
   worker.close();
-  server.disconnect();
+  fleetProcess.disconnect();
   return rows;
 }

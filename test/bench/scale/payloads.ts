@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 
 /** Limit on the workflow runs whose histories are read. Every benchmark stays below this limit. */
-const mostRuns = 1000;
+const maxRuns = 1000;
 
 /** Bytes of the largest payload in the histories of all workflows. */
 export async function largestPayload(client: Client): Promise<number> {
@@ -10,7 +10,7 @@ export async function largestPayload(client: Client): Promise<number> {
     const { events } = await client.workflow.getHandle(workflowId, runId).fetchHistory();
     for (const event of events ?? []) largest = Math.max(largest, largestIn(event));
     runs += 1;
-    if (runs === mostRuns) break;
+    if (runs === maxRuns) break;
   }
   return largest;
 }

@@ -13,7 +13,7 @@ import { explain } from '../../../lab/errors.ts';
 import { fleetYaml } from '../../fleet/declare-fleet.ts';
 import { openFleetSite, type FleetSite } from '../../fleet/site.ts';
 import type { Fault } from '../../fleet/whole-fleet.ts';
-import { quantile, seconds, p50AndP95Text, roundedText } from '../figures.ts';
+import { quantile, secondsText, p50AndP95Text, roundedText } from '../figures.ts';
 import { memoryOf, processorMilliseconds } from '../process-figures.ts';
 import { costOfReconcile, reconcileOnce } from '../reconcile.ts';
 import { largestPayload } from './payloads.ts';
@@ -35,7 +35,7 @@ export interface ProgramOptions {
 const cluster = 'fleet';
 
 /** How long reads of Vault and etcd are counted. */
-const restSeconds = 20;
+const readCountSeconds = 20;
 
 interface Bench extends ProgramOptions {
   site: FleetSite;
@@ -66,10 +66,10 @@ async function timed(site: FleetSite, run: () => Promise<unknown>): Promise<stri
 }
 
 const spentText = (elapsed: number, { workers, temporal, fleet }: Cpu): string =>
-  `${time(elapsed)}; CPU ${workers.map(time).join(' + ')}, Temporal ${time(temporal)}, fleet ${time(fleet)}`;
+  `${durationText(elapsed)}; CPU ${workers.map(durationText).join(' + ')}, Temporal ${durationText(temporal)}, fleet ${durationText(fleet)}`;
 
-const time = (milliseconds: number): string =>
-  milliseconds < 1000 ? roundedText(Math.max(0, milliseconds), 'ms') : seconds(milliseconds);
+const durationText = (milliseconds: number): string =>
+  milliseconds < 1000 ? roundedText(Math.max(0, milliseconds), 'ms') : secondsText(milliseconds);
 
 async function apply({ site, nodes }: Pick<Bench, 'site' | 'nodes'>, extraYaml = ''): Promise<void> {
   const file = join(site.directory, 'cluster.yaml');
@@ -80,7 +80,7 @@ async function apply({ site, nodes }: Pick<Bench, 'site' | 'nodes'>, extraYaml =
 const reconcile = ({ client }: Bench): Promise<number> => reconcileOnce(client, cluster, log);
 
 /** CPU time is the mean of ten reconciles, because the nodes are divided among the workers differently each time. */
-async function noOp(bench: Bench): Promise<Row[]> {
+async function measureNoOpReconcile(bench: Bench): Promise<Row[]> {
   const { site, client } = bench;
   // Wait, so that health probes are not measured: an observation probes each container until it has run for `assumeHealthySeconds`.
   await sleep(assumeHealthySeconds * 1000);
@@ -110,7 +110,7 @@ async function measureKillRecovery({ site, nodes, rounds }: Bench, healthy = nod
 }
 
 /** Replaces the workers. Measures how long until they watch all nodes, and whether any node was reported unreachable meanwhile. */
-async function restart({ site, client, nodes }: Bench, workers: number): Promise<Row[]> {
+async function measureWorkerRestart({ site, client, nodes }: Bench, workers: number): Promise<Row[]> {
   await site.endWorkers();
   const begun = performance.now();
   await site.startWorkers(workers);
@@ -122,14 +122,14 @@ async function restart({ site, client, nodes }: Bench, workers: number): Promise
     await sleep(200);
   }
   return [
-    [`${count(workers, 'new worker')}: time to start`, seconds(startupMs), ''],
-    ['… further time until all nodes are watched', seconds(performance.now() - begun - startupMs), '< 30 s'],
+    [`${count(workers, 'new worker')}: time to start`, secondsText(startupMs), ''],
+    ['… further time until all nodes are watched', secondsText(performance.now() - begun - startupMs), '< 30 s'],
     ['… false reports of unreachable nodes', String(unreachable.size), '0'],
   ];
 }
 
 /** Pass a different `verbosity` on each call; otherwise the kubelets do not change and nothing is rolled out. */
-async function repairAndRollout(bench: Bench, verbosity: number): Promise<Row[]> {
+async function measureKillsAndRollout(bench: Bench, verbosity: number): Promise<Row[]> {
   const newKubelets = `options: {kubelet: {extra_args: [--v=${verbosity}]}}\n`;
   return [
     ['restart a killed container, p50 / p95', await measureKillRecovery(bench), 'p95 < 2 s'],
@@ -137,7 +137,7 @@ async function repairAndRollout(bench: Bench, verbosity: number): Promise<Row[]>
   ];
 }
 
-async function memory(bench: Bench): Promise<Row[]> {
+async function measureMemory(bench: Bench): Promise<Row[]> {
   const reconciles = bench.rounds * 5;
   const resident = () => Math.max(...bench.site.workerPids().map((pid) => memoryOf(pid, 'VmRSS'))) / 1024;
   for (let index = 0; index < reconciles / 10; index++) await reconcile(bench);
@@ -158,13 +158,13 @@ async function measureFaultyFleet(bench: Bench): Promise<Row[]> {
     ['slow', names.slice(healthy, healthy + slow)],
     ['garbage', names.slice(healthy + slow, healthy + slow + 1)],
   ];
-  const baseline = await countReads(site, restSeconds);
+  const baseline = await countReads(site, readCountSeconds);
   for (const [fault, broken] of faults) await site.sendOrder({ order: 'break', nodes: broken, fault });
-  await sleep(restSeconds * 1000);
-  const reads = await countReads(site, restSeconds);
+  await sleep(readCountSeconds * 1000);
+  const reads = await countReads(site, readCountSeconds);
   const recoveryTimes = await measureKillRecovery(bench, healthy);
   const peakMegabytes = Math.max(...site.workerPids().map((pid) => memoryOf(pid, 'VmHWM'))) / 1024;
-  const extraReadsPerSecond = (reads.vault + reads.etcd - baseline.vault - baseline.etcd) / restSeconds;
+  const extraReadsPerSecond = (reads.vault + reads.etcd - baseline.vault - baseline.etcd) / readCountSeconds;
   const faultyNodes = names.slice(healthy);
   await site.sendOrder({ order: 'break', nodes: faultyNodes, fault: 'none' });
   // Wait for convergence, so that later measurements do not start with a report about these nodes.
@@ -193,17 +193,17 @@ async function measure(options: ProgramOptions): Promise<Row[]> {
     const client = await connectTemporal(settings, openVault(settings));
     const bench = { ...options, site, client };
     add([`build the cluster of ${nodes} nodes`, await timed(site, () => apply(bench)), '']);
-    add(...(await restart(bench, workers)));
-    add(...(await noOp(bench)));
-    add(...(await memory(bench)));
-    add(...(await repairAndRollout(bench, 1)));
+    add(...(await measureWorkerRestart(bench, workers)));
+    add(...(await measureNoOpReconcile(bench)));
+    add(...(await measureMemory(bench)));
+    add(...(await measureKillsAndRollout(bench, 1)));
     const renew = () => site.cke(['certificates', 'rotate', '--cluster', cluster]);
     add(['renew all certificates', await timed(site, renew), '< 5 min']);
     add(...(await measureFaultyFleet(bench)));
     for (const [index, workerCount] of otherCounts.entries()) {
-      add(...(await restart(bench, workerCount)));
-      add(...(await noOp(bench)));
-      add(...(await repairAndRollout(bench, 2 + index)));
+      add(...(await measureWorkerRestart(bench, workerCount)));
+      add(...(await measureNoOpReconcile(bench)));
+      add(...(await measureKillsAndRollout(bench, 2 + index)));
     }
     add([
       'largest payload in Temporal’s histories',

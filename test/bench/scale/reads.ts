@@ -20,16 +20,16 @@ export async function countReads(site: FleetSite, seconds: number): Promise<Read
   const log = join(site.directory, 'vault-audit.log');
   const audit = { path: 'sys/audit/reads', token: site.vaultToken };
   await client.write({ ...audit, body: { type: 'file', options: { file_path: log } }, shape: z.unknown() });
-  const before = await readsOf(etcd);
+  const before = await etcdReadCount(etcd);
   await sleep(seconds * 1000);
-  const reads = (await readsOf(etcd)) - before;
+  const reads = (await etcdReadCount(etcd)) - before;
   await client.remove(audit);
   const entries = readFileSync(log, 'utf8').split('\n');
   rmSync(log);
   return { vault: entries.filter((line) => line.includes('"type":"request"')).length, etcd: reads };
 }
 
-async function readsOf({ endpoints, ca_file, cert_file, key_file }: Settings['etcd']): Promise<number> {
+async function etcdReadCount({ endpoints, ca_file, cert_file, key_file }: Settings['etcd']): Promise<number> {
   const [ca, cert, key] = [ca_file, cert_file, key_file].map((file) => readFileSync(file));
   const metrics = await new Promise<string>((resolve, reject) => {
     const req = request(`${endpoints[0]}/metrics`, { ca, cert, key, agent: false }, (response) => {

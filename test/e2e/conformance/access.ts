@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { fromJson } from '../json.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
 import { runPodToCompletion, pod, startPod, shellContainer, sleepContainer } from './pods.ts';
 
@@ -55,7 +55,7 @@ export const access: Check[] = [
       await until(
         'the account may list pods',
         async () => (await statusWith(ns, token)) === 200 || undefined,
-        patience,
+        waitOptions,
       );
       expect(await statusWith(ns, token, '/api/v1/namespaces/kube-system/pods')).toBe(403);
       const deletion = await ns.api.request({ method: 'DELETE', path: `${podsPath(ns)}/any`, token });
@@ -64,7 +64,7 @@ export const access: Check[] = [
       await until(
         'the account may no longer list pods',
         async () => (await statusWith(ns, token)) === 403 || undefined,
-        patience,
+        waitOptions,
       );
     },
   },
@@ -82,7 +82,7 @@ export const access: Check[] = [
       await until(
         'the account may list pods',
         async () => (await statusWith(ns, token)) === 200 || undefined,
-        patience,
+        waitOptions,
       );
       expect(await statusWith(ns, token, `/api/v1/namespaces/${ns.namespace}/secrets`)).toBe(403);
     },
@@ -100,7 +100,7 @@ export const access: Check[] = [
         const { status, text } = await ns.api.request({ method: 'POST', path, body, token });
         return status === 403 && text.includes('attempting to grant RBAC permissions') ? true : undefined;
       };
-      await until('refused as an escalation', isRefused, patience);
+      await until('refused as an escalation', isRefused, waitOptions);
     },
   },
   {
@@ -108,14 +108,15 @@ export const access: Check[] = [
     run: async (ns) => {
       const spec = { user: 'alice', resourceAttributes: { namespace: ns.namespace, verb: 'get', resource: 'pods' } };
       const path = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
-      const ask = () => ns.api.json<{ status: { allowed: boolean } }>({ method: 'POST', path, body: { spec } });
-      expect((await ask()).status.allowed).toBe(false);
+      const reviewAccess = () =>
+        ns.api.json<{ status: { allowed: boolean } }>({ method: 'POST', path, body: { spec } });
+      expect((await reviewAccess()).status.allowed).toBe(false);
       await ns.create('Role', 'read-pods', { rules: [readPods] });
       await ns.create('RoleBinding', 'alice', {
         roleRef: { apiGroup: rbac, kind: 'Role', name: 'read-pods' },
         subjects: [{ kind: 'User', name: 'alice', apiGroup: rbac }],
       });
-      await until('alice may get pods', async () => (await ask()).status.allowed || undefined, patience);
+      await until('alice may get pods', async () => (await reviewAccess()).status.allowed || undefined, waitOptions);
       expect((await ns.api.request({ path: podsPath(ns), headers: impersonationHeaders('alice') })).status).toBe(200);
       expect((await ns.api.request({ path: '/api/v1/nodes', headers: impersonationHeaders('alice') })).status).toBe(
         403,
@@ -136,7 +137,7 @@ export const access: Check[] = [
       expect(await statusWith(ns, token), 'the API server is not the token’s audience').toBe(401);
       await ns.remove('Pod', 'holder');
       const invalid = async () => !((await review(ns, token, ['shop']))?.authenticated ?? false) || undefined;
-      await until('the deleted pod’s token is invalid', invalid, patience);
+      await until('the deleted pod’s token is invalid', invalid, waitOptions);
     },
   },
   {
@@ -155,7 +156,7 @@ export const access: Check[] = [
       await until(
         'the account may list pods',
         async () => (await statusWith(ns, token)) === 200 || undefined,
-        patience,
+        waitOptions,
       );
     },
   },

@@ -1,11 +1,11 @@
 import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
 import { pod, startPod, sleepContainer } from './pods.ts';
 
-const deniedMap = { data: { colour: 'red' } };
+const deniedConfigMap = { data: { colour: 'red' } };
 
 /** A selector that matches only objects in the check's namespace. */
 export const inCheckNamespace = (ns: CheckNamespace) => ({
@@ -71,7 +71,7 @@ export const admission: Check[] = [
       await ns.create('ValidatingAdmissionPolicyBinding', name, {
         spec: { policyName: name, validationActions: ['Deny'], paramRef, matchResources: inCheckNamespace(ns) },
       });
-      await ns.untilRefused('ConfigMap', 'red', deniedMap, 'not red');
+      await ns.untilRefused('ConfigMap', 'red', deniedConfigMap, 'not red');
       await ns.create('ConfigMap', 'fine', { data: { colour: 'blue' } });
     },
   },
@@ -90,9 +90,9 @@ export const admission: Check[] = [
       });
       const name = ns.uniqueName('hook');
       await ns.create('ValidatingWebhookConfiguration', name, { webhooks: [webhook('Fail')] });
-      await ns.untilRefused('ConfigMap', 'red', deniedMap, 'failed calling webhook');
+      await ns.untilRefused('ConfigMap', 'red', deniedConfigMap, 'failed calling webhook');
       await ns.patch('ValidatingWebhookConfiguration', name, { webhooks: [webhook('Ignore')] });
-      await until('accepted', () => ns.create('ConfigMap', 'red', deniedMap), patience);
+      await until('accepted', () => ns.create('ConfigMap', 'red', deniedConfigMap), waitOptions);
     },
   },
   {
@@ -122,7 +122,7 @@ export const admission: Check[] = [
         body: removeFinalizers,
         contentType: 'application/merge-patch+json',
       });
-      await until('the namespace is gone', () => ns.gone('Namespace', terminating), patience);
+      await until('the namespace is gone', () => ns.gone('Namespace', terminating), waitOptions);
     },
   },
   {

@@ -7,7 +7,7 @@ import type { Kind, Kinds } from './kinds.ts';
 type Body<K extends Kind> = Omit<Kinds[K], 'apiVersion' | 'kind'>;
 
 /** The timeout and polling interval of every wait. The timeout is long enough for a busy machine. */
-export const patience = { seconds: 150, everyMilliseconds: 400 };
+export const waitOptions = { seconds: 150, everyMilliseconds: 400 };
 
 export type PatchType = 'merge' | 'strategic-merge' | 'json';
 
@@ -67,7 +67,11 @@ export async function createCheckNamespace(api: Api, labels: Record<string, stri
 /** Waits for the namespace's default ServiceAccount: pods are refused until it exists. */
 async function waitForDefaultAccount(api: Api, namespace: string): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/serviceaccounts/default`;
-  await until('the default account', async () => (await api.request({ path })).status === 200 || undefined, patience);
+  await until(
+    'the default account',
+    async () => (await api.request({ path })).status === 200 || undefined,
+    waitOptions,
+  );
 }
 
 function checkNamespaceOf(api: Api, namespace: string): CheckNamespace {
@@ -116,7 +120,7 @@ function checkNamespaceOf(api: Api, namespace: string): CheckNamespace {
         if (status >= 400 && text.includes(words)) return true;
         throw new Error(`${status}: ${text}`);
       };
-      await until(`${kind} ${name} is refused: ${words}`, refused, patience);
+      await until(`${kind} ${name} is refused: ${words}`, refused, waitOptions);
     },
     untilEvent: async (name, words) => {
       const path = `/api/v1/namespaces/${namespace}/events?fieldSelector=involvedObject.name%3D${name}`;
@@ -126,7 +130,7 @@ function checkNamespaceOf(api: Api, namespace: string): CheckNamespace {
         if (events.some((event) => event.includes(words))) return true;
         throw new Error(`there are ${JSON.stringify(events)}`);
       };
-      await until(`an event about ${name}: ${words}`, hasEvent, patience);
+      await until(`an event about ${name}: ${words}`, hasEvent, waitOptions);
     },
     untilIs: (kind, name, what, probe) => untilIs(() => ns.read(kind, name), `${kind} ${name}: ${what}`, probe),
     kubectl: (...args) => lab.run('kubectl', ['--namespace', namespace, ...args]),
@@ -150,6 +154,6 @@ async function untilIs<T extends object>(
       if (probe(object)) return object;
       throw new Error(`its last state is ${JSON.stringify('status' in object ? object.status : object)}`);
     },
-    patience,
+    waitOptions,
   );
 }

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { workerNames } from '../declaration.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import { pod, startPod, sleepContainer } from './pods.ts';
 
 const [node = ''] = workerNames;
@@ -28,7 +28,7 @@ export const claims: Check[] = [
       await ns.create('PersistentVolumeClaim', 'unused', { spec: { ...commonSpec, resources: smallStorageRequest } });
       for (const claim of ['claim', 'unused']) await ns.remove('PersistentVolumeClaim', claim);
       // Once the unused claim is gone, the controller has also processed the other claim, which was deleted first.
-      await until('the unused claim is gone', () => ns.gone('PersistentVolumeClaim', 'unused'), patience);
+      await until('the unused claim is gone', () => ns.gone('PersistentVolumeClaim', 'unused'), waitOptions);
       const { metadata } = await ns.read('PersistentVolumeClaim', 'claim');
       expect(metadata?.finalizers).toContain('kubernetes.io/pvc-protection');
       await ns.remove('Pod', 'user');

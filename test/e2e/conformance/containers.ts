@@ -11,7 +11,7 @@ import {
   startPod,
   shellContainer,
   sleepContainer,
-  statusOf,
+  containerStatusOf,
   untilLog,
   containerWaitingReason,
 } from './pods.ts';
@@ -66,7 +66,7 @@ export const containers: Check[] = [
         'Pod',
         'talks',
         'runs again',
-        (current) => statusOf(current)?.restartCount === 1 && isReady(current),
+        (current) => containerStatusOf(current)?.restartCount === 1 && isReady(current),
       );
       await untilLog(ns, 'talks', 'one\ntwo\n');
       expect(await logOf(ns, 'talks', 'previous=true&tailLines=1')).toBe('first\n');
@@ -94,7 +94,7 @@ export const containers: Check[] = [
         'written',
         pod([shellContainer('echo -n well >/dev/termination-log')]),
       );
-      expect(statusOf(written.pod)?.state?.terminated).toMatchObject({
+      expect(containerStatusOf(written.pod)?.state?.terminated).toMatchObject({
         exitCode: 0,
         reason: 'Completed',
         message: 'well',
@@ -104,7 +104,7 @@ export const containers: Check[] = [
       });
       const failed = await runPodToCompletion(ns, 'failed', pod([failing]));
       const wanted = { exitCode: 3, reason: 'Error', message: 'why it failed\n' };
-      expect(statusOf(failed.pod)?.state?.terminated).toMatchObject(wanted);
+      expect(containerStatusOf(failed.pod)?.state?.terminated).toMatchObject(wanted);
     },
   },
   {
@@ -112,7 +112,7 @@ export const containers: Check[] = [
     run: async (ns) => {
       expect((await runPodToCompletion(ns, 'never', pod([shellContainer('exit 1')]))).pod.status?.phase).toBe('Failed');
       await ns.create('Pod', 'always', { spec: pod([shellContainer('true')], { restartPolicy: 'Always' }) });
-      await ns.untilIs('Pod', 'always', 'restarted', (current) => (statusOf(current)?.restartCount ?? 0) >= 1);
+      await ns.untilIs('Pod', 'always', 'restarted', (current) => (containerStatusOf(current)?.restartCount ?? 0) >= 1);
       await ns.untilIs(
         'Pod',
         'always',
@@ -143,8 +143,8 @@ export const containers: Check[] = [
       const initContainers = [shellContainer('exit 1', { name: 'first' })];
       await ns.create('Pod', 'stuck', { spec: pod([sleepContainer()], { initContainers, restartPolicy: 'Never' }) });
       const failedPod = await ns.untilIs('Pod', 'stuck', 'failed', ({ status }) => status?.phase === 'Failed');
-      expect(statusOf(failedPod)?.state?.running).toBeUndefined();
-      expect(statusOf(failedPod)?.containerID ?? '').toBe('');
+      expect(containerStatusOf(failedPod)?.state?.running).toBeUndefined();
+      expect(containerStatusOf(failedPod)?.containerID ?? '').toBe('');
     },
   },
   {

@@ -3,7 +3,7 @@ import { fromJson } from '../json.ts';
 import { until } from '../story.ts';
 import type { Answer } from './api.ts';
 import type { Check } from './check.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
 
 interface Widget {
@@ -50,7 +50,7 @@ export async function createWidgetCrd(ns: CheckNamespace, versions = ['v1']): Pr
     conditions.some(({ type, status }) => type === 'Established' && status === 'True');
   await ns.untilIs('CustomResourceDefinition', name, 'established', ({ status }) => established(status?.conditions));
   const path = `/apis/${group}/v1/namespaces/${ns.namespace}/widgets`;
-  await until('served', async () => (await ns.api.request({ path })).status === 200 || undefined, patience);
+  await until('served', async () => (await ns.api.request({ path })).status === 200 || undefined, waitOptions);
   return path;
 }
 
@@ -70,10 +70,10 @@ async function untilKubectl(ns: CheckNamespace, args: string[], wanted: RegExp):
     if (wanted.test(stdout)) return true;
     throw new Error(`it prints ${stdout}${stderr}`);
   };
-  await until(`kubectl ${args.join(' ')}`, outputMatches, patience);
+  await until(`kubectl ${args.join(' ')}`, outputMatches, waitOptions);
 }
 
-export const definitions: Check[] = [
+export const crdChecks: Check[] = [
   {
     what: 'custom resources are validated, defaulted, and pruned of fields that are not in their schema',
     run: async (ns) => {
@@ -116,14 +116,14 @@ export const definitions: Check[] = [
       await createWidget(ns, path, 'good', { size: 2 });
       const v2Path = path.replace('/v1/', '/v2/');
       const readApiVersion = async () => (await ns.api.json<Widget>({ path: `${v2Path}/good` })).apiVersion;
-      expect(await until('the other version', readApiVersion, patience)).toBe(`${ns.namespace}.example.com/v2`);
+      expect(await until('the other version', readApiVersion, waitOptions)).toBe(`${ns.namespace}.example.com/v2`);
       const name = `widgets.${ns.namespace}.example.com`;
       await ns.remove('CustomResourceDefinition', name);
-      await until('the definition is gone', () => ns.gone('CustomResourceDefinition', name), patience);
+      await until('the definition is gone', () => ns.gone('CustomResourceDefinition', name), waitOptions);
       await until(
         'the custom resource is no longer served',
         async () => (await ns.api.request({ path })).status === 404 || undefined,
-        patience,
+        waitOptions,
       );
     },
   },

@@ -3,11 +3,11 @@ import { expect } from 'vitest';
 import { declaredNames } from '../declaration.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
 import { isReady, pod, startPod, untilPodScheduled, sleepContainer, createUnschedulablePod } from './pods.ts';
 
-const hostname = 'kubernetes.io/hostname';
+const hostnameLabel = 'kubernetes.io/hostname';
 
 /** Checks that would disturb other checks. They run one at a time, after all other checks have ended. */
 export const disruptive: Check[] = [
@@ -23,17 +23,17 @@ export const disruptive: Check[] = [
         startPod(ns, 'brief', pod([sleepContainer()], { nodeName: node, tolerations: briefTolerations })),
         startPod(ns, 'tolerant', pod([sleepContainer()], { nodeName: node, tolerations })),
       ]);
-      const nodeSelector = { [hostname]: node };
+      const nodeSelector = { [hostnameLabel]: node };
       const pendingSpec = pod([sleepContainer()], { nodeSelector });
-      await retaint(ns, node, (taints) => [...taints, { key, value: 'yes', effect: 'NoExecute' }]);
+      await updateTaints(ns, node, (taints) => [...taints, { key, value: 'yes', effect: 'NoExecute' }]);
       try {
         for (const name of ['intolerant', 'brief'])
-          await until(`${name} is gone`, () => ns.gone('Pod', name), patience);
+          await until(`${name} is gone`, () => ns.gone('Pod', name), waitOptions);
         expect(isReady(await ns.read('Pod', 'tolerant'))).toBe(true);
         await createUnschedulablePod(ns, 'waits', pendingSpec, 'untolerated taint');
         await startPod(ns, 'comes', pod([sleepContainer()], { nodeSelector, tolerations }));
       } finally {
-        await retaint(ns, node, (taints) => taints.filter((taint) => taint.key !== key));
+        await updateTaints(ns, node, (taints) => taints.filter((taint) => taint.key !== key));
       }
       await untilPodScheduled(ns, 'waits', pendingSpec);
     },
@@ -43,12 +43,12 @@ export const disruptive: Check[] = [
     run: async (ns) => {
       const node = await nodeWithoutDns(ns);
       await startPod(ns, 'stays', pod([sleepContainer()], { nodeName: node }));
-      const nodeSelector = { [hostname]: node };
+      const nodeSelector = { [hostnameLabel]: node };
       expect((await ns.kubectl('cordon', node)).code).toBe(0);
       try {
         await createUnschedulablePod(ns, 'waits', pod([sleepContainer()], { nodeSelector }), 'unschedulable');
         expect(isReady(await ns.read('Pod', 'stays'))).toBe(true);
-        const flags = ['--ignore-daemonsets', '--force', '--delete-emptydir-data', `--timeout=${patience.seconds}s`];
+        const flags = ['--ignore-daemonsets', '--force', '--delete-emptydir-data', `--timeout=${waitOptions.seconds}s`];
         const drained = await ns.kubectl('drain', node, ...flags);
         expect(drained.code, drained.stderr).toBe(0);
         expect(await ns.gone('Pod', 'stays')).toBe(true);
@@ -61,7 +61,7 @@ export const disruptive: Check[] = [
 ];
 
 /** Changes the taints of a node; tries again when the Node was changed between reading and writing. */
-const retaint = (ns: CheckNamespace, node: string, change: (taints: V1Taint[]) => V1Taint[]) =>
+const updateTaints = (ns: CheckNamespace, node: string, change: (taints: V1Taint[]) => V1Taint[]) =>
   until(
     `changed taints of ${node}`,
     async () => {
@@ -69,7 +69,7 @@ const retaint = (ns: CheckNamespace, node: string, change: (taints: V1Taint[]) =
       const { resourceVersion } = metadata ?? {};
       return ns.patch('Node', node, { metadata: { resourceVersion }, spec: { taints: change(spec?.taints ?? []) } });
     },
-    patience,
+    waitOptions,
   );
 
 /** A node that runs neither of the two CoreDNS pods, so draining it does not disturb DNS. */

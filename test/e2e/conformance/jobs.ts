@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import { shellContainer } from './pods.ts';
 
 const batchPod = (script: string, extra = {}) => ({
@@ -48,7 +48,7 @@ export const jobs: Check[] = [
       await ns.create('Job', 'limited', {
         spec: { backoffLimit: 0, ttlSecondsAfterFinished: 1, template: batchPod('exit 1') },
       });
-      await until('the Job is gone', () => ns.gone('Job', 'limited'), patience);
+      await until('the Job is gone', () => ns.gone('Job', 'limited'), waitOptions);
     },
   },
   {

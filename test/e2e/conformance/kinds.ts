@@ -71,7 +71,7 @@ export interface Kinds {
 
 export type Kind = keyof Kinds;
 
-const groups: Partial<Record<Kind, string>> = {
+const apiVersions: Partial<Record<Kind, string>> = {
   ClusterRole: 'rbac.authorization.k8s.io/v1',
   ClusterRoleBinding: 'rbac.authorization.k8s.io/v1',
   CronJob: 'batch/v1',
@@ -109,7 +109,7 @@ const clusterWide: readonly Kind[] = [
   'ValidatingWebhookConfiguration',
 ];
 
-export const apiVersionOf = (kind: Kind): string => groups[kind] ?? 'v1';
+export const apiVersionOf = (kind: Kind): string => apiVersions[kind] ?? 'v1';
 
 export const isClusterWide = (kind: Kind): boolean => clusterWide.includes(kind);
 

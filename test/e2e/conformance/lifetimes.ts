@@ -2,8 +2,8 @@ import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
 import type { Kinds } from './kinds.ts';
-import { patience } from './check-namespace.ts';
-import { selecting, sleepContainer, template } from './pods.ts';
+import { waitOptions } from './check-namespace.ts';
+import { appSelector, sleepContainer, template } from './pods.ts';
 
 const blockingOwnerMetadata = (owner: Kinds['ConfigMap']) => ({
   ownerReferences: [
@@ -17,7 +17,7 @@ const blockingOwnerMetadata = (owner: Kinds['ConfigMap']) => ({
   ],
 });
 
-export const lifetimes: Check[] = [
+export const garbageCollectionChecks: Check[] = [
   {
     what: 'a dependent is deleted after its owner, before it, or not at all, according to propagationPolicy',
     run: async (ns) => {
@@ -28,7 +28,7 @@ export const lifetimes: Check[] = [
       for (const name of ['background', 'foreground', 'orphan']) await createOwnerAndChild(name);
       await ns.remove('ConfigMap', 'background', { propagationPolicy: 'Background' });
       expect(await ns.gone('ConfigMap', 'background')).toBe(true);
-      await until('the child is deleted', () => ns.gone('ConfigMap', 'background-child'), patience);
+      await until('the child is deleted', () => ns.gone('ConfigMap', 'background-child'), waitOptions);
       await ns.patch('ConfigMap', 'foreground-child', { metadata: { finalizers: ['example.com/hold'] } });
       await ns.remove('ConfigMap', 'foreground', { propagationPolicy: 'Foreground' });
       await ns.untilIs(
@@ -39,9 +39,14 @@ export const lifetimes: Check[] = [
       );
       expect((await ns.read('ConfigMap', 'foreground')).metadata?.finalizers).toEqual(['foregroundDeletion']);
       await ns.patch('ConfigMap', 'foreground-child', { metadata: { finalizers: null } });
-      await until('the owner is deleted', () => ns.gone('ConfigMap', 'foreground'), patience);
+      await until('the owner is deleted', () => ns.gone('ConfigMap', 'foreground'), waitOptions);
       await ns.remove('ConfigMap', 'orphan', { propagationPolicy: 'Orphan' });
-      await ns.untilIs('ConfigMap', 'orphan-child', 'has no owner', ({ metadata }) => metadata?.ownerReferences === undefined);
+      await ns.untilIs(
+        'ConfigMap',
+        'orphan-child',
+        'has no owner',
+        ({ metadata }) => metadata?.ownerReferences === undefined,
+      );
     },
   },
   {
@@ -51,14 +56,14 @@ export const lifetimes: Check[] = [
       await ns.create('Namespace', name, {});
       const post = (path: string, body: object) => ns.api.json({ method: 'POST', path: path, body });
       await post(`/api/v1/namespaces/${name}/configmaps`, { metadata: { name: 'a' } });
-      const spec = { replicas: 1, selector: selecting('web'), template: template('web', [sleepContainer()]) };
+      const spec = { replicas: 1, selector: appSelector('web'), template: template('web', [sleepContainer()]) };
       await post(`/apis/apps/v1/namespaces/${name}/deployments`, { metadata: { name: 'web' }, spec });
       const countPods = async () =>
         (await ns.api.json<{ items: unknown[] }>({ path: `/api/v1/namespaces/${name}/pods` })).items.length;
-      await until('a pod in it', async () => (await countPods()) === 1 || undefined, patience);
+      await until('a pod in it', async () => (await countPods()) === 1 || undefined, waitOptions);
       await ns.remove('Namespace', name);
-      await until('the namespace is deleted', () => ns.gone('Namespace', name), patience);
-      await until('no pod is left', async () => (await countPods()) === 0 || undefined, patience);
+      await until('the namespace is deleted', () => ns.gone('Namespace', name), waitOptions);
+      await until('no pod is left', async () => (await countPods()) === 0 || undefined, waitOptions);
     },
   },
 ];

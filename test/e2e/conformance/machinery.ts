@@ -2,9 +2,9 @@ import { expect } from 'vitest';
 import { fromJson } from '../json.ts';
 import type { Check } from './check.ts';
 import type { Kinds } from './kinds.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
-import { selecting, sleepContainer, template } from './pods.ts';
+import { appSelector, sleepContainer, template } from './pods.ts';
 
 interface Event {
   type: string;
@@ -20,7 +20,7 @@ async function collectWatchEvents(
 ): Promise<Event[]> {
   const linesOf = (text: string) => text.split('\n').slice(0, -1);
   const watching = ns.api.request({
-    path: `${path}&watch=true&timeoutSeconds=${patience.seconds}`,
+    path: `${path}&watch=true&timeoutSeconds=${waitOptions.seconds}`,
     stopWhen: (text) => linesOf(text).length >= count,
   });
   const [{ text }] = await Promise.all([watching, act()]);
@@ -39,7 +39,7 @@ const serverSideApply = (ns: CheckNamespace, manager: string, data: Record<strin
     contentType: 'application/apply-patch+yaml',
   });
 
-export const machinery: Check[] = [
+export const apiMachineryChecks: Check[] = [
   {
     what: 'server-side apply: changing another manager’s field conflicts unless forced, and omitting a field removes it',
     run: async (ns) => {
@@ -67,7 +67,7 @@ export const machinery: Check[] = [
       await ns.create('Deployment', 'web', {
         spec: {
           replicas: 0,
-          selector: selecting('web'),
+          selector: appSelector('web'),
           template: template('web', [sleepContainer(), sleepContainer({ name: 'two' })]),
         },
       });

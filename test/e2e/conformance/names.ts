@@ -24,7 +24,7 @@ const untilDnsAnswers = (ns: CheckNamespace, type: string, name: string, wanted:
 const addresses = (text: string): string[] =>
   [...text.matchAll(/^Address:\s+(\d[\d.]+)$/gmu)].map(([, address = '']) => address).sort();
 
-export const names: Check[] = [
+export const dnsChecks: Check[] = [
   {
     what: 'a pod uses its own node’s resolver, and finds Services in its namespace by their short names',
     run: async (ns) => {

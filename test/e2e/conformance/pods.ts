@@ -1,6 +1,6 @@
 import type { V1Container, V1Pod, V1PodSpec } from '@kubernetes/client-node';
 import { until } from '../story.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
 
 /** The client library's classes as plain object types, for use in request bodies. */
@@ -8,7 +8,7 @@ export type Container = Pick<V1Container, keyof V1Container>;
 export type PodSpec = Pick<V1PodSpec, keyof V1PodSpec>;
 
 export const busybox = 'cke.lab/busybox:1';
-const echo = 'cke.lab/echo:1';
+const echoImage = 'cke.lab/echo:1';
 
 /** A container that runs a script. */
 export function shellContainer(script: string, extra: Partial<Container> = {}): Container {
@@ -21,7 +21,7 @@ export const probeTiming = { periodSeconds: 1, timeoutSeconds: 30 };
 /** A container that answers on port 8080 with the name of its pod. */
 export function echoContainer(extra: Partial<Container> = {}): Container {
   const readinessProbe = { httpGet: { path: '/', port: 8080 }, ...probeTiming };
-  return { name: 'echo', image: echo, ports: [{ name: 'http', containerPort: 8080 }], readinessProbe, ...extra };
+  return { name: 'echo', image: echoImage, ports: [{ name: 'http', containerPort: 8080 }], readinessProbe, ...extra };
 }
 
 export const sleepContainer = (extra: Partial<Container> = {}): Container => shellContainer('sleep 1000000', extra);
@@ -36,7 +36,7 @@ export function template(app: string, containers: Container[], extra: Partial<Po
   return { metadata: { labels: { app } }, spec: pod(containers, extra) };
 }
 
-export const selecting = (app: string) => ({ matchLabels: { app } });
+export const appSelector = (app: string) => ({ matchLabels: { app } });
 
 export const isReady = ({ status }: V1Pod): boolean =>
   status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false;
@@ -88,7 +88,7 @@ export async function untilLog(ns: CheckNamespace, name: string, wanted: string)
     if (text === wanted) return true;
     throw new Error(`it is ${JSON.stringify(text)}, not ${JSON.stringify(wanted)}`);
   };
-  await until(`the log of ${name}`, logMatches, patience);
+  await until(`the log of ${name}`, logMatches, waitOptions);
 }
 
 /** Runs a script in a running pod and returns its output. Throws if the script fails. */
@@ -112,16 +112,16 @@ export function untilExecOutput(
       if (wanted(text)) return text;
       throw new Error(`it prints ${text}`);
     },
-    { ...patience, everyMilliseconds: 1500 },
+    { ...waitOptions, everyMilliseconds: 1500 },
   );
 }
 
-export const statusOf = ({ status }: V1Pod, container = 'main') =>
+export const containerStatusOf = ({ status }: V1Pod, container = 'main') =>
   status?.containerStatuses?.find(({ name }) => name === container);
 
 /** The reason why a container is waiting; empty if it is not waiting. */
 export const containerWaitingReason = (current: V1Pod, container = 'main'): string =>
-  statusOf(current, container)?.state?.waiting?.reason ?? '';
+  containerStatusOf(current, container)?.state?.waiting?.reason ?? '';
 
 /** Why a pod is unschedulable; empty if it is scheduled, or if the scheduler has not tried yet. */
 const whyPending = ({ status }: V1Pod): string =>
@@ -148,7 +148,7 @@ export const untilPodScheduled = (ns: CheckNamespace, name: string, spec: PodSpe
     needsRecreation: ({ status }) => status?.phase === 'Failed',
   });
 
-interface Outcome {
+interface PodExpectation {
   /** Describes the expected state in the timeout error. */
   readonly what: string;
   readonly isExpected: (current: V1Pod) => boolean;
@@ -163,7 +163,7 @@ function recreatePodUntil(
   ns: CheckNamespace,
   name: string,
   spec: PodSpec,
-  { what, isExpected, needsRecreation }: Outcome,
+  { what, isExpected, needsRecreation }: PodExpectation,
 ): Promise<V1Pod> {
   return until(
     `Pod ${name}: ${what}`,
@@ -174,6 +174,6 @@ function recreatePodUntil(
       if (needsRecreation(current)) await ns.remove('Pod', name);
       throw new Error(`it says ${JSON.stringify(current.status)}`);
     },
-    patience,
+    waitOptions,
   );
 }

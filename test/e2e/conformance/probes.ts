@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import {
   probeTiming,
   isReady,
@@ -10,7 +10,7 @@ import {
   startPod,
   shellContainer,
   sleepContainer,
-  statusOf,
+  containerStatusOf,
   untilLog,
   execInPod,
 } from './pods.ts';
@@ -32,9 +32,9 @@ export const probes: Check[] = [
         'Pod',
         'dying',
         'restarted',
-        (current) => (statusOf(current)?.restartCount ?? 0) >= 1,
+        (current) => (containerStatusOf(current)?.restartCount ?? 0) >= 1,
       );
-      expect(statusOf(restarted)?.lastState?.terminated?.exitCode).toBe(137);
+      expect(containerStatusOf(restarted)?.lastState?.terminated?.exitCode).toBe(137);
     },
   },
   {
@@ -46,13 +46,13 @@ export const probes: Check[] = [
       });
       const tcp = sleepContainer({ name: 'tcp', readinessProbe: { tcpSocket: { port: 8080 }, ...strictProbeTiming } });
       await ns.create('Pod', 'web', { spec: pod([http, tcp]) });
-      await ns.untilIs('Pod', 'web', 'half ready', (current) => statusOf(current, 'tcp')?.ready === true);
-      expect(statusOf(await ns.read('Pod', 'web'))?.ready).toBe(false);
+      await ns.untilIs('Pod', 'web', 'half ready', (current) => containerStatusOf(current, 'tcp')?.ready === true);
+      expect(containerStatusOf(await ns.read('Pod', 'web'))?.ready).toBe(false);
       await execInPod(ns, 'web', 'touch /tmp/www/ready');
       await ns.untilIs('Pod', 'web', 'Ready', isReady);
       await execInPod(ns, 'web', 'rm /tmp/www/ready');
       const unready = await ns.untilIs('Pod', 'web', 'not Ready', (current) => !isReady(current));
-      expect(statusOf(unready)?.restartCount).toBe(0);
+      expect(containerStatusOf(unready)?.restartCount).toBe(0);
     },
   },
   {
@@ -67,11 +67,16 @@ export const probes: Check[] = [
         'Pod',
         'slow',
         'runs',
-        (current) => statusOf(current)?.state?.running !== undefined,
+        (current) => containerStatusOf(current)?.state?.running !== undefined,
       );
-      expect(isReady(started) && statusOf(started)?.started !== true).toBe(false);
-      const afterStartup = await ns.untilIs('Pod', 'slow', 'started', (current) => statusOf(current)?.started === true);
-      expect(statusOf(afterStartup)?.restartCount).toBe(0);
+      expect(isReady(started) && containerStatusOf(started)?.started !== true).toBe(false);
+      const afterStartup = await ns.untilIs(
+        'Pod',
+        'slow',
+        'started',
+        (current) => containerStatusOf(current)?.started === true,
+      );
+      expect(containerStatusOf(afterStartup)?.restartCount).toBe(0);
     },
   },
   {
@@ -83,17 +88,17 @@ export const probes: Check[] = [
       };
       const onTerm = 'echo got TERM; until [ -e /tmp/seen ]; do sleep 0.2; done; exit 0';
       const script = `trap "${onTerm}" TERM; while true; do sleep 0.2; done`;
-      const spec = pod([shellContainer(script, { lifecycle })], { terminationGracePeriodSeconds: patience.seconds });
+      const spec = pod([shellContainer(script, { lifecycle })], { terminationGracePeriodSeconds: waitOptions.seconds });
       await startPod(ns, 'polite', spec);
       const followedLog = logOf(ns, 'polite', 'follow=true');
       await untilLog(ns, 'polite', 'started\n');
       await ns.remove('Pod', 'polite');
       await untilLog(ns, 'polite', 'started\nstopping\ngot TERM\n');
       const { metadata } = await ns.read('Pod', 'polite');
-      expect(metadata?.deletionGracePeriodSeconds).toBe(patience.seconds);
+      expect(metadata?.deletionGracePeriodSeconds).toBe(waitOptions.seconds);
       await execInPod(ns, 'polite', 'touch /tmp/seen');
       expect(await followedLog).toBe('started\nstopping\ngot TERM\n');
-      await until('gone', () => ns.gone('Pod', 'polite'), patience);
+      await until('gone', () => ns.gone('Pod', 'polite'), waitOptions);
     },
   },
 ];

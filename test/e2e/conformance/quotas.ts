@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import { pod, startPod, sleepContainer } from './pods.ts';
 
 const small = sleepContainer({ resources: { requests: { memory: '16Mi' }, limits: { memory: '16Mi' } } });
@@ -26,7 +26,7 @@ export const quotas: Check[] = [
       expect((await ns.createExpectingRefusal('Secret', 'c', {})).message).toContain('exceeded quota');
       await ns.remove('Secret', 'a');
       await untilUsed('the deleted Secret is no longer counted', 'count/secrets', '1');
-      await until('the quota admits another Secret', () => ns.create('Secret', 'c', {}), patience);
+      await until('the quota admits another Secret', () => ns.create('Secret', 'c', {}), waitOptions);
     },
   },
   {

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { declaredNames, workerNames } from '../declaration.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
 import { isReady, pod, startPod, sleepContainer, createUnschedulablePod } from './pods.ts';
 import type { PodSpec } from './pods.ts';
@@ -134,10 +134,10 @@ export const scheduling: Check[] = [
         const podWithPriority = (priority: string) =>
           pod([sleepContainer({ resources: bothUnits })], { priorityClassName: ns.uniqueName(priority) });
         const createLow = () => ns.create('Pod', 'low', { spec: podWithPriority('low') });
-        await until('the API server knows the priority classes', createLow, patience);
+        await until('the API server knows the priority classes', createLow, waitOptions);
         await ns.untilIs('Pod', 'low', 'Ready', isReady);
         await startPod(ns, 'high', podWithPriority('high'));
-        await until('the low-priority pod is gone', () => ns.gone('Pod', 'low'), patience);
+        await until('the low-priority pod is gone', () => ns.gone('Pod', 'low'), waitOptions);
         await createUnschedulablePod(ns, 'last', podWithPriority('low'), `Insufficient ${resourceName}`);
       } finally {
         await removeExtendedResource(ns, firstWorker, resourceName);
@@ -167,7 +167,7 @@ export const scheduling: Check[] = [
         const { spec } = await lease('kube-node-lease', name);
         expect(spec.holderIdentity).toBe(name);
         const renewed = async () => (await lease('kube-node-lease', name)).spec.renewTime > spec.renewTime || undefined;
-        await until(`${name} renews its lease`, renewed, patience);
+        await until(`${name} renews its lease`, renewed, waitOptions);
       }
       for (const name of ['kube-controller-manager', 'kube-scheduler'])
         expect((await lease('kube-system', name)).spec.holderIdentity).toMatch(/^cp-/u);

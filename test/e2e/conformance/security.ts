@@ -7,7 +7,7 @@ import {
   startPod,
   shellContainer,
   sleepContainer,
-  statusOf,
+  containerStatusOf,
   containerWaitingReason,
   execInPod,
 } from './pods.ts';
@@ -39,7 +39,7 @@ export const security: Check[] = [
         'waits',
         (current) => containerWaitingReason(current) === 'CreateContainerConfigError',
       );
-      expect(statusOf(waiting)?.state?.waiting?.message).toContain('runAsNonRoot');
+      expect(containerStatusOf(waiting)?.state?.waiting?.message).toContain('runAsNonRoot');
     },
   },
   {
@@ -128,7 +128,7 @@ export const security: Check[] = [
         'greedy',
         pod([shellContainer('exec tail /dev/zero', { resources })]),
       );
-      expect(statusOf(killed)?.state?.terminated).toMatchObject({ reason: 'OOMKilled', exitCode: 137 });
+      expect(containerStatusOf(killed)?.state?.terminated).toMatchObject({ reason: 'OOMKilled', exitCode: 137 });
     },
   },
   {

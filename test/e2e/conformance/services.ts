@@ -3,7 +3,7 @@ import { declaredNames, workerNames } from '../declaration.ts';
 import { lab, until } from '../story.ts';
 import type { Check } from './check.ts';
 import type { Kinds } from './kinds.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
 import {
   probeTiming,
@@ -18,10 +18,10 @@ import {
 
 const [clientNode = '', otherNode = ''] = workerNames;
 /** Uses `timeout`, because `wget -T` crashes in this busybox. */
-const get = (address: string) => `timeout 5 wget -qO- http://${address}/`;
+const wgetCommand = (address: string) => `timeout 5 wget -qO- http://${address}/`;
 
 const startClientPod = (ns: CheckNamespace) => startPod(ns, 'asker', pod([sleepContainer()], { nodeName: clientNode }));
-const backend = (ns: CheckNamespace, name: string, nodeName = otherNode) =>
+const startBackendPod = (ns: CheckNamespace, name: string, nodeName = otherNode) =>
   startPod(ns, name, pod([echoContainer()], { nodeName }), { app: 'web' });
 
 const ports = [{ name: 'http', port: 80, targetPort: 8080 }];
@@ -29,7 +29,7 @@ const selector = { app: 'web' };
 
 /** Sends `times` requests and returns the names of the pods that responded. */
 async function whoAnswers(ns: CheckNamespace, address: string, times: number): Promise<string[]> {
-  const text = await execInPod(ns, 'asker', `for i in $(seq ${times}); do ${get(address)} || true; done`);
+  const text = await execInPod(ns, 'asker', `for i in $(seq ${times}); do ${wgetCommand(address)} || true; done`);
   return [...new Set(text.split('\n').map((line) => line.split(' ')[0] ?? ''))].filter(Boolean).sort();
 }
 
@@ -41,7 +41,7 @@ export const services: Check[] = [
     run: async (ns) => {
       const [client, near, far] = await Promise.all([
         startClientPod(ns),
-        backend(ns, 'near', clientNode),
+        startBackendPod(ns, 'near', clientNode),
         startPod(
           ns,
           'far',
@@ -50,7 +50,12 @@ export const services: Check[] = [
           }),
         ),
       ]);
-      await untilExecOutput(ns, 'asker', get(`${near.status?.podIP}:8080`), (text) => text === 'near answers GET /');
+      await untilExecOutput(
+        ns,
+        'asker',
+        wgetCommand(`${near.status?.podIP}:8080`),
+        (text) => text === 'near answers GET /',
+      );
       await untilExecOutput(ns, 'asker', `nc -w 3 ${far.status?.podIP} 9000`, (text) => text === 'hello');
       expect(client.status?.podIP).not.toBe(client.status?.hostIP);
     },
@@ -59,7 +64,7 @@ export const services: Check[] = [
     what: 'a ClusterIP Service spreads requests over all of its pods, and a pod reaches itself through a Service',
     run: async (ns) => {
       await ns.create('Service', 'web', { spec: { selector, ports } });
-      await Promise.all([startClientPod(ns), backend(ns, 'a', clientNode), backend(ns, 'b')]);
+      await Promise.all([startClientPod(ns), startBackendPod(ns, 'a', clientNode), startBackendPod(ns, 'b')]);
       const address = await addressOf(ns, 'web');
       await untilAnswers(ns, address, ['a', 'b']);
       await ns.create('Service', 'self', {
@@ -67,20 +72,20 @@ export const services: Check[] = [
       });
       const serving = shellContainer('mkdir /tmp/www; echo me >/tmp/www/index.html; httpd -f -p 9000 -h /tmp/www');
       await startPod(ns, 'self', pod([serving]), { app: 'self' });
-      await untilExecOutput(ns, 'self', get(await addressOf(ns, 'self')), (text) => text === 'me');
+      await untilExecOutput(ns, 'self', wgetCommand(await addressOf(ns, 'self')), (text) => text === 'me');
     },
   },
   {
     what: 'a NodePort Service answers on every node',
     run: async (ns) => {
-      await Promise.all([startClientPod(ns), backend(ns, 'web')]);
+      await Promise.all([startClientPod(ns), startBackendPod(ns, 'web')]);
       const { spec } = await ns.create('Service', 'web', { spec: { type: 'NodePort', selector, ports } });
       const port = spec?.ports?.[0]?.nodePort;
       for (const name of declaredNames)
         await untilExecOutput(
           ns,
           'asker',
-          get(`${lab.node(name).address}:${port}`),
+          wgetCommand(`${lab.node(name).address}:${port}`),
           (text) => text === 'web answers GET /',
         );
     },
@@ -91,10 +96,10 @@ export const services: Check[] = [
       const spec = { type: 'NodePort', externalTrafficPolicy: 'Local', selector, ports };
       const service = await ns.create('Service', 'web', { spec });
       const address = (name: string) => `http://${lab.node(name).address}:${service.spec?.ports?.[0]?.nodePort}/`;
-      await Promise.all([startClientPod(ns), backend(ns, 'web')]);
+      await Promise.all([startClientPod(ns), startBackendPod(ns, 'web')]);
       const fetchFrom = (name: string) => fetch(address(name), { signal: AbortSignal.timeout(10_000) });
       const answer = async () => (await fetchFrom(otherNode)).text();
-      expect(await until('an answer from the node that runs the pod', answer, patience)).toContain('web answers');
+      expect(await until('an answer from the node that runs the pod', answer, waitOptions)).toContain('web answers');
       await untilProxyKnowsService(ns, ['web']);
       await expect(fetchFrom(clientNode)).rejects.toThrow();
     },
@@ -103,7 +108,7 @@ export const services: Check[] = [
     what: 'sessionAffinity ClientIP: a client stays with one pod',
     run: async (ns) => {
       await ns.create('Service', 'web', { spec: { sessionAffinity: 'ClientIP', selector, ports } });
-      await Promise.all([startClientPod(ns), backend(ns, 'a', clientNode), backend(ns, 'b')]);
+      await Promise.all([startClientPod(ns), startBackendPod(ns, 'a', clientNode), startBackendPod(ns, 'b')]);
       const address = await addressOf(ns, 'web');
       await untilProxyKnowsService(ns, ['a', 'b']);
       expect(await whoAnswers(ns, address, 12)).toHaveLength(1);
@@ -126,21 +131,26 @@ export const services: Check[] = [
       await Promise.all([startClientPod(ns), startPod(ns, 'web', pod([echoContainer(), second]), selector)]);
       const address = await addressOf(ns, 'web');
       for (const port of [81, 82])
-        await untilExecOutput(ns, 'asker', get(`${address}:${port}`), (text) => text === 'web answers GET /');
+        await untilExecOutput(ns, 'asker', wgetCommand(`${address}:${port}`), (text) => text === 'web answers GET /');
     },
   },
   {
     what: 'a Service without a selector routes to the addresses in its EndpointSlice',
     run: async (ns) => {
       await ns.create('Service', 'away', { spec: { ports } });
-      const [, backendPod] = await Promise.all([startClientPod(ns), backend(ns, 'web')]);
+      const [, backendPod] = await Promise.all([startClientPod(ns), startBackendPod(ns, 'web')]);
       await ns.create('EndpointSlice', 'away', {
         metadata: { labels: { 'kubernetes.io/service-name': 'away' } },
         addressType: 'IPv4',
         endpoints: [{ addresses: [backendPod.status?.podIP ?? ''], conditions: { ready: true } }],
         ports: [{ name: 'http', port: 8080 }],
       });
-      await untilExecOutput(ns, 'asker', get(await addressOf(ns, 'away')), (text) => text === 'web answers GET /');
+      await untilExecOutput(
+        ns,
+        'asker',
+        wgetCommand(await addressOf(ns, 'away')),
+        (text) => text === 'web answers GET /',
+      );
     },
   },
   {
@@ -162,11 +172,11 @@ export const services: Check[] = [
       await ns.create('Service', 'web', { spec: { internalTrafficPolicy: 'Local', selector, ports } });
       await Promise.all([
         startClientPod(ns),
-        backend(ns, 'web'),
+        startBackendPod(ns, 'web'),
         startPod(ns, 'beside', pod([sleepContainer()], { nodeName: otherNode })),
       ]);
       const address = await addressOf(ns, 'web');
-      await untilExecOutput(ns, 'beside', get(address), (text) => text === 'web answers GET /');
+      await untilExecOutput(ns, 'beside', wgetCommand(address), (text) => text === 'web answers GET /');
       await untilProxyKnowsService(ns, ['web']);
       expect(await whoAnswers(ns, address, 2)).toEqual([]);
     },
@@ -181,12 +191,12 @@ export const services: Check[] = [
         metadata: { labels: selector },
         spec: pod([sleepContainer({ readinessProbe })]),
       });
-      await untilSlice(ns, 'early', [true]);
-      await untilSlice(ns, 'web', [false]);
+      await untilEndpointReadiness(ns, 'early', [true]);
+      await untilEndpointReadiness(ns, 'web', [false]);
       await untilExecOutput(ns, 'web', 'touch /tmp/ready', () => true);
-      await untilSlice(ns, 'web', [true]);
+      await untilEndpointReadiness(ns, 'web', [true]);
       await execInPod(ns, 'web', 'rm /tmp/ready');
-      await untilSlice(ns, 'web', [false]);
+      await untilEndpointReadiness(ns, 'web', [false]);
     },
   },
   {
@@ -198,13 +208,18 @@ export const services: Check[] = [
       const hostPort = 20_000 + Math.floor(Math.random() * 9_000);
       const published = echoContainer({ ports: [{ containerPort: 8080, hostPort }] });
       await Promise.all([startClientPod(ns), startPod(ns, 'published', pod([published], { nodeName: otherNode }))]);
-      await untilExecOutput(ns, 'asker', get(`${address}:${hostPort}`), (text) => text === 'published answers GET /');
+      await untilExecOutput(
+        ns,
+        'asker',
+        wgetCommand(`${address}:${hostPort}`),
+        (text) => text === 'published answers GET /',
+      );
     },
   },
 ];
 
 /** Waits until the Service has exactly one endpoint for each entry of `ready`, with that readiness. */
-async function untilSlice(ns: CheckNamespace, service: string, ready: boolean[]): Promise<void> {
+async function untilEndpointReadiness(ns: CheckNamespace, service: string, ready: boolean[]): Promise<void> {
   await until(
     `addresses of ${service}, ready: ${ready.join()}`,
     async () => {
@@ -212,18 +227,18 @@ async function untilSlice(ns: CheckNamespace, service: string, ready: boolean[])
       const conditions = slices.flatMap(({ endpoints }) => endpoints ?? []).map((endpoint) => endpoint.conditions);
       return conditions.map((condition) => condition?.ready).join() === ready.join() || undefined;
     },
-    patience,
+    waitOptions,
   );
 }
 
 /** Waits until all of these pods, and no others, answer at this address. */
 async function untilAnswers(ns: CheckNamespace, address: string, pods: string[]): Promise<void> {
   // Wait for one response first: each request to an address that kube-proxy does not know yet runs into its timeout.
-  await untilExecOutput(ns, 'asker', get(address), (text) => text.includes('answers'));
+  await untilExecOutput(ns, 'asker', wgetCommand(address), (text) => text.includes('answers'));
   await until(
     `${pods.join(' and ')} at ${address}`,
     async () => (await whoAnswers(ns, address, 10)).join() === pods.join() || undefined,
-    patience,
+    waitOptions,
   );
 }
 
@@ -233,7 +248,7 @@ async function untilAnswers(ns: CheckNamespace, address: string, pods: string[])
  */
 async function untilProxyKnowsService(ns: CheckNamespace, pods: string[]): Promise<void> {
   const ready = pods.map(() => true);
-  await untilSlice(ns, 'web', ready);
+  await untilEndpointReadiness(ns, 'web', ready);
   const { spec } = await ns.create('Service', 'later', { spec: { selector, ports } });
   await untilAnswers(ns, spec?.clusterIP ?? '', pods);
 }

@@ -8,7 +8,7 @@ import {
   startPod,
   shellContainer,
   sleepContainer,
-  statusOf,
+  containerStatusOf,
   untilExecOutput,
   containerWaitingReason,
   execInPod,
@@ -47,7 +47,7 @@ export const storage: Check[] = [
       const spec = pod([shellContainer(script, { volumeMounts })], { volumes, restartPolicy: 'OnFailure' });
       const { log, pod: finished } = await runPodToCompletion(ns, 'twice', spec);
       expect(log).toBe('again\n');
-      expect(statusOf(finished)?.restartCount).toBe(1);
+      expect(containerStatusOf(finished)?.restartCount).toBe(1);
     },
   },
   {
@@ -87,7 +87,12 @@ export const storage: Check[] = [
         (current) => containerWaitingReason(current) === 'CreateContainerConfigError',
       );
       await ns.create('ConfigMap', 'late', { data: { A: 'it' } });
-      await ns.untilIs('Pod', 'needs', 'succeeds once the ConfigMap exists', ({ status }) => status?.phase === 'Succeeded');
+      await ns.untilIs(
+        'Pod',
+        'needs',
+        'succeeds once the ConfigMap exists',
+        ({ status }) => status?.phase === 'Succeeded',
+      );
     },
   },
   {

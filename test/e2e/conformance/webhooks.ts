@@ -9,7 +9,7 @@ import { until } from '../story.ts';
 import { configMapCreateRule, inCheckNamespace } from './admission.ts';
 import type { Check } from './check.ts';
 import { createWidgetCrd } from './definitions.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
 
 interface Review {
@@ -32,7 +32,7 @@ async function withWebhooks(
   handlers: Readonly<Record<string, WebhookHandler>>,
   use: (clientConfigOf: (path: string) => { url: string; caBundle: string }) => Promise<void>,
 ): Promise<void> {
-  const tls = certificate();
+  const tls = selfSignedCertificate();
   const server = await serveOutside(({ url = '' }, body) => {
     const { apiVersion, kind, request } = fromJson<Review>(JSON.stringify(body));
     const [path = ''] = url.split('?');
@@ -47,7 +47,7 @@ async function withWebhooks(
   }
 }
 
-function certificate(): { cert: string; key: string } {
+function selfSignedCertificate(): { cert: string; key: string } {
   const directory = mkdtempSync(join(tmpdir(), 'webhook-'));
   const [key, cert] = [join(directory, 'key.pem'), join(directory, 'cert.pem')];
   const keyFlags = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key, '-out', cert];
@@ -66,12 +66,12 @@ const addDefaultColour: WebhookHandler = ({ object }) => {
   return { allowed: true, patchType: 'JSONPatch', patch: Buffer.from(JSON.stringify(patch)).toString('base64') };
 };
 
-const noRed: WebhookHandler = ({ object }) =>
+const refuseRed: WebhookHandler = ({ object }) =>
   object.data?.['colour'] === 'red'
     ? { allowed: false, status: { code: 418, message: 'no more red' } }
     : { allowed: true, warnings: ['a colour of one’s own'] };
 
-const hook = (ns: CheckNamespace, clientConfig: { url: string; caBundle: string }) => ({
+const webhookConfig = (ns: CheckNamespace, clientConfig: { url: string; caBundle: string }) => ({
   name: 'colours.example.com',
   clientConfig,
   rules: [configMapCreateRule],
@@ -94,20 +94,24 @@ export const webhooks: Check[] = [
   {
     what: 'a mutating webhook changes a new object, and a validating webhook refuses the result with its own message',
     run: (ns) =>
-      withWebhooks({ '/colour': addDefaultColour, '/judge': noRed }, async (clientConfigOf) => {
+      withWebhooks({ '/colour': addDefaultColour, '/judge': refuseRed }, async (clientConfigOf) => {
         const name = ns.uniqueName('colours');
-        await ns.create('MutatingWebhookConfiguration', name, { webhooks: [hook(ns, clientConfigOf('/colour'))] });
+        await ns.create('MutatingWebhookConfiguration', name, {
+          webhooks: [webhookConfig(ns, clientConfigOf('/colour'))],
+        });
         await until(
           'the mutating webhook adds a colour',
           async () => (await dryRunCreateConfigMap(ns, { size: '1' })).text.includes('"colour":"red"') || undefined,
-          patience,
+          waitOptions,
         );
-        await ns.create('ValidatingWebhookConfiguration', name, { webhooks: [hook(ns, clientConfigOf('/judge'))] });
+        await ns.create('ValidatingWebhookConfiguration', name, {
+          webhooks: [webhookConfig(ns, clientConfigOf('/judge'))],
+        });
         const refused = async () => {
           const { status, text } = await dryRunCreateConfigMap(ns, { size: '1' });
           return (status === 418 && text.includes('no more red')) || undefined;
         };
-        await until('the validating webhook refuses the added colour', refused, patience);
+        await until('the validating webhook refuses the added colour', refused, waitOptions);
         const blue = await dryRunCreateConfigMap(ns, { colour: 'blue' });
         expect(blue.status).toBe(201);
         expect(String(blue.headers['warning'])).toContain('of one');
@@ -129,7 +133,7 @@ export const webhooks: Check[] = [
         await until(
           'the webhook converts the object to v2',
           async () => (await ns.api.request({ path: v2Path })).text.includes('"most":7') || undefined,
-          patience,
+          waitOptions,
         );
         expect((await ns.api.request({ path: `${path}/one` })).text).toContain('"most":10');
       }),

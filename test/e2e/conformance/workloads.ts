@@ -3,13 +3,13 @@ import { declaredNames } from '../declaration.ts';
 import { fromJson } from '../json.ts';
 import { until } from '../story.ts';
 import type { Check } from './check.ts';
-import { patience } from './check-namespace.ts';
+import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
-import { busybox, echoContainer, isReady, pod, selecting, sleepContainer, template } from './pods.ts';
+import { busybox, echoContainer, isReady, pod, appSelector, sleepContainer, template } from './pods.ts';
 
 const containersWithColour = (value: string) => [echoContainer({ env: [{ name: 'COLOUR', value }] })];
 
-const namesOf = async (ns: CheckNamespace, app: string): Promise<string[]> =>
+const podNamesOf = async (ns: CheckNamespace, app: string): Promise<string[]> =>
   (await ns.list('Pod', `app=${app}`)).map(({ metadata }) => metadata?.name ?? '').sort();
 
 /** Waits until exactly `count` pods exist, all Ready. Lists the pods, because a controller's status may still count old pods. */
@@ -20,7 +20,7 @@ const untilPods = (ns: CheckNamespace, app: string, count: number) =>
       const pods = await ns.list('Pod', `app=${app}`);
       return (pods.length === count && pods.every(isReady)) || undefined;
     },
-    patience,
+    waitOptions,
   );
 
 const untilRolledOut = (ns: CheckNamespace, name: string, replicas: number) =>
@@ -46,7 +46,7 @@ async function podEventsUntilAdded(ns: CheckNamespace, act: () => Promise<unknow
       .slice(0, -1)
       .map((line) => fromJson<{ type: string }>(line).type);
   const watching = ns.api.request({
-    path: `${path}?watch=true&resourceVersion=${metadata.resourceVersion}&timeoutSeconds=${patience.seconds}`,
+    path: `${path}?watch=true&resourceVersion=${metadata.resourceVersion}&timeoutSeconds=${waitOptions.seconds}`,
     stopWhen: (text) => typesOf(text).includes('ADDED'),
   });
   const [{ text }] = await Promise.all([watching, act()]);
@@ -61,7 +61,7 @@ export const workloads: Check[] = [
       const spec = {
         replicas: 2,
         strategy,
-        selector: selecting('web'),
+        selector: appSelector('web'),
         template: template('web', containersWithColour('red')),
       };
       await ns.create('Deployment', 'web', { spec });
@@ -87,14 +87,14 @@ export const workloads: Check[] = [
       const spec = {
         progressDeadlineSeconds: 4,
         strategy,
-        selector: selecting('web'),
+        selector: appSelector('web'),
         template: template('web', [sleepContainer()]),
       };
       await ns.create('Deployment', 'web', { spec });
       await untilRolledOut(ns, 'web', 1);
-      const bad = [sleepContainer({ image: 'cke.lab/nothing:1', imagePullPolicy: 'Never' })];
+      const unstartableContainers = [sleepContainer({ image: 'cke.lab/nothing:1', imagePullPolicy: 'Never' })];
       const events = await podEventsUntilAdded(ns, () =>
-        ns.patch('Deployment', 'web', { spec: { template: { spec: { containers: bad } } } }),
+        ns.patch('Deployment', 'web', { spec: { template: { spec: { containers: unstartableContainers } } } }),
       );
       const order = events.filter((type) => type !== 'MODIFIED');
       expect(order, 'the old pod is deleted before the new pod is added').toEqual(['DELETED', 'ADDED']);
@@ -109,14 +109,14 @@ export const workloads: Check[] = [
           (status.conditions ?? []).some(({ reason }) => reason === 'ProgressDeadlineExceeded'),
       );
       expect(deployment.status?.availableReplicas ?? 0).toBe(0);
-      expect(await namesOf(ns, 'web')).toHaveLength(1);
+      expect(await podNamesOf(ns, 'web')).toHaveLength(1);
     },
   },
   {
     what: 'a Deployment is scaled through its scale subresource, and rolls nothing out while paused',
     run: async (ns) => {
       await ns.create('Deployment', 'web', {
-        spec: { replicas: 1, selector: selecting('web'), template: template('web', [sleepContainer()]) },
+        spec: { replicas: 1, selector: appSelector('web'), template: template('web', [sleepContainer()]) },
       });
       await ns.api.json({
         method: 'PATCH',
@@ -148,7 +148,7 @@ export const workloads: Check[] = [
       });
       await ns.untilIs('Pod', 'first', 'Ready', isReady);
       await ns.create('ReplicaSet', 'set', {
-        spec: { replicas: 1, selector: selecting('set'), template: template('set', [sleepContainer()]) },
+        spec: { replicas: 1, selector: appSelector('set'), template: template('set', [sleepContainer()]) },
       });
       await ns.untilIs(
         'Pod',
@@ -177,7 +177,7 @@ export const workloads: Check[] = [
         spec: {
           serviceName: 'db',
           replicas: 2,
-          selector: selecting('db'),
+          selector: appSelector('db'),
           template: template('db', containersWithColour('red')),
         },
       });
@@ -190,13 +190,17 @@ export const workloads: Check[] = [
       expect(createdAt(first) <= createdAt(second)).toBe(true);
       await ns.remove('Pod', 'db-1');
       const uid = second?.metadata?.uid;
-      await until('db-1 is recreated and Ready', async () => (await isRecreatedAndReady(ns, 'db-1', uid)) || undefined, patience);
+      await until(
+        'db-1 is recreated and Ready',
+        async () => (await isRecreatedAndReady(ns, 'db-1', uid)) || undefined,
+        waitOptions,
+      );
       const rollingUpdate = { partition: 1 };
       await ns.patch('StatefulSet', 'db', {
         spec: { updateStrategy: { rollingUpdate }, template: { spec: { containers: containersWithColour('blue') } } },
       });
       const colourOf = async (name: string) => (await ns.read('Pod', name)).spec?.containers[0]?.env?.[0]?.value;
-      await until('db-1 is updated', async () => (await colourOf('db-1')) === 'blue' || undefined, patience);
+      await until('db-1 is updated', async () => (await colourOf('db-1')) === 'blue' || undefined, waitOptions);
       expect(await colourOf('db-0')).toBe('red');
       await ns.untilIs(
         'StatefulSet',
@@ -212,7 +216,7 @@ export const workloads: Check[] = [
     run: async (ns) => {
       const tolerations = [{ operator: 'Exists' }];
       await ns.create('DaemonSet', 'all', {
-        spec: { selector: selecting('all'), template: template('all', [sleepContainer()], { tolerations }) },
+        spec: { selector: appSelector('all'), template: template('all', [sleepContainer()], { tolerations }) },
       });
       const onNodes = async () => (await ns.list('Pod', 'app=all')).map(({ spec }) => spec?.nodeName ?? '').sort();
       await ns.untilIs('DaemonSet', 'all', 'everywhere', ({ status }) => status?.numberReady === declaredNames.length);
@@ -230,26 +234,36 @@ export const workloads: Check[] = [
           status.numberReady === 1,
       );
       const onSelectedNodeOnly = async () => (await onNodes()).join() === declaredNames[4] || undefined;
-      await until('the pods on other nodes are gone', onSelectedNodeOnly, patience);
+      await until('the pods on other nodes are gone', onSelectedNodeOnly, waitOptions);
     },
   },
   {
     what: 'a PodDisruptionBudget refuses an eviction that would violate it, and allows the eviction once relaxed',
     run: async (ns) => {
       await ns.create('Deployment', 'web', {
-        spec: { replicas: 2, selector: selecting('web'), template: template('web', [sleepContainer()]) },
+        spec: { replicas: 2, selector: appSelector('web'), template: template('web', [sleepContainer()]) },
       });
-      await ns.create('PodDisruptionBudget', 'web', { spec: { minAvailable: 2, selector: selecting('web') } });
+      await ns.create('PodDisruptionBudget', 'web', { spec: { minAvailable: 2, selector: appSelector('web') } });
       await untilRolledOut(ns, 'web', 2);
-      await ns.untilIs('PodDisruptionBudget', 'web', 'counts 2 healthy pods', ({ status }) => status?.currentHealthy === 2);
-      const [name = ''] = await namesOf(ns, 'web');
+      await ns.untilIs(
+        'PodDisruptionBudget',
+        'web',
+        'counts 2 healthy pods',
+        ({ status }) => status?.currentHealthy === 2,
+      );
+      const [name = ''] = await podNamesOf(ns, 'web');
       const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace: ns.namespace } };
       const evict = () => ns.post('Pod', name, 'eviction', eviction);
       await expect(evict()).rejects.toMatchObject({ status: 429 });
       await ns.patch('PodDisruptionBudget', 'web', { spec: { minAvailable: 1 } });
-      await ns.untilIs('PodDisruptionBudget', 'web', 'allows one disruption', ({ status }) => status?.disruptionsAllowed === 1);
+      await ns.untilIs(
+        'PodDisruptionBudget',
+        'web',
+        'allows one disruption',
+        ({ status }) => status?.disruptionsAllowed === 1,
+      );
       await evict();
-      await until('evicted', () => ns.gone('Pod', name), patience);
+      await until('evicted', () => ns.gone('Pod', name), waitOptions);
       await untilPods(ns, 'web', 2);
     },
   },
@@ -262,7 +276,7 @@ export const workloads: Check[] = [
         return result.stdout;
       };
       await kubectl('create', 'deployment', 'web', `--image=${busybox}`, '--', 'sleep', '1000000');
-      await kubectl('rollout', 'status', 'deployment/web', `--timeout=${patience.seconds}s`);
+      await kubectl('rollout', 'status', 'deployment/web', `--timeout=${waitOptions.seconds}s`);
       await kubectl('set', 'env', 'deployment/web', 'COLOUR=blue');
       // There is nothing to undo until the controller has created the ReplicaSet of the second revision.
       await untilRolledOut(ns, 'web', 1);

@@ -7,46 +7,46 @@ import {
 } from '../../../activities/store/approvals.ts';
 import type { ApprovalRecord } from '../../../activities/store/approvals.ts';
 import { describeSubject, type PendingApproval } from '../../../cluster/approval.ts';
-import { latest, logTrace, type World } from './world.ts';
+import { newestDeclaration, logTrace, type World } from './world.ts';
 
 /** The model's current time as a `Date`, for the real code. */
-export const timeIn = ({ now }: World): Date => new Date(now * 1000);
+export const modelDate = ({ now }: World): Date => new Date(now * 1000);
 
 /** Records approval requests, as activities/operation.ts does after each decision. */
 export function recordApprovalRequests(world: World, requests: PendingApproval[]): void {
-  const { expire_after_hours: expireAfterHours } = latest(world).approvals;
+  const { expire_after_hours: expireAfterHours } = newestDeclaration(world).approvals;
   for (const request of requests) {
     const found = world.approvals.find(({ fingerprint }) => fingerprint === request.fingerprint);
-    const record = approvalRecordOf(request, found, { by: 'the model', expireAfterHours, now: timeIn(world) });
+    const record = approvalRecordOf(request, found, { by: 'the model', expireAfterHours, now: modelDate(world) });
     if (record === found) continue;
-    put(world, record);
+    storeApproval(world, record);
     logTrace(world, `asked: ${describeSubject(request)}`);
   }
 }
 
 export function markApprovalsSpent(world: World, fingerprints: string[]): void {
   for (const record of world.approvals.filter(({ fingerprint }) => fingerprints.includes(fingerprint))) {
-    const spent = asSpent(record, timeIn(world));
-    if (spent !== undefined) put(world, spent);
+    const spent = asSpent(record, modelDate(world));
+    if (spent !== undefined) storeApproval(world, spent);
   }
 }
 
 /** A person answers a request. If the request can't be answered, nothing changes. */
 export function answer(world: World, record: ApprovalRecord, answerInput: Omit<AnswerInput, 'fingerprint'>): void {
   const input = { ...answerInput, fingerprint: record.fingerprint };
-  if (whyNotAnswerable({ value: record }, input, timeIn(world)) !== undefined) return;
+  if (whyNotAnswerable({ value: record }, input, modelDate(world)) !== undefined) return;
   logTrace(world, `${answerInput.answer}: ${describeSubject(record)}`);
-  put(world, withAnswer(record, input, timeIn(world)));
+  storeApproval(world, withAnswer(record, input, modelDate(world)));
 }
 
 /** Expires a request, whether or not it was answered. */
 export function expire(world: World, record: ApprovalRecord): void {
   logTrace(world, `expired: ${describeSubject(record)}`);
-  put(world, { ...record, expiresAt: timeIn(world).toISOString() });
+  storeApproval(world, { ...record, expiresAt: modelDate(world).toISOString() });
 }
 
 /** The approvals that were granted and are still valid, computed without the code under test. */
-export function approvedIn(world: World): ApprovalRecord[] {
+export function validGrantedApprovals(world: World): ApprovalRecord[] {
   return world.approvals.filter((record) => record.answer?.answer === 'approved' && isApprovalLive(world, record));
 }
 
@@ -54,7 +54,7 @@ export function isApprovalLive(world: World, { expiresAt, spentAt }: ApprovalRec
   return spentAt === undefined && Date.parse(expiresAt) / 1000 > world.now;
 }
 
-function put(world: World, record: ApprovalRecord): void {
+function storeApproval(world: World, record: ApprovalRecord): void {
   const others = world.approvals.filter(({ fingerprint }) => fingerprint !== record.fingerprint);
   world.approvals = [...others, record];
 }

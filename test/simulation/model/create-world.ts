@@ -10,9 +10,12 @@ import { containerLabels } from '../../../activities/labels.ts';
 import { create } from './engine.ts';
 import type { SpecCache } from '../spec-cache.ts';
 import { spareControlPlane, spareWorker, type FleetShape } from './fleet.ts';
-import { hostOf, seeded, type Host, type World } from './world.ts';
+import { hostOf, seededRandom, type Host, type World } from './world.ts';
 
-const objects = ['ClusterRole//system:kube-apiserver-to-kubelet', 'ClusterRoleBinding//system:kube-apiserver'];
+const managedObjectKeys = [
+  'ClusterRole//system:kube-apiserver-to-kubelet',
+  'ClusterRoleBinding//system:kube-apiserver',
+];
 
 const noAttributes: OwnedAttributes = { labels: [], annotations: [], taints: [] };
 
@@ -34,11 +37,16 @@ export function freshWorld({ shape, seed, specCache }: WorldOptions): World {
   );
   return {
     now: 0,
-    random: seeded(seed),
+    random: seededRandom(seed),
     nextId: 0,
     hosts: new Map(hosts),
     etcd: { token: undefined, members: [], leader: undefined, acknowledged: 0, authentication: 'disabled' },
-    kubernetes: { nodes: new Map(), endpoints: none, etcdEndpoints: none, outdatedObjects: [...objects] },
+    kubernetes: {
+      nodes: new Map(),
+      endpoints: noEndpoints,
+      etcdEndpoints: noEndpoints,
+      outdatedObjects: [...managedObjectKeys],
+    },
     records: { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {}, nodes: {}, drains: {} },
     recordVersion: 0,
     approvals: [],
@@ -53,7 +61,7 @@ export function freshWorld({ shape, seed, specCache }: WorldOptions): World {
   };
 }
 
-const none = { ready: [], notReady: [] };
+const noEndpoints = { ready: [], notReady: [] };
 
 function bareHost(name: string, address: string): Host {
   return {

@@ -18,7 +18,7 @@ export function specOf(world: World, { spec }: Pick<ModelContainer, 'spec'>): Co
   return parsed;
 }
 
-interface Creation {
+interface CreateContainerInput {
   name: Component;
   labels: Record<string, string>;
   spec: string;
@@ -28,7 +28,7 @@ interface Creation {
 export function create(
   world: World,
   host: Host,
-  { name, labels, spec }: Creation,
+  { name, labels, spec }: CreateContainerInput,
 ): { outcome: 'created' | 'exists'; id: string } {
   const existing = host.containers.get(name);
   if (existing !== undefined) return { outcome: 'exists', id: existing.id };

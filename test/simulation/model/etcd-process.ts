@@ -1,8 +1,8 @@
 import { nodeAt } from '../../../cluster/declaration/nodes.ts';
 import type { ComponentSpec } from '../../../cluster/components/spec.ts';
 import { hasQuorum, memberOn } from './etcd.ts';
-import { knownVersion, minorsAhead } from './versions.ts';
-import { latest, violate, type EtcdDisk, type Host, type ModelMember, type World } from './world.ts';
+import { cachedVersionOfImage, minorsAhead } from './versions.ts';
+import { newestDeclaration, recordViolation, type EtcdDisk, type Host, type ModelMember, type World } from './world.ts';
 
 /** The result of starting etcd: it is up, it exits with the error message in `message`, or its data directory is missing. */
 export type MemberStart = { state: 'up' } | { state: 'ends'; message: string } | { state: 'no directory' };
@@ -16,7 +16,7 @@ export function startMember(world: World, host: Host, spec: ComponentSpec): Memb
   const disk = directory === undefined ? undefined : host.directories.get(directory);
   if (disk === undefined) return { state: 'no directory' };
   const { agreedVersion } = world.etcd;
-  const version = knownVersion(spec.container.image);
+  const version = cachedVersionOfImage(spec.container.image);
   if (agreedVersion && version && minorsAhead(agreedVersion, version) > 0)
     return exitsWith('cluster version is newer than the version of this member');
   if (disk.content === 'data') {
@@ -29,11 +29,11 @@ export function startMember(world: World, host: Host, spec: ComponentSpec): Memb
   if (token === undefined) return exitsWith('couldn’t find local name in the initial cluster configuration');
   if (flag('initial-cluster-state') === 'existing') return join(world, host, disk, token);
   const isMember = world.etcd.token === token && memberOn(world, host.name) !== undefined;
-  const wasUp = disk.memberId !== '';
-  if (isMember && wasUp && hasQuorum(world)) return exitsWith('member has already been bootstrapped');
-  if (wasUp && world.records.etcd.state === 'done')
-    violate(world, 'W-05', `the voter on ${host.name} came up on an emptied directory`);
-  foundEtcdCluster(world, token, flag('initial-cluster') ?? '');
+  const hasRunBefore = disk.memberId !== '';
+  if (isMember && hasRunBefore && hasQuorum(world)) return exitsWith('member has already been bootstrapped');
+  if (hasRunBefore && world.records.etcd.state === 'done')
+    recordViolation(world, 'W-05', `the voter on ${host.name} came up on an emptied directory`);
+  bootstrapEtcdCluster(world, token, flag('initial-cluster') ?? '');
   Object.assign(disk, { content: 'data', memberId: `${token}/${host.name}`, token, index: 0, emptied: 'no' });
   return { state: 'up' };
 }
@@ -47,7 +47,8 @@ function join(world: World, host: Host, disk: EtcdDisk, token: string): MemberSt
   if (world.etcd.token !== token || member === undefined)
     return exitsWith('couldn’t find local name in the initial cluster configuration');
   if (!hasQuorum(world)) return exitsWith('could not get cluster response from its members');
-  if (member.role === 'voter') violate(world, 'W-05', `the voter on ${host.name} came up on an empty directory`);
+  if (member.role === 'voter')
+    recordViolation(world, 'W-05', `the voter on ${host.name} came up on an empty directory`);
   Object.assign(member, { started: 'yes' });
   Object.assign(disk, { content: 'data', memberId: member.memberId, token, index: 0, emptied: 'no' });
   return { state: 'up' };
@@ -55,11 +56,12 @@ function join(world: World, host: Host, disk: EtcdDisk, token: string): MemberSt
 
 const exitsWith = (message: string): MemberStart => ({ state: 'ends', message });
 
-function foundEtcdCluster(world: World, token: string, initialCluster: string): void {
+function bootstrapEtcdCluster(world: World, token: string, initialCluster: string): void {
   const { etcd } = world;
   if (etcd.token === token) return;
-  if (etcd.token !== undefined) violate(world, 'one cluster', 'a second etcd cluster was founded beside the first');
-  const declaration = latest(world);
+  if (etcd.token !== undefined)
+    recordViolation(world, 'one cluster', 'a second etcd cluster was founded beside the first');
+  const declaration = newestDeclaration(world);
   const members = initialCluster.split(',').flatMap((entry) => {
     const node = nodeAt(declaration, entry.split('=')[0] ?? '');
     return node === undefined ? [] : [newMember({ node: node.name, memberId: `${token}/${node.name}`, role: 'voter' })];

@@ -1,5 +1,5 @@
 import { minorsAhead, versionOf } from './versions.ts';
-import { logTrace, violate, type EtcdDisk, type Host, type ModelMember, type World } from './world.ts';
+import { logTrace, recordViolation, type EtcdDisk, type Host, type ModelMember, type World } from './world.ts';
 
 export function memberOn(world: World, name: string): ModelMember | undefined {
   return world.etcd.members.find(({ node }) => node === name);
@@ -75,7 +75,7 @@ export function tickEtcd(world: World): void {
   if (!hasQuorum(world)) return;
   agreeOnVersion(world);
   if (etcd.leader === undefined) elect(world);
-  else write(world, etcd.leader);
+  else commitWrite(world, etcd.leader);
 }
 
 /** Once all members are up, sets the cluster version to the oldest version that any member runs. */
@@ -102,20 +102,20 @@ export function transferLeadership(world: World, memberId: string): void {
 }
 
 /** Picks live voters at random, starting with `including`, until they form a majority. The other members count as slow. */
-function someMajority(world: World, including: string | undefined): string[] {
+function randomLiveMajority(world: World, including: string | undefined): string[] {
   const live = shuffled(world, liveVoters(world)).toSorted((a, b) => Number(b === including) - Number(a === including));
   return live.slice(0, Math.floor(voters(world).length / 2) + 1);
 }
 
 function elect(world: World): void {
-  const electors = someMajority(world, undefined);
-  const indexOf = (name: string) => memberDisk(world, name)?.index ?? 0;
-  const [winner] = electors.toSorted((a, b) => indexOf(b) - indexOf(a));
+  const electors = randomLiveMajority(world, undefined);
+  const raftIndexOf = (name: string) => memberDisk(world, name)?.index ?? 0;
+  const [winner] = electors.toSorted((a, b) => raftIndexOf(b) - raftIndexOf(a));
   world.etcd.leader = winner;
   logTrace(world, `etcd: ${winner} leads`);
 }
 
-function write(world: World, leader: string): void {
+function commitWrite(world: World, leader: string): void {
   const { etcd } = world;
   const leaderDisk = memberDisk(world, leader);
   if (leaderDisk === undefined) return;
@@ -124,13 +124,13 @@ function write(world: World, leader: string): void {
     if (disk !== undefined) disk.index = leaderDisk.index;
   }
   if (leaderDisk.index < etcd.acknowledged)
-    violate(
+    recordViolation(
       world,
       'P1',
       `writes are lost: the leader committed index ${leaderDisk.index + 1}, but index ${etcd.acknowledged} was already acknowledged`,
     );
   const index = leaderDisk.index + 1;
-  for (const name of someMajority(world, leader)) {
+  for (const name of randomLiveMajority(world, leader)) {
     const disk = memberDisk(world, name);
     if (disk !== undefined) disk.index = index;
   }

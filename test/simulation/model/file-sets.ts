@@ -17,8 +17,8 @@ export interface InstalledSet {
 }
 
 /** Parses a file set whose content comes from the model's Vault (rotations/vault.ts). */
-export function readSet({ files, manifest, by }: FileSet): InstalledSet {
-  const texts = files.map(({ bytes }) => decoded(bytes.toString()));
+export function parseInstalledSet({ files, manifest, by }: FileSet): InstalledSet {
+  const texts = files.map(({ bytes }) => withEmbeddedDataDecoded(bytes.toString()));
   const valuesAfter = (prefix: string) => [
     ...new Set(
       texts.flatMap((text) => [...text.matchAll(new RegExp(`^${prefix} (.+)$`, 'gmu'))].map(([, rest = '']) => rest)),
@@ -44,7 +44,7 @@ function byAuthority(lines: string[]): Map<string, string[]> {
 }
 
 /** The text, followed by the decoded form of any base64 data that a kubeconfig embeds. */
-function decoded(text: string): string {
+function withEmbeddedDataDecoded(text: string): string {
   const embedded = [...text.matchAll(/-data: "?([A-Za-z0-9+/=]+)"?/gu)].map(([, data = '']) => atob(data));
   return [text, ...embedded].join('\n');
 }

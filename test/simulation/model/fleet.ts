@@ -96,7 +96,7 @@ export function spareControlPlane(declaration: Declaration, shape: FleetShape, n
 export const badFlag = '--no-such-flag=true';
 
 /** The components whose `extra_args` the simulation may edit, named as in the declaration's `options`. */
-export const editable = [
+export const editableComponents = [
   'kube-scheduler',
   'kube-api',
   'kube-controller-manager',
@@ -107,17 +107,17 @@ export const editable = [
   'etcd',
 ] as const;
 
-export type Editable = (typeof editable)[number];
+export type EditableComponent = (typeof editableComponents)[number];
 
 /** A copy of the declaration with different extra arguments for one component. */
-export function withExtraArgs(declaration: Declaration, component: Editable, args: string[]): Declaration {
+export function withExtraArgs(declaration: Declaration, component: EditableComponent, args: string[]): Declaration {
   const options = { ...declaration.options, [component]: { ...declaration.options[component], extra_args: args } };
   return { ...declaration, options };
 }
 
-export function withLabel(declaration: Declaration, name: string, value: string): Declaration {
+export function withTierLabel(declaration: Declaration, nodeName: string, value: string): Declaration {
   const nodes = declaration.nodes.map((node) =>
-    node.name === name ? { ...node, labels: { ...node.labels, tier: value } } : node,
+    node.name === nodeName ? { ...node, labels: { ...node.labels, tier: value } } : node,
   );
   return { ...declaration, nodes };
 }

@@ -1,6 +1,6 @@
 import { serves, servingApiServers } from './serving.ts';
 import { kubeletVersionText, versionOf } from './versions.ts';
-import { hostOf, latest, type Host, type World } from './world.ts';
+import { hostOf, newestDeclaration, type Host, type World } from './world.ts';
 import { nodeNamed } from '../../../cluster/declaration/nodes.ts';
 
 /** Simulates one second of kubelets and controllers: nodes register, get their pod CIDR, and become Ready or NotReady. */
@@ -21,7 +21,11 @@ export function tickKubernetes(world: World): void {
 function register(world: World, host: Host): void {
   const kubelet = host.containers.get('kubelet');
   if (kubelet === undefined || kubelet.registered === 'yes' || !serves(world, host, 'kubelet')) return;
-  if (host.containers.get('rivers')?.state !== 'running' || nodeNamed(latest(world), host.name) === undefined) return;
+  if (
+    host.containers.get('rivers')?.state !== 'running' ||
+    nodeNamed(newestDeclaration(world), host.name) === undefined
+  )
+    return;
   kubelet.registered = 'yes';
   const kubeletVersion = kubeletVersionText(versionOf(world, kubelet));
   const existing = world.kubernetes.nodes.get(host.name);

@@ -4,7 +4,15 @@ import { CkeError } from '../../../cluster/errors.ts';
 import { crashContainer } from './engine.ts';
 import { hasQuorum, isSynced, memberDisk, voters } from './etcd.ts';
 import { newMember } from './etcd-process.ts';
-import { hostOf, isReachable, latest, logTrace, violate, type ModelMember, type World } from './world.ts';
+import {
+  hostOf,
+  isReachable,
+  newestDeclaration,
+  logTrace,
+  recordViolation,
+  type ModelMember,
+  type World,
+} from './world.ts';
 
 /** Before a membership change, the model's etcd checks only for a quorum and a leader, as if strict-reconfig-check were off. */
 function throwUnlessQuorum(world: World): void {
@@ -15,10 +23,14 @@ function throwUnlessQuorum(world: World): void {
 export function addLearner(world: World, node: string): ModelMember {
   throwUnlessQuorum(world);
   if (world.etcd.members.some((member) => member.role === 'learner'))
-    violate(world, 'I-04', `a second learner was added, on ${node}`);
+    recordViolation(world, 'I-04', `a second learner was added, on ${node}`);
   const unsynced = voters(world).filter((voter) => !isSynced(world, voter.node));
   if (unsynced.length > 0)
-    violate(world, 'I-06', `a learner was added while ${unsynced.map((one) => one.node).join(', ')} is out of sync`);
+    recordViolation(
+      world,
+      'I-06',
+      `a learner was added while ${unsynced.map((one) => one.node).join(', ')} is out of sync`,
+    );
   world.nextId += 1;
   const member = newMember({ node, memberId: `member-${world.nextId}`, role: 'learner' });
   world.etcd.members.push(member);
@@ -31,7 +43,7 @@ export function promote(world: World, memberId: string): void {
   if (member === undefined || member.role === 'voter') return;
   const index = memberDisk(world, member.node)?.index ?? 0;
   if (member.started === 'no' || index < world.etcd.acknowledged - 1000)
-    violate(
+    recordViolation(
       world,
       'I-07',
       `the learner on ${member.node} was promoted at index ${index} of ${world.etcd.acknowledged}`,
@@ -39,7 +51,7 @@ export function promote(world: World, memberId: string): void {
   const before = voters(world);
   const synced = before.filter((voter) => isSynced(world, voter.node)).length;
   if (before.length > 1 && synced < quorum(before.length + 1))
-    violate(world, 'P2', `a learner was promoted with ${synced} of ${before.length} voters in sync`);
+    recordViolation(world, 'P2', `a learner was promoted with ${synced} of ${before.length} voters in sync`);
   member.role = 'voter';
 }
 
@@ -48,7 +60,7 @@ export function remove(world: World, memberId: string): void {
   throwUnlessQuorum(world);
   const member = world.etcd.members.find((one) => one.memberId === memberId);
   if (member === undefined) return;
-  if (member.role === 'voter') judgeRemoval(world, member);
+  if (member.role === 'voter') checkVoterRemoval(world, member);
   world.etcd.members = world.etcd.members.filter((one) => one !== member);
   if (world.etcd.leader === member.node) world.etcd.leader = undefined;
   const host = hostOf(world, member.node);
@@ -58,15 +70,15 @@ export function remove(world: World, memberId: string): void {
   logTrace(world, `etcd: ${member.node} is no longer a member`);
 }
 
-function judgeRemoval(world: World, member: ModelMember): void {
+function checkVoterRemoval(world: World, member: ModelMember): void {
   const remaining = voters(world).filter((voter) => voter !== member);
   const synced = remaining.filter((voter) => isSynced(world, voter.node)).length;
   const needed = quorum(remaining.length);
   const message = `the member on ${member.node} was removed with ${synced} of ${remaining.length} others in sync`;
-  if (remaining.length === 0 || synced < needed) violate(world, 'P2', message);
-  const wanted = controlPlanes(latest(world)).length;
-  const isShrinkingBelowThree = remaining.length < 3 && wanted < 3;
+  if (remaining.length === 0 || synced < needed) recordViolation(world, 'P2', message);
+  const declaredCount = controlPlanes(newestDeclaration(world)).length;
+  const isShrinkingBelowThree = remaining.length < 3 && declaredCount < 3;
   // An unreachable member counts as failed, because it can't report its own state.
   const healthy = isSynced(world, member.node) && isReachable(hostOf(world, member.node));
-  if (healthy && synced - 1 < needed && !isShrinkingBelowThree) violate(world, 'P3', message);
+  if (healthy && synced - 1 < needed && !isShrinkingBelowThree) recordViolation(world, 'P3', message);
 }

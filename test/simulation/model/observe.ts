@@ -14,7 +14,15 @@ import { readLabels } from '../../../activities/labels.ts';
 import { diskOf, isSynced, memberDisk } from './etcd.ts';
 import { healthOf, servingApiServers } from './serving.ts';
 import { kubeletVersionText, versionOf } from './versions.ts';
-import { hostOf, isReachable, latest, type Host, type ModelContainer, type ModelMember, type World } from './world.ts';
+import {
+  hostOf,
+  isReachable,
+  newestDeclaration,
+  type Host,
+  type ModelContainer,
+  type ModelMember,
+  type World,
+} from './world.ts';
 
 /** A part of the cluster that one observation misses, even though that part may be reachable. */
 export type BlindSpot =
@@ -30,10 +38,10 @@ export type BlindSpot =
  */
 export function observe(world: World, blindSpots: BlindSpot[] = []): Observation {
   const isHidden = (kind: BlindSpot['kind'], node?: string) =>
-    blindSpots.some((blur) => blur.kind === kind && (node === undefined || ('node' in blur && blur.node === node)));
-  const nodes = latest(world).nodes.map(({ name }) => {
-    const hiddenProbes = blindSpots.flatMap((blur) =>
-      blur.kind === 'health' && blur.node === name ? [blur.component] : [],
+    blindSpots.some((spot) => spot.kind === kind && (node === undefined || ('node' in spot && spot.node === node)));
+  const nodes = newestDeclaration(world).nodes.map(({ name }) => {
+    const hiddenProbes = blindSpots.flatMap((spot) =>
+      spot.kind === 'health' && spot.node === name ? [spot.component] : [],
     );
     return [
       name,
@@ -56,7 +64,7 @@ export function observe(world: World, blindSpots: BlindSpot[] = []): Observation
 
 /** Observes the nodes that are still recorded but no longer declared. */
 function observeDeparting(world: World, isHidden: (name: string) => boolean): Pick<Observation, 'departing'> {
-  const declared = new Set(latest(world).nodes.map(({ name }) => name));
+  const declared = new Set(newestDeclaration(world).nodes.map(({ name }) => name));
   const departing = Object.entries(world.records.nodes ?? {}).filter(([name]) => !declared.has(name));
   if (departing.length === 0) return {};
   const entries = departing.map(([name, known]) => {
@@ -123,7 +131,7 @@ export function observeEtcd(world: World, isHidden: (node: string) => boolean = 
   const { token, members, authentication } = world.etcd;
   if (token === undefined || world.records.etcd.state === 'never')
     return { state: 'unobservable', because: 'it was never bootstrapped' };
-  const known = etcdNodes(latest(world), world.records).map(({ name }) => name);
+  const known = etcdNodes(newestDeclaration(world), world.records).map(({ name }) => name);
   const seen = members.map((member) => observeMember(world, member, { blurred: isHidden(member.node), known }));
   if (seen.every(({ sync }) => sync !== 'synced')) return { state: 'unobservable', because: 'no member is in sync' };
   return { state: 'observed', clusterId: token, members: seen, authentication };

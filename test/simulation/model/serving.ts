@@ -2,10 +2,10 @@ import type { Component } from '../../../cluster/components/component.ts';
 import { controlPlanes } from '../../../cluster/declaration/nodes.ts';
 import type { Health } from '../../../cluster/observation.ts';
 import { hasQuorum, isSynced } from './etcd.ts';
-import { hostOf, latest, type Host, type World } from './world.ts';
+import { hostOf, newestDeclaration, type Host, type World } from './world.ts';
 
 /** Seconds that each component needs after its start to become healthy. */
-const startUp: Record<Component, number> = {
+const startUpSeconds: Record<Component, number> = {
   rivers: 0,
   'etcd-rivers': 0,
   etcd: 1,
@@ -22,7 +22,8 @@ export function healthOf(world: World, host: Host, component: Component): Health
   const container = host.containers.get(component);
   if (host.power === 'off' || container?.state !== 'running')
     return { state: 'unhealthy', because: container === undefined ? 'it is not there' : `it is ${container.state}` };
-  if (world.now - container.startedAt < startUp[component]) return { state: 'unhealthy', because: 'it is starting' };
+  if (world.now - container.startedAt < startUpSeconds[component])
+    return { state: 'unhealthy', because: 'it is starting' };
   const dependencyFailure = whyDependencyFails(world, host, component);
   return dependencyFailure === undefined ? { state: 'healthy' } : { state: 'unhealthy', because: dependencyFailure };
 }
@@ -39,7 +40,7 @@ function whyDependencyFails(world: World, host: Host, component: Component): str
 
 /** The hosts of the declared control planes whose API server is healthy. */
 export function servingApiServers(world: World): Host[] {
-  return controlPlanes(latest(world))
+  return controlPlanes(newestDeclaration(world))
     .map(({ name }) => hostOf(world, name))
     .filter((host) => serves(world, host, 'kube-apiserver'));
 }

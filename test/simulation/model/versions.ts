@@ -3,12 +3,12 @@ import type { Version } from '../../../cluster/declaration/versions.ts';
 import { specOf } from './engine.ts';
 import type { ModelContainer, World } from './world.ts';
 
-const known = new Map<string, Version | undefined>();
+const versionByImage = new Map<string, Version | undefined>();
 
 /** Cached, because there are few images and their versions are looked up constantly. */
-export function knownVersion(image: string): Version | undefined {
-  if (!known.has(image)) known.set(image, versionOfImage(image));
-  return known.get(image);
+export function cachedVersionOfImage(image: string): Version | undefined {
+  if (!versionByImage.has(image)) versionByImage.set(image, versionOfImage(image));
+  return versionByImage.get(image);
 }
 
 /** The image that a spec names. */
@@ -16,7 +16,7 @@ export const imageOf = (world: World, spec: string): string => specOf(world, { s
 
 /** The version that a container runs, taken from the image in its spec. */
 export const versionOf = (world: World, { spec }: ModelContainer): Version | undefined =>
-  knownVersion(imageOf(world, spec));
+  cachedVersionOfImage(imageOf(world, spec));
 
 /** Formats a version as a kubelet reports it: `v1.34.4`. */
 export const kubeletVersionText = (version: Version | undefined): string =>

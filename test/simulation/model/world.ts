@@ -17,8 +17,8 @@ export interface World {
   random: Random;
   nextId: number;
   hosts: Map<string, Host>;
-  etcd: EtcdTruth;
-  kubernetes: KubernetesTruth;
+  etcd: ModelEtcdState;
+  kubernetes: ModelKubernetesState;
   /** The content of the management etcd. Records are replaced instead of mutated, so values that were already read do not change. */
   records: ClusterRecords;
   recordVersion: number;
@@ -96,7 +96,7 @@ export interface EtcdDisk {
 }
 
 /** The true state of the etcd cluster, modelled as log indices only. Messages between members are not simulated. */
-export interface EtcdTruth {
+export interface ModelEtcdState {
   /** Undefined until the first member came up. */
   token: string | undefined;
   members: ModelMember[];
@@ -119,14 +119,14 @@ export interface ModelMember {
   started: 'no' | 'yes';
 }
 
-export interface KubernetesTruth {
+export interface ModelKubernetesState {
   nodes: Map<string, KubernetesNode>;
   endpoints: Endpoints;
   etcdEndpoints: Endpoints;
   outdatedObjects: string[];
 }
 
-export function latest(world: World): Declaration {
+export function newestDeclaration(world: World): Declaration {
   const declaration = world.declarations.at(-1);
   if (declaration === undefined) throw new Error('the world has no declaration');
   return declaration;
@@ -151,14 +151,14 @@ export function logTrace(world: World, text: string): void {
   world.trace.push(`${String(world.now).padStart(4)}s  ${text}`);
 }
 
-export function violate(world: World, property: string, because: string): void {
+export function recordViolation(world: World, property: string, because: string): void {
   if (world.violations.some((known) => known.property === property)) return;
   world.violations.push({ property, because });
   logTrace(world, `VIOLATION ${property}: ${because}`);
 }
 
 /** A small seeded random number generator (mulberry32), so that a schedule runs identically on every machine. */
-export function seeded(seed: number): Random {
+export function seededRandom(seed: number): Random {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b79f5) >>> 0;

@@ -2,49 +2,57 @@ import { deletionEdit, caughtBySmallStates, type Mutant } from './mutant.ts';
 
 const addition = 'cluster/etcd/addition.ts';
 const members = 'activities/etcd/members.ts';
-const adding = { file: addition, after: 'export function mayAddLearner' };
-const promoting = { file: addition, after: 'export function mayPromote' };
+const inMayAddLearner = { file: addition, after: 'export function mayAddLearner' };
+const inMayPromote = { file: addition, after: 'export function mayPromote' };
 
 /** Mutants of the guards on adding learners and promoting them. */
 export const additions: Mutant[] = caughtBySmallStates([
   [
     'I-01',
     'no addition without a quorum, or while a voter is out of sync (I-06)',
-    deletionEdit({ ...adding, find: 'hasQuorum(etcd),' }),
-    deletionEdit({ ...adding, find: 'allVotersSynced(etcd),' }),
+    deletionEdit({ ...inMayAddLearner, find: 'hasQuorum(etcd),' }),
+    deletionEdit({ ...inMayAddLearner, find: 'allVotersSynced(etcd),' }),
   ],
   [
     'I-02',
     'no promotion unless the current voters in sync are a quorum of the enlarged cluster',
-    { ...promoting, find: 'voters.total === 1 ? 1 : quorum(voters.total + 1)', put: '0' },
+    { ...inMayPromote, find: 'voters.total === 1 ? 1 : quorum(voters.total + 1)', put: '0' },
   ],
-  ['I-04', 'no addition while a learner exists', deletionEdit({ ...adding, find: 'hasNoLearner(etcd),' })],
+  ['I-04', 'no addition while a learner exists', deletionEdit({ ...inMayAddLearner, find: 'hasNoLearner(etcd),' })],
   [
     'I-04',
     'no addition before the last change has settled',
-    deletionEdit({ ...adding, find: 'isStable(stableSeconds),' }),
+    deletionEdit({ ...inMayAddLearner, find: 'isStable(stableSeconds),' }),
   ],
-  ['I-06', 'no addition while a voter is out of sync', deletionEdit({ ...adding, find: 'allVotersSynced(etcd),' })],
-  ['I-07', 'no promotion of a learner that lags', deletionEdit({ ...promoting, find: 'isCaughtUp(etcd, learner),' })],
+  [
+    'I-06',
+    'no addition while a voter is out of sync',
+    deletionEdit({ ...inMayAddLearner, find: 'allVotersSynced(etcd),' }),
+  ],
+  [
+    'I-07',
+    'no promotion of a learner that lags',
+    deletionEdit({ ...inMayPromote, find: 'isCaughtUp(etcd, learner),' }),
+  ],
   [
     'I-07',
     'no promotion of a learner that was never started',
-    { ...promoting, find: "learner.name === ''", put: "learner.id === ''" },
+    { ...inMayPromote, find: "learner.name === ''", put: "learner.id === ''" },
   ],
   [
     'I-07',
     'no promotion of a learner whose directory belongs to another membership',
-    { ...promoting, find: "directory === 'differs'", put: "learner.id === ''" },
+    { ...inMayPromote, find: "directory === 'differs'", put: "learner.id === ''" },
   ],
   [
     'I-07',
     'no promotion of a learner whose data directory can’t be observed',
-    { ...promoting, find: "directory === 'unknown'", put: "learner.id === ''" },
+    { ...inMayPromote, find: "directory === 'unknown'", put: "learner.id === ''" },
   ],
   [
     'I-07',
     'no promotion until the learner has been caught up for 2 s',
-    { ...promoting, find: 'caughtUpSeconds < caughtUpPauseSeconds', put: "learner.id === ''" },
+    { ...inMayPromote, find: 'caughtUpSeconds < caughtUpPauseSeconds', put: "learner.id === ''" },
   ],
   [
     'I-12',
@@ -60,17 +68,17 @@ export const additions: Mutant[] = caughtBySmallStates([
   [
     'I-15',
     'no addition while an alarm is active or versions differ',
-    deletionEdit({ ...adding, find: 'noAlarmOrUpgrade(etcd, staying),' }),
+    deletionEdit({ ...inMayAddLearner, find: 'noAlarmOrUpgrade(etcd, staying),' }),
   ],
   [
     'I-15',
     'no promotion while an alarm is active or versions differ',
-    deletionEdit({ ...promoting, find: 'noAlarmOrUpgrade(etcd, staying),' }),
+    deletionEdit({ ...inMayPromote, find: 'noAlarmOrUpgrade(etcd, staying),' }),
   ],
   [
     'I-18',
     'no more members than are wanted',
-    deletionEdit({ ...adding, find: 'isSizeWanted(votersOf(etcd), wantedSize, staying),' }),
+    deletionEdit({ ...inMayAddLearner, find: 'isSizeWanted(votersOf(etcd), wantedSize, staying),' }),
   ],
   [
     'P10',
@@ -86,7 +94,7 @@ export const additions: Mutant[] = caughtBySmallStates([
     'the safety rules are checked again right before an addition',
     {
       file: members,
-      find: 'requireAllowed(mayAddLearner({ ...add, etcd: before }),',
+      find: 'requireAllowed(mayAddLearner({ ...input, etcd: before }),',
       put: 'requireAllowed({ kind: "allowed" },',
     },
   ],

@@ -1,7 +1,7 @@
 import { caughtBySchedules, caughtByTest, type Mutant } from './mutant.ts';
 
 const apiServers = 'cluster/decide/api-servers.ts';
-const policy = 'cluster/decide/decide.ts';
+const decideFile = 'cluster/decide/decide.ts';
 const recovering = 'cluster/decide/recovering-api-servers.ts';
 
 /** Mutants of the guards on API servers and rollouts. */
@@ -11,7 +11,7 @@ export const apiServerGuards: Mutant[] = [
       'A-01',
       'an API server stops only while all others serve',
       {
-        file: policy,
+        file: decideFile,
         find: 'replacement: [untilAllApiServersServe, untilKubernetesIsObserved, whileComponentsAreTooOld]',
         put: 'replacement: []',
       },
@@ -29,7 +29,7 @@ export const apiServerGuards: Mutant[] = [
     [
       'A-02',
       'an API server is not replaced while its etcd-rivers is unhealthy',
-      { file: policy, find: 'recovery: [untilEtcdRiversServes]', put: 'recovery: []' },
+      { file: decideFile, find: 'recovery: [untilEtcdRiversServes]', put: 'recovery: []' },
       {
         file: recovering,
         find: "['failing', 'restarting'].includes(one.condition)",
@@ -40,7 +40,7 @@ export const apiServerGuards: Mutant[] = [
       'A-02',
       'etcd-rivers stops only while all other API servers serve',
       {
-        file: policy,
+        file: decideFile,
         find: 'replacement: [untilOtherApiServersServe]',
         put: 'replacement: []',
       },

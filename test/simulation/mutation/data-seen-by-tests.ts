@@ -3,9 +3,9 @@ import { caughtByTest, type Mutant } from './mutant.ts';
 const retire = 'activities/steps/membership/retire.ts';
 const snapshot = 'cluster/etcd/snapshot.ts';
 const etcd = 'cluster/components/etcd.ts';
-const leftovers = { project: 'unit', file: 'activities/steps/membership/retire.test.ts' } as const;
-const taking = { project: 'unit', file: 'activities/etcd/snapshot.test.ts' } as const;
-const specs = { project: 'unit', file: 'cluster/components/component-spec.test.ts' } as const;
+const retireTests = { project: 'unit', file: 'activities/steps/membership/retire.test.ts' } as const;
+const snapshotTests = { project: 'unit', file: 'activities/etcd/snapshot.test.ts' } as const;
+const componentSpecTests = { project: 'unit', file: 'cluster/components/component-spec.test.ts' } as const;
 
 /** Mutants of the guards on etcd's data: file operations and snapshot checks. Unit tests catch them; the model has too little detail. */
 export const dataSeenByTests: Mutant[] = [
@@ -23,7 +23,7 @@ export const dataSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...caughtByTest({ ...leftovers, name: 'its directory is renamed into the trash, and nothing is deleted (W-02)' }, [
+  ...caughtByTest({ ...retireTests, name: 'its directory is renamed into the trash, and nothing is deleted (W-02)' }, [
     [
       'W-02',
       'a directory is renamed, and not deleted',
@@ -58,21 +58,24 @@ export const dataSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...caughtByTest({ ...specs, name: 'etcd does not start without its data directory' }, [
+  ...caughtByTest({ ...componentSpecTests, name: 'etcd does not start without its data directory' }, [
     [
       'W-06',
       'a member does not start without its directory',
       { file: etcd, find: "source_kind: 'required'", put: "source_kind: 'created'" },
     ],
   ]),
-  ...caughtByTest({ ...specs, name: 'after its first start, a member’s --initial-cluster does not list the member' }, [
+  ...caughtByTest(
+    { ...componentSpecTests, name: 'after its first start, a member’s --initial-cluster does not list the member' },
     [
-      'W-06',
-      'a settled member can’t come up on an empty directory',
-      { file: etcd, find: 'peerUrl(loopback(address))', put: 'peerUrl(address)' },
+      [
+        'W-06',
+        'a settled member can’t come up on an empty directory',
+        { file: etcd, find: 'peerUrl(loopback(address))', put: 'peerUrl(address)' },
+      ],
     ],
-  ]),
-  ...caughtByTest({ ...leftovers, name: 'its process is not stopped while the member is listed (W-08)' }, [
+  ),
+  ...caughtByTest({ ...retireTests, name: 'its process is not stopped while the member is listed (W-08)' }, [
     [
       'W-08',
       'the process of a listed member is not stopped',
@@ -84,18 +87,18 @@ export const dataSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...caughtByTest({ ...leftovers, name: 'it is not recorded as removed while the member is listed (W-08)' }, [
+  ...caughtByTest({ ...retireTests, name: 'it is not recorded as removed while the member is listed (W-08)' }, [
     [
       'W-08',
       'a listed member is not recorded as removed',
       {
         file: retire,
-        find: 'requireAllowed(checkMemberRemoved(etcd, mandate.node, membership),',
-        put: 'requireAllowed(allowed,',
+        find: 'checkMemberRemoved(etcd, mandate.node, membership),',
+        put: 'allowed,',
       },
     ],
   ]),
-  ...caughtByTest({ ...leftovers, name: 'when its member is not recorded as removed (W-08)' }, [
+  ...caughtByTest({ ...retireTests, name: 'when its member is not recorded as removed (W-08)' }, [
     [
       'W-08',
       'a directory goes to the trash only after its member is recorded as removed',
@@ -138,7 +141,7 @@ export const dataSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...caughtByTest({ ...taking, name: 'is rejected and not kept (W-10)' }, [
+  ...caughtByTest({ ...snapshotTests, name: 'is rejected and not kept (W-10)' }, [
     [
       'W-10',
       'an unreliable snapshot is rejected',

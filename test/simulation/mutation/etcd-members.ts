@@ -108,8 +108,8 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
     'a voter that can’t be observed does not count as in sync',
     {
       file: 'cluster/decide/etcd-maintenance.ts',
-      find: "sync !== 'synced');\n  return unsynced",
-      put: "sync === 'unsynced');\n  return unsynced",
+      find: "others.find(({ sync }) => sync !== 'synced')",
+      put: "others.find(({ sync }) => sync === 'unsynced')",
     },
     {
       file: 'cluster/etcd/quorum.ts',

@@ -8,10 +8,10 @@ const calls = { project: 'unit', file: 'test/unit/etcd-calls.test.ts' } as const
 const decisions = { project: 'unit', file: 'cluster/decide/membership.test.ts' } as const;
 const removals = { project: 'unit', file: 'activities/steps/membership/remove.test.ts' } as const;
 const rules = { project: 'unit', file: 'cluster/etcd/rules.test.ts' } as const;
-const looks = { project: 'unit', file: 'activities/etcd/observe.test.ts' } as const;
+const observeTests = { project: 'unit', file: 'activities/etcd/observe.test.ts' } as const;
 
 /** Mutants of the membership guards that the model does not simulate: how etcd is called, and how its responses are interpreted. */
-export const membersSeenByTests: Mutant[] = [
+export const membershipMutantsCaughtByTests: Mutant[] = [
   ...caughtByTest({ ...calls, name: 'members are only ever added as learners (I-05)' }, [
     ['I-05', 'nothing can add a voter', { file: gateway, find: 'isLearner: true', put: 'isLearner: false' }],
   ]),
@@ -70,7 +70,7 @@ export const membersSeenByTests: Mutant[] = [
       { file: 'cluster/decide/membership-surplus.ts', find: 'if (foreign)', put: "if (foreign?.id === '')" },
     ],
   ]),
-  ...caughtByTest({ ...looks, name: 'one member reports a different member list' }, [
+  ...caughtByTest({ ...observeTests, name: 'one member reports a different member list' }, [
     [
       'I-14',
       'etcd is unobservable while members report different member lists',
@@ -86,14 +86,14 @@ export const membersSeenByTests: Mutant[] = [
       { file: agreement, find: 'membershipKey(other) !== membershipKey(first)', put: 'first === undefined' },
     ],
   ]),
-  ...caughtByTest({ ...looks, name: 'two clusters have the same number of answering members' }, [
+  ...caughtByTest({ ...observeTests, name: 'two clusters have the same number of answering members' }, [
     [
       'I-14',
       'if two clusters tie, neither counts as ours',
       { file: observe, find: 'if (rival === undefined)', put: 'if (best !== undefined)' },
     ],
   ]),
-  ...caughtByTest({ ...looks, name: 'the only cluster that answers has none of our members' }, [
+  ...caughtByTest({ ...observeTests, name: 'the only cluster that answers has none of our members' }, [
     [
       'I-14',
       'a cluster without our members is not ours',

@@ -16,17 +16,17 @@ export interface Mutant {
   search: MutantSearch | { in: 'a test'; test: NamedTest };
 }
 
-export type Row = [rule: string, removes: string, ...edits: Edit[]];
+export type MutantRow = [rule: string, removes: string, ...edits: Edit[]];
 
 /** The maximum number of schedules (simulation runs with random faults) to try. A mutant that fails none of them has escaped. */
 const maxSchedulesPerMutant = 4000;
 
 /** Mutants that are caught by the exhaustive check of all states of small clusters. */
-export const caughtBySmallStates = (rows: Row[]): Mutant[] =>
+export const caughtBySmallStates = (rows: MutantRow[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, search: { in: 'small states' } }));
 
 /** Mutants that are caught by schedules of faults. */
-export const caughtBySchedules = (rows: Row[]): Mutant[] =>
+export const caughtBySchedules = (rows: MutantRow[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({
     rule,
     removes,
@@ -35,7 +35,7 @@ export const caughtBySchedules = (rows: Row[]): Mutant[] =>
   }));
 
 /** Mutants that are caught by schedules in which versions and roles change and people answer approval requests. */
-export const caughtByUpkeep = (rows: Row[]): Mutant[] =>
+export const caughtByUpkeep = (rows: MutantRow[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({
     rule,
     removes,
@@ -44,15 +44,20 @@ export const caughtByUpkeep = (rows: Row[]): Mutant[] =>
   }));
 
 /** Mutants that are caught by a named test, because the removed guard is in a layer that the model does not cover. */
-export const caughtByTest = (test: NamedTest, rows: Row[]): Mutant[] =>
+export const caughtByTest = (test: NamedTest, rows: MutantRow[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, search: { in: 'a test', test } }));
 
 /** The maximum number of rotation schedules per mutant. Each takes as long as dozens of ordinary schedules. */
-const mostRotations = 150;
+const maxRotationSchedulesPerMutant = 150;
 
 /** Mutants that are caught by rotation schedules. */
-export const caughtByRotations = (rows: Row[]): Mutant[] =>
-  rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, search: { in: 'rotations', most: mostRotations } }));
+export const caughtByRotations = (rows: MutantRow[]): Mutant[] =>
+  rows.map(([rule, removes, ...edits]) => ({
+    rule,
+    removes,
+    edits,
+    search: { in: 'rotations', most: maxRotationSchedulesPerMutant },
+  }));
 
 /** An edit that deletes the matched text, such as part of a condition. */
 export const deletionEdit = (edit: Omit<Edit, 'put'>): Edit => ({ ...edit, put: '' });

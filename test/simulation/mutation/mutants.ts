@@ -7,9 +7,9 @@ import type { Mutant } from './mutant.ts';
 import { oneWriter } from './one-writer.ts';
 import { rotationGuards } from './rotations.ts';
 import { removals } from './removals.ts';
-import { membersSeenByTests } from './members-seen-by-tests.ts';
+import { membershipMutantsCaughtByTests } from './members-seen-by-tests.ts';
 import { dataSeenByTests } from './data-seen-by-tests.ts';
-import { operatorSeenByTests } from './operator-seen-by-tests.ts';
+import { concurrencyGuardMutants } from './operator-seen-by-tests.ts';
 import { versionGuards } from './versions.ts';
 
 /**
@@ -23,9 +23,9 @@ export const mutants: readonly Mutant[] = [
   ...oneWriter,
   ...etcdMembers,
   ...apiServerGuards,
-  ...membersSeenByTests,
+  ...membershipMutantsCaughtByTests,
   ...dataSeenByTests,
-  ...operatorSeenByTests,
+  ...concurrencyGuardMutants,
   ...versionGuards,
   ...approvalGuards,
   ...rotationGuards,

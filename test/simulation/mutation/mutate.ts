@@ -12,7 +12,7 @@ export interface Edit {
 }
 
 /** Returns the source with the edit applied. @throws RangeError if the guard is not found, which means the mutant table is out of date */
-export function mutated(source: string, { file, after = '', find, put }: Edit): string {
+export function applyEdit(source: string, { file, after = '', find, put }: Edit): string {
   const begin = source.indexOf(after);
   const at = begin < 0 ? -1 : source.indexOf(find, begin);
   if (at < 0) throw new RangeError(`${file} has no ${JSON.stringify(find)} (any more)`);
@@ -30,7 +30,7 @@ export function mutate(edits: readonly Edit[]): void {
       const loaded = nextLoad(url, context);
       const fileEdits = edits.filter(({ file }) => url.endsWith(`/${file}`));
       if (fileEdits.length === 0) return loaded;
-      return { ...loaded, source: fileEdits.reduce(mutated, textOf(loaded.source)) };
+      return { ...loaded, source: fileEdits.reduce(applyEdit, textOf(loaded.source)) };
     },
   });
 }

@@ -2,18 +2,21 @@ import { deletionEdit, caughtByTest, type Mutant } from './mutant.ts';
 
 const fence = 'activities/fence.ts';
 const records = 'activities/store/records.ts';
-const asked = { project: 'unit', file: 'client/requests.test.ts' } as const;
-const fences = { project: 'unit', file: 'activities/fence.test.ts' } as const;
-const turns = { project: 'unit', file: 'activities/freeze-detector.test.ts' } as const;
-const stored = { project: 'integration', file: 'test/integration/store.test.ts' } as const;
+const requestsTest = { project: 'unit', file: 'client/requests.test.ts' } as const;
+const fenceTest = { project: 'unit', file: 'activities/fence.test.ts' } as const;
+const freezeDetectorTest = { project: 'unit', file: 'activities/freeze-detector.test.ts' } as const;
+const storeTest = { project: 'integration', file: 'test/integration/store.test.ts' } as const;
 
 /**
  * Mutants of the guards that keep two operations from changing a cluster at once. These guards rely on Temporal, on the management etcd
  * and on the age of an activity attempt. The simulation fakes all three, so each mutant names an ordinary test that catches it.
  */
-export const operatorSeenByTests: Mutant[] = [
+export const concurrencyGuardMutants: Mutant[] = [
   ...caughtByTest(
-    { ...asked, name: 'a running cluster workflow gets the request, and is never terminated or started twice (E-01)' },
+    {
+      ...requestsTest,
+      name: 'a running cluster workflow gets the request, and is never terminated or started twice (E-01)',
+    },
     [
       [
         'E-01',
@@ -31,17 +34,20 @@ export const operatorSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...caughtByTest({ ...asked, name: 'a running campaign is found, and is never terminated or started twice (E-01)' }, [
+  ...caughtByTest(
+    { ...requestsTest, name: 'a running campaign is found, and is never terminated or started twice (E-01)' },
     [
-      'E-01',
-      'a new campaign does not terminate the running campaign',
-      {
-        file: 'client/campaign.ts',
-        find: "earlier === 'found' ? 'USE_EXISTING'",
-        put: "earlier === 'found' ? 'TERMINATE_EXISTING'",
-      },
+      [
+        'E-01',
+        'a new campaign does not terminate the running campaign',
+        {
+          file: 'client/campaign.ts',
+          find: "earlier === 'found' ? 'USE_EXISTING'",
+          put: "earlier === 'found' ? 'TERMINATE_EXISTING'",
+        },
+      ],
     ],
-  ]),
+  ),
   ...caughtByTest(
     {
       project: 'workflow',
@@ -67,14 +73,14 @@ export const operatorSeenByTests: Mutant[] = [
       },
     ],
   ]),
-  ...caughtByTest({ ...fences, name: 'may not act after a newer operation has begun (E-02)' }, [
+  ...caughtByTest({ ...fenceTest, name: 'may not act after a newer operation has begun (E-02)' }, [
     [
       'E-02',
       'an activity with an outdated epoch must not act',
       deletionEdit({ file: fence, find: 'await epochs.assertCurrent(cluster, epoch);' }),
     ],
   ]),
-  ...caughtByTest({ ...stored, name: 'is an older epoch refused once a newer one was taken?' }, [
+  ...caughtByTest({ ...storeTest, name: 'is an older epoch refused once a newer one was taken?' }, [
     [
       'E-02',
       'no two operations get the same epoch',
@@ -86,7 +92,10 @@ export const operatorSeenByTests: Mutant[] = [
     ],
   ]),
   ...caughtByTest(
-    { ...stored, name: 'a record is written only under the current epoch, and only if it is unchanged since it was read' },
+    {
+      ...storeTest,
+      name: 'a record is written only under the current epoch, and only if it is unchanged since it was read',
+    },
     [
       [
         'E-03',
@@ -117,28 +126,28 @@ export const operatorSeenByTests: Mutant[] = [
       ],
     ],
   ),
-  ...caughtByTest({ ...fences, name: 'may not act in the last five seconds before its timeout (E-04)' }, [
+  ...caughtByTest({ ...fenceTest, name: 'may not act in the last five seconds before its timeout (E-04)' }, [
     [
       'E-04',
       'an activity attempt must not act in the last seconds before its timeout',
       { file: fence, find: 'info.startToCloseTimeoutMs - marginMilliseconds)', put: 'info.startToCloseTimeoutMs)' },
     ],
   ]),
-  ...caughtByTest({ ...fences, name: 'may not act after it was cancelled (E-04)' }, [
+  ...caughtByTest({ ...fenceTest, name: 'may not act after it was cancelled (E-04)' }, [
     [
       'E-04',
       'an attempt that was cancelled does nothing',
       { file: fence, find: '!cancellationSignal.aborted && ', put: '' },
     ],
   ]),
-  ...caughtByTest({ ...turns, name: 'but not after the worker was frozen' }, [
+  ...caughtByTest({ ...freezeDetectorTest, name: 'but not after the worker was frozen' }, [
     [
       'E-04',
       'an activity attempt must not act after its worker was frozen',
       { file: 'activities/freeze-detector.ts', find: 'at - state.last > maxHeartbeatGapMs', put: 'false as boolean' },
     ],
   ]),
-  ...caughtByTest({ ...fences, name: 'may not act if it became too old while the epoch was read (E-04)' }, [
+  ...caughtByTest({ ...fenceTest, name: 'may not act if it became too old while the epoch was read (E-04)' }, [
     [
       'E-04',
       'an attempt’s age is checked again after the epoch is read',

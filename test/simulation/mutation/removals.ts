@@ -1,22 +1,25 @@
 import { alwaysAllowEdit, deletionEdit, caughtBySmallStates, type Mutant } from './mutant.ts';
 
-const removal = 'cluster/etcd/removal.ts';
-const members = 'activities/etcd/members.ts';
-const healthy = { file: removal, after: 'export function mayRemoveHealthyVoter' };
-const failed = { file: removal, after: 'export function mayRemoveFailedVoter' };
+const removalFile = 'cluster/etcd/removal.ts';
+const membersFile = 'activities/etcd/members.ts';
+const inHealthyVoterGuard = { file: removalFile, after: 'export function mayRemoveHealthyVoter' };
+const inFailedVoterGuard = { file: removalFile, after: 'export function mayRemoveFailedVoter' };
 
 /** Mutants of the guards on removing etcd members. */
 export const removals: Mutant[] = caughtBySmallStates([
   [
     'I-01',
     'a quorum to commit the removal of a failed member',
-    alwaysAllowEdit({ ...failed, find: "hasQuorum({ members: [...others, { ...member, sync: 'unsynced' }] })," }),
+    alwaysAllowEdit({
+      ...inFailedVoterGuard,
+      find: "hasQuorum({ members: [...otherVoters, { ...member, sync: 'unsynced' }] }),",
+    }),
   ],
   [
     'I-01',
     'a quorum to commit the removal of a learner',
     {
-      file: removal,
+      file: removalFile,
       after: 'export function mayRemoveLearner',
       find: 'hasQuorum(etcd));',
       put: 'allowed);',
@@ -26,57 +29,57 @@ export const removals: Mutant[] = caughtBySmallStates([
     'I-02',
     'a quorum after the removal of a healthy voter',
     alwaysAllowEdit({
-      ...healthy,
+      ...inHealthyVoterGuard,
       find: "hasSyncedVoters({ rule: 'I-02', voters: after, needed, when, otherwise: 'writes would stop' }),",
     }),
   ],
   [
     'I-03',
     'etcd can survive one failure after the removal of a healthy voter',
-    { ...healthy, find: 'needed: needed + 1,', put: 'needed,' },
+    { ...inHealthyVoterGuard, find: 'needed: needed + 1,', put: 'needed,' },
   ],
   [
     'I-04',
     'no removal of a healthy voter while a learner exists',
-    { ...healthy, find: 'learnersOf(etcd).length === 0', put: 'etcd.members.length > 0' },
+    { ...inHealthyVoterGuard, find: 'learnersOf(etcd).length === 0', put: 'etcd.members.length > 0' },
   ],
   [
     'I-04',
     'no removal of a healthy voter before the last change has settled',
-    deletionEdit({ ...healthy, find: 'isStable(stableSeconds),' }),
+    deletionEdit({ ...inHealthyVoterGuard, find: 'isStable(stableSeconds),' }),
   ],
-  ['I-08', 'no removal of the leader', deletionEdit({ ...healthy, find: 'doesNotLead(etcd, memberId),' })],
+  ['I-08', 'no removal of the leader', deletionEdit({ ...inHealthyVoterGuard, find: 'doesNotLead(etcd, memberId),' })],
   [
     'I-08',
     'a failed member is not removed as a healthy one',
-    { ...healthy, find: "member.sync === 'unsynced'", put: "member.id === ''" },
+    { ...inHealthyVoterGuard, find: "member.sync === 'unsynced'", put: "member.id === ''" },
   ],
   [
     'I-08',
     'a member that can’t be observed is not removed as a healthy member',
-    { ...healthy, find: "member.sync === 'unknown'", put: "member.id === ''" },
+    { ...inHealthyVoterGuard, find: "member.sync === 'unknown'", put: "member.id === ''" },
   ],
   [
     'I-09',
     'removing a failed member requires a stated cause',
-    { ...failed, find: "cause === 'none'", put: "member.id === ''" },
+    { ...inFailedVoterGuard, find: "cause === 'none'", put: "member.id === ''" },
   ],
   [
     'I-09',
     'a failed member is given time to come back',
-    { ...failed, find: 'failedSeconds < graceSeconds', put: "member.id === ''" },
+    { ...inFailedVoterGuard, find: 'failedSeconds < graceSeconds', put: "member.id === ''" },
   ],
   [
     'I-09',
     'a member in sync does not count as failed',
-    { ...failed, find: "member.sync === 'synced'", put: "member.id === ''" },
+    { ...inFailedVoterGuard, find: "member.sync === 'synced'", put: "member.id === ''" },
   ],
   [
     'I-10',
     'no removal of the last voter, and a quorum after the removal of a healthy voter (I-02)',
-    { ...healthy, find: 'voters.length < 2', put: 'voters.length < 1' },
+    { ...inHealthyVoterGuard, find: 'voters.length < 2', put: 'voters.length < 1' },
     alwaysAllowEdit({
-      ...healthy,
+      ...inHealthyVoterGuard,
       find: "hasSyncedVoters({ rule: 'I-02', voters: after, needed, when, otherwise: 'writes would stop' }),",
     }),
   ],
@@ -90,7 +93,7 @@ export const removals: Mutant[] = caughtBySmallStates([
       put: 'member.id === id || member.name === id',
     },
     {
-      file: members,
+      file: membersFile,
       after: 'async function remove(',
       find: 'if (memberById(before, memberId) === undefined) return;',
       put: '',
@@ -100,32 +103,36 @@ export const removals: Mutant[] = caughtBySmallStates([
     'I-13',
     'no voter is removed as a learner',
     {
-      file: removal,
+      file: removalFile,
       after: 'export function mayRemoveLearner',
       find: "member.role === 'voter'",
       put: "member.id === ''",
     },
   ],
-  ['I-13', 'a learner that somebody else added stays', { file: removal, find: 'isOurs(member, recorded), ', put: '' }],
+  [
+    'I-13',
+    'a learner that somebody else added stays',
+    { file: removalFile, find: 'isOurs(member, recorded), ', put: '' },
+  ],
   [
     'I-15',
     'no removal of a healthy voter while an alarm is active or versions differ',
-    deletionEdit({ ...healthy, find: 'noAlarmOrUpgrade(etcd, staying),' }),
+    deletionEdit({ ...inHealthyVoterGuard, find: 'noAlarmOrUpgrade(etcd, staying),' }),
   ],
   [
     'I-15',
     'no removal of a failed member while etcd reports corrupt data',
-    { ...failed, find: "cause === 'corrupt'", put: "member.id !== ''" },
-    { ...failed, find: 'noCorruption({ members: otherVoters })', put: 'allowed' },
+    { ...inFailedVoterGuard, find: "cause === 'corrupt'", put: "member.id !== ''" },
+    { ...inFailedVoterGuard, find: 'noCorruption({ members: otherVoters })', put: 'allowed' },
   ],
   [
     'I-18',
     'no removal of a healthy voter that leaves fewer voters than are wanted',
-    deletionEdit({ ...healthy, find: 'isSizeSurplus(voters.length, wantedSize),' }),
+    deletionEdit({ ...inHealthyVoterGuard, find: 'isSizeSurplus(voters.length, wantedSize),' }),
   ],
   [
     'asked twice',
     'the guards are checked again right before a removal',
-    { file: members, find: 'requireAllowed(mayRemove(before),', put: 'requireAllowed({ kind: "allowed" },' },
+    { file: membersFile, find: 'requireAllowed(mayRemove(before),', put: 'requireAllowed({ kind: "allowed" },' },
   ],
 ]);

@@ -1,33 +1,37 @@
 import { deletionEdit, caughtByRotations, type Mutant } from './mutant.ts';
 
-const stages = 'cluster/certificates/trust.ts';
-const decision = 'cluster/decide/rotation.ts';
-const keyStages = 'cluster/encryption/key-change.ts';
-const serving = 'cluster/encryption/cipher-rollout.ts';
-const keyLook = 'workflows/campaigns/key-change-look.ts';
+const trustFile = 'cluster/certificates/trust.ts';
+const rotationFile = 'cluster/decide/rotation.ts';
+const keyChangeFile = 'cluster/encryption/key-change.ts';
+const cipherRolloutFile = 'cluster/encryption/cipher-rollout.ts';
+const keyChangeLookFile = 'workflows/campaigns/key-change-look.ts';
 
 /** Mutants of the guards on rotating certificates and keys. */
 export const rotationGuards: Mutant[] = caughtByRotations([
   [
     'C-01',
     'the new CA signs nothing until every component trusts it',
-    { file: stages, find: "if (state.stage === 'trust-both') return", put: "if (state.from === '') return" },
+    { file: trustFile, find: "if (state.stage === 'trust-both') return", put: "if (state.from === '') return" },
   ],
   [
     'C-01',
     'the old CA stays trusted while leaf certificates are reissued',
-    { file: stages, find: "state.stage === 'drop-old' ? [state.to]", put: "state.stage !== 'trust-both' ? [state.to]" },
+    {
+      file: trustFile,
+      find: "state.stage === 'drop-old' ? [state.to]",
+      put: "state.stage !== 'trust-both' ? [state.to]",
+    },
   ],
   [
     'C-01',
     'a stage waits until every container has the desired spec',
-    deletionEdit({ file: decision, find: 'if (drift !== undefined) return obstacle(drift);' }),
+    deletionEdit({ file: rotationFile, find: 'if (drift !== undefined) return obstacle(drift);' }),
   ],
   [
     'C-01',
     'a stage waits for nodes that can’t be observed',
     {
-      file: decision,
+      file: rotationFile,
       find: 'return [{ node: node.name, because',
       put: 'return [].slice() ?? [{ node: node.name, because',
     },
@@ -35,39 +39,43 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   [
     'C-01',
     'a stage waits for nodes that are leaving',
-    { file: decision, find: 'Object.keys(observation.departing ?? {})', put: 'Object.keys({})' },
+    { file: rotationFile, find: 'Object.keys(observation.departing ?? {})', put: 'Object.keys({})' },
   ],
   [
     'C-01',
     'certificates issued after a rollback are distinguished from those issued before the rotation',
-    { file: stages, find: "stage: 'reissue', insteadOf: to", put: "stage: 'reissue'" },
+    { file: trustFile, find: "stage: 'reissue', insteadOf: to", put: "stage: 'reissue'" },
   ],
   [
     'C-06',
     'the old token key stays valid until the tokens that it signed have expired',
-    { file: stages, find: "target === tokenSigner ? 'overlap' : 'drop-old'", put: "'drop-old'" },
+    { file: trustFile, find: "target === tokenSigner ? 'overlap' : 'drop-old'", put: "'drop-old'" },
   ],
   [
     'C-06',
     'a stage waits for the token overlap to end',
-    deletionEdit({ file: decision, find: 'if (Date.parse(observation.at) >= end) return [];' }),
-    { file: decision, find: 'return [{ because: `tokens that', put: 'return [].slice() ?? [{ because: `tokens that' },
+    deletionEdit({ file: rotationFile, find: 'if (Date.parse(observation.at) >= end) return [];' }),
+    {
+      file: rotationFile,
+      find: 'return [{ because: `tokens that',
+      put: 'return [].slice() ?? [{ because: `tokens that',
+    },
   ],
   [
     'C-05',
     'API servers can decrypt with a new key before any of them encrypts with it',
-    { file: keyStages, after: "case 'adding':", find: '[...settled, to]', put: '[to, ...settled]' },
+    { file: keyChangeFile, after: "case 'adding':", find: '[...settled, to]', put: '[to, ...settled]' },
   ],
   [
     'C-05',
     'the old key still decrypts while Secrets are rewritten',
-    { file: keyStages, find: '[to, ...settled]', put: '[to]' },
+    { file: keyChangeFile, find: '[to, ...settled]', put: '[to]' },
   ],
   [
     'C-05',
     'a stage waits until every API server has the desired encryption keys',
     deletionEdit({
-      file: serving,
+      file: cipherRolloutFile,
       find: 'if (configuredCiphers(container) !== wanted) return { node, because: `the API server on ${node} needs other keys` };',
     }),
   ],
@@ -75,12 +83,12 @@ export const rotationGuards: Mutant[] = caughtByRotations([
     'C-05',
     'a stage waits for API servers that can’t be observed',
     {
-      file: serving,
+      file: cipherRolloutFile,
       find: "if (seen?.state !== 'observed') return { node, because",
       put: "if (seen?.state !== 'observed') return undefined ?? { node: without[0] ?? '', because",
     },
     {
-      file: serving,
+      file: cipherRolloutFile,
       find: '!without.includes(one.node)',
       put: "!without.includes(one.node) && !one.because.includes('be observed')",
     },
@@ -97,7 +105,7 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   [
     'C-05',
     'rewriting ends only when a full pass finds no Secret encrypted with the old key',
-    deletionEdit({ file: keyLook, find: "if (pass.rewritten > 0) return 'busy';" }),
+    deletionEdit({ file: keyChangeLookFile, find: "if (pass.rewritten > 0) return 'busy';" }),
     {
       file: 'activities/encryption/rewrite-secrets.ts',
       find: 'await rewrite(stale.map(({ key }) => key));',
@@ -108,7 +116,7 @@ export const rotationGuards: Mutant[] = caughtByRotations([
     'C-05',
     'all Secrets are rewritten before the old key goes',
     {
-      file: keyStages,
+      file: keyChangeFile,
       after: "case 'leading':\n      return { ...record",
       find: "stage: 'rewriting'",
       put: "stage: 'dropping'",
@@ -117,7 +125,7 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   [
     'C-05',
     'API servers know of the new version of the transit key before the old one goes',
-    { file: keyStages, find: 'return kmsVersion(change.to);', put: 'return undefined;' },
+    { file: keyChangeFile, find: 'return kmsVersion(change.to);', put: 'return undefined;' },
     {
       file: 'cluster/encryption/cipher.ts',
       find: 'found.named === version && found.wrappedBy === version',

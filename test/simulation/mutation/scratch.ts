@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { mutated, type Edit } from './mutate.ts';
+import { applyEdit, type Edit } from './mutate.ts';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const leftOut = ['node_modules', '.git', '.lab'];
@@ -18,7 +18,7 @@ export async function withMutatedTree<T>(edits: readonly Edit[], use: (directory
     symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
     for (const edit of edits) {
       const path = join(directory, edit.file);
-      writeFileSync(path, mutated(readFileSync(path, 'utf8'), edit));
+      writeFileSync(path, applyEdit(readFileSync(path, 'utf8'), edit));
     }
     return await use(directory);
   } finally {

@@ -15,7 +15,7 @@ import { unsafeMembershipCalls } from '../small-states/membership.ts';
 export type MutantSearch =
   { in: 'small states' } | { in: 'schedules'; most: number; from: number } | { in: 'rotations'; most: number };
 
-export interface Catch {
+export interface CaughtMutant {
   /** Id of the rule or property that is broken. */
   property: string;
   /** How much work it took to catch the mutant, e.g. `7 schedules`. */
@@ -23,7 +23,7 @@ export interface Catch {
 }
 
 /** The first violation caused by the missing guard, or undefined if none is found. */
-export async function firstCatch(search: MutantSearch): Promise<Catch | undefined> {
+export async function firstCatch(search: MutantSearch): Promise<CaughtMutant | undefined> {
   switch (search.in) {
     case 'schedules':
       return searchSchedules(search);
@@ -34,20 +34,23 @@ export async function firstCatch(search: MutantSearch): Promise<Catch | undefine
   }
 }
 
-async function searchSmallStates(): Promise<Catch | undefined> {
+async function searchSmallStates(): Promise<CaughtMutant | undefined> {
   const { states, unsafe } = await unsafeMembershipCalls({ enough: 1 });
   const [found] = unsafe;
   return found && { property: found.rule, after: `${states} states` };
 }
 
-function searchDirectoryStates(): Catch | undefined {
+function searchDirectoryStates(): CaughtMutant | undefined {
   const { states, broken } = brokenDirectoryRules();
   const [rule] = broken;
   return rule === undefined ? undefined : { property: rule, after: `${states} directory states` };
 }
 
 /** Runs the regression seeds first, because random seeds rarely reach the same situations. */
-async function searchSchedules({ most, from }: Extract<MutantSearch, { in: 'schedules' }>): Promise<Catch | undefined> {
+async function searchSchedules({
+  most,
+  from,
+}: Extract<MutantSearch, { in: 'schedules' }>): Promise<CaughtMutant | undefined> {
   const specCache = createSpecCache();
   const regressionSeeds = regressions.map(([seed]) => seed).filter((seed) => isUpkeepSeed(seed) === isUpkeepSeed(from));
   const seeds = [...regressionSeeds, ...Array.from({ length: most }, (_, index) => from + index)];
@@ -60,7 +63,7 @@ async function searchSchedules({ most, from }: Extract<MutantSearch, { in: 'sche
 }
 
 /** Runs scripted rotations that are reversed at the worst moment. Random schedules hit that moment too rarely. */
-async function searchReversedRotations(): Promise<Catch | undefined> {
+async function searchReversedRotations(): Promise<CaughtMutant | undefined> {
   const specCache = createSpecCache();
   for (const [index, scenario] of reversedRotations.entries()) {
     const { violations } = (await playReversedRotation(scenario, specCache)).simulation.world;
@@ -70,7 +73,7 @@ async function searchReversedRotations(): Promise<Catch | undefined> {
   return undefined;
 }
 
-async function searchRotationSchedules(most: number): Promise<Catch | undefined> {
+async function searchRotationSchedules(most: number): Promise<CaughtMutant | undefined> {
   const specCache = createSpecCache();
   for (let seed = 1; seed <= most; seed += 1) {
     const { violations } = await runRotationSchedule({ schedule: rotationScheduleOf(seed, 240), specCache });

@@ -22,7 +22,7 @@ export function modelCampaignActivities(
   run: Run,
 ): CampaignActivities {
   const { world } = simulation;
-  const pair = { ca: '', certificate: '', privateKey: '' };
+  const emptyCredentials = { ca: '', certificate: '', privateKey: '' };
   const ports = {
     store: modelStore(simulation, rotationState, run),
     declarations: modelDeclarations(simulation),
@@ -31,7 +31,7 @@ export function modelCampaignActivities(
     vault: modelVault(simulation, rotationState, run),
     kubernetes: modelKubernetesOfCampaigns(simulation, rotationState, run),
     etcd: modelEtcdKeys(simulation, rotationState),
-    credentials: { etcd: async () => pair, kubernetes: async () => pair },
+    credentials: { etcd: async () => emptyCredentials, kubernetes: async () => emptyCredentials },
   };
   return { ...rotationActivities(ports), ...keyChangeActivities(ports) };
 }

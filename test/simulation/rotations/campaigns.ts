@@ -29,20 +29,20 @@ export interface Campaigns {
 const pauseSeconds = 2;
 
 /** How many times an activity is attempted before its failure reaches the campaign (workflows/proxies.ts). */
-const attempts = 3;
+const maxAttempts = 3;
 
 export function createCampaigns(simulation: Simulation, rotationState: RotationState): Campaigns {
   const open = new Set<Campaign>();
-  let number = 1;
+  let campaignNumber = 1;
   return {
     open,
     start: (of) => {
       if ([...open].some((one) => one.of === of)) return undefined;
       const campaign: Campaign = { of, run: undefined, crash: () => undefined };
       open.add(campaign);
-      number += 1;
+      campaignNumber += 1;
       logTrace(simulation.world, `campaign: ${of}`);
-      void run({ simulation, rotationState, campaign }, number).then((outcome) => {
+      void run({ simulation, rotationState, campaign }, campaignNumber).then((outcome) => {
         open.delete(campaign);
         logTrace(simulation.world, `campaign of ${of} ends: ${outcome}`);
       });
@@ -54,13 +54,13 @@ export function createCampaigns(simulation: Simulation, rotationState: RotationS
   };
 }
 
-interface Running {
+interface CampaignContext {
   simulation: Simulation;
   rotationState: RotationState;
   campaign: Campaign;
 }
 
-async function run(running: Running, number: number): Promise<string> {
+async function run(running: CampaignContext, number: number): Promise<string> {
   const { of } = running.campaign;
   try {
     return await (of === 'secrets' ? changeKey(running) : rotate(running, of, `to-${number}`));
@@ -71,7 +71,7 @@ async function run(running: Running, number: number): Promise<string> {
 }
 
 /** The loop of workflows/rotate-authority.workflow.ts. */
-async function rotate(running: Running, of: Rotatable, to: string): Promise<string> {
+async function rotate(running: CampaignContext, of: Rotatable, to: string): Promise<string> {
   const { simulation } = running;
   const activities = durableActivities(running);
   const target = { cluster: 'model', of };
@@ -87,7 +87,7 @@ async function rotate(running: Running, of: Rotatable, to: string): Promise<stri
 }
 
 /** The loop of workflows/secrets-key.workflow.ts. */
-async function changeKey(running: Running): Promise<string> {
+async function changeKey(running: CampaignContext): Promise<string> {
   const { simulation, rotationState } = running;
   const activities = durableActivities(running);
   await untilDone(running, () => activities.beginKeyChange({ cluster: 'model', by: 'ann' }));
@@ -105,7 +105,7 @@ async function changeKey(running: Running): Promise<string> {
 }
 
 /** Retries a campaign's first activity until it succeeds. A permanent refusal ends the campaign. */
-async function untilDone<T>(running: Running, act: () => Promise<T>): Promise<void> {
+async function untilDone<T>(running: CampaignContext, act: () => Promise<T>): Promise<void> {
   for (let done = false; !done;) {
     const throwIfPermanent = (error: CkeError) => {
       if (error.complaint.remedy === 'never') throw error;
@@ -117,7 +117,7 @@ async function untilDone<T>(running: Running, act: () => Promise<T>): Promise<vo
 
 /** Records a failure instead of throwing it. The caller retries on its next iteration. */
 async function tryAndRecordFailure<T>(
-  { rotationState }: Running,
+  { rotationState }: CampaignContext,
   act: () => Promise<T>,
   onError: (error: CkeError) => void = () => undefined,
 ): Promise<T | undefined> {
@@ -132,7 +132,7 @@ async function tryAndRecordFailure<T>(
 }
 
 /** Runs activities as Temporal does: if the worker dies, the attempt is repeated with the same input. */
-function durableActivities({ simulation, rotationState, campaign }: Running): CampaignActivities {
+function durableActivities({ simulation, rotationState, campaign }: CampaignContext): CampaignActivities {
   const attempt = async (name: keyof CampaignActivities, input: unknown): Promise<unknown> => {
     const attemptRun: Run = { epoch: Infinity, state: 'alive' };
     const activity = modelCampaignActivities(simulation, rotationState, attemptRun)[name] as (
@@ -157,7 +157,8 @@ function durableActivities({ simulation, rotationState, campaign }: Running): Ca
       try {
         return await attempt(name, input);
       } catch (error) {
-        const isFinal = !(error instanceof CkeError) || error.complaint.remedy === 'never' || attemptNumber >= attempts;
+        const isFinal =
+          !(error instanceof CkeError) || error.complaint.remedy === 'never' || attemptNumber >= maxAttempts;
         if (isFinal) throw error;
         await simulation.calls.sleep(1);
       }

@@ -2,11 +2,11 @@ import { kmsServerCipher } from '../../../cluster/encryption/cipher.ts';
 import { servingApiServers } from '../model/serving.ts';
 import type { Host, World } from '../model/world.ts';
 import { pick } from '../schedules.ts';
-import { pollKmsPlugin, write } from './secrets.ts';
+import { pollKmsPlugin, writeSecret } from './secrets.ts';
 import type { RotationState } from './rotation-state.ts';
 
 /** How long a token is in use. Shorter than the model's `token_overlap_hours`, during which both signing keys are valid. */
-const tokenSeconds = 60;
+const tokenUseSeconds = 60;
 
 /** The average interval at which an API server polls its KMS plugin. */
 const kmsPollSeconds = 8;
@@ -17,13 +17,13 @@ export function tickClusterUse(world: World, rotationState: RotationState): void
   const keys = [...rotationState.secrets.keys()];
   for (const host of servingApiServers(world)) {
     if (world.random() * kmsPollSeconds < 1) pollKmsPlugin(world, rotationState, host);
-    if (world.random() < 0.5) write(world, rotationState, host, pick(keys, Math.floor(world.random() * 64)));
+    if (world.random() < 0.5) writeSecret(world, rotationState, host, pick(keys, Math.floor(world.random() * 64)));
     const [signer] = apiServerFilesOn(host)?.tokens.signs ?? [];
     if (
       signer !== undefined &&
       !rotationState.tokens.some(({ key, until }) => key === signer && until > world.now + 50)
     )
-      rotationState.tokens.push({ key: signer, until: world.now + tokenSeconds });
+      rotationState.tokens.push({ key: signer, until: world.now + tokenUseSeconds });
   }
 }
 

@@ -1,5 +1,5 @@
 import { servingApiServers } from '../model/serving.ts';
-import { violate, type Host, type World } from '../model/world.ts';
+import { recordViolation, type Host, type World } from '../model/world.ts';
 import { apiServerFilesOn } from './cluster-use.ts';
 import { cipherNeededFor, storedValueText } from './stored-values.ts';
 import type { StoredValue, RotationState } from './rotation-state.ts';
@@ -10,7 +10,7 @@ export function checkDecryption(world: World, rotationState: RotationState): voi
     if (world.leftOut.has(host.name)) continue;
     for (const [key, value] of rotationState.secrets)
       if (!canRead(rotationState, host, value))
-        return violate(
+        return recordViolation(
           world,
           'P8',
           `the API server on ${host.name} can't read ${key}: it has ${apiServerFilesOn(host)?.ciphers?.join()}, but needs ${storedValueText(value)}`,

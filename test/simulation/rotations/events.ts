@@ -10,7 +10,7 @@ import { playEvent } from '../events.ts';
 import { injectFault } from '../faults.ts';
 import type { FleetShape } from '../model/fleet.ts';
 import { observe } from '../model/observe.ts';
-import { latest, logTrace } from '../model/world.ts';
+import { newestDeclaration, logTrace } from '../model/world.ts';
 import { pick } from '../schedules.ts';
 import { crash } from '../simulation.ts';
 import type { EventProfile } from '../event-profiles.ts';
@@ -22,26 +22,26 @@ import type { RotationScene } from './scene.ts';
  * unreachable nodes are excluded from a key change. `key`: the encryption key changes. `provider`: the encryption provider changes.
  * `crash`: the Temporal worker dies. `sweep`: all certificates are renewed.
  */
-type Kind = 'fleet' | 'harm' | 'rotate' | 'back' | 'leave out' | 'key' | 'provider' | 'crash' | 'sweep';
+type RotationEventKind = 'fleet' | 'harm' | 'rotate' | 'back' | 'leave out' | 'key' | 'provider' | 'crash' | 'sweep';
 
-const rare: Kind[] = ['harm', 'rotate', 'back', 'leave out', 'key', 'provider', 'crash', 'sweep'];
+const rareKinds: RotationEventKind[] = ['harm', 'rotate', 'back', 'leave out', 'key', 'provider', 'crash', 'sweep'];
 
 /** Returns 48 event kinds to pick from: each rare kind once, the `stressed` kinds again to make them likelier, and otherwise `fleet`. */
-const kindsOf = (stressed: Kind[]): Kind[] => {
-  const special = [...rare, ...stressed];
+const eventMix = (stressed: RotationEventKind[]): RotationEventKind[] => {
+  const special = [...rareKinds, ...stressed];
   return [...special, ...Array.from({ length: 48 - special.length }, () => 'fleet' as const)];
 };
 
 const rotationEventMixes = [
-  kindsOf(['harm', 'harm', 'harm']),
-  kindsOf(['crash', 'crash', 'back', 'back']),
-  kindsOf(['harm', 'crash', 'key', 'provider']),
-  kindsOf(['back', 'sweep', 'rotate']),
-  kindsOf([]),
+  eventMix(['harm', 'harm', 'harm']),
+  eventMix(['crash', 'crash', 'back', 'back']),
+  eventMix(['harm', 'crash', 'key', 'provider']),
+  eventMix(['back', 'sweep', 'rotate']),
+  eventMix([]),
 ];
 
-const rotationEventProfile = (shares: [EventProfile['kinds'][number], number][], edits: EditKind[]): EventProfile => ({
-  kinds: shares.flatMap(([kind, share]) => Array.from({ length: share }, () => kind)),
+const rotationEventProfile = (weights: [EventProfile['kinds'][number], number][], edits: EditKind[]): EventProfile => ({
+  kinds: weights.flatMap(([kind, share]) => Array.from({ length: share }, () => kind)),
   edited: ['kube-api', 'etcd', 'kubelet'],
   edits,
   isAccepted: keepsVoterQuorum,
@@ -112,7 +112,7 @@ export async function playRotationEvent(scene: RotationScene, shape: FleetShape,
 /** An operator reverses the rotation in progress. */
 function reverseRotation({ simulation, rotationState }: RotationScene): void {
   const { world } = simulation;
-  const [open] = openRotations(latest(world).trust);
+  const [open] = openRotations(newestDeclaration(world).trust);
   if (open === undefined) return;
   logTrace(world, `a person rolls back the rotation of ${open.of}`);
   const activities = modelCampaignActivities(simulation, rotationState, { epoch: Infinity, state: 'alive' });
@@ -130,7 +130,7 @@ function approveExclusions({ simulation, rotationState }: RotationScene): void {
   const now = new Date(world.now * 1000);
   const approvals = approvalFacts(rotationState.approvals, revision, now);
   for (const request of exclusionApprovalRequests({
-    declaration: latest(world),
+    declaration: newestDeclaration(world),
     observation: observe(world),
     approvals,
   })) {
@@ -147,10 +147,10 @@ export const vaultForPlugins = { address: 'https://10.0.0.5:8200' };
 
 function declareProvider({ simulation: { world } }: RotationScene, choice: number): void {
   const provider = pick(encryptionProviders, choice);
-  if (latest(world).secrets_encryption?.provider === provider) return;
+  if (newestDeclaration(world).secrets_encryption?.provider === provider) return;
   logTrace(world, `declared: Secrets are encrypted with ${provider}`);
   const secrets_encryption = provider === 'kms' ? { provider, vault: vaultForPlugins } : { provider };
-  world.declarations.push({ ...latest(world), secrets_encryption });
+  world.declarations.push({ ...newestDeclaration(world), secrets_encryption });
 }
 
 function askForRenewal({ simulation: { world } }: RotationScene): void {

@@ -3,7 +3,7 @@ import type { Store } from '../../../activities/store/store.ts';
 import type { ClusterTrust } from '../../../cluster/certificates/trust.ts';
 import { CkeError } from '../../../cluster/errors.ts';
 import type { Run } from '../calls.ts';
-import { latest } from '../model/world.ts';
+import { newestDeclaration } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';
 import type { RotationState } from './rotation-state.ts';
 
@@ -30,7 +30,7 @@ export function modelStore({ world, calls }: Simulation, rotationState: Rotation
     putTrust: (_cluster, trust, { expectedRevision }) =>
       write(`trust ${stagesOf(trust).join()}`, () => {
         if (world.declarations.length !== expectedRevision) throw conflict('the declaration');
-        return world.declarations.push({ ...latest(world), trust });
+        return world.declarations.push({ ...newestDeclaration(world), trust });
       }),
   };
   const store = {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { openRotations } from '../../../cluster/certificates/trust.ts';
 import { createSpecCache } from '../spec-cache.ts';
-import { latest } from '../model/world.ts';
+import { newestDeclaration } from '../model/world.ts';
 import { whyOldIssuersRemain } from './trust.ts';
 import { playReversedRotation, reversedRotations } from './reversed-rotations.ts';
 
@@ -12,7 +12,7 @@ test.each(reversedRotations)(
     const { world } = simulation;
     expect(world.violations, world.trace.join('\n')).toEqual([]);
     expect(world.trace.join('\n')).toContain(`delete to-2 of ${scenario.of}`);
-    expect(openRotations(latest(world).trust)).toEqual([]);
+    expect(openRotations(newestDeclaration(world).trust)).toEqual([]);
     expect(whyOldIssuersRemain(world)).toBeUndefined();
   },
 );

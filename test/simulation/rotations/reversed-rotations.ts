@@ -1,8 +1,8 @@
 import { kmsPluginAuthority } from '../../../cluster/certificates/certificate.ts';
 import { openRotations, rotatables, type Rotatable } from '../../../cluster/certificates/trust.ts';
 import type { SpecCache } from '../spec-cache.ts';
-import { latest, violate } from '../model/world.ts';
-import { crash, finish, settle, startOperation, tick } from '../simulation.ts';
+import { newestDeclaration, recordViolation } from '../model/world.ts';
+import { crash, finishCall, settle, startOperation, tick } from '../simulation.ts';
 import { modelCampaignActivities } from './activities.ts';
 import { createScene, type RotationScene } from './scene.ts';
 
@@ -26,7 +26,7 @@ export const reversedRotations: ReversedRotation[] = scriptedRotatables.flatMap(
 ]);
 
 /** The rotation must end within this many simulated seconds. */
-const longest = 900;
+const maxRotationSeconds = 900;
 
 /** Plays the scenario to its end, or until a property is violated. */
 export async function playReversedRotation(scenario: ReversedRotation, specCache: SpecCache): Promise<RotationScene> {
@@ -34,17 +34,18 @@ export async function playReversedRotation(scenario: ReversedRotation, specCache
   const scene = await createScene({ shape, seed: 1, specCache });
   const { simulation, campaigns } = scene;
   const { world } = simulation;
-  const deadline = world.now + longest;
+  const deadline = world.now + maxRotationSeconds;
   campaigns.start(scenario.of);
   await settle(simulation);
   for (let reversal: 'not yet' | 'back' = 'not yet'; campaigns.open.size > 0 && world.violations.length === 0;) {
-    if (world.now > deadline) violate(world, 'P13', `the rotation of ${scenario.of} has not ended after ${longest} s`);
-    if (simulation.run === undefined) await begin(scene);
+    if (world.now > deadline)
+      recordViolation(world, 'P13', `the rotation of ${scenario.of} has not ended after ${maxRotationSeconds} s`);
+    if (simulation.run === undefined) await startNextOperation(scene);
     const [next] = simulation.calls.pending;
     const shouldReverse = reversal === 'not yet' && next?.what.startsWith('install the files') && isReissuing(scene);
     const keepsCallPending = shouldReverse && scenario.while === 'the first new files are on their way';
     if (next === undefined) tick(simulation);
-    else if (!keepsCallPending) finish(world, next, 'done');
+    else if (!keepsCallPending) finishCall(world, next, 'done');
     await settle(simulation);
     if (!shouldReverse) continue;
     reversal = 'back';
@@ -54,20 +55,20 @@ export async function playReversedRotation(scenario: ReversedRotation, specCache
   return scene;
 }
 
-async function begin({ simulation }: RotationScene): Promise<void> {
+async function startNextOperation({ simulation }: RotationScene): Promise<void> {
   tick(simulation);
   startOperation(simulation);
   await settle(simulation);
 }
 
 const isReissuing = ({ simulation }: RotationScene): boolean =>
-  openRotations(latest(simulation.world).trust)[0]?.rotation.stage === 'reissue';
+  openRotations(newestDeclaration(simulation.world).trust)[0]?.rotation.stage === 'reissue';
 
 /** The manager dies, and none of its pending calls is sent. */
 function crashAndDropCalls({ simulation }: RotationScene): void {
   crash(simulation);
   for (const call of simulation.calls.pending.filter(({ run }) => run.state === 'dead'))
-    finish(simulation.world, call, 'not sent');
+    finishCall(simulation.world, call, 'not sent');
 }
 
 /** Reverses the rotation, and gives the campaign time to notice and react before anything else happens. */
@@ -77,7 +78,7 @@ async function reverseRotationAndWait({ simulation, rotationState }: RotationSce
   for (let iteration = 0; iteration < 8; iteration += 1) {
     await settle(simulation);
     for (const call of simulation.calls.pending.filter(({ run }) => run.epoch === Infinity))
-      finish(simulation.world, call, 'done');
+      finishCall(simulation.world, call, 'done');
     if (iteration > 0) tick(simulation);
   }
   await reversal;

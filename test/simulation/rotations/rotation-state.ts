@@ -5,7 +5,7 @@ import { rotatables, type Rotatable } from '../../../cluster/certificates/trust.
 
 /** The extra model state that schedules of certificate and key rotations need, in addition to hosts and containers. */
 export interface RotationState {
-  vault: VaultTruth;
+  vault: ModelVaultState;
   /** How each Secret in etcd is encrypted, by its key below /registry/secrets/. */
   secrets: Map<string, StoredValue>;
   /** Service account tokens in use. `until` is in simulated seconds. */
@@ -21,7 +21,7 @@ export interface RotationState {
   visibleTexts: string[];
 }
 
-export interface VaultTruth {
+export interface ModelVaultState {
   /** The issuer names of each CA, and the key pair names of the token signer. In each list, the default signer comes first. */
   issuers: Map<Rotatable | Authority, string[]>;
   /** The issuers that Vault trusts when a KMS plugin logs in with its certificate. */

@@ -4,17 +4,17 @@ import { rotationScheduleOf, runRotationSchedule } from './run-rotation-schedule
 
 /** This test always plays the same schedules. Use `npm run simulate -- --about rotations` to try new ones. */
 const firstSeed = Number(process.env['SIMULATION_SEED'] ?? 910_000);
-const schedules = Number(process.env['SIMULATED_SCHEDULES'] ?? 60);
+const maxSchedules = Number(process.env['SIMULATED_SCHEDULES'] ?? 60);
 
 const limitMilliseconds = 40_000;
-const length = 240;
+const eventsPerSchedule = 240;
 
 test('despite faults during CA and key rotations, credentials stay trusted, Secrets stay readable, and every rotation ends', async () => {
   const specCache = createSpecCache();
   const end = performance.now() + limitMilliseconds;
   let scheduleCount = 0;
-  for (let seed = firstSeed; seed < firstSeed + schedules && performance.now() < end; seed += 1) {
-    const schedule = rotationScheduleOf(seed, length);
+  for (let seed = firstSeed; seed < firstSeed + maxSchedules && performance.now() < end; seed += 1) {
+    const schedule = rotationScheduleOf(seed, eventsPerSchedule);
     const { violations, trace } = await runRotationSchedule({ schedule, specCache });
     const replay = `npm run simulate -- --about rotations --replay ${schedule.join(',')}`;
     expect(violations[0], `seed ${seed}\n${replay}\n${trace.slice(-60).join('\n')}`).toBeUndefined();

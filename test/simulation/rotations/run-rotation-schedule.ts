@@ -1,15 +1,15 @@
 import { rotatables } from '../../../cluster/certificates/trust.ts';
 import { kmsServerCipher } from '../../../cluster/encryption/cipher.ts';
-import { ciphersOf } from '../../../cluster/encryption/key-change.ts';
+import { apiServerCiphers } from '../../../cluster/encryption/key-change.ts';
 import { endFaults } from '../events.ts';
 import { lostMembers } from '../faults.ts';
 import type { SpecCache } from '../spec-cache.ts';
 import type { FleetShape } from '../model/fleet.ts';
-import { latest, seeded, violate, type World } from '../model/world.ts';
+import { newestDeclaration, seededRandom, recordViolation, type World } from '../model/world.ts';
 import { whyNotConverged } from '../plan-properties.ts';
 import type { ScheduleResult } from '../run-schedule.ts';
 import { pick } from '../schedules.ts';
-import { finish, settle, startOperation, tick } from '../simulation.ts';
+import { finishCall, settle, startOperation, tick } from '../simulation.ts';
 import { whyOldKeysRemain } from './decryption.ts';
 import { playRotationEvent, vaultForPlugins } from './events.ts';
 import { createScene, type RotationScene } from './scene.ts';
@@ -23,26 +23,26 @@ const shapes: FleetShape[] = [
 ];
 
 /** Once faults have ended, everything in progress must finish within this many simulated seconds. */
-const convergesWithin = 900;
+const convergenceSeconds = 900;
 
 /**
  * A schedule's entries are integers below this limit. `entry % 48` selects the kind of event, and `entry / 48` is the event's parameter.
  * For a `fleet` event, that parameter is itself an entry of a schedule without rotations.
  */
-const entries = 48 * 24 * 4096;
+const entryLimit = 48 * 24 * 4096;
 
 export function rotationScheduleOf(seed: number, length: number): number[] {
-  const random = seeded(seed);
-  return [seed, ...Array.from({ length }, () => Math.floor(random() * entries))];
+  const random = seededRandom(seed);
+  return [seed, ...Array.from({ length }, () => Math.floor(random() * entryLimit))];
 }
 
-interface Play {
+interface RotationScheduleInput {
   schedule: readonly number[];
   specCache: SpecCache;
 }
 
 /** Plays one schedule of faults and operator actions during CA and key rotations, then ends the faults and waits for convergence. */
-export async function runRotationSchedule({ schedule, specCache }: Play): Promise<ScheduleResult> {
+export async function runRotationSchedule({ schedule, specCache }: RotationScheduleInput): Promise<ScheduleResult> {
   const [first = 0, ...rest] = schedule;
   const shape = pick(shapes, first);
   const scene = await createScene({ shape, seed: first, specCache });
@@ -65,35 +65,42 @@ async function converge(scene: RotationScene): Promise<void> {
   endFaults(simulation);
   // Skip the convergence check if an etcd member has lost its data: these schedules have no operator who would restore the data.
   if (lostMembers(world).length > 0) return;
-  const deadline = world.now + convergesWithin;
+  const deadline = world.now + convergenceSeconds;
   while (campaigns.open.size > 0 || whyNotConverged(world, specCache) !== undefined || simulation.run !== undefined) {
-    keepPlugin(world);
+    redeclareKmsPluginIfNeeded(world);
     if (simulation.run === undefined) {
       tick(simulation);
       startOperation(simulation);
       await settle(simulation);
     }
     const [call] = simulation.calls.pending;
-    if (call) finish(world, call, 'done');
+    if (call) finishCall(world, call, 'done');
     else tick(simulation);
     await settle(simulation);
     if (world.violations.length > 0) return;
     if (world.now > deadline)
-      return violate(world, 'P13', `not converged ${convergesWithin} s after the last fault: ${whyNot(scene)}`);
+      return recordViolation(
+        world,
+        'P13',
+        `not converged ${convergenceSeconds} s after the last fault: ${describeNonConvergence(scene)}`,
+      );
   }
   const leftover = whyOldIssuersRemain(world) ?? whyOldKeysRemain(world, scene.rotationState);
-  if (leftover !== undefined) violate(world, 'C-01', `all campaigns have ended, but ${leftover}`);
+  if (leftover !== undefined) recordViolation(world, 'C-01', `all campaigns have ended, but ${leftover}`);
 }
 
 /** Declares the KMS plugin again if it was removed while API servers still need it. The blocker tells operators to do the same. */
-function keepPlugin(world: World): void {
+function redeclareKmsPluginIfNeeded(world: World): void {
   const { encryption } = world.records;
-  if (latest(world).secrets_encryption?.provider === 'kms') return;
-  if (encryption === undefined || !ciphersOf(encryption).includes(kmsServerCipher)) return;
-  world.declarations.push({ ...latest(world), secrets_encryption: { provider: 'kms', vault: vaultForPlugins } });
+  if (newestDeclaration(world).secrets_encryption?.provider === 'kms') return;
+  if (encryption === undefined || !apiServerCiphers(encryption).includes(kmsServerCipher)) return;
+  world.declarations.push({
+    ...newestDeclaration(world),
+    secrets_encryption: { provider: 'kms', vault: vaultForPlugins },
+  });
 }
 
-function whyNot({ campaigns, simulation, rotationState }: RotationScene): string {
+function describeNonConvergence({ campaigns, simulation, rotationState }: RotationScene): string {
   const open = [...campaigns.open].map(({ of }) => of).join();
   const { world, specCache, lastReport } = simulation;
   const reasons = [...(lastReport?.blockers ?? []), ...(lastReport?.waits ?? [])].map(({ because }) => because);

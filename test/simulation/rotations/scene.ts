@@ -6,9 +6,9 @@ import type { Declaration } from '../../../cluster/declaration/declaration.ts';
 import { wantedSpec } from '../../../cluster/decide/wanted-spec.ts';
 import type { SpecCache } from '../spec-cache.ts';
 import { convergedWorld } from '../model/create-world.ts';
-import { readSet } from '../model/file-sets.ts';
+import { parseInstalledSet } from '../model/file-sets.ts';
 import type { FleetShape } from '../model/fleet.ts';
-import { hostOf, latest } from '../model/world.ts';
+import { hostOf, newestDeclaration } from '../model/world.ts';
 import { createSimulation, type Simulation } from '../simulation.ts';
 import { fileActivities } from './activities.ts';
 import { createCampaigns, type Campaigns } from './campaigns.ts';
@@ -36,7 +36,7 @@ export async function createScene(input: {
   specCache: SpecCache;
 }): Promise<RotationScene> {
   const world = convergedWorld(input);
-  world.declarations = [withShortTokenOverlap(latest(world))];
+  world.declarations = [withShortTokenOverlap(newestDeclaration(world))];
   world.records = { ...world.records, encryption: { generation: 1, settled: [`secretbox ${firstKey}`] } };
   world.files = 'looked into';
   const simulation = createSimulation({ world, specCache: input.specCache });
@@ -57,15 +57,15 @@ export async function createScene(input: {
   return { simulation, rotationState, campaigns: createCampaigns(simulation, rotationState), seed: input.seed };
 }
 
-const declared = new WeakMap<Declaration, Declaration>();
+const shortOverlapCache = new WeakMap<Declaration, Declaration>();
 
 /** Always returns the same object for the same declaration, because specs are cached by the identity of that object. */
 function withShortTokenOverlap(declaration: Declaration): Declaration {
-  const known = declared.get(declaration) ?? {
+  const known = shortOverlapCache.get(declaration) ?? {
     ...declaration,
     ca_rotation: { ...declaration.ca_rotation, token_overlap_hours: overlapHours },
   };
-  declared.set(declaration, known);
+  shortOverlapCache.set(declaration, known);
   return known;
 }
 
@@ -73,7 +73,7 @@ function withShortTokenOverlap(declaration: Declaration): Declaration {
 async function seedFileSets(simulation: Simulation, rotationState: RotationState): Promise<void> {
   const { world, specCache } = simulation;
   const vault = modelVault(simulation, rotationState, { epoch: 1, state: 'alive' });
-  const declaration = latest(world);
+  const declaration = newestDeclaration(world);
   for (const node of declaration.nodes)
     for (const component of componentsOf(declaration, node)) {
       const wanted = wantedSpec({ declaration, observation: world, node }, component);
@@ -83,7 +83,7 @@ async function seedFileSets(simulation: Simulation, rotationState: RotationState
       const rendered = await renderFiles({ cluster: declaration.name, node: node.name, spec, vault, rotations: [] });
       const manifest = { digest: filesDigest(spec), certificates: rendered.certificates };
       const by = { cluster: declaration.name, epoch: 1 };
-      const set = readSet({ component, root: spec.root, files: rendered.files, manifest, by });
+      const set = parseInstalledSet({ component, root: spec.root, files: rendered.files, manifest, by });
       hostOf(world, node.name).fileSets.set(component, set);
       const labels = containerLabels({ mandate: { ...by, revision: 1 }, spec, certificates: rendered.certificates });
       Object.assign(container, { loaded: set, spec: specCache.textOf(wanted), labels });

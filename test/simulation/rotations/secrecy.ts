@@ -1,5 +1,5 @@
 import { notificationsOf } from '../../../cluster/notification.ts';
-import { violate } from '../model/world.ts';
+import { recordViolation } from '../model/world.ts';
 import type { RotationScene } from './scene.ts';
 import { secretMark } from './vault.ts';
 
@@ -9,14 +9,14 @@ import { secretMark } from './vault.ts';
  */
 export function checkSecrecy({ simulation, rotationState }: RotationScene): void {
   const { world, lastReport } = simulation;
-  const labels = [...world.hosts.values()].flatMap(({ containers }) =>
+  const labelsAndLogs = [...world.hosts.values()].flatMap(({ containers }) =>
     [...containers.values()].flatMap((container) => [...Object.values(container.labels), ...container.log]),
   );
   const report = lastReport && { ...lastReport, failed: [], revision: world.declarations.length, epoch: world.epoch };
   const textsBySource = {
     'an activity input, an activity result or a plan': rotationState.visibleTexts,
     'the simulation trace': world.trace,
-    'a label or a log of a container': labels,
+    'a label or a log of a container': labelsAndLogs,
     'a record': [JSON.stringify(world.records), ...world.declarations.map((one) => JSON.stringify(one))],
     'a report or a notification': report
       ? [JSON.stringify(report), JSON.stringify(notificationsOf('model', report))]
@@ -24,6 +24,6 @@ export function checkSecrecy({ simulation, rotationState }: RotationScene): void
   };
   for (const [where, texts] of Object.entries(textsBySource)) {
     const found = texts.find((text) => text.includes(secretMark));
-    if (found !== undefined) return violate(world, 'P12', `${where} has a secret: ${found.slice(0, 200)}`);
+    if (found !== undefined) return recordViolation(world, 'P12', `${where} has a secret: ${found.slice(0, 200)}`);
   }
 }

@@ -11,7 +11,7 @@ import type { Simulation } from '../simulation.ts';
 import { bytesOf } from './stored-values.ts';
 import type { DataKey, StoredValue, RotationState } from './rotation-state.ts';
 
-const registry = '/registry/secrets/';
+const secretsPrefix = '/registry/secrets/';
 
 /** The number of etcd keys that the model returns per page, regardless of the requested limit. */
 const pageSize = 3;
@@ -20,10 +20,10 @@ const pageSize = 3;
 export function modelEtcdKeys({ calls }: Simulation, rotationState: RotationState): EtcdClusters {
   const page: EtcdClusters['page'] = ({ query: { mark, after } }) =>
     calls.read(undefined, () => {
-      const all = [...rotationState.secrets.keys()].map((key) => registry + key).toSorted();
+      const all = [...rotationState.secrets.keys()].map((key) => secretsPrefix + key).toSorted();
       const left = all.filter((key) => after === undefined || key > after);
       const entries = left.slice(0, pageSize).map((key) => {
-        const stored = rotationState.secrets.get(key.slice(registry.length));
+        const stored = rotationState.secrets.get(key.slice(secretsPrefix.length));
         return { key, mark: stored === undefined ? '' : mark(bytesOf(stored)) };
       });
       return { entries, left: left.length, more: left.length > entries.length ? ('yes' as const) : ('no' as const) };
@@ -58,7 +58,7 @@ export function modelKubernetesOfCampaigns(
         act: () => {
           const servers = servingApiServers(world).filter(isReachable);
           if (servers.length === 0) throw unavailable();
-          write(world, rotationState, pick(servers, Math.floor(world.random() * 16)), `${namespace}/${name}`);
+          writeSecret(world, rotationState, pick(servers, Math.floor(world.random() * 16)), `${namespace}/${name}`);
         },
       }),
   };
@@ -70,7 +70,7 @@ function unavailable(): CkeError {
 }
 
 /** An API server encrypts a Secret with the first cipher in the configuration that it loaded at startup. */
-export function write(world: World, rotationState: RotationState, host: Host, key: string): void {
+export function writeSecret(world: World, rotationState: RotationState, host: Host, key: string): void {
   const [first] = host.containers.get('kube-apiserver')?.loaded?.ciphers ?? [];
   const value = first === undefined ? undefined : encrypted(first, dataKeyOf(world, rotationState, host));
   if (value !== undefined) rotationState.secrets.set(key, value);
@@ -83,17 +83,17 @@ function encrypted(cipher: string, dataKey: DataKey | undefined): StoredValue | 
   return parts.provider === 'kms' ? undefined : { provider: parts.provider, key: parts.key };
 }
 
-const processOf = ({ id, startedAt }: ModelContainer): string => `${id} ${startedAt}`;
+const processKeyOf = ({ id, startedAt }: ModelContainer): string => `${id} ${startedAt}`;
 
 /** Returns the data key of the host's API server process. Each process gets a key at startup; `pollKmsPlugin` replaces that key. */
 function dataKeyOf({ now }: World, { dataKeys, vault }: RotationState, host: Host): DataKey | undefined {
   const container = host.containers.get('kube-apiserver');
   if (!container?.loaded?.ciphers?.includes(kmsServerCipher)) return undefined;
-  const known = dataKeys.get(processOf(container));
+  const known = dataKeys.get(processKeyOf(container));
   if (known !== undefined) return known;
-  const made = newWrappedDataKey(vault, now);
-  dataKeys.set(processOf(container), made);
-  return made;
+  const newDataKey = newWrappedDataKey(vault, now);
+  dataKeys.set(processKeyOf(container), newDataKey);
+  return newDataKey;
 }
 
 /** Creates a data key. Just after a transit key rotation, the old version wraps the data key, but the plugin reports the new version. */
@@ -112,5 +112,5 @@ export function pollKmsPlugin(world: World, rotationState: RotationState, host: 
     dataKey.reportedVersion === rotationState.vault.transit.latest
   )
     return;
-  rotationState.dataKeys.set(processOf(container), newWrappedDataKey(rotationState.vault, world.now));
+  rotationState.dataKeys.set(processKeyOf(container), newWrappedDataKey(rotationState.vault, world.now));
 }

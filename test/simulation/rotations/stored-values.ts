@@ -4,7 +4,7 @@ import type { StoredValue } from './rotation-state.ts';
 const ascii = (text: string): number[] => Array.from(text, (character) => character.charCodeAt(0));
 
 /** Encodes a string field of a protobuf message. The text must be shorter than 128 bytes. */
-const field = (number: number, text: string): number[] => [(number << 3) | 2, text.length, ...ascii(text)];
+const protobufField = (number: number, text: string): number[] => [(number << 3) | 2, text.length, ...ascii(text)];
 
 /** The bytes stored in etcd, reduced to the part that is inspected: the prefix that names the provider and the key. */
 export function bytesOf(value: StoredValue): Uint8Array {
@@ -14,8 +14,8 @@ export function bytesOf(value: StoredValue): Uint8Array {
     case 'kms':
       return Uint8Array.from([
         ...ascii(`k8s:enc:kms:v2:${kmsPluginName}:`),
-        ...field(2, String(value.reportedVersion)),
-        ...field(3, `vault:v${value.wrappedBy}:x`),
+        ...protobufField(2, String(value.reportedVersion)),
+        ...protobufField(3, `vault:v${value.wrappedBy}:x`),
       ]);
     default:
       return Uint8Array.from(ascii(`k8s:enc:${value.provider}:v1:${value.key}:x`));

@@ -4,7 +4,7 @@ import { rotatables, signingIssuer, tokenSigner, trustedIssuers } from '../../..
 import type { Component } from '../../../cluster/components/component.ts';
 import { nodeNamed } from '../../../cluster/declaration/nodes.ts';
 import type { InstalledSet } from '../model/file-sets.ts';
-import { isReachable, latest, violate, type Host, type World } from '../model/world.ts';
+import { isReachable, newestDeclaration, recordViolation, type Host, type World } from '../model/world.ts';
 import type { RotationState } from './rotation-state.ts';
 
 /** The credentials that a running process presents and trusts, whether loaded at startup or reloaded from files. */
@@ -18,7 +18,8 @@ interface RunningCredentials {
 /** Running processes on nodes that are declared or still on record. Ignores nodes that an operator told the manager not to wait for. */
 function runningCredentials(world: World): RunningCredentials[] {
   const isTracked = (name: string) =>
-    !world.leftOut.has(name) && (nodeNamed(latest(world), name) ?? world.records.nodes?.[name]) !== undefined;
+    !world.leftOut.has(name) &&
+    (nodeNamed(newestDeclaration(world), name) ?? world.records.nodes?.[name]) !== undefined;
   return [...world.hosts.values()]
     .filter(({ name, power }) => power === 'on' && isTracked(name))
     .flatMap((host) =>
@@ -43,31 +44,31 @@ function runningCredentials(world: World): RunningCredentials[] {
  * in use is accepted by every API server.
  */
 export function checkTrust(world: World, { tokens, vault }: RotationState): void {
-  const live = runningCredentials(world);
+  const runningProcesses = runningCredentials(world);
   const presented = new Map<string, Map<string, RunningCredentials>>();
-  const signing = new Map<string, RunningCredentials | undefined>(tokens.map(({ key }) => [key, undefined]));
-  for (const presenter of live)
+  const signerByTokenKey = new Map<string, RunningCredentials | undefined>(tokens.map(({ key }) => [key, undefined]));
+  for (const presenter of runningProcesses)
     for (const { leaves, tokens: own } of presenter.presents) {
       for (const [authority, issuers] of leaves) recordPresentedIssuers(presented, { authority, issuers, presenter });
-      for (const key of own.signs) signing.set(key, presenter);
+      for (const key of own.signs) signerByTokenKey.set(key, presenter);
     }
   for (const [issuer, one] of presented.get(kmsPluginAuthority) ?? [])
     if (!vault.login.includes(issuer))
-      return violate(
+      return recordViolation(
         world,
         'P9',
         `Vault refuses the login of ${processLabel(one)}, which presents ${kmsPluginAuthority} ${issuer}`,
       );
-  for (const verifier of live)
+  for (const verifier of runningProcesses)
     for (const set of verifier.trusts) {
       for (const [authority, issuers] of set.trusted)
         for (const [issuer, one] of presented.get(authority) ?? [])
           if (!issuers.includes(issuer))
-            return violate(world, 'P9', untrustedMessage(verifier, `${authority} ${issuer}`, one));
+            return recordViolation(world, 'P9', untrustedMessage(verifier, `${authority} ${issuer}`, one));
       if (verifier.component !== 'kube-apiserver') continue;
-      for (const [key, one] of signing)
+      for (const [key, one] of signerByTokenKey)
         if (!set.tokens.verifies.includes(key))
-          return violate(world, 'P9', untrustedMessage(verifier, `tokens of ${key}`, one));
+          return recordViolation(world, 'P9', untrustedMessage(verifier, `tokens of ${key}`, one));
     }
 }
 
@@ -97,19 +98,19 @@ const processLabel = (one: RunningCredentials): string => `${one.component} on $
 
 /** Called after all rotations have ended. Names a process that still presents or trusts an issuer other than the current one. */
 export function whyOldIssuersRemain(world: World): string | undefined {
-  const { trust } = latest(world);
+  const { trust } = newestDeclaration(world);
   for (const one of runningCredentials(world).filter(({ host }) => isReachable(host)))
-    for (const of of rotatables) {
-      const wanted = [signingIssuer(trust, of), trustedIssuers(trust, of)?.join()];
+    for (const rotatable of rotatables) {
+      const wanted = [signingIssuer(trust, rotatable), trustedIssuers(trust, rotatable)?.join()];
       if (wanted[0] === undefined) continue;
       for (const set of [...one.presents, ...one.trusts]) {
         const [presented, trusted] =
-          of === tokenSigner
+          rotatable === tokenSigner
             ? [set.tokens.signs, set.tokens.verifies]
-            : [set.leaves.get(of) ?? [], set.trusted.get(of) ?? []];
+            : [set.leaves.get(rotatable) ?? [], set.trusted.get(rotatable) ?? []];
         const old = [...presented, ...trusted].find((issuer) => issuer !== wanted[0]);
         if (old !== undefined)
-          return `${processLabel(one)} still presents or trusts ${old} of ${of}, but the current issuer is ${wanted[0]}`;
+          return `${processLabel(one)} still presents or trusts ${old} of ${rotatable}, but the current issuer is ${wanted[0]}`;
       }
     }
   return undefined;

@@ -19,10 +19,10 @@ export function modelVault({ world, calls }: Simulation, rotationState: Rotation
   const issuersOf = (of: Rotatable | Authority) => vault.issuers.get(of) ?? [];
   const requireIssuers = (of: Rotatable | Authority, names: readonly string[] | undefined): string[] => {
     const missing = names?.find((name) => !issuersOf(of).includes(name));
-    if (missing !== undefined) throw notThere(`${of} has no ${missing}`);
+    if (missing !== undefined) throw missingInVaultError(`${of} has no ${missing}`);
     return [...(names ?? issuersOf(of))];
   };
-  const port: Partial<Vault> = {
+  const fakeVault: Partial<Vault> = {
     issue: async ({ request }) => {
       const [issuer = ''] = requireIssuers(
         request.authority,
@@ -48,7 +48,7 @@ export function modelVault({ world, calls }: Simulation, rotationState: Rotation
     encryptionConfiguration: async ({ ciphers = [] }) => {
       const keys = ciphers.map(splitCipher).flatMap((one) => ('key' in one && one.provider !== 'kms' ? [one.key] : []));
       const missing = keys.find((key) => !vault.keys.has(key));
-      if (missing !== undefined) throw notThere(`no key ${missing}`);
+      if (missing !== undefined) throw missingInVaultError(`no key ${missing}`);
       return `ciphers ${ciphers.join()}\n${secret(`keys ${keys.join()}`)}`;
     },
     registryLogin: async () => ({ username: 'robot', password: secret('password') }),
@@ -83,9 +83,9 @@ export function modelVault({ world, calls }: Simulation, rotationState: Rotation
         vault.transit.oldest = Math.max(vault.transit.oldest, version);
       }),
   };
-  return port as Vault;
+  return fakeVault as Vault;
 }
 
-function notThere(message: string): CkeError {
+function missingInVaultError(message: string): CkeError {
   return new CkeError({ code: 'NotInitialised', message: `Vault: ${message}`, remedy: 'retry' });
 }

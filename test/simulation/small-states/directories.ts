@@ -1,4 +1,4 @@
-import { mayStartEmpty, mayWipe, type WipeDirectory } from '../../../cluster/etcd/directory.ts';
+import { mayStartEmpty, mayWipe, type WipeFacts } from '../../../cluster/etcd/directory.ts';
 import type { EtcdRecord } from '../../../cluster/observation.ts';
 import { etcdStates, peerUrlOf, type EtcdState } from './etcd-states.ts';
 
@@ -9,15 +9,15 @@ import { etcdStates, peerUrlOf, type EtcdState } from './etcd-states.ts';
 export function brokenDirectoryRules(): { states: number; allowed: number; broken: string[] } {
   const broken = new Set<string>();
   let [states, allowed] = [0, 0];
-  for (const state of calmStates())
-    for (const wipe of wipesOn(state)) {
+  for (const state of statesUpToThreeMembers())
+    for (const wipe of wipeCasesFor(state)) {
       states += 1;
       if (mayWipe(wipe).kind !== 'allowed') continue;
       allowed += 1;
       const rule = ruleBrokenByWiping(wipe);
       if (rule !== undefined) broken.add(rule);
     }
-  for (const { etcd } of calmStates())
+  for (const { etcd } of statesUpToThreeMembers())
     for (const record of records)
       for (const member of [undefined, ...etcd.members]) {
         states += 1;
@@ -36,12 +36,12 @@ const records: EtcdRecord[] = [
 ];
 
 /** States with at most three members are enough. The directory rules do not depend on alarms or on the cluster size. */
-function* calmStates(): Generator<EtcdState> {
+function* statesUpToThreeMembers(): Generator<EtcdState> {
   for (const state of etcdStates())
     if (state.etcd.members.length <= 3 && state.wantedSize === 3 && state.seconds === 0) yield state;
 }
 
-function* wipesOn({ etcd }: EtcdState): Generator<WipeDirectory> {
+function* wipeCasesFor({ etcd }: EtcdState): Generator<WipeFacts> {
   for (const memberId of [undefined, '1', '6', '99'])
     for (const clusterId of [undefined, '77', '66'])
       for (const container of ['stopped', 'absent', 'running', 'unknown'] as const)
@@ -57,12 +57,12 @@ function* wipesOn({ etcd }: EtcdState): Generator<WipeDirectory> {
 }
 
 /** Returns the id of the rule that trashing this directory would break (W-01, W-03 or W-07), or undefined if trashing is safe. */
-function ruleBrokenByWiping({ directory, container, etcd, peerUrl, condemned }: WipeDirectory): string | undefined {
+function ruleBrokenByWiping({ directory, container, etcd, peerUrl, condemned }: WipeFacts): string | undefined {
   if (container === 'running' || container === 'unknown') return 'W-07';
   const { memberId, clusterId } = directory;
   if (memberId === undefined) {
-    const isCounted = etcd.members.some(({ peerUrls }) => peerUrls.includes(peerUrl));
-    return isCounted || condemned === 'no' ? 'W-03' : undefined;
+    const hasMemberAtPeerUrl = etcd.members.some(({ peerUrls }) => peerUrls.includes(peerUrl));
+    return hasMemberAtPeerUrl || condemned === 'no' ? 'W-03' : undefined;
   }
   if (etcd.members.some(({ id }) => id === memberId)) return 'W-01';
   return clusterId !== etcd.clusterId && condemned === 'no' ? 'W-01' : undefined;

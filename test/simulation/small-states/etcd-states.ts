@@ -14,7 +14,7 @@ export interface EtcdState {
 type Sync = EtcdMember['sync'];
 
 const syncs: Sync[] = ['synced', 'unsynced', 'unknown'];
-const learners: (Partial<EtcdMember> | undefined)[] = [
+const learnerVariants: (Partial<EtcdMember> | undefined)[] = [
   undefined,
   { name: '', sync: 'unsynced' },
   { sync: 'unsynced', appliedIndex: '40000' },
@@ -32,7 +32,7 @@ const disturbances: ((members: EtcdMember[]) => EtcdMember[])[] = [
 export function* etcdStates(): Generator<EtcdState> {
   for (let size = 1; size <= 5; size += 1)
     for (const voters of combinations(size))
-      for (const learner of learners)
+      for (const learner of learnerVariants)
         for (const disturb of size < 5 ? disturbances : disturbances.slice(0, 1))
           for (const wantedSize of [1, 3, 5])
             for (const seconds of [0, 3600]) {

@@ -13,7 +13,7 @@ export type MembershipCall =
   | { kind: 'remove learner'; memberId: string; recorded: string };
 
 /** Every call that could be requested in a state. One call deliberately identifies its member by name instead of by id (I-11). */
-export function callsOn({ etcd }: EtcdState): MembershipCall[] {
+export function possibleCallsIn({ etcd }: EtcdState): MembershipCall[] {
   const ids = etcd.members.map(({ id }) => id);
   const [first] = etcd.members;
   return [
@@ -52,7 +52,7 @@ export async function receiverOf({ etcd, wantedSize, seconds }: EtcdState, call:
   };
   const ports = {
     facts: async () => etcd,
-    gatewayOf: (_reach: unknown, { id }: EtcdMember) => gateway(id),
+    gatewayOf: (_target: unknown, { id }: EtcdMember) => gateway(id),
     syncedGateway: () => gateway('any'),
   };
   const client = createMembershipClient(ports as unknown as Parameters<typeof createMembershipClient>[0]);
@@ -66,14 +66,14 @@ export async function receiverOf({ etcd, wantedSize, seconds }: EtcdState, call:
 
 const membershipOf = (memberId: string): Membership => ({ directory: 'm-1', state: 'settled', memberId });
 
-const reach = { cluster: 'model', nodes: [], credentials: {}, knownMembers: [] };
+const fakeTarget = { cluster: 'model', nodes: [], credentials: {}, knownMembers: [] };
 
 function sendMembershipCall(
   client: MembershipClient,
   { wantedSize, seconds }: Omit<EtcdState, 'etcd'>,
   call: MembershipCall,
 ) {
-  const target = reach as unknown as Parameters<MembershipClient['removeLearner']>[0];
+  const target = fakeTarget as unknown as Parameters<MembershipClient['removeLearner']>[0];
   switch (call.kind) {
     case 'add':
       return client.addLearner({ ...target, ...call, wantedSize, stableSeconds: seconds });

@@ -1,5 +1,5 @@
 import { etcdStates, type EtcdState } from './etcd-states.ts';
-import { callsOn, receiverOf, type MembershipCall } from './membership-calls.ts';
+import { possibleCallsIn, receiverOf, type MembershipCall } from './membership-calls.ts';
 import { ruleBrokenBy } from './unsafe.ts';
 
 export interface UnsafeCall {
@@ -17,7 +17,7 @@ export async function unsafeMembershipCalls({ enough }: { enough: number }) {
   let [states, sent] = [0, 0];
   for (const state of etcdStates()) {
     states += 1;
-    for (const call of callsOn(state)) {
+    for (const call of possibleCallsIn(state)) {
       const receiver = await receiverOf(state, call);
       if (receiver === undefined) continue;
       sent += 1;

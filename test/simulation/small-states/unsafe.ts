@@ -9,7 +9,7 @@ import type { MembershipCall } from './membership-calls.ts';
 export function ruleBrokenBy(call: MembershipCall, state: EtcdState, receiver: string): string | undefined {
   const { members } = state.etcd;
   const voters = members.filter(({ role }) => role === 'voter');
-  if (inSync(voters) < majority(voters.length)) return 'I-01';
+  if (countInSync(voters) < majority(voters.length)) return 'I-01';
   if (call.kind === 'add') return brokenByAddition(call, state, voters);
   const subject = members.find(({ id }) => id === call.memberId);
   if (subject === undefined) return 'I-11';
@@ -25,11 +25,11 @@ export function ruleBrokenBy(call: MembershipCall, state: EtcdState, receiver: s
   }
 }
 
-const inSync = (members: EtcdMember[]): number => members.filter(({ sync }) => sync === 'synced').length;
+const countInSync = (members: EtcdMember[]): number => members.filter(({ sync }) => sync === 'synced').length;
 const majority = (size: number): number => (size - (size % 2)) / 2 + 1;
-const learnersIn = ({ etcd }: EtcdState): number => etcd.members.filter(({ role }) => role === 'learner').length;
+const countLearners = ({ etcd }: EtcdState): number => etcd.members.filter(({ role }) => role === 'learner').length;
 
-function isDisturbed(members: EtcdMember[]): boolean {
+function hasMixedVersionsOrAlarm(members: EtcdMember[]): boolean {
   const voters = members.filter(({ role }) => role === 'voter');
   const versions = new Set(voters.filter(({ sync }) => sync === 'synced').map(({ version }) => version));
   return (versions.size > 1 && voters.length > 2) || members.some(({ alarms }) => alarms.length > 0);
@@ -40,10 +40,10 @@ type Add = Extract<MembershipCall, { kind: 'add' }>;
 function brokenByAddition({ peerUrl }: Add, state: EtcdState, voters: EtcdMember[]) {
   const { members } = state.etcd;
   if (members.some(({ peerUrls }) => peerUrls.includes(peerUrl))) return 'I-12';
-  if (inSync(voters) < voters.length) return 'I-06';
-  if (learnersIn(state) > 0 || state.seconds < 10) return 'I-04';
+  if (countInSync(voters) < voters.length) return 'I-06';
+  if (countLearners(state) > 0 || state.seconds < 10) return 'I-04';
   if (voters.length > state.wantedSize) return 'I-18';
-  return isDisturbed(members) ? 'I-15' : undefined;
+  return hasMixedVersionsOrAlarm(members) ? 'I-15' : undefined;
 }
 
 type Promote = Extract<MembershipCall, { kind: 'promote' }>;
@@ -60,9 +60,9 @@ function brokenByPromotion(
   const behind = 50_000 - Number(subject.appliedIndex);
   if (subject.role === 'voter' || subject.name === '' || behind > 1000) return 'I-07';
   if (directory !== 'matches' || caughtUpSeconds < 2) return 'I-07';
-  if (voters.length > 1 && inSync(voters) < majority(voters.length + 1)) return 'I-02';
+  if (voters.length > 1 && countInSync(voters) < majority(voters.length + 1)) return 'I-02';
   if (members.find(({ id }) => id === receiver)?.leader !== 'leader') return 'I-17';
-  return isDisturbed(members) ? 'I-15' : undefined;
+  return hasMixedVersionsOrAlarm(members) ? 'I-15' : undefined;
 }
 
 function brokenByRemoval(member: EtcdMember, state: EtcdState, voters: EtcdMember[]) {
@@ -70,11 +70,12 @@ function brokenByRemoval(member: EtcdMember, state: EtcdState, voters: EtcdMembe
   const { wantedSize, seconds } = state;
   if (voters.length < 2) return 'I-10';
   if (member.role === 'learner' || member.sync !== 'synced' || member.leader !== 'follower') return 'I-08';
-  if (inSync(remaining) < majority(remaining.length)) return 'I-02';
-  if (inSync(remaining) - 1 < majority(remaining.length) && !(wantedSize < 3 && remaining.length < 3)) return 'I-03';
+  if (countInSync(remaining) < majority(remaining.length)) return 'I-02';
+  if (countInSync(remaining) - 1 < majority(remaining.length) && !(wantedSize < 3 && remaining.length < 3))
+    return 'I-03';
   if (voters.length <= wantedSize) return 'I-18';
-  if (learnersIn(state) > 0 || seconds < 10) return 'I-04';
-  return isDisturbed(state.etcd.members) ? 'I-15' : undefined;
+  if (countLearners(state) > 0 || seconds < 10) return 'I-04';
+  return hasMixedVersionsOrAlarm(state.etcd.members) ? 'I-15' : undefined;
 }
 
 type RemoveFailedCall = Extract<MembershipCall, { kind: 'remove failed' }>;

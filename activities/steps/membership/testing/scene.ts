@@ -3,7 +3,7 @@ import type { ObservedEtcd } from '../../../../cluster/etcd/quorum.ts';
 import type { EtcdRecord, Membership, ObservedNode } from '../../../../cluster/observation.ts';
 import type { EtcdPorts } from '../../etcd-access.ts';
 
-export interface Scene {
+export interface FakeEtcdState {
   etcd: ObservedEtcd;
   /** The recorded memberships, by node name. */
   memberships: Record<string, Membership>;
@@ -21,7 +21,7 @@ export const mandate = { cluster: declaration.name, revision: 1, epoch: 7 };
  * Returns fake ports for the etcd activities, and `happened`, a log of the changes made through those ports. Only cp-1 to cp-3 are
  * declared.
  */
-export function sceneWith({ etcd, memberships, container, spec = '', directory = 'intact' }: Scene) {
+export function fakeEtcdPorts({ etcd, memberships, container, spec = '', directory = 'intact' }: FakeEtcdState) {
   const happened: string[] = [];
   const recordCall = (name: string) => async (what?: unknown) => {
     happened.push(`${name} ${JSON.stringify(what)}`);
