@@ -71,7 +71,7 @@ test.each<[string[], RegExp]>([
   [['init', 'prod', '--kms-from', '10.0.0.0/33'], /want a network/],
   [['init', 'prod', '--ssh-key', missing], /private key cannot be read/],
   [['init', 'Prod_1'], /want {3}up to 63 lower-case letters/],
-  [['kubeconfig', '--server', 'the first one'], /want an address of the API/],
+  [['kubeconfig', '--server', 'the first one'], /want an API server address/],
   [['kubeconfig', '--ttl', 'x'], /want a duration/],
   [['nodes', 'prepare', missing], /missing: cannot be read/],
   [['nodes', 'prepare', 'examples/demo.yaml', '--ssh-key', missing], /private key cannot be read/],

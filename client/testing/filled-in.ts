@@ -1,9 +1,9 @@
 /** Placeholders in help texts and messages, each with a sample value. */
 const values: [placeholder: RegExp, value: string][] = [
-  [/\$\{of\}|(?<=rotate-ca )NAME/gu, 'etcd-peer'],
+  [/\$\{(?:of|ca)\}|(?<=rotate-ca )NAME/gu, 'etcd-peer'],
   [/\$\{queue\}/gu, 'reboot'],
   [/\$\{here\}|\bPLACE\b/gu, 'bastion:/x.db'],
-  [/\$\{shown\}|SHA256:(?:Jd0yQ)?…|\bKEY\b/gu, `SHA256:${'A'.repeat(43)}`],
+  [/\$\{presentedKey\}|SHA256:(?:Jd0yQ)?…|\bKEY\b/gu, `SHA256:${'A'.repeat(43)}`],
   [/"…"/gu, 'TEXT'],
   // A `${…}` directly after a letter only appends a flag or another sentence, so a space replaces it.
   [/(?<=[a-z])\$\{[^}]*\}/gu, ' '],

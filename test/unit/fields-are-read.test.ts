@@ -67,6 +67,7 @@ const readIndirectly = [
   '.pools[].taints',
   '.pools[].kubelet',
   '.private_registries[].host',
+  '.ssh',
   '.ssh.bastion.port',
   '.ssh.bastion.user',
   '.trusted_rest_mappings[].resource',
