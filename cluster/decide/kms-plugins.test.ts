@@ -16,6 +16,7 @@ import {
   patchContainers,
   outdated,
   stopped,
+  unhealthy,
 } from './testing/situations.ts';
 
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
@@ -92,6 +93,12 @@ describe('an API server that needs the KMS plugin', () => {
     expect(planReasons(facts)).toContain(
       'waiting for vault-kms on cp-1: it is restarting; its last log line: Error: unknown flag',
     );
+  });
+
+  test('is not replaced until the plugin is logged in, even if the API server is unhealthy', () => {
+    const broken = all(unhealthy('kube-apiserver', ...controlPlanes), crashLooping('vault-kms', ...controlPlanes));
+    const facts = broken(cluster(addingKms, { given: onSecretbox }));
+    expect(steps(facts).filter((line) => line.includes('run kube-apiserver'))).toEqual([]);
   });
 
   test('is not created until the plugin is logged in', () => {

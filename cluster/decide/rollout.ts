@@ -142,7 +142,7 @@ function selectReplacements({
   const proven = placements.some(isHealthyWithWantedSpec);
   const [missingCanary] = proven ? [] : missing;
   const whyHeld = (one: Placement) =>
-    (one.condition === 'failing' ? blockNewSpec?.(one) : blockReplacement?.(one)) ??
+    (one.condition === 'failing' ? withHealth(one, blockNewSpec?.(one)) : blockReplacement?.(one)) ??
     unproven ??
     (missingCanary && waitingForText(missingCanary));
   const replaceable = outdated
@@ -158,6 +158,10 @@ function selectReplacements({
     ],
   };
 }
+
+/** Adds the container's fault to the reason why it is not replaced, because nothing else reports that fault. */
+const withHealth = (one: Placement, because: string | undefined): string | undefined =>
+  because && `${one.component} on ${one.node.name} is not healthy (${describeContainerHealth(one)}), but ${because}`;
 
 /** Returns a `HeldWork` entry that delays the component on this node, or an empty list if `because` is undefined. */
 export const heldBy = (one: Placement, because: string | undefined): HeldWork[] =>

@@ -5,6 +5,7 @@ import { toEnrolledNode } from '../declaration/enrolled.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { predict } from './predict.ts';
+import { planReasons } from './testing/decided.ts';
 import { converged, declareInstead, requireObservedNode } from './testing/fleet.ts';
 import {
   all,
@@ -145,6 +146,11 @@ describe('a minor version upgrade of Kubernetes', () => {
           if (container?.spec !== undefined) container.spec = container.spec.replaceAll(`:v${newer}`, `:v${older}`);
         }
     expect(rounds(facts).flat()).not.toContain('run kubelet on worker-1');
+  });
+
+  test('an unhealthy kubelet that has to wait for the API servers is reported with its fault', () => {
+    const facts = all(unhealthy('kubelet', 'worker-1'), unreachable('cp-3'))(factsForUpgrade());
+    expect(planReasons(facts)).toContain('kubelet on worker-1 is not healthy (/readyz says 500)');
   });
 
   test('a stopped kubelet is started with its old spec in the first round', () => {
