@@ -79,6 +79,7 @@ describe('invalid settings are refused with a specific message', () => {
       good.replace("address: 'https", "addresses: ['https://v:1'], address: 'https"),
       /but not both/u,
     ],
+    ['an alias without an anchor', 'temporal: *x', /put quotes around a value that begins with \*/u],
     ['not YAML', 'temporal: [', /the settings of cke have/u],
     [
       'a Kubernetes manifest',

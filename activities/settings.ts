@@ -3,6 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { env } from 'node:process';
 import { parseDocument } from 'yaml';
 import { z } from 'zod';
+import { yamlValueOf } from '../cluster/declaration/yaml-value.ts';
 import { CkeError } from '../cluster/errors.ts';
 import { describeFileError } from '../cluster/file-errors.ts';
 import { closestName } from '../cluster/declaration/suggestion.ts';
@@ -44,7 +45,9 @@ function documentOf(path: string): unknown {
   );
   if (problems.length > 0) throw invalidSettingsError(path, problems);
   if (document.has('nodes')) throw notSettingsFileError(path);
-  return document.toJS() ?? {};
+  const parsed = yamlValueOf(document);
+  if ('problem' in parsed) throw invalidSettingsError(path, [parsed.problem]);
+  return parsed.value ?? {};
 }
 
 function notSettingsFileError(path: string): CkeError {

@@ -20,6 +20,11 @@ metadata: {name: a}
     expect(summariesOf(text)).toEqual(['web.yaml, document 2: ConfigMap a', 'web.yaml, document 3: Secret b']);
   });
 
+  test('an unquoted wildcard host is reported with the name of the file', () => {
+    const { problems } = read('apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  host: *.example.com');
+    expect(problems).toEqual([expect.stringMatching(/^web\.yaml.*invalid YAML.*put quotes around/u)]);
+  });
+
   test('each item of a List is read as an object', () => {
     const item = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
     const list = { apiVersion: 'v1', kind: 'List', items: [item('a'), item('b')] };

@@ -1,4 +1,5 @@
 import { parseAllDocuments, type Document, type Tags } from 'yaml';
+import { yamlValueOf } from '../../cluster/declaration/yaml-value.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { isDnsLabel } from '../../cluster/declaration/kubernetes-names.ts';
 import { issueAnnotation } from '../../cluster/resources/user/definition.ts';
@@ -47,10 +48,12 @@ function valueOf(document: Document, where: string, result: ParsedDocuments): un
   const duplicateKeys = document.errors.filter(({ code }) => code === 'DUPLICATE_KEY');
   for (const { linePos } of duplicateKeys)
     result.notes.push(`${where}: a key appears twice (line ${linePos?.[0].line ?? '?'}); the last one counts`);
-  if (syntaxError === undefined) return document.toJS({ maxAliasCount: 1000 });
-  result.problems.push(
-    `${where}: invalid YAML: ${syntaxError.message.split('\n')[0]}; look at the indentation, colons and quotes there`,
-  );
+  const parsed =
+    syntaxError === undefined
+      ? yamlValueOf(document, 1000)
+      : { problem: `${syntaxError.message.split('\n')[0]}; look at the indentation, colons and quotes there` };
+  if ('value' in parsed) return parsed.value;
+  result.problems.push(`${where}: invalid YAML: ${parsed.problem}`);
   return undefined;
 }
 

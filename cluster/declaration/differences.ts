@@ -1,5 +1,5 @@
 import type { Declaration } from './declaration.ts';
-import { isMapping } from './mapping.ts';
+import { isMapping, ownEntry } from './mapping.ts';
 
 export interface Changes {
   /** Lines such as `+ node worker-3` and `~ options.kube-scheduler.extra_args: 2 → 3 entries`. */
@@ -44,7 +44,9 @@ export function differences(before: unknown, after: unknown, path: string): stri
   if (JSON.stringify(before) === JSON.stringify(after)) return [];
   if (!isMapping(before) || !isMapping(after)) return [`~ ${path}: ${formatValue(before)} → ${formatValue(after)}`];
   const keys = [...new Set([...Object.keys(before), ...Object.keys(after)])];
-  return keys.flatMap((key) => differences(before[key], after[key], path === '' ? key : `${path}.${key}`));
+  return keys.flatMap((key) =>
+    differences(ownEntry(before, key), ownEntry(after, key), path === '' ? key : `${path}.${key}`),
+  );
 }
 
 function formatValue(value: unknown): string {

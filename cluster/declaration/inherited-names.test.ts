@@ -21,3 +21,8 @@ test('the removal of a node named `constructor` is reported', () => {
   const withWorker = (name: string) => accepted(document(worker(`address: 10.0.0.21, hostname: ${name}, user: cke`)));
   expect(changesBetween(withWorker('constructor'), withWorker('other')).removed).toEqual(['constructor']);
 });
+
+test('the addition of a pool named `constructor` is listed', () => {
+  const withPool = accepted(document({ pools: 'pools: [{name: constructor}]' }));
+  expect(changesBetween(accepted(document()), withPool).lines).toEqual([expect.stringContaining('pools.constructor')]);
+});
