@@ -67,8 +67,8 @@ const shortestPauseMilliseconds = 1_000;
 const longestPauseMilliseconds = 60_000;
 
 /**
- * Longest pause after a refused login, in milliseconds. A short pause is harmless: the connection caches the refusal, so a retry does not
- * attempt another login. But if Vault has a new SSH key, the next retry logs in with it.
+ * Longest pause after a refused login, in milliseconds. It is short, so that a new SSH key in Vault is used soon. Frequent retries don't
+ * burden sshd: the connection caches the refusal, and attempts no login with the same key.
  */
 const longestPauseWhenRefused = 10_000;
 

@@ -216,7 +216,7 @@ export function viewActivities({ store, declarations, observe }: ViewPorts): Pic
         revision,
         forecast: forecast(facts),
         identity,
-        ...(oldRuntimes.length > 0 && { oldRuntimes: oldRuntimes }),
+        ...(oldRuntimes.length > 0 && { oldRuntimes }),
       };
     },
   };

@@ -33,7 +33,7 @@ export async function probeComponent({ declaration, node, component, ca, openLoc
     // If sshd does not forward the port, a running component counts as healthy. The same applies to components without a health port.
     if (socket === 'not forwarded') return { state: 'healthy' };
     const { address: host } = node;
-    const createConnection = () => (healthPort.scheme === 'https' ? connect({ socket: socket, host, ca }) : socket);
+    const createConnection = () => (healthPort.scheme === 'https' ? connect({ socket, host, ca }) : socket);
     return await requestHealth(url, healthPort, { createConnection });
   } catch (error) {
     return { state: 'unknown', because: `port ${healthPort.port}: ${asError(error).message}` };

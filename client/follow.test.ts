@@ -27,7 +27,7 @@ test.each<[string, Parameters<typeof recordFinishedOperation>[1][], string[]]>([
     ['a', 'b'],
   ],
   [
-    'the work is included even if a quick operation without work followed it',
+    'the steps of an operation are included even if a quick operation without steps followed it',
     [finishedStatus('t1', []), { ...finishedStatus('t3', []), lastWork: { finishedAt: 't2', done: ['a'] } }],
     ['a'],
   ],

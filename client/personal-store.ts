@@ -12,8 +12,8 @@ interface User {
 }
 
 /**
- * Wraps the store (the management etcd) so that each change records its requester, because the approval policy may require that
- * somebody else approves the change.
+ * Wraps the store (the management etcd) so that each change that may need an approval records its requester. The approval policy may
+ * require that somebody else approves it.
  * For a user with a login, the worker writes the change under the name in the user's certificate. On the manager itself, the client
  * writes directly.
  */

@@ -116,7 +116,7 @@ export function viewCluster(input: {
     kubernetes: kubernetes.state === 'observed' ? 'observed' : { because: kubernetes.because },
     ...(kubernetes.state === 'observed' && kubernetes.dns && { dns: kubernetes.dns }),
     ...(observation.records.encryption && { encryption: observation.records.encryption }),
-    ...(oldRuntimes.length > 0 && { oldRuntimes: oldRuntimes }),
+    ...(oldRuntimes.length > 0 && { oldRuntimes }),
     ...(reboots.length > 0 && { reboots }),
     ...(repairs.length > 0 && { repairs }),
     ...(rebootPause && { rebootPause }),

@@ -66,7 +66,7 @@ async function checkAndAdvance(cluster: string, reportProgress: ReportProgress):
   try {
     const pace = await checkKeyChange(cluster, {
       activities: rotationActivities,
-      reportProgress: reportProgress,
+      reportProgress,
       wake,
     });
     return pace === 'busy' ? busySeconds : idleSeconds;

@@ -99,7 +99,7 @@ export async function deleteResourceAt(
     const path = (await resolveObjectPath(server.locate, object))?.path;
     if (path === undefined) return deleted;
     const { metadata } = objectMetadataSchema.parse(
-      await server.send({ method: 'GET', path: path, accept: metadataOnlyAccept('PartialObjectMetadata') }),
+      await server.send({ method: 'GET', path, accept: metadataOnlyAccept('PartialObjectMetadata') }),
     );
     const isOurs = metadata.managedFields?.some(isOurApplyEntry);
     if (!isOurs || metadata.deletionTimestamp !== undefined) return deleted;
@@ -109,7 +109,7 @@ export async function deleteResourceAt(
       propagationPolicy: 'Background',
       preconditions: { uid: metadata.uid },
     };
-    await server.send({ method: 'DELETE', path: path, body });
+    await server.send({ method: 'DELETE', path, body });
     return deleted;
   } catch (error) {
     return isMissing(error) ? deleted : refusalOf(error);

@@ -28,7 +28,7 @@ export async function listContainers(engine: Engine): Promise<ListedContainer[]>
       state: containerStateOf(State),
       upSeconds: upSeconds(Status),
       ...(exitCode === undefined ? {} : { exitCode }),
-      ...(endedSeconds === undefined ? {} : { endedSeconds: endedSeconds }),
+      ...(endedSeconds === undefined ? {} : { endedSeconds }),
     };
   });
 }

@@ -268,7 +268,7 @@ function noServers(): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
     message: 'the settings name no address of Vault',
-    fix: 'set vault.address in the settings',
+    fix: 'set vault.address or vault.addresses in the settings',
     remedy: 'never',
   });
 }

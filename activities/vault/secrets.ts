@@ -94,7 +94,7 @@ export async function readRegistryLogin(
 function noLogin(cluster: string, entry: string, state: 'missing' | 'unreadable'): CkeError {
   return new CkeError({
     code: 'RegistryRefused',
-    message: `the login ${entry} of private_registries can't be used`,
+    message: `the login named ${entry} in the declaration's private_registries can't be used`,
     got: state === 'missing' ? 'the secret "registries" has no such entry' : 'an entry in a different format',
     want: 'USERNAME:PASSWORD',
     fix: `vault kv patch -mount=${secretsMount(cluster)} registries ${entry}=@FILE (use vault kv put if the secret does not exist yet)`,
@@ -133,7 +133,7 @@ export async function readBucketSecret(
     return { accessKeyId: found.value.access_key_id, secretAccessKey: found.value.secret_access_key };
   throw new CkeError({
     code: 'NotInitialised',
-    message: `${cluster}: Vault has no credentials ${entry} for the backup bucket`,
+    message: `${cluster}: Vault has no credentials named ${entry} for the backup bucket`,
     fix: `vault kv put -mount=${secretsMount(cluster)} backups/${entry} access_key_id=… secret_access_key=…`,
     remedy: 'retry',
   });

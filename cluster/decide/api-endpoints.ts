@@ -42,7 +42,7 @@ export function endpointSteps(
     .filter((address) => !serving.includes(address));
   const { ready } = kubernetes.apiEndpoints;
   const draining = nextToReplace?.condition === 'healthy' ? [nextToReplace.node.address] : [];
-  const wanted = endpointsIn({ ready: serving, notReady: notReady, draining });
+  const wanted = endpointsIn({ ready: serving, notReady, draining });
   if (serving.length === 0 || sameEndpoints(kubernetes.apiEndpoints, wanted)) return [];
   const because =
     nextToReplace && ready.includes(nextToReplace.node.address)

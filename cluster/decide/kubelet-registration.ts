@@ -15,9 +15,8 @@ const registrationSeconds = 60;
 const csiNodeBackoffSeconds = 25;
 
 /**
- * A kubelet that registered too late is restarted only within this many seconds after its node became not Ready. The limit prevents a
- * second restart: the Node object may still show the status from before the first restart, and a slow kubelet needs time to update that
- * status.
+ * A kubelet that registered too late is restarted only within this many seconds after its node became not Ready. After a restart, the
+ * Node object may keep its old status for a while. Without this limit, that old status would trigger a second restart.
  */
 const restartWindowSeconds = 30;
 

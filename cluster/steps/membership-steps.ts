@@ -3,8 +3,8 @@ import { singleUnitStep } from './definition.ts';
 
 /**
  * Steps that change etcd's membership. Each activity that they call has one irreversible effect, checks its safety rules against the
- * current state, and is safe to retry. A step never waits for a precondition, such as a learner catching up or the minimum time between
- * two changes. Such work is a separate step in a later round.
+ * current state, and is safe to retry. A step is planned only once its preconditions hold. For example, a learner is added in one round,
+ * and is promoted in a later round, after it has caught up.
  */
 
 /** Adds a learner with a data directory of its own, and starts it (I-05). Resumes an earlier attempt that was interrupted. */

@@ -39,7 +39,7 @@ export function tlsClientsOf(authority: Rotatable): TlsClient[] {
   const api = tlsEndpointsOf(controlPlanes, ports.apiServer, { path: apiPath });
   const kubeconfigClients = (component: string, nodes: readonly string[]): TlsClient[] =>
     nodes.map((node) => ({
-      component: component,
+      component,
       node,
       files: { kubeconfig: `/etc/kubernetes/${component}/kubeconfig` },
       endpoints: api,

@@ -36,7 +36,7 @@ test('only root can read a private key or a kubeconfig', () => {
     const membership = { start: 'settled' as const, directory: 'm-1' };
     const { files } = componentSpec({
       declaration,
-      node: node,
+      node,
       component,
       ...(component === 'etcd' && { membership }),
     });

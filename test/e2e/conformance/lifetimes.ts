@@ -54,7 +54,7 @@ export const garbageCollectionChecks: Check[] = [
     run: async (ns) => {
       const name = ns.uniqueName('full');
       await ns.create('Namespace', name, {});
-      const post = (path: string, body: object) => ns.api.json({ method: 'POST', path: path, body });
+      const post = (path: string, body: object) => ns.api.json({ method: 'POST', path, body });
       await post(`/api/v1/namespaces/${name}/configmaps`, { metadata: { name: 'a' } });
       const spec = { replicas: 1, selector: appSelector('web'), template: template('web', [sleepContainer()]) };
       await post(`/apis/apps/v1/namespaces/${name}/deployments`, { metadata: { name: 'web' }, spec });
