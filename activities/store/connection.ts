@@ -142,7 +142,7 @@ function adviceForRole(name: string, role: string): { want: string; fix: string 
   switch (role) {
     case 'administrator':
       return {
-        want: 'the access that only the manager has; or a new login, if your login is older than the cluster',
+        want: 'the rights of the manager itself; or a new login, if your login is older than the cluster',
         fix: 'run the same command on the manager',
       };
     case 'operator':
