@@ -157,7 +157,7 @@ async function observeRestoreFacts(
 
 /**
  * Counts all voters, and the voters that are in sync. A running voter without a CORRUPT alarm counts as in sync even if this worker
- * can't reach it: its peers may still reach it, and etcd works, because the member list was just read through a quorum.
+ * can't reach it, because its peers may still reach it. etcd is known to work: the member list was just read through a quorum.
  */
 function countLiveVoters(
   members: readonly EtcdMember[],

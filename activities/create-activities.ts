@@ -63,7 +63,7 @@ export interface Ports {
   seen?: (look: { declaration: Declaration; observation: Observation }) => void;
   /** Signals a cluster's workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
-  /** Makes this worker run a cluster's observations from that cluster's own task queue. */
+  /** Makes this worker poll a cluster's own task queue, and run the observations that are queued there. */
   takeLooks: WatchPorts['takeLooks'];
   /** Aborts when this worker shuts down. */
   stopping: WatchPorts['stopping'];

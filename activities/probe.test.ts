@@ -76,7 +76,7 @@ test.each([
   ['is unhealthy', { status: 500 }, { state: 'unhealthy', because: '/healthz answers 500' }],
   ['does not listen yet', {}, { state: 'unhealthy', because: 'nothing listens on port 10248 yet' }],
   ['can’t be probed because sshd forwards no ports', { manner: 'accepts, without ports' }, { state: 'healthy' }],
-] as const)('a kubelet on the loopback interface that %s', async (_, input, expected) => {
+] as const)('a probe through the node’s loopback interface: the kubelet %s', async (_, input, expected) => {
   expect(await healthOf('kubelet', input)).toEqual(expected);
 });
 
@@ -88,6 +88,6 @@ test.each([
     { status: 200, certificate: 'other' },
     { because: 'port 10259: ERR_TLS_CERT_ALTNAME_INVALID' },
   ],
-] as const)('a scheduler on the loopback interface that %s', async (_, input, expected) => {
+] as const)('a probe through the node’s loopback interface: the scheduler %s', async (_, input, expected) => {
   expect(await healthOf('kube-scheduler', input)).toMatchObject(expected);
 });

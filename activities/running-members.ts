@@ -47,7 +47,7 @@ export async function runningMembers(
         return container?.state === 'running' ? [name] : [];
       } catch (error) {
         if (declaredControlPlanes.has(name)) unreachable.push({ name, error });
-        // An unreachable former control plane counts as running, since it may be part of a quorum, unless it was reported as lost.
+        // An unreachable former control plane may still be part of a quorum. So it counts as running, unless it was reported as lost.
         return declaredControlPlanes.has(name) || lost.includes(name) ? [] : [name];
       }
     }),

@@ -13,8 +13,8 @@ interface StartCampaignOptions<Input> {
   details?: Markdown;
   /**
    * What to do if a campaign with this id is already running: `found` (the default) reuses it, and `replaced` terminates it.
-   * Use `replaced` for a campaign that records its request only once, at its start. Such a campaign may still be running after its
-   * request has ended, and reusing it would leave the new request unrecorded.
+   * Use `replaced` for a campaign that records its request only once, at its start. The earlier campaign may still be running
+   * although its own request has ended. If it were reused, nothing would record the new request.
    */
   earlier?: 'found' | 'replaced';
 }

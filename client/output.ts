@@ -37,7 +37,7 @@ export function rendered<T>({
   return `${asText(data).trimEnd()}\n`;
 }
 
-/** Formats data as YAML with control characters escaped. Strings that contain them are double-quoted, as YAML escapes require. */
+/** Formats data as YAML and escapes control characters. YAML allows escapes only in double quotes, so affected strings are quoted. */
 export function yamlText(data: unknown): string {
   const document = new Document(data);
   visit(document, {

@@ -12,8 +12,8 @@ interface User {
 }
 
 /**
- * Wraps the store (the management etcd) so that each change that may need an approval records its requester. The approval policy may
- * require that somebody else approves it.
+ * Wraps the store (the management etcd) to record who requests each change that may need an approval. The approval policy may require
+ * that somebody other than the requester approves the change.
  * For a user with a login, the worker writes the change under the name in the user's certificate. On the manager itself, the client
  * writes directly.
  */

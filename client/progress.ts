@@ -108,7 +108,7 @@ const MAX_STEP_LENGTH = 100;
 
 /** The first few steps, shortened, followed by the number of remaining steps. */
 function abbreviateSteps(steps: string[]): string {
-  // A step title may already contain an ellipsis. If the title is cut right after it, remove it, so that the text ends with only one.
+  // If the cut falls right after an ellipsis in the title, remove that ellipsis, so that the text does not end with two.
   const shown = steps
     .slice(0, MAX_STEPS_SHOWN)
     .map((step) =>

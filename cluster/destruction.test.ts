@@ -36,7 +36,7 @@ test.each<
 test.each([
   ['not without a recorded request to destroy the cluster', { cluster: 'wanted', container: 'absent' }, 'refused'],
   ['not while etcd is running on the data', { cluster: 'given up', container: 'running' }, 'refused'],
-  ['unknown if the state of the etcd container is unknown', { cluster: 'given up', container: 'unknown' }, 'unknown'],
+  ['undecided while the etcd container can’t be observed', { cluster: 'given up', container: 'unknown' }, 'unknown'],
   [
     'yes, if a person requested the destruction and etcd is stopped',
     { cluster: 'given up', container: 'stopped' },

@@ -7,7 +7,7 @@ import type { OperationReport } from './plan.ts';
 export interface Notification {
   event: NotificationEvent;
   /**
-   * Identify the problems that are reported. A notification is not sent again if all its keys were sent before, so a key must not
+   * Each key identifies one reported problem. A notification is not sent again if all its keys were sent before, so a key must not
    * contain a number that changes over time.
    */
   keys: string[];

@@ -20,7 +20,7 @@ interface RebootInput {
   observation: { records: Pick<ClusterRecords, 'reboots' | 'rebootPause' | 'drains'>; at: string };
 }
 
-/** Returns the drain for the node's reboot. Ignores a drain for other work, such as an upgrade, which ends before the reboot. */
+/** Returns the drain for the node's reboot. Ignores a drain for other work, such as an upgrade: that work ends before the reboot. */
 function drainOf({ drains }: Pick<ClusterRecords, 'drains'>, node: string): DrainRecord | undefined {
   const drain = drains?.[node];
   return drain?.purpose === undefined || drain.purpose === 'reboot' ? drain : undefined;

@@ -23,8 +23,8 @@ compose() {
 }
 
 # Takes a Vault snapshot. If standard input has an operator's token, the script first uses it to create a backup token, which can
-# only take snapshots. The backup token is stored next to Vault's data. That is safe, because a snapshot holds only that same data.
-# The token expires 32 days after its last use.
+# only take snapshots. The backup token is stored next to Vault's data. That is safe: whoever can read the token can already read
+# all data that a snapshot holds. The token expires 32 days after its last use.
 snapshot_vault='
   umask 077
   token=/vault/file/backup-token

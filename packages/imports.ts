@@ -14,7 +14,7 @@ export interface Import {
   use: 'type' | 'value' | 'later';
 }
 
-/** Every import and re-export of the TypeScript files under the directories `directories`. */
+/** Every import and re-export of the TypeScript files under the given directories. */
 export function importsOf(directories: readonly string[]): Import[] {
   return directories.flatMap(filesBelow).flatMap((from) => importsIn(from, readFileSync(join(root, from), 'utf8')));
 }

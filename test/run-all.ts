@@ -9,8 +9,9 @@ import type { Suite } from './run-all/suites.ts';
 import { failedSuiteOutcome, totalsOf, verdictText } from './run-all/verdict.ts';
 
 /**
- * The time limit for the whole run, including the first build of the servers. The run is killed from outside after 90 minutes, so the last
- * test layers get only the remaining time and a result is still printed. Once the servers are built, a run takes less than an hour.
+ * The time limit for the whole run, including the first build of the servers. The run is killed from outside after 90 minutes; this
+ * lower limit leaves time to print a result. The last test layers get only the time that remains.
+ * Once the servers are built, a run takes less than an hour.
  */
 const runLimitMinutes = 84;
 

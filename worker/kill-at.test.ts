@@ -27,7 +27,7 @@ describe('killing a worker before or after an activity, for tests', () => {
     expect(happened.includes('died')).toBe(wanted.includes('died'));
   });
 
-  test('an "after" kill skips a failed call, which has no result that the kill could lose', async () => {
+  test('the worker is not killed "after" a failed call, because that call has no result to lose', async () => {
     const happened: string[] = [];
     const addLearner = async () => {
       happened.push('called');

@@ -7,7 +7,7 @@ import { generalActivities, onWatchingWorker, shareActivities } from './proxies.
 /** Number of shares that are observed in parallel. A share is a subset of the worker nodes of a large cluster. */
 const parallelShares = 5;
 
-/** How long any Temporal worker may observe the cluster, after the worker that watches the cluster has failed to pick up a task. */
+/** If the Temporal worker that watches the cluster fails to pick up a task, observations go to any worker for this long. */
 const anyWorkerFallbackMs = 60_000;
 
 /**

@@ -104,8 +104,8 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
 const maxRepeats = 3;
 
 /**
- * Whether the workflow should continue as new. Histories grow fast: a step on 50 nodes adds 900 events. But a long history ends a run only
- * after more than `maxRepeats` rounds, so that the run can detect a unit that repeats without effect. The next run might miss the
+ * Whether the workflow should continue as new. Histories grow fast: a step on 50 nodes adds 900 events. Even with a long history, a run
+ * lasts more than `maxRepeats` rounds, so that it can detect a unit that repeats without effect. The next run might miss the
  * repetition, because it receives only the titles of the last 100 finished units.
  */
 const shouldContinueAsNew = (rounds: number): boolean =>

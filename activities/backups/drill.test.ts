@@ -43,7 +43,7 @@ async function runDrill(before: BackupRecord) {
   return record.drill;
 }
 
-test('a restore drill reports when it had no key counts from the cluster to compare with', async () => {
+test('if the cluster’s keys were not counted for the snapshot, a restore drill reports that it compared nothing', async () => {
   expect(await runDrill({ kept, counted: { place, keys: restoredKeyCounts } })).not.toHaveProperty('uncompared');
   const nothingCounted = { outcome: 'passed', keys: 2, uncompared: expect.stringContaining('were not counted') };
   expect(await runDrill({ kept })).toMatchObject(nothingCounted);

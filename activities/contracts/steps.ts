@@ -23,7 +23,7 @@ export interface NodeActivities {
   /** Records how to connect to the node. Runs before anything is installed there. */
   enrolNode(input: NodeMandate): Promise<void>;
   /**
-   * Waits up to 45 s for the component to become healthy, and also returns if the component is still starting then. Throws CrashLoop
+   * Waits up to 45 s for the component to become healthy. A component that is still starting after 45 s is not an error. Throws CrashLoop
    * with the container's last log lines, or NotHealthy if the container is not running.
    */
   awaitHealthy(input: ComponentMandate): Promise<void>;

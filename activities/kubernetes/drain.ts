@@ -15,7 +15,10 @@ export interface RefusedEviction {
 /** Time limit for one pass over a node's pods. Pods that the pass does not reach are evicted in the next pass, which follows soon. */
 const evictionPassMilliseconds = 20_000;
 
-/** Time limit for the dry-run evictions of protected pods. They and the real pass must fit into the activity's 2-minute timeout (E-04). */
+/**
+ * Time limit for the dry-run evictions of protected pods. This limit plus `evictionPassMilliseconds` must fit into the activity's
+ * 2-minute timeout (E-04).
+ */
 const dryRunMilliseconds = 60_000;
 
 export const podKey = ({ metadata }: Pod): string => `${metadata?.namespace}/${metadata?.name}`;

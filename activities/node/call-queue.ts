@@ -3,7 +3,7 @@ export interface CallQueue {
   /** Runs the call after all earlier calls have finished. */
   enqueue: <T>(call: () => Promise<T>) => Promise<T>;
   /**
-   * Queues the call, unless an earlier `enqueueShared` call has not started yet. Then the caller gets that call's result instead.
+   * If an earlier `enqueueShared` call is still waiting to start, returns that call's result. Otherwise queues this call.
    */
   enqueueShared: (call: () => Promise<void>) => Promise<void>;
 }

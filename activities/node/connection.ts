@@ -38,7 +38,7 @@ export interface NodeConnection {
    * sshd forbids forwarding. Throws CkeError if the login fails.
    */
   openLocalPort: (port: number) => Promise<LocalPortResult>;
-  /** Runs a command and returns its stdout, as `authorized-keys.ts` needs to. Throws CkeError if the login fails. */
+  /** Runs a command and returns its stdout. Used by `authorized-keys.ts`. Throws CkeError if the login fails. */
   run: (command: string) => Promise<string>;
   /** Resolves when the next login succeeds, or when the signal aborts. */
   nextLogin: (signal: AbortSignal) => Promise<void>;

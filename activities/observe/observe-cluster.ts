@@ -55,7 +55,7 @@ export async function observeCluster(
   const kubernetes = observeKubernetesOf({ ports, declaration, servers, podsOn, at });
   const health = createHealthChecker({ ports, declaration, etcd, servers });
   // Read the cgroup version only if the declared Kubernetes version accepts cgroup v1 by default, because an upgrade may change that
-  // default. Later versions need no check: a kubelet that runs on a cgroup v1 node is already configured to accept v1.
+  // default. Later versions need no check: they refuse v1 by default, so a kubelet that runs on v1 is already configured to accept it.
   const needsCgroupVersion =
     upgrades === 'judged' && kubernetesMinorFacts(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = needsCgroupVersion ? 'asked for' : 'not asked for';

@@ -155,8 +155,8 @@ function mustAlwaysQuery({ declaration, node, records }: Parameters<NodeQueryPol
 
 /**
  * Whether a cached observation can be reused until the next event, because the watch would notice any change. "Unreachable" is reused
- * while the event stream is broken. If the node was unreachable twice in a row, it is also reused while the stream is open, so that a
- * hanging Docker daemon does not delay repairs on other nodes. That node is retried when the cache entry expires or all nodes are queried.
+ * while the event stream is broken. After two "unreachable" results in a row, the result is reused even while the stream is open, so that
+ * a hanging Docker daemon does not delay repairs on other nodes. The node is retried when its entry expires or all nodes are queried.
  */
 function isValidUntilEvent({ seen, before }: CachedObservation, stream: EventStream): boolean {
   if (seen.state === 'unreachable') return stream === 'broken' || before === 'unreachable';

@@ -16,8 +16,8 @@ export function previousImage(replaced: ReplacedContainer | undefined, image: st
 }
 
 /**
- * Returns the image that can be removed after a container was replaced. The current and the previous image are kept, so the candidate is
- * the image before those two: the one in the replaced container's previous-image label. That label proves that this program used it.
+ * Returns the image that can be removed after a container was replaced. The current and the previous image are kept. The candidate is
+ * the image before those two, which the replaced container's previous-image label names. The label proves that we used the image.
  * Returns undefined if any of our containers on the node still uses the image, or names it as its previous image.
  */
 export function obsoleteImage(

@@ -8,7 +8,7 @@ import { kmsNotPrepared } from './transit.ts';
 
 const storedRole = z.object({ data: z.object({ certificate: z.string() }) });
 
-/** The KMS plugin (vault-kms) logs in to Vault with a certificate. This compares the CAs that its login trusts with the wanted CAs. */
+/** How the CAs that Vault trusts for the certificate login of the KMS plugin (vault-kms) differ from the wanted CAs. */
 interface LoginTrust {
   /** Issuer names of the CAs that are wanted but not trusted. */
   lacking: string[];

@@ -90,8 +90,8 @@ export async function ensureAuthority(
 const mountTuneAnswer = z.object({ data: z.object({ max_lease_ttl: z.number() }) });
 
 /**
- * Sets the mount's limit on certificate lifetime to `longest` hours. Keeps a higher limit, unless it equals the root's lifetime.
- * An operator may have chosen a higher limit, but the root's lifetime is the default of older releases and restricts nothing.
+ * Sets the mount's limit on certificate lifetime to `longest` hours. Keeps a higher limit, because an operator may have chosen it.
+ * The exception is a limit equal to the root's lifetime: older releases set that limit by default, and it restricts nothing.
  */
 async function limitLifetime(
   { client, token }: OperatorCall,

@@ -52,7 +52,7 @@ test.each([
   expect(preparedText(nodes, { ...defaultOptions, ...options }).split('\n')[1]).toBe(`Next: ${next}`);
 });
 
-test('host keys that the file lacks are printed in the file’s syntax', () => {
+test('host keys that are missing from the file are printed in the file’s syntax', () => {
   const text = preparedText([{ ...ready, hostKey: 'SHA256:abc' }, lacking], defaultOptions);
   expect(text).toMatch(
     /^Add these host keys to cluster.yaml, once .*ssh-keygen -lf .*\n {4}ssh: \{ host_key: "SHA256:abc" \} # server-1\n1 of 2/u,
@@ -78,7 +78,7 @@ test.each<[string, string[], 'written' | 'not written', boolean]>([
   ['are written into the file if the user answers yes', [], 'written', false],
   ['are printed if the user answers no', [], 'not written', true],
   ['are only printed with --yes, because --yes does not confirm host keys', ['--yes'], 'written', true],
-])('host keys that the file lacks %s', async (_, flags, answer, arePrinted) => {
+])('host keys that are missing from the file %s', async (_, flags, answer, arePrinted) => {
   vi.mocked(offerHostKeys).mockResolvedValue(answer);
   const printed = await runPrepare({ state: 'ready' }, flags);
   expect(printed).toContain('1 of 1 node ready');

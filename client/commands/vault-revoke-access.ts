@@ -22,7 +22,7 @@ type RevokeOptions = ClusterOptions & VaultTokenOptions & YesOptions & { login?:
 export async function revokeAccess(session: Session, options: RevokeOptions): Promise<void> {
   const { vault, credentials_directory: directory } = session.settings;
   if (options.login !== undefined) return revokePersonLogins(session, options.login, options);
-  // A manager that logs in by certificate has no secret-id to revoke. Given 'now', this call throws the error that says so.
+  // A manager that logs in by certificate has no secret-id to revoke. `skipSecretIdRenewal('now')` throws an error that says so.
   if (vault.cert_file !== undefined) skipSecretIdRenewal('now');
   if (usesLogin(options)) throw notOnTheManager();
   const token = await vaultToken(options);

@@ -64,7 +64,7 @@ test.each([
   ['no reissue was requested', [], 1],
   ['a reissue of all certificates was requested', [reissueOrder(2)], 2],
   [
-    'a reissue of all certificates was requested, then one of this kind',
+    'a reissue of all certificates was requested, and then a reissue of this kind',
     [reissueOrder(2), reissueOrder(3, { kind: 'kubelet' })],
     3,
   ],

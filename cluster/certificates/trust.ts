@@ -48,8 +48,8 @@ export interface Rotation {
   without: string[];
   pods: PodPolicy;
   /**
-   * Set after a rollback: the name of the issuer that was dropped. Later certificate requests include this name, so that their
-   * certificates can be told apart from those that the original issuer signed before the rotation.
+   * Set after a rollback: the name of the issuer that was dropped. Later certificate requests include this name. It
+   * distinguishes the certificates issued after the rollback from those that the same issuer signed before the rotation.
    */
   insteadOf?: string;
 }

@@ -88,7 +88,8 @@ const afterEtcdIsAvailable: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   // 12. Report when Kubernetes can't be observed, or wait for the first API server.
   kubernetesObservability,
   waitForFirstApiServer,
-  // 13. Once an API server is healthy, run controller manager and scheduler. One instance of each holds the lease.
+  // 13. Once an API server is healthy, run controller manager and scheduler. Replace one instance at a time, so that another instance
+  //     can take over the leader lease.
   'kube-controller-manager': rollOutLeaderElected('kube-controller-manager', oneAtATime),
   'kube-scheduler': rollOutLeaderElected('kube-scheduler', oneAtATime),
   // 14. Once an API server is healthy, run kubelet and kube-proxy. If the declaration requests it, drain a node before upgrading its

@@ -13,7 +13,7 @@ import {
 
 /**
  * Plans the first start of etcd. Every control plane must be available, since a new cluster must not begin with a missing member
- * (CKE calls this case etcd-boot-aborted). In addition, etcd must not have run on any control plane before (W-04).
+ * (the original CKE calls this case `etcd-boot-aborted`). In addition, etcd must not have run on any control plane before (W-04).
  */
 export function bootstrapEtcd(facts: Facts): Contribution {
   const nodes = controlPlanes(facts.declaration);

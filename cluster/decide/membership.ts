@@ -28,8 +28,8 @@ export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Plac
 }
 
 /**
- * A learner may be waiting for a voter that has lost its data and can't come back. Plans the removal of that voter, unless a step is
- * planned for the learner or somebody else added the learner (I-13).
+ * A learner may be waiting for a voter that has lost its data and can't come back. Plans the removal of that voter, except in two
+ * cases: a step is already planned for the learner, or somebody else added the learner (I-13).
  */
 function withLostVoterFallback(input: MembershipContext, learnerResult: Contribution): Contribution {
   if (learnerResult.steps.length > 0 || learnerResult.blockers.some(({ gate }) => gate === 'I-13'))

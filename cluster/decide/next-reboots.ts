@@ -38,8 +38,8 @@ function isRepairActive(facts: Facts, repair: RepairRecord, otherSteps: readonly
 }
 
 /**
- * Returns the nodes to drain for a reboot now, and the reason why the remaining nodes wait. Workers come first, up to
- * `max_concurrent_reboots` at a time. Control planes follow, one at a time and never together with a worker (A-07).
+ * Returns the nodes to drain for a reboot now, and the reason why the remaining nodes wait. Worker nodes come first, up to
+ * `max_concurrent_reboots` at a time. Control planes follow, one at a time and never together with a worker node (A-07).
  */
 export function nextReboots(facts: Facts, requests: WantedReboot[]): { names: string[]; because: string } {
   const { declaration } = facts;

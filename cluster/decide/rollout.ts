@@ -15,7 +15,10 @@ import {
 export interface RolloutLimits {
   /** How many running containers may be replaced at the same time, once the new spec is healthy on one node. */
   atOnce: number;
-  /** Containers that are down use up `atOnce`, but this many may be replaced anyway. Default 1, so a broken node can't stop a rollout. */
+  /**
+   * How many containers may still be replaced when down containers have used up `atOnce`. Defaults to 1, so that a broken node can't
+   * stop a rollout.
+   */
   atLeast?: 0 | 1;
   /** Why a running container may not be replaced now. Does not apply to missing or stopped containers. */
   blockReplacement?: (one: Placement) => string | undefined;
@@ -124,7 +127,8 @@ interface ReplacementInput extends RolloutLimits {
 
 /**
  * Determines which running containers with an outdated spec are replaced now, and why the others wait. Failing containers come first.
- * `blockNewSpec` applies to them instead of `blockReplacement`. They still count against `atOnce`, because they may recover at any moment.
+ * A failing container is checked with `blockNewSpec` instead of `blockReplacement`. It still counts against `atOnce`, because it may
+ * recover at any moment.
  */
 function selectReplacements({
   placements,

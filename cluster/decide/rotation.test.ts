@@ -114,7 +114,7 @@ describe('ordinary reconcile rounds carry out a stage', () => {
 });
 
 test.each(rotatables.filter((of) => of !== 'kubernetes-webhook'))(
-  'rolling back %s: a component with the previous stage’s spec is not done, because it may already hold the new files',
+  'rolling back %s: a component with the previous stage’s spec blocks the stage, because it may already hold the new files',
   (of) => {
     const before = inStage(of, 'trust-both');
     const rolledBack =

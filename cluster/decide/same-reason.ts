@@ -33,7 +33,7 @@ export function mergeBlockersByReason(facts: Facts, blockers: Blocker[]): Blocke
   return [...groups.slice(0, maxReasons).flat(), overflow];
 }
 
-/** Merges waits that have the same reason. The merged wait names what the first wait is for, and gives the number of the others. */
+/** Merges waits that have the same reason. The merged wait is the first wait, with "and N others" appended to its `on`. */
 export function mergeWaitsByReason(facts: Facts, waits: Wait[]): Wait[] {
   if (waits.length <= maxListedIndividually) return waits;
   const mask = nodeAndNumberMasker(facts);

@@ -168,7 +168,7 @@ describe('a minor version upgrade of Kubernetes', () => {
     expect(rounds(facts).flat()).toContain('start kubelet on worker-1');
   });
 
-  test('etcd would be two minor versions behind: no member is stopped, and the blocker gives the versions (S-05)', () => {
+  test('an etcd upgrade would skip a minor version: no member is stopped, and the blocker gives the versions (S-05)', () => {
     const current = declareVersion(older);
     const images = { ...current.images, etcd: 'quay.io/coreos/etcd:v3.8.0' };
     const plan = decide(factsForUpgrade(current, { ...current, images }));
@@ -182,7 +182,7 @@ describe('a minor version upgrade of Kubernetes', () => {
     expect(plan.blockers.map(({ because }) => because).join('\n')).toContain('cp-2');
   });
 
-  test('an API server would be two minor versions behind: none is upgraded, and the blocker gives the versions (S-01)', () => {
+  test('the upgrade would skip a minor version: no API server is upgraded, and the blocker gives the versions (S-01)', () => {
     const plan = decide(factsForUpgrade(declareVersion(older), declareVersion('1.35.0')));
     expect(plan.steps).toEqual([]);
     expect(plan.blockers.map(({ because }) => because).join('\n')).toContain(

@@ -1,7 +1,7 @@
 import { addressOf } from './etcd-nodes.ts';
 import type { Facts } from './facts.ts';
 
-/** Why an API server must not be stopped or removed yet. Undefined once it is seen to be withdrawn from the ready endpoints. */
+/** Why an API server must not be stopped or removed yet. Undefined once the observed ready endpoints lack its address. */
 export function whyNotWithdrawn({ declaration, observation }: Facts, node: string): string | undefined {
   const { kubernetes, records } = observation;
   const address = addressOf(declaration, records, node);

@@ -138,7 +138,8 @@ function upgradeProblems(accepted: Declaration, desired: Declaration): Problem[]
 
 /**
  * Returns the hint for a refused etcd downgrade. The hint explains how to keep the running etcd, because the downgrade may be an
- * accident: the default etcd version follows the Kubernetes version, so reverting an unstarted Kubernetes upgrade can lower it.
+ * accident: the default etcd version follows the Kubernetes version, so reverting a Kubernetes upgrade that has not begun can also
+ * lower the etcd version.
  *
  * For a downgrade by one minor version, the hint also gives the procedure. Since etcd 3.6, members can convert their data to the previous
  * minor version, provided that the downgrade is enabled before the first member is replaced (S-04).

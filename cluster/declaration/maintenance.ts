@@ -2,7 +2,10 @@ import type { z } from 'zod';
 import type { evictionLimits, rebootSchema, repairSchema, trustedRestMappings } from './maintenance-schema.ts';
 import type { approvalsSchema, etcdBackupSchema, notificationsSchema } from './operations-schema.ts';
 
-/** Eviction limits, used by both reboots and repairs. An absent selector protects all namespaces or all Job pods. */
+/**
+ * Eviction limits, used by both reboots and repairs. Without `protected_namespaces`, all namespaces are protected. Without
+ * `protected_job_pods`, all running Job pods are protected.
+ */
 export type EvictionLimits = z.output<z.ZodObject<typeof evictionLimits>>;
 
 /** A Kubernetes label selector. */

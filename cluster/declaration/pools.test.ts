@@ -25,7 +25,7 @@ function nodeOptions(options: string, pool: string) {
 describe.each(['kubelet', 'kube-proxy'] as const)('a pool’s %s settings override the cluster’s', (name) => {
   const optionsWith = (options: string, pool: string) => nodeOptions(`${name}: {${options}}`, `, ${name}: {${pool}}`);
 
-  test('extra_args: a flag replaces the cluster’s flag of the same name, and - equals _ in that name', () => {
+  test('extra_args: a flag replaces the cluster’s flag of the same name; hyphens and underscores count as equal', () => {
     const { plain, member } = optionsWith(
       'extra_args: [--v=1, --feature-gates=A=true]',
       'extra_args: [--feature_gates=B=true]',

@@ -114,7 +114,7 @@ test.each([
   ['1000 of 10 million entries behind', '10000000', '9999000', 'allowed'],
   ['1001 of 10 million entries behind, which etcd would accept', '10000000', '9998999', 'refused'],
   ['at an index above 2^53', '9007199254740993000', '9007199254740991000', 'refused'],
-])('is a learner caught up %s?', (_, leader, learner, kind) => {
+])('does a learner count as caught up when it is %s?', (_, leader, learner, kind) => {
   const { members } = etcdWith({ synced: 1, learner: { appliedIndex: learner } });
   const [first, second] = members;
   if (!first || !second) throw new Error('two members are needed');

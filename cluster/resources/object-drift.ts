@@ -9,7 +9,7 @@ export const fieldManager = 'cke';
 export const isOurApplyEntry = ({ manager, operation }: Pick<ManagedFields, 'manager' | 'operation'>): boolean =>
   manager === fieldManager && operation === 'Apply';
 
-/** The path of a field in an object, both as text (`spec.replicas`) and as `managedFields` keys, or tokens (`f:spec`, `f:replicas`). */
+/** A field's path in an object, as `text` (`spec.replicas`) and `tokens`, the `managedFields` keys (`f:spec`, `f:replicas`). */
 interface ObjectField {
   text: string;
   tokens: readonly string[];

@@ -154,7 +154,7 @@ describe('the input of every activity call', () => {
     for (const input of inputs) expect(input).toMatchObject(mandate);
   });
 
-  test('includes the observed container id, if there is one, when the call replaces a container', async () => {
+  test('includes the observed container id when the call replaces an existing container', async () => {
     const { calls, inputs, activities } = recorder();
     for (const unit of unitsOf(step, mandate)) await unit.run(activities);
     const replacements = inputs.filter((_input, index) => calls[index]?.startsWith('replaceContainer'));

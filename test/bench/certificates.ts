@@ -5,7 +5,7 @@ import { secondsText, type Figure } from './figures.ts';
 import { countRequests } from './requests.ts';
 import type { BenchLab } from './site.ts';
 
-/** How many certificates are issued in total, and how many at a time. A round also installs 10 file sets at a time. */
+/** How many certificates are issued in total, and how many at a time. 10 matches the file sets that a round installs at a time. */
 const [certificateCount, concurrency] = [200, 10];
 
 /**

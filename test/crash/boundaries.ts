@@ -81,7 +81,7 @@ export const boundariesOf = {
   recreated: boundariesAround(memberRecreation),
 };
 
-/** The activities of a replacement around which the worker is killed. Must include every activity that a replacement calls. */
+/** The worker is killed before and after each of these activities. The list must include every activity that a replacement calls. */
 export const replacementActivities: readonly string[] = replacement;
 
 function boundariesAround(activities: readonly string[]): Boundary[] {

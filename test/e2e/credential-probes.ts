@@ -165,7 +165,7 @@ async function captureWebhookCertificate(): Promise<CapturedCredential> {
   };
 }
 
-/** Creates a service account token. Each check has every API server review the token. */
+/** Creates a service account token. Each check sends a TokenReview for the token to every API server. */
 async function captureToken(): Promise<CapturedCredential> {
   const signed = (await kubectl('create', 'token', 'default')).trim();
   return {
@@ -190,8 +190,8 @@ async function submitTokenReview(node: string, review: object): Promise<string> 
 }
 
 /**
- * Repeatedly captures the authority's current certificates or tokens, and checks that they are accepted. Use this for an authority whose
- * certificates none of our own components hold.
+ * Repeatedly captures the authority's current certificates or tokens, and checks that they are accepted. Use this if none of our own
+ * components holds a certificate from the authority.
  */
 export function sampleCredentials(authority: Rotatable): ConnectionSampler {
   return startConnectionSampler(async (record) => {

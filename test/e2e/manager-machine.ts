@@ -94,7 +94,7 @@ export async function unseal(manager: ManagerMachine, { unsealKey }: VaultKeys):
   await manager.run(`docker compose exec -T vault vault operator unseal ${unsealKey}`);
 }
 
-/** Has the manager build a cluster of all control planes of the lab. */
+/** Uses the manager to build a cluster from all of the lab's control planes. */
 export async function buildCluster(manager: ManagerMachine, { rootToken }: VaultKeys): Promise<void> {
   await writeSshKey(manager);
   await declare(manager);

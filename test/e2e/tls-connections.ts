@@ -19,7 +19,7 @@ interface TlsClient {
 
 /**
  * An endpoint and how to test it. If `how` is `'shake'`, the test is only a TLS handshake, which verifies the client certificate.
- * If `how` has a path, the test is an HTTP request, whose sender the server must authenticate.
+ * If `how` has a path, the test is an HTTP request, and the server must authenticate the sender.
  */
 interface TlsEndpoint {
   readonly node: string;
@@ -180,7 +180,7 @@ export function startConnectionSampler(sample: (record: RecordAttempt) => Promis
   return { stats, stop: () => stop().then(() => stats) };
 }
 
-/** Repeatedly tests every connection that relies on this authority, with the credentials of the component that is its client. */
+/** Repeatedly tests every connection that relies on this authority, using the client component's credentials. */
 export function sampleTlsConnections(authority: Rotatable): ConnectionSampler {
   const clients = tlsClientsOf(authority);
   return startConnectionSampler((record) => Promise.all(clients.map((client) => probeEndpointsOf(client, record))));

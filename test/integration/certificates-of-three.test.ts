@@ -18,7 +18,7 @@ interface Services {
 
 const compose = readFileSync(new URL('../../deploy/three/docker-compose.yml', import.meta.url), 'utf8');
 const { services } = parse(compose) as { services: Services };
-/** The certificate directories. etcdctl uses the certificate in `etcd`, Patroni the one in `postgres`, the worker the one in `manager`. */
+/** Each program's certificate directory. etcdctl uses the directory `etcd`, Patroni uses `postgres`, and the worker uses `manager`. */
 const programs = ['etcd', 'vault', 'postgres', 'temporal', 'manager'];
 const directory = mkdtempSync(join(tmpdir(), 'cke-three-'));
 const file = (program: string, name: string) => join(directory, program, name);

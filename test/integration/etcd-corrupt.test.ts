@@ -26,7 +26,7 @@ async function members(): Promise<EtcdMember[]> {
   return seen.members;
 }
 
-test('only the corrupt member is unsynced; its removal needs the cause corrupt; clearing the alarm lets writes resume', async () => {
+test('only the corrupt member is unsynced; it is removed only with cause "corrupt"; writes resume once the alarm is cleared', async () => {
   await expect
     .poll(async () => (await members()).map(({ sync }) => sync), { timeout: 20_000 })
     .not.toContain('unknown');

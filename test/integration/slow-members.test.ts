@@ -72,7 +72,7 @@ async function openSessionPerMember(): Promise<Session[]> {
   return addresses.flatMap((address) => found.get(address) ?? []);
 }
 
-/** Which members new connections reach. */
+/** Opens several new connections, and returns the members that they reach. */
 async function reachedMembers(): Promise<string[]> {
   const opened = await Promise.all(Array.from({ length: 12 }, open));
   for (const session of opened) session.close();

@@ -138,7 +138,7 @@ describe('certificates created by deploy/prepare.sh', () => {
   });
   afterAll(() => rmSync(home, { recursive: true }));
 
-  test('the manager’s common name changes to root, so that its still valid certificate from release 0.1.0 can be locked out', () => {
+  test('the manager gets the new common name root, so that the unexpired certificate from release 0.1.0 can be locked out', () => {
     expect(subjectOf('manager/client.crt')).toBe('CN=root');
   });
 
@@ -227,7 +227,7 @@ test('an operator can pause and get certificates, but cannot write anything that
 test.each<[string, () => Promise<unknown>]>([
   ['when the next person gets the role', () => loginWithRole('oleg', 'operator')],
   ['when the manager is set up again, as after an upgrade', () => store.access.setUp('client')],
-])('a role’s permissions are reset to those that this release defines %s', async (_when, refresh) => {
+])('a role’s permissions are reset to this release’s definition: %s', async (_when, refresh) => {
   const operator = await loginWithRole('olga', 'operator');
   const { clientUrl: endpoint } = etcd.member('m1');
   const root = openEtcdGateway({ endpoint, credentials: etcd.authority.credentials('client'), timeoutMs: 3_000 });

@@ -44,7 +44,7 @@ test('history keeps the latest 1000 operations, newest first', async () => {
   expect(await store.history.list(cluster, 3)).toHaveLength(3);
 });
 
-test('history stores a wait without `until: started`, which an older worker could not read', async () => {
+test('history drops `until: started` from a wait, because an older worker could not read that value', async () => {
   const cluster = uniqueClusterName();
   const starting = { on: 'etcd on cp-1', because: 'it has just started' };
   const approval = { on: 'kubelet on cp-1', because: 'alice is asked', until: 'approval' as const };

@@ -31,7 +31,7 @@ async function compilePinns(program: string): Promise<void> {
   await run('sh', ['-ec', `gcc -O2 -static -o ${program} ${sources}/pinns/src/*.c`]);
 }
 
-/** Installs CRI-O as a node's second runtime, as an operator would. CRI-O pulls all images that the lab builds from `registry`. */
+/** Installs CRI-O as a node's second runtime, as an operator would. CRI-O pulls all lab-built images from `registry`. */
 export async function startCrio(name: string, programs: string, registry: Registry): Promise<void> {
   const node = lab.node(name);
   cpSync(programs, join(node.disk, 'crio-programs'), { recursive: true, verbatimSymlinks: true });

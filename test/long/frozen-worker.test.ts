@@ -60,7 +60,7 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
     await expectLabAsDeclared();
   });
 
-  test('workers frozen before changes to etcd’s members and data do no harm when they wake after the replacement is done', async () => {
+  test('workers freeze just before changing etcd’s members or data, and wake after the replacement: they do no harm', async () => {
     const { outgoing, remaining, incoming } = await pickReplacementNodes();
     await underLoad('replacement with four frozen workers', async () => {
       const begun = performance.now();

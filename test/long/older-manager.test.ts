@@ -106,7 +106,7 @@ cke-client kubeconfig >admin.kubeconfig`);
   });
   afterAll(async () => stopDns?.());
 
-  test('keeps working after its containers are upgraded, and recreates the containers that docs/manager-care.md lists', async () => {
+  test('keeps working after its own upgrade, and recreates the node containers that docs/manager-care.md lists', async () => {
     const before = await containerIds();
     await manager.run(`
 cp ../older/.env ../older/cluster.yaml ../older/admin.kubeconfig .

@@ -98,7 +98,9 @@ export async function collectRefusalOutput(): Promise<string> {
   return outputs.join('\n');
 }
 
-/** Returns the secrets that must not leak. `legitimateText` joins the Vault values, key files and planted strings that contain them. */
+/**
+ * Returns the secrets that must not leak. `legitimateText` is the text of their sources: Vault values, key files and planted strings.
+ */
 export async function knownSecrets(): Promise<{ secrets: Secret[]; legitimateText: string }> {
   const [encryption, serviceAccount, ssh, notifications, payloads, keys] = await Promise.all([
     vaultValue<{ keys: { secret: string }[] }>('encryption'),

@@ -16,7 +16,7 @@ const filesToRunFirst = [
 const isFirst = ({ moduleId }: TestSpecification): boolean =>
   filesToRunFirst.some((name) => moduleId.endsWith(`/${name}.test.ts`));
 
-/** Runs the files listed in `first` before all other test files. */
+/** Runs the files listed in `filesToRunFirst` before all other test files. */
 export class Order extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);

@@ -176,7 +176,7 @@ export function beforeStart({ world, safety, host, container }: ContainerCheckIn
 
 /**
  * Called after every observation. Records which Node objects exist, and removes unreachable or undeclared nodes from `badSpecHosts`.
- * A spec that crashes may be tried on only one node, but on another node once the first can't be observed.
+ * A crashing spec may be tried on only one node. If that node can no longer be observed, the spec may be tried on another node.
  */
 export function afterObservation(
   { world, safety }: Pick<ContainerCheckInput, 'world' | 'safety'>,

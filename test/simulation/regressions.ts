@@ -1,6 +1,6 @@
 /** Seeds of schedules that once found a bug, each with a description of the bug. */
 export const regressions = [
-  [99_800, 'an API server that had died once was replaced just when it had recovered and no other had (A-01)'],
+  [99_800, 'a crashed API server was replaced right after it recovered, while no other had recovered (A-01)'],
   [102_064, 'an API server that Docker was restarting was reported as a blocker instead of being waited for'],
   [
     152_868,

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 const root = new URL('../../', import.meta.url);
 const shippedFolders = ['cluster', 'workflows', 'activities', 'worker', 'client'];
 
-/** Lines of shipped code that contain `text`, each with its file name. No match proves that the program never makes that call. */
+/** Lines of shipped code that contain `text`, each with its file name. An empty result proves that the call is never made. */
 function linesWith(text: string): string[] {
   return sources.flatMap(({ file, lines }) =>
     lines.filter((line) => line.includes(text)).map((line) => `${file}: ${line.trim()}`),

@@ -41,7 +41,7 @@ const template = fleetOf(templateText);
 /** `secondsInState` of a machine that has just retired. After so short a time, the machine is not yet removed from the cluster. */
 const justRetiredSeconds = 100;
 
-/** Every this many days, the whole generated declaration is validated like a hand-written one. Validating daily would be too slow. */
+/** Days between validations of the whole generated declaration, by the rules for a hand-written one. Daily would be too slow. */
 const validateEveryDays = 120;
 
 const controlPlanes = (nodes: readonly NodeEntry[]) =>

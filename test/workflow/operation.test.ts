@@ -98,7 +98,7 @@ describe('an operation', () => {
       const { historyLength } = await testCluster.client.workflow
         .getHandle(operationWorkflowId(testCluster.cluster))
         .describe();
-      // Each of the 60 activities has three events.
+      // Without continue-as-new, the history would have at least 180 events: three for each of the 60 activities.
       expect(historyLength).toBeLessThan(180);
     });
   });

@@ -134,7 +134,7 @@ describe('the rotation of a CA', () => {
     });
   });
 
-  test('updates Vault during each stage for the KMS plugins’ CA, but only after each stage for other CAs', async () => {
+  test('updates Vault before a stage is complete only for the KMS plugins’ CA; for other CAs it waits until then', async () => {
     for (const [of, name] of [
       ['vault-kms', 'plugins'],
       ['etcd-peer', 'peers'],

@@ -22,7 +22,7 @@ function largeCluster() {
   return { performance: scripted, queues };
 }
 
-test('Temporal workers share the observation of a large cluster; the worker that runs its watch computes the plan', async () => {
+test('Temporal workers share the observation of a large cluster; the worker that runs the watch computes the plan', async () => {
   const { performance, queues } = largeCluster();
   await withTestCluster('shared', performance, async (testCluster) => {
     const connection = await NativeConnection.connect({ address: inject('temporalAddress') });

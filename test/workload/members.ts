@@ -8,7 +8,7 @@ export interface MemberSample {
   readonly runningSince: Readonly<Record<string, string>>;
   /** Addresses of the members that answered. */
   readonly answering: readonly string[];
-  /** Addresses of the members that the test itself took out of service. CKE is not blamed for these members. */
+  /** Addresses of the members that the test itself took out of service. These outages are not counted against the manager. */
   readonly excused: readonly string[];
 }
 
@@ -19,7 +19,7 @@ export interface MemberSample {
 const maxSilentSamples = 8;
 
 /**
- * Checks that CKE never takes more than one voter out of service, that CKE never causes a loss of quorum, and that no machine has two
+ * Checks that the manager never takes more than one voter out of service or causes a loss of quorum, and that no machine has two
  * members. A voter is out of service from the exit of its process until its first answer after the restart.
  */
 export function checkMembers(samples: readonly MemberSample[]): string[] {

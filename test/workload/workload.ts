@@ -28,7 +28,7 @@ export interface Workload {
 const timeoutMs = 3_000;
 const retryLimitMilliseconds = 60_000;
 
-/** Starts several clients that concurrently change registers and logs in etcd, and counters in ConfigMaps. */
+/** Starts concurrent clients that change three kinds of objects: registers (etcd), logs (etcd) and counters (ConfigMaps). */
 export async function startWorkload({
   addresses,
   etcd,

@@ -101,7 +101,7 @@ test.each<[string, Situation, string | undefined]>([
     },
     'its certificate is signed by the wrong CA',
   ],
-])('must an object be applied, and why, if %s?', (_, situation, because) => {
+])('decides whether and why to apply an object when %s', (_, situation, because) => {
   const holds = because?.match(/certificate|webhooks/) ? { holds: 'kubernetes-webhook' } : {};
   expect(findingsFor(situation).outdated).toEqual(because === undefined ? [] : [{ key, because, ...holds }]);
 });

@@ -23,7 +23,10 @@ import { countReads } from './reads.ts';
 /** Options for the benchmark of the whole program. `npm run bench:scale -- --only program` runs it in its own network namespace. */
 export interface ProgramOptions {
   nodes: number;
-  /** Numbers of Temporal workers. All measurements run with the first; reconciles, kills and a rollout are repeated with the others. */
+  /**
+   * The Temporal worker counts to compare. The first count gets all measurements. Each other count repeats the reconciles, the kills
+   * and a rollout.
+   */
   workers: number[];
   /** The maximum response time of a node, in milliseconds. */
   latency: number;

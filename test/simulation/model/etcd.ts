@@ -7,7 +7,7 @@ export function memberOn(world: World, name: string): ModelMember | undefined {
 
 export const voters = ({ etcd }: World): ModelMember[] => etcd.members.filter(({ role }) => role === 'voter');
 
-/** The named host's data directory that has the member id from etcd's member list. */
+/** The data directory of the host's current etcd member. The directory is found by the member's id in etcd's member list. */
 export function memberDisk(world: World, name: string): EtcdDisk | undefined {
   const member = memberOn(world, name);
   if (member === undefined) return undefined;

@@ -5,8 +5,8 @@ const changes = 'cluster/declaration/changes.ts';
 const skew = 'cluster/decide/version-skew.ts';
 
 /**
- * Mutants of the version guards, which run when a declaration is accepted and in decide(). If both places make the same check, the
- * mutant removes both.
+ * Mutants of the version guards. The guards run in two places: in decide(), and when a declaration is accepted. If both places make the
+ * same check, the mutant removes both checks.
  */
 export const versionGuards: Mutant[] = caughtByUpkeep([
   [

@@ -25,7 +25,10 @@ function canRead({ vault }: RotationState, host: Host, value: StoredValue): bool
   return !isKeyVersionDropped && ciphers.includes(cipherNeededFor(value));
 }
 
-/** Why an old key is still in use; undefined if none is. After a key change, no API server could read a Secret that uses an old key. */
+/**
+ * Returns why an old key is still in use, or undefined if none is. A Secret that still uses an old key is unreadable for all API servers
+ * once the key change has ended.
+ */
 export function whyOldKeysRemain(world: World, { secrets }: RotationState): string | undefined {
   const { encryption } = world.records;
   if (encryption === undefined || encryption.change !== undefined) return 'the key change is still in progress';

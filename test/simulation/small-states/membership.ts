@@ -9,7 +9,7 @@ export interface UnsafeCall {
 }
 
 /**
- * Asks the real activities for every membership change in every state of a small etcd cluster. Returns the calls that reached etcd
+ * Tries every membership change in every state of a small etcd cluster, using the real activities. Returns the calls that reached etcd
  * although they break a rule. Stops after `enough` such calls.
  */
 export async function unsafeMembershipCalls({ enough }: { enough: number }) {
