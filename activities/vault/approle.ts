@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import type { AppRoleCredentials } from './credentials.ts';
-import { ensureWritten } from './kms-access.ts';
+import { ensureWritten, withoutHostMask } from './kms-access.ts';
 import type { OperatorCall } from './mounts.ts';
 import { identityName } from './paths.ts';
 import { clusterPolicy } from './policy.ts';
@@ -56,14 +56,9 @@ export interface LoginNetworks {
   boundCidrs: readonly string[];
 }
 
-/**
- * Removes /32 and /128, as Vault does when it stores a token's bound CIDRs, so that `ensureWritten` sees no difference. A secret-id's
- * bound CIDRs, in contrast, must have a mask (see `appRoleCidrSettings`).
- */
+/** Settings that bind tokens to the networks. Unlike a token's CIDRs, a secret-id's CIDRs must have a mask (see `appRoleCidrSettings`). */
 export function tokenCidrSettings({ boundCidrs }: LoginNetworks) {
-  return boundCidrs.length === 0
-    ? {}
-    : { token_bound_cidrs: boundCidrs.map((cidr) => cidr.replace(/\/(32|128)$/, '')) };
+  return boundCidrs.length === 0 ? {} : { token_bound_cidrs: boundCidrs.map(withoutHostMask) };
 }
 
 function appRoleCidrSettings({ boundCidrs }: LoginNetworks) {

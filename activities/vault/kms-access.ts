@@ -68,7 +68,7 @@ async function ensureLogin(call: OperatorCall, cidrs: readonly string[]): Promis
       token_policies: [policy],
       token_no_default_policy: true,
       token_period: 3600,
-      token_bound_cidrs: cidrs.map((network) => network.replace(/\/(32|128)$/, '')),
+      token_bound_cidrs: cidrs.map(withoutHostMask),
     },
     what: `allowed vault-kms to log in from ${cidrs.join(', ')}`,
   });
@@ -125,3 +125,6 @@ function comparable(value: unknown): unknown {
   if (typeof value === 'string') return value.trim();
   return Array.isArray(value) ? value.map(String).toSorted() : (value ?? []);
 }
+
+/** Removes the mask of a single address, as Vault does when it stores a token's bound CIDRs, so that `ensureWritten` sees no difference. */
+export const withoutHostMask = (cidr: string): string => cidr.replace(cidr.includes(':') ? /\/128$/ : /\/32$/, '');
