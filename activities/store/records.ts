@@ -22,7 +22,7 @@ import { storedRebootSchema } from './reboots.ts';
 import { storedRepairSchema } from './repairs.ts';
 import { parseValue, readValue } from './value.ts';
 
-/** An etcd record and its version. The next write must supply this version, for compare-and-swap. */
+/** The record of a cluster's etcd members, and its version. The next write must supply this version, for compare-and-swap. */
 export interface VersionedEtcdRecord {
   record: EtcdRecord;
   version: string;
@@ -37,7 +37,7 @@ export interface NodeRecords {
   drain: DrainRecord | undefined;
 }
 
-/** Stores facts about a cluster that can't be observed on any server. Every write checks the fencing epoch (E-03). */
+/** Stores facts about a cluster that can't be observed on any server. Every write checks the fencing epoch (rule E-03 in docs/rules.md). */
 export interface Records {
   /**
    * Reads all records of a cluster in one call. A large cluster has megabytes of records, so steps that run on many nodes call `ofNode`

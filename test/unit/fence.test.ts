@@ -46,7 +46,7 @@ interface World {
   restore?: EtcdRestore;
   etcd?: 'never' | 'started';
   existingContainers?: 'nothing';
-  /** `given up`: a person has requested the cluster's destruction, and the request has the mandate's epoch. */
+  /** Set if a person has requested the cluster's destruction, and the request has the mandate's epoch. */
   destructionOrder?: 'given up';
   reboot?: 'asked' | 'begun';
 }
