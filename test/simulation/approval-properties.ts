@@ -21,12 +21,15 @@ interface ActionContext {
 interface RequiredApproval {
   risk: ApprovalReason;
   subject: Partial<ApprovalSubject>;
+  /** Set if the action removes an etcd voter, or the node of a voter. */
+  removes?: 'a voter';
   /** The action, as the violation message describes it. */
   what: string;
 }
 
-function checkApproved({ world, decision }: ActionContext, { risk, subject, what }: RequiredApproval): void {
-  if (decision === undefined || !policyRequiresApproval(decision, risk)) return;
+function checkApproved({ world, decision }: ActionContext, required: RequiredApproval): void {
+  if (decision === undefined || !policyRequiresApproval(decision, required)) return;
+  const { subject, what } = required;
   const wanted = Object.entries({ ...subject, revision: decision.revision });
   const allowed = decision.approved.some((one) =>
     wanted.every(([field, value]) => one[field as keyof ApprovalSubject] === value),
@@ -34,9 +37,9 @@ function checkApproved({ world, decision }: ActionContext, { risk, subject, what
   if (!allowed) recordViolation(world, 'P11', `${what}, but nobody has approved ${JSON.stringify(subject)}`);
 }
 
-/** D-05: shrinking to one control plane always needs approval, whatever the policy says. */
-function policyRequiresApproval({ declaration }: Decision, risk: ApprovalReason): boolean {
-  const leavesOneControlPlane = risk === 'control-plane-removal' && controlPlanes(declaration).length === 1;
+/** D-05: removing a voter while one control plane is declared always needs approval, whatever the policy says. */
+function policyRequiresApproval({ declaration }: Decision, { risk, removes }: RequiredApproval): boolean {
+  const leavesOneControlPlane = removes === 'a voter' && controlPlanes(declaration).length === 1;
   return leavesOneControlPlane || declaration.approvals.required_for.includes(risk);
 }
 
@@ -54,7 +57,12 @@ export function checkMemberRemovalApproved(context: ActionContext, memberId: str
     return checkApproved(context, { risk: 'data-loss', subject, what });
   }
   const to = declaredNode === undefined ? 'gone' : declaredNode.control_plane ? 'a new member' : 'worker';
-  checkApproved(context, { risk: 'control-plane-removal', subject: { kind: 'remove-node', target: node, to }, what });
+  checkApproved(context, {
+    risk: 'control-plane-removal',
+    removes: 'a voter',
+    subject: { kind: 'remove-node', target: node, to },
+    what,
+  });
 }
 
 /** Called right before anything is removed from a node that is no longer declared. */
@@ -65,6 +73,7 @@ export function checkTeardownApproved(context: ActionContext, node: string, what
   const risk = isVoter || world.records.nodes?.[node]?.control_plane ? 'control-plane-removal' : 'worker-removal';
   checkApproved(context, {
     risk,
+    ...(isVoter && { removes: 'a voter' }),
     subject: { kind: 'remove-node', target: node, to: 'gone' },
     what: `${what} on ${node}`,
   });
