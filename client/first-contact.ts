@@ -4,6 +4,7 @@ import type { Declaration, NodeDeclaration } from '../cluster/declaration/declar
 import { CkeError } from '../cluster/errors.ts';
 import { askPlan } from './look.ts';
 import type { Session } from './session.ts';
+import { isYes } from './is-yes.ts';
 import { askPerson, canAsk, stderr } from './terminal.ts';
 
 interface HostKeyConfirmation {
@@ -39,7 +40,7 @@ export async function confirmHostKeys(
   if (skipsPrompt) throw hostKeysRequired(nodes, keys);
   const unreachable = nodes.filter(({ name }) => !keys.has(name));
   if (unreachable.length > 0 && wished.ssh.require_host_keys) throw unseenHostKeys(unreachable);
-  if ((await askPerson(questionText(nodes, keys)))?.toLowerCase() === 'yes') return;
+  if (isYes(await askPerson(questionText(nodes, keys)))) return;
   throw new CkeError({
     code: 'InvalidRequest',
     message: 'nothing was changed: the host keys of new control planes were not confirmed',

@@ -4,6 +4,7 @@ import { fingerprintCommand } from '../activities/node/host-key.ts';
 import { declareHostKeys } from '../cluster/declaration/declare-host-keys.ts';
 import { describeFileError } from '../cluster/file-errors.ts';
 import type { GivenDeclaration } from './validated-file.ts';
+import { isYes } from './is-yes.ts';
 import { askPerson, canAsk, stderr } from './terminal.ts';
 
 /** Shows the host keys that a declaration file lacks. If the user confirms the keys, writes them into the file. */
@@ -17,7 +18,7 @@ export async function offerHostKeys(
     keys.size > 0 && areUnique && canAsk() && isFileUnchanged(file, text) ? declareHostKeys(text, keys) : undefined;
   if (newText === undefined) return 'not written';
   const answer = await askPerson(hostKeysQuestion(keys, file));
-  if (answer?.toLowerCase() !== 'yes' || !isFileUnchanged(file, text)) return 'not written';
+  if (!isYes(answer) || !isFileUnchanged(file, text)) return 'not written';
   return replaceText(file, newText);
 }
 

@@ -1,6 +1,6 @@
 import type { Taint } from '../../cluster/declaration/service-options.ts';
 import { patchCore, readCore, type NodeTaint } from './core.ts';
-import { classifyKubernetesError, isMissing } from './failure.ts';
+import { classifyKubernetesError, ignoreNotFound } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
 export interface BootTaints {
@@ -36,8 +36,4 @@ export function withTaints(live: NodeTaint[], taints: Taint[]): NodeTaint[] {
   const isDeclared = ({ key, effect }: NodeTaint) => taints.some((one) => one.key === key && one.effect === effect);
   const declared = taints.map(({ value, ...taint }) => ({ ...taint, ...(value !== '' && { value }) }));
   return [...live.filter((one) => !isDeclared(one)), ...declared];
-}
-
-function ignoreNotFound(error: unknown): undefined {
-  if (!isMissing(error)) throw error;
 }

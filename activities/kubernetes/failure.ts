@@ -33,6 +33,11 @@ export function isMissing(error: unknown): boolean {
   return classifyKubernetesError(error).kind === 'missing';
 }
 
+/** A `catch` handler that returns undefined if the object does not exist, and rethrows any other error. */
+export function ignoreNotFound(error: unknown): undefined {
+  if (!isMissing(error)) throw error;
+}
+
 /** Whether the error means that the API server does not serve the path at all. This happens if the CRD of a declared kind is missing. */
 export const isPathNotServed = (error: unknown): boolean =>
   error instanceof ApiRefusal && error.code === 404 && typeof statusOf(error.body) === 'string';

@@ -5,7 +5,7 @@ import {
   type SigningRequest,
 } from '../../cluster/certificates/signing-request.ts';
 import { mergePatch } from './core.ts';
-import { isMissing } from './failure.ts';
+import { ignoreNotFound } from './failure.ts';
 import { readCsr, type CsrContents } from './read-csr.ts';
 import type { ApiServer } from './servers.ts';
 
@@ -141,8 +141,3 @@ const failedCondition = (message: string) => ({
   message,
   lastUpdateTime: new Date().toISOString().replace(/\.\d+/, ''),
 });
-
-function ignoreNotFound(error: unknown): undefined {
-  if (isMissing(error)) return undefined;
-  throw error;
-}

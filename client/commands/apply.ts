@@ -27,6 +27,7 @@ import { acceptPlannedDeclaration, requestSavedPlan } from '../planned-change.ts
 import { readPlan } from '../saved-plan-file.ts';
 import { ensureSchedules } from '../schedules.ts';
 import { inSession, type Session } from '../session.ts';
+import { isYes } from '../is-yes.ts';
 import { askPerson, stderr } from '../terminal.ts';
 import { addonChangeText, prepareAddons } from '../resources/addon-changes.ts';
 import { followTicket, requestAndFollow } from './reconcile.ts';
@@ -157,7 +158,7 @@ async function confirmNodeRemoval(removed: string[]): Promise<void> {
   const removalText = `${removed.join(', ')} will be taken out of the cluster`;
   const answer = await askPerson(`${removalText}. Type yes to go on: `);
   if (answer === undefined) throw notConfirmedError(`${removalText}, and there is no terminal to ask for confirmation`);
-  if (answer.toLowerCase() !== 'yes') throw notConfirmedError(`${removalText}, and the answer was not yes`);
+  if (!isYes(answer)) throw notConfirmedError(`${removalText}, and the answer was not yes`);
 }
 
 function notConfirmedError(message: string): CkeError {

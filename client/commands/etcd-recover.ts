@@ -5,6 +5,7 @@ import type { ExitCode } from '../exit-codes.ts';
 import type { ClusterOptions, DryRunOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
 import type { Session } from '../session.ts';
 import { runEtcdRestore } from '../run-etcd-restore.ts';
+import { isYes } from '../is-yes.ts';
 import { askPerson } from '../terminal.ts';
 import type { LostOptions } from '../lost-machines.ts';
 
@@ -38,7 +39,7 @@ export async function recoverEtcd(session: Session, options: RecoverOptions): Pr
 
 /** @throws CkeError InvalidRequest unless the person answers yes */
 async function requireYes(cluster: string): Promise<void> {
-  if ((await askPerson('Type yes to go on: '))?.toLowerCase() === 'yes') return;
+  if (isYes(await askPerson('Type yes to go on: '))) return;
   throw new CkeError({
     code: 'InvalidRequest',
     message: `nothing was changed: recovering etcd of ${cluster} needs your confirmation`,

@@ -9,6 +9,7 @@ import { hostKeysQuestion, hostKeysText } from '../host-keys-in-file.ts';
 import { newDeclaration, type NewCluster } from '../new-declaration.ts';
 import type { YesOptions } from '../options.ts';
 import { addressesIn } from '../usage/new.ts';
+import { isYes } from '../is-yes.ts';
 import { askPerson, stderr, stdout } from '../terminal.ts';
 
 type NewOptions = FileOptions &
@@ -96,7 +97,7 @@ async function confirmedHostKeys(
     return keys;
   }
   const answer = await askPerson(hostKeysQuestion(keys, file === '-' ? 'the file' : file));
-  if (answer?.toLowerCase() === 'yes') return keys;
+  if (isYes(answer)) return keys;
   const because =
     answer === undefined ? 'there is no terminal to confirm them (--yes trusts them)' : 'the answer was not yes';
   stderr.write(

@@ -12,6 +12,7 @@ import { count, print } from '../output.ts';
 import { needsDrain, type PreparedNode, type PreparePorts, prepareNodes } from '../prepare-nodes.ts';
 import { type GivenDeclaration, validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import { inSession, type Session } from '../session.ts';
+import { isYes } from '../is-yes.ts';
 import { askPerson, stderr, stdout } from '../terminal.ts';
 import { upgradeRuntimes } from '../upgrade-runtimes.ts';
 import { readPrivateKeyFile } from './init.ts';
@@ -66,8 +67,7 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   });
   const ports: PreparePorts = {
     ...sshPorts,
-    confirm: async (question) =>
-      options.yes === true || (await askPerson(`${question} Type yes to go on: `))?.toLowerCase() === 'yes',
+    confirm: async (question) => options.yes === true || isYes(await askPerson(`${question} Type yes to go on: `)),
     tell: (line) => void (options.output === 'table' ? stdout : stderr).write(`${line}\n`),
   };
   const firstPass = await prepareNodes(chosen, ports);

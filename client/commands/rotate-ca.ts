@@ -22,6 +22,7 @@ import { print } from '../output.ts';
 import { rotationLine } from '../rotation-text.ts';
 import type { Session } from '../session.ts';
 import { requireWorker } from '../temporal.ts';
+import { isYes } from '../is-yes.ts';
 import { askPerson, stderr } from '../terminal.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 
@@ -153,7 +154,7 @@ function nothingToRollBack(cluster: string, ca: Rotatable): CkeError {
 
 /** @throws CkeError RotationRefused unless the person answers yes */
 async function requireYes(cluster: string, ca: Rotatable): Promise<void> {
-  if ((await askPerson(`${ca} of ${cluster} gets a new CA. Type yes to go on: `))?.toLowerCase() === 'yes') return;
+  if (isYes(await askPerson(`${ca} of ${cluster} gets a new CA. Type yes to go on: `))) return;
   throw new CkeError({
     code: 'RotationRefused',
     message: `the declaration requires a person's confirmation for certificate-authority-rotation`,

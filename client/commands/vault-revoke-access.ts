@@ -10,6 +10,7 @@ import { chosenCluster } from '../cluster-name.ts';
 import { usesLogin } from '../contexts.ts';
 import { type ClusterOptions, namedCluster, type YesOptions } from '../options.ts';
 import type { Session } from '../session.ts';
+import { isYes } from '../is-yes.ts';
 import { askPerson, stdout } from '../terminal.ts';
 import { vaultToken, type VaultTokenOptions } from '../vault-token.ts';
 
@@ -78,7 +79,7 @@ async function requireYes(cluster: string): Promise<void> {
   login files       are also revoked if an earlier release created them without --role
 Type yes to go on: `;
   const answer = await askPerson(question);
-  if (answer?.toLowerCase() === 'yes') return;
+  if (isYes(answer)) return;
   throw new CkeError({
     code: 'InvalidRequest',
     message: `nothing was changed: revoking logins needs confirmation, and ${answer === undefined ? 'there is no terminal to ask on' : 'the answer was not yes'}`,
