@@ -32,7 +32,7 @@ export function createModelMembershipClient(simulation: Simulation, run: Run): M
     remove: (id: string) =>
       changeAfterSnapshot(`remove etcd member ${id}`, () => {
         checkMemberRemovalApproved({ world, decision: run.decision }, id);
-        remove(world, id);
+        remove(world, id, run.decision?.declaration);
       }),
   };
   type Ports = Parameters<typeof createMembershipClient>[0];

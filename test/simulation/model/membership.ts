@@ -55,12 +55,15 @@ export function promote(world: World, memberId: string): void {
   member.role = 'voter';
 }
 
-/** Removes a member. For a voter, checks that etcd keeps its quorum (P2) and still tolerates one more failure (P3, I-03). */
-export function remove(world: World, memberId: string): void {
+/**
+ * Removes a member. For a voter, checks that etcd keeps its quorum (P2) and still tolerates one more failure (P3, I-03). `declaration`
+ * is the one that the removal was planned for: a newer one may be accepted while the request is on its way.
+ */
+export function remove(world: World, memberId: string, declaration = newestDeclaration(world)): void {
   throwUnlessQuorum(world);
   const member = world.etcd.members.find((one) => one.memberId === memberId);
   if (member === undefined) return;
-  if (member.role === 'voter') checkVoterRemoval(world, member);
+  if (member.role === 'voter') checkVoterRemoval(world, member, controlPlanes(declaration).length);
   world.etcd.members = world.etcd.members.filter((one) => one !== member);
   if (world.etcd.leader === member.node) world.etcd.leader = undefined;
   const host = hostOf(world, member.node);
@@ -70,13 +73,12 @@ export function remove(world: World, memberId: string): void {
   logTrace(world, `etcd: ${member.node} is no longer a member`);
 }
 
-function checkVoterRemoval(world: World, member: ModelMember): void {
+function checkVoterRemoval(world: World, member: ModelMember, declaredCount: number): void {
   const remaining = voters(world).filter((voter) => voter !== member);
   const synced = remaining.filter((voter) => isSynced(world, voter.node)).length;
   const needed = quorum(remaining.length);
   const message = `the member on ${member.node} was removed with ${synced} of ${remaining.length} others in sync`;
   if (remaining.length === 0 || synced < needed) recordViolation(world, 'P2', message);
-  const declaredCount = controlPlanes(newestDeclaration(world)).length;
   const isShrinkingBelowThree = remaining.length < 3 && declaredCount < 3;
   // An unreachable member counts as failed, because it can't report its own state.
   const healthy = isSynced(world, member.node) && isReachable(hostOf(world, member.node));
