@@ -269,3 +269,18 @@ test('a control plane is lost for good: missing containers on other nodes are st
   records.nodes = { 'cp-3': toEnrolledNode(requireDeclaredNode(facts, 'cp-3')) };
   expect(steps(facts).join()).toContain('run kubelet on worker-1');
 });
+
+test('the first kubelets wait for an unreachable control plane, whose API server may be of an earlier declaration (S-02)', () => {
+  const facts = unreachable('cp-3')(converged());
+  const { kubernetes, records, nodes } = facts.observation;
+  if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');
+  kubernetes.nodes = [];
+  records.nodes = { 'cp-3': toEnrolledNode(requireDeclaredNode(facts, 'cp-3')) };
+  for (const seen of Object.values(nodes))
+    for (const component of ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'] as const)
+      if (seen.state === 'observed') delete seen.containers[component];
+  expect(steps(facts).filter((step) => step.startsWith('run '))).toEqual([]);
+  expect(planReasons(facts)).toContain(
+    "kubelet must not be newer than the API server on cp-3, which can't be observed",
+  );
+});

@@ -153,17 +153,11 @@ function mayBeOlder({ observation }: Facts, name: string, wanted: Version | unde
 /**
  * Whether all API servers must already run the wanted minor version. The proof is a kubelet, kube-proxy, scheduler or controller manager
  * with that version: it could start only after every API server was upgraded, and API servers are never downgraded (S-03, S-04).
- * Also returns true if none of these components was ever started.
  */
 function areApiServersKnownUpgraded({ observation, readImage }: Facts, wanted: Version | undefined): boolean {
-  const { kubernetes } = observation;
-  const laterComponents = componentVersionsIn(observation, readImage).filter(({ component }) =>
-    upgradedAfterApiServers.includes(component),
-  );
-  if (laterComponents.length === 0) return kubernetes.state === 'observed' && kubernetes.nodes.length === 0;
-  return laterComponents.some(({ version }) => {
+  return componentVersionsIn(observation, readImage).some(({ component, version }) => {
     const running = parseVersion(version ?? '');
-    return running !== undefined && !isOlderMinor(running, wanted);
+    return upgradedAfterApiServers.includes(component) && running !== undefined && !isOlderMinor(running, wanted);
   });
 }
 

@@ -40,6 +40,10 @@ export const regressions = [
   [1_000_000_154, 'a learner got a settled spec with an etcd version that had not been approved'],
   [1_000_000_282, 'a stopped scheduler of the new minor was started beside an older API server'],
   [1_000_001_072, 'a missing kube-proxy was recreated with a newer version than that of an unreachable API server'],
+  [
+    1_000_001_147,
+    'the version changed during the bootstrap, and the first schedulers were newer than an unreachable API server',
+  ],
   [1_000_020_021, 'the only remaining API server was replaced while it was unknown where clients were sent'],
   [
     1_000_010_110,
