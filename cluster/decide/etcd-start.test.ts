@@ -1,6 +1,8 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import type { ApprovalState } from '../approval.ts';
 import { converged, declare } from './testing/fleet.ts';
 import { resized } from './testing/membership.ts';
+import { patchMembers, unsynced } from './testing/situations.ts';
 import { planReasons, steps } from './testing/decided.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
@@ -50,6 +52,35 @@ test('stopped members start with their old spec if the approval of an upgrade is
         expect.objectContaining({ kind: 'restart-etcd-member', manner: 'start' }),
       ]),
     );
+});
+
+describe('a stopped voter whose node is leaving', () => {
+  function removalIs(answer: ApprovalState): Facts {
+    const facts = unsynced('cp-5')(resized({ from: 5, to: 3 }));
+    const { declaration, observation } = facts;
+    const seen = observation.departing?.['cp-5']?.seen;
+    if (seen?.state !== 'observed' || seen.containers.etcd === undefined) throw new Error('cp-5 is not there');
+    seen.containers.etcd = { ...seen.containers.etcd, state: 'exited', exitCode: 137 };
+    seen.etcdDirectory = 'intact';
+    return {
+      ...facts,
+      declaration: { ...declaration, approvals: { ...declaration.approvals, required_for: ['control-plane-removal'] } },
+      approvals: { revision: 1, fingerprintOf: (subject) => JSON.stringify(subject), stateOf: () => answer },
+    };
+  }
+
+  test.each<ApprovalState>([{ state: 'open' }, { state: 'rejected', by: 'bob' }])(
+    'is started again while the request for its removal is $state',
+    (answer) => expect(memberSteps(removalIs(answer))).toEqual(['restart-etcd-member cp-5']),
+  );
+
+  test('is removed, and not started, once its removal is approved', () => {
+    expect(memberSteps(removalIs({ state: 'approved' }))).toEqual(['remove-etcd-member cp-5']);
+  });
+
+  test('stays down if its data are corrupt', () => {
+    expect(memberSteps(patchMembers(['cp-5'], { alarms: ['CORRUPT'] })(removalIs({ state: 'open' })))).toEqual([]);
+  });
 });
 
 test('a stopped API server starts with its old spec while the upgrade awaits approval', () => {

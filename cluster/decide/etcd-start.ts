@@ -127,16 +127,16 @@ function recoveryAdvice(facts: Facts, failed: string, members: Placement[]): str
  * Starts stopped members that are no longer declared. They count as voters until they are removed, so the quorum may need them. A
  * container that was created for the member's first start is recreated with the settled spec (W-06).
  */
-export function startUndeclaredMembers({ declaration, observation, setAside }: Facts): Contribution {
+export function startUndeclaredMembers({ declaration, observation, setAside }: Facts): RestartEtcdMember[] {
   const { departing = {}, nodes, records } = observation;
-  if (records.etcd.state !== 'done') return nothing;
+  if (records.etcd.state !== 'done') return [];
   const { memberships } = records.etcd;
   const workers = declaration.nodes.filter(({ control_plane }) => !control_plane);
   const candidates = [
     ...Object.entries(departing).map(([name, one]) => ({ node: one.node, name, seen: one.seen })),
     ...workers.map((node) => ({ node, name: node.name, seen: nodes[node.name] })),
   ];
-  const steps = candidates.flatMap(({ node, name, seen: one }): Step[] => {
+  return candidates.flatMap(({ node, name, seen: one }) => {
     if (one?.state !== 'observed' || memberships[name]?.state !== 'settled') return [];
     if (mayStartVoter({ directory: one.etcdDirectory, spec: 'settled' }).kind !== 'allowed') return [];
     if (setAside.some((entry) => entry.node === name && entry.component === 'etcd')) return [];
@@ -144,5 +144,4 @@ export function startUndeclaredMembers({ declaration, observation, setAside }: F
     if (!['absent', 'stopped'].includes(conditionOf(member.container))) return [];
     return [start(member, mayStartUnchanged(member) ? 'start' : 'settle')];
   });
-  return { ...nothing, steps };
 }

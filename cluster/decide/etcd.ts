@@ -24,9 +24,10 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   const members = placements(facts, 'etcd', controlPlanes(facts.declaration));
   const settled = members.filter(({ node }) => records.etcd.state === 'done' && isSettled(records.etcd, node.name));
   const start = startStoppedMembers(facts, settled);
+  const restoreQuorum = (): Contribution => ({ ...nothing, steps: startUndeclaredMembers(facts) });
   if (etcd.state === 'unobservable')
     return {
-      ...combine([start, startUndeclaredMembers(facts), reportUnobservableEtcd(etcd.because, members, start)]),
+      ...combine([start, restoreQuorum(), reportUnobservableEtcd(etcd.because, members, start)]),
       serves: 'no',
     };
   const voters = etcd.members.filter(({ role }) => role === 'voter');
@@ -38,7 +39,7 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   const unsynced = reportUnsyncedVoters(serves === 'yes' ? declaredVoters : voters, members);
   const alreadyBlocked = new Set(start.blockers.map(({ node }) => node));
   return {
-    ...combine([start, ...(serves === 'no' ? [startUndeclaredMembers(facts)] : []), maintenance, membership, unsynced]),
+    ...combine([start, serves === 'no' ? restoreQuorum() : nothing, maintenance, membership, unsynced]),
     blockers: [
       ...start.blockers,
       ...unsynced.blockers.filter(({ node }) => !alreadyBlocked.has(node)),

@@ -1,5 +1,8 @@
 import { memberLabel, votersOf } from '../etcd/quorum.ts';
 import { failureCause, mayRemoveFailedVoter } from '../etcd/removal.ts';
+import type { Step } from '../steps/step.ts';
+import { lacksApproval } from './approvals.ts';
+import { startUndeclaredMembers } from './etcd-start.ts';
 import { usableNode, type Contribution } from './facts.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 import {
@@ -37,6 +40,29 @@ export function removeFailedUndeclaredVoter(input: MembershipContext): Contribut
   return verdict.kind === 'allowed'
     ? planMemberRemoval(input, member, { manner: 'failed-voter', because })
     : reportRefusal(memberLabel(member), verdict);
+}
+
+/**
+ * Starts a stopped, undeclared voter while its removal awaits approval or was rejected. It may keep its vote for days, and while it is
+ * down etcd tolerates one failure less. A voter with a CORRUPT alarm stays down.
+ */
+export function startVotersAwaitingApproval({ facts, etcd }: MembershipContext): Step[] {
+  const down = votersOf(etcd).filter(
+    (member) => member.sync !== 'synced' && isUndeclaredMember(facts, member) && !member.alarms.includes('CORRUPT'),
+  );
+  return down.flatMap(({ id: memberId, node }) =>
+    startUndeclaredMembers(facts).filter(
+      ({ target }) =>
+        target.node === node &&
+        lacksApproval(facts, {
+          kind: 'remove-etcd-member',
+          manner: 'failed-voter',
+          memberId,
+          target,
+          disruption: 'none',
+        }),
+    ),
+  );
 }
 
 /**

@@ -1,23 +1,17 @@
 import { componentsOf } from '../../cluster/components/component-spec.ts';
+import type { Component } from '../../cluster/components/component.ts';
 import { controlPlaneNames } from '../../cluster/declaration/nodes.ts';
 import { wantedSpec } from '../../cluster/decide/wanted-spec.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { nodesOf, type Step } from '../../cluster/steps/step.ts';
 import type { Plan } from '../../cluster/plan.ts';
-import { lostMembers } from './faults.ts';
 import type { SpecCache } from './spec-cache.ts';
 import { specOf } from './model/engine.ts';
 import { voters } from './model/etcd.ts';
 import { badFlag } from './model/fleet.ts';
+import { directoryState } from './model/observe.ts';
 import { serves } from './model/serving.ts';
-import {
-  hostOf,
-  isReachable,
-  newestDeclaration,
-  recordViolation,
-  type ModelContainer,
-  type World,
-} from './model/world.ts';
+import { hostOf, isReachable, newestDeclaration, recordViolation, type Host, type World } from './model/world.ts';
 
 interface PlanCheckInput {
   world: World;
@@ -127,7 +121,7 @@ export function whyNotConverged(world: World, specCache: SpecCache): string | un
 
 /**
  * Like `whyNotConverged`, but ignores versions and etcd membership. Checks only rivers, labels, and that existing containers are
- * healthy.
+ * healthy. Voters are checked on undeclared nodes, too: a rejected removal leaves them their vote.
  */
 export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): string | undefined {
   const declaration = newestDeclaration(world);
@@ -135,25 +129,26 @@ export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): str
     const host = hostOf(world, node.name);
     if (host.containers.get('rivers')?.spec !== specCache.textOf({ declaration, node, component: 'rivers' }))
       return `rivers on ${node.name} does not have the wanted spec`;
-    const lost = lostMembers(world).includes(node.name);
-    const unhealthy = [...host.containers].find(
-      ([component, container]) =>
-        !(lost && component === 'etcd') && !serves(world, host, component) && !hasBadFlag(world, container),
-    )?.[0];
+    const unhealthy = [...host.containers.keys()].find((component) => isNeedlesslyDown(world, host, component));
     if (unhealthy !== undefined) return `${unhealthy} on ${node.name} does not serve`;
     const labels = world.kubernetes.nodes.get(node.name)?.labels;
     if (labels && Object.entries(node.labels).some(([key, value]) => labels[key] !== value))
       return `${node.name} lacks a label`;
   }
-  return undefined;
+  const down = voters(world).find(({ node }) => isNeedlesslyDown(world, hostOf(world, node), 'etcd'));
+  return down && `the voter on ${down.node} does not serve`;
 }
 
 /**
- * Whether the container crashes on the bad flag. Such a container may stay unhealthy: it needs a new spec, and the new spec may also
- * contain a version upgrade that a person rejected.
+ * Whether a container exists and does not serve, although it could. An etcd member that has lost its data can't. Neither can a container
+ * that crashes on the bad flag: it needs a new spec, and the new spec may also contain a version upgrade that a person rejected.
  */
-const hasBadFlag = (world: World, container: ModelContainer): boolean =>
-  specOf(world, container).container.command.includes(badFlag);
+function isNeedlesslyDown(world: World, host: Host, component: Component): boolean {
+  const container = host.containers.get(component);
+  if (container === undefined || serves(world, host, component)) return false;
+  if (component === 'etcd' && directoryState(world, host) !== 'intact') return false;
+  return !specOf(world, container).container.command.includes(badFlag);
+}
 
 const addressOf = (world: World, node: string): string => hostOf(world, node).address;
 
