@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { decide } from './decide.ts';
+import type { Facts } from './facts.ts';
 import { converged, declare, declareInstead, requireObservedNode } from './testing/fleet.ts';
 import { steps } from './testing/decided.ts';
 import {
@@ -223,4 +224,24 @@ describe('a component that has run for a while and is not healthy', () => {
       expect(plan.waits).toContainEqual(expect.objectContaining({ until: 'started' }));
     },
   );
+});
+
+describe('the only control plane becomes a worker, and another node takes its place (A-04)', () => {
+  function afterSwap(): Facts {
+    const facts = converged(declare({ controlPlanes: 1, workers: 1 }));
+    const nodes = facts.declaration.nodes.map((node) => ({ ...node, control_plane: !node.control_plane }));
+    return { ...facts, declaration: { ...facts.declaration, nodes } };
+  }
+  const stops = (facts: Facts) => steps(facts).filter((step) => /^stop kube-(scheduler|controller-manager)/.test(step));
+
+  test('its scheduler and controller manager keep running while the new control plane has none', () => {
+    expect(stops(afterSwap())).toEqual([]);
+  });
+
+  test('its scheduler is stopped once the new one is healthy', () => {
+    const facts = afterSwap();
+    const scheduler = requireObservedNode(facts, 'cp-1').containers['kube-scheduler'];
+    Object.assign(requireObservedNode(facts, 'worker-1').containers, { 'kube-scheduler': scheduler });
+    expect(stops(facts)).toEqual(['stop kube-scheduler on cp-1 (restart)']);
+  });
 });

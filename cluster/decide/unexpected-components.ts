@@ -1,10 +1,11 @@
 import { shouldRunComponent } from '../components/component-spec.ts';
 import { components, type Component } from '../components/component.ts';
 import type { NodeDeclaration } from '../declaration/declaration.ts';
+import { controlPlanes } from '../declaration/nodes.ts';
 import type { Step } from '../steps/step.ts';
 import { apiServerPlacements } from './api-servers.ts';
 import { isPluginInUse } from './kms-plugins.ts';
-import { missingControlPlanes, nothing, usableNode, type Facts, type PhaseRule } from './facts.ts';
+import { missingControlPlanes, nothing, placements, usableNode, type Facts, type PhaseRule } from './facts.ts';
 
 /**
  * Stops our containers that a node should not run, such as kube-proxy after it was disabled, or a control plane component on a worker.
@@ -60,8 +61,13 @@ function isUnexpected(facts: Facts, node: NodeDeclaration, component: Component)
   if (shouldRunComponent(facts.declaration, node, component)) return false;
   if (component === 'vault-kms') return !isPluginInUse(facts, node);
   if (component === 'kube-apiserver') return mayRemoveApiServer(facts, node);
+  if (component === 'kube-controller-manager' || component === 'kube-scheduler') return hasSuccessor(facts, component);
   return component !== 'etcd-rivers' || seen.containers['kube-apiserver'] === undefined;
 }
+
+/** whether a declared control plane has a healthy instance, which can take over the leader lease. */
+const hasSuccessor = (facts: Facts, component: Component): boolean =>
+  placements(facts, component, controlPlanes(facts.declaration)).some(({ condition }) => condition === 'healthy');
 
 /**
  * Whether the node's API server may be stopped permanently (A-01). All declared API servers must be healthy, and the node's address must
