@@ -1,5 +1,4 @@
 import { controlPlanes } from '../declaration/nodes.ts';
-import type { Component } from '../components/component.ts';
 import { versionOfImage } from '../declaration/image-reference.ts';
 import { minorOf, parseVersion, type Version } from '../declaration/versions.ts';
 import type { Step } from '../steps/step.ts';
@@ -23,7 +22,13 @@ import {
 import { hasWantedSpec, runTarget } from './placement.ts';
 import { delayFailingApiServers } from './recovering-api-servers.ts';
 import { heldBy, holdBack, rollOut } from './rollout.ts';
-import { isOlderMinor, componentVersionsIn, whySkewTooLarge } from './version-skew.ts';
+import {
+  hasMinorOf,
+  isOlderMinor,
+  componentVersionsIn,
+  upgradedAfterApiServers,
+  whySkewTooLarge,
+} from './version-skew.ts';
 import { apiServerDowngradeBlocker } from './api-server-downgrade.ts';
 
 /**
@@ -112,10 +117,15 @@ export const untilKubernetesIsObserved: Block = (facts) => () =>
     ? "Kubernetes can't be observed, so the API server can't be withdrawn from the endpoints first"
     : undefined;
 
-/** S-01, S-02: blocks an API server upgrade that would leave a running component too many minor versions behind. */
+/**
+ * S-01, S-02: blocks the first API server of a minor version that would leave a component too many minor versions behind. Once that
+ * minor version runs anywhere, waiting can't prevent the skew, and the old component is upgraded only after the API servers.
+ */
 export const whileComponentsAreTooOld: Block = ({ declaration, observation, readImage }) => {
   const to = versionOfImage(declaration.images['kube-apiserver']);
-  const because = to && whySkewTooLarge(to, componentVersionsIn(observation, readImage));
+  const existing = componentVersionsIn(observation, readImage);
+  if (to === undefined || existing.some(({ version }) => hasMinorOf(to, version))) return () => undefined;
+  const because = whySkewTooLarge(to, existing);
   return () => because && `${because}; declare a version of ${minorOf({ ...to, minor: to.minor - 1 })} first`;
 };
 
@@ -160,8 +170,6 @@ function areApiServersKnownUpgraded({ observation, readImage }: Facts, wanted: V
     return upgradedAfterApiServers.includes(component) && running !== undefined && !isOlderMinor(running, wanted);
   });
 }
-
-const upgradedAfterApiServers: Component[] = ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'];
 
 const hasSingleControlPlane = ({ declaration }: Facts): boolean => controlPlanes(declaration).length === 1;
 

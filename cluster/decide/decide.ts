@@ -39,6 +39,7 @@ import { repairs } from './repairs.ts';
 import { renewals } from './renewals.ts';
 import { withoutSetAside } from './set-aside.ts';
 import { signingRequests } from './signing-requests.ts';
+import { withoutSkewedStarts } from './skewed-starts.ts';
 import { unexpectedComponents } from './unexpected-components.ts';
 import { untilDrained } from './upgrade-drains.ts';
 
@@ -68,7 +69,8 @@ const beforeEtcd: Rules<BeforeEtcd> = {
   'vault-kms': kmsPlugins,
   // 6. Renew certificates that need no restart: an expired certificate may be the reason why etcd or an API server is unhealthy.
   renewals,
-  // 7. Stop containers that a node should not run. Stop an API server only while all declared API servers are healthy.
+  // 7. Stop containers that a node should not run. Stop an API server only while all declared API servers are healthy, and a
+  //    controller manager or scheduler only once a declared instance can take over.
   unexpectedComponents,
   // 8. Report when Secrets are not encrypted as declared.
   reportEncryptionMismatch,
@@ -81,8 +83,8 @@ const afterEtcdIsAvailable: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   // 11. Run API servers, one at a time. Each is removed from the Service endpoints first, and is stopped only while all others are healthy
   //
   'kube-apiserver': apiServers({
-    newSpec: [untilKmsPluginServes],
-    replacement: [untilAllApiServersServe, untilKubernetesIsObserved, whileComponentsAreTooOld],
+    newSpec: [untilKmsPluginServes, whileComponentsAreTooOld],
+    replacement: [untilAllApiServersServe, untilKubernetesIsObserved],
     recovery: [untilEtcdRiversServes],
   }),
   // 12. Report when Kubernetes can't be observed, or wait for the first API server.
@@ -134,10 +136,12 @@ export function decide(input: Facts): Plan {
   const unpaused = withoutStepsOnPausedNodes(facts, withoutSetAside(facts, all.steps));
   // 21. Drop steps that still need approval, and request that approval.
   const approvalCheck = askForApproval(facts, unpaused.steps);
+  // 22. Drop starts of stopped containers whose old version no longer fits the API servers (S-02).
+  const compatible = withoutSkewedStarts(facts, approvalCheck.steps);
   return planOf(facts, {
-    // 22. Of the steps that disrupt the control plane or change etcd's members, keep only one.
-    steps: withoutClashes(facts, approvalCheck.steps),
-    found: all,
+    // 23. Of the steps that disrupt the control plane or change etcd's members, keep only one.
+    steps: withoutClashes(facts, compatible.steps),
+    found: combine([all, compatible]),
     blockers: approvalCheck.blockers,
     waits: unpaused.waits,
     pending: [

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { Component } from '../components/component.ts';
 import { parseDeclaration } from '../declaration/parse.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { toEnrolledNode } from '../declaration/enrolled.ts';
@@ -44,14 +45,14 @@ pod_subnet: 10.244.0.0/16
 const factsForUpgrade = (from = declareVersion(older), to = declareVersion(newer)): Facts =>
   declareInstead(converged(from), to);
 
-/** Gives the node's kubelet the image of the previous minor version. */
-const oldKubeletImage =
-  (name: string): Change =>
+/** Gives a container the image of another Kubernetes version. */
+const runsVersion =
+  (component: Component, name: string, version: string): Change =>
   (facts) => {
     const { containers } = requireObservedNode(facts, name);
-    const { kubelet } = containers;
-    if (kubelet?.spec === undefined) throw new Error('the node has no kubelet spec');
-    containers.kubelet = { ...kubelet, spec: kubelet.spec.replace(`:v${newer}`, `:v${older}`) };
+    const container = containers[component];
+    if (container?.spec === undefined) throw new Error(`${component} on ${name} has no spec`);
+    containers[component] = { ...container, spec: container.spec.replace(/:v1\.\d+\.\d+/, `:v${version}`) };
     return facts;
   };
 
@@ -157,6 +158,45 @@ describe('a minor version upgrade of Kubernetes', () => {
     expect(rounds(stopped('kubelet', 'worker-1')(factsForUpgrade()))[0]).toContain('start kubelet on worker-1');
   });
 
+  test('a stopped kubelet is not started with an old spec that is newer than the API servers (S-02)', () => {
+    const facts = all(stopped('kubelet', 'worker-1'), runsVersion('kubelet', 'worker-1', '1.34.1'))(factsForUpgrade());
+    const found = rounds(facts).map((round) => round.join());
+    expect(found.findIndex((round) => /kubelet on worker-1/.test(round))).toBeGreaterThan(
+      found.findLastIndex((round) => round.includes('run kube-apiserver')),
+    );
+  });
+
+  test('a stopped API server is not started with an old spec that is older than the kubelets (S-02)', () => {
+    const facts = all(
+      stopped('kube-apiserver', 'cp-3'),
+      runsVersion('kube-apiserver', 'cp-3', older),
+    )(converged(declareVersion(newer)));
+    const { declaration } = facts;
+    const approvals = { ...declaration.approvals, required_for: ['version-upgrade' as const] };
+    const awaitingApproval = declareInstead(facts, { ...declaration, approvals });
+    expect(rounds(awaitingApproval).flat().join()).not.toContain('kube-apiserver');
+    expect(planReasons(awaitingApproval)).toContain('its stopped container is older than');
+  });
+
+  test('a missing API server is not created two minors ahead of the others (S-01)', () => {
+    const facts = missingContainer(
+      'kube-apiserver',
+      'cp-3',
+    )(factsForUpgrade(declareVersion(older), declareVersion('1.35.0')));
+    expect(rounds(facts).flat().join()).not.toContain('kube-apiserver');
+    expect(planReasons(facts)).toContain('declare a version of 1.34 first');
+  });
+
+  test('a worker returns with a kubelet four minors behind: the API servers are still updated, and then the kubelet', () => {
+    const facts = all(
+      outdated('kube-apiserver', 'cp-1'),
+      runsVersion('kubelet', 'worker-1', '1.30.0'),
+    )(converged(declareVersion(newer)));
+    expect(rounds(facts).flat()).toEqual(
+      expect.arrayContaining(['run kube-apiserver on cp-1 (restart)', 'run kubelet on worker-1 (restart)']),
+    );
+  });
+
   test('a stopped kubelet that already has the new version is not started until the API servers are upgraded (S-02)', () => {
     const facts = factsForUpgrade();
     const { containers } = requireObservedNode(facts, 'worker-1');
@@ -216,7 +256,7 @@ describe('with max_concurrent_drains', () => {
   test('a pod that can’t be evicted delays the kubelet upgrade, and the plan names the pod', () => {
     const facts = all(
       outdated('kubelet', 'worker-1'),
-      oldKubeletImage('worker-1'),
+      runsVersion('kubelet', 'worker-1', older),
     )(converged(declareVersion(newer, 'v3.6.16', 1)));
     const { kubernetes, records, at: now } = facts.observation;
     if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');

@@ -21,6 +21,14 @@ const maxMinorsBehind: Record<Component, number> = {
   'vault-kms': Infinity,
 };
 
+/** The components that must not be newer than any API server (S-02). */
+export const upgradedAfterApiServers: Component[] = [
+  'kube-controller-manager',
+  'kube-scheduler',
+  'kubelet',
+  'kube-proxy',
+];
+
 /** A component that runs on a node, with its version. */
 export interface ComponentVersion {
   node: string;
@@ -67,4 +75,10 @@ export function whySkewTooLarge(to: Version, running: ComponentVersion[]): strin
 /** Whether `a` has an older minor than `b`; false when either is unknown. */
 export function isOlderMinor(a: Version | undefined, b: Version | undefined): boolean {
   return a !== undefined && b !== undefined && (a.major < b.major || (a.major === b.major && a.minor < b.minor));
+}
+
+/** Whether an image tag has the same minor as `wanted`; false when the tag is no version. */
+export function hasMinorOf(wanted: Version, tag: string | undefined): boolean {
+  const version = parseVersion(tag ?? '');
+  return version !== undefined && minorOf(version) === minorOf(wanted);
 }

@@ -1,6 +1,6 @@
 import { componentsOf } from '../../cluster/components/component-spec.ts';
 import type { Component } from '../../cluster/components/component.ts';
-import { controlPlaneNames } from '../../cluster/declaration/nodes.ts';
+import { controlPlaneNames, isControlPlane } from '../../cluster/declaration/nodes.ts';
 import { wantedSpec } from '../../cluster/decide/wanted-spec.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { nodesOf, type Step } from '../../cluster/steps/step.ts';
@@ -125,6 +125,8 @@ export function whyNotConverged(world: World, specCache: SpecCache): string | un
  */
 export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): string | undefined {
   const declaration = newestDeclaration(world);
+  // If no declared control plane has joined etcd yet, there is no declared API server, and all work depends on the rejected change.
+  if (!voters(world).some(({ node }) => isControlPlane(declaration, node))) return undefined;
   for (const node of declaration.nodes) {
     const host = hostOf(world, node.name);
     if (host.containers.get('rivers')?.spec !== specCache.textOf({ declaration, node, component: 'rivers' }))

@@ -12,7 +12,7 @@ export const apiServerGuards: Mutant[] = [
       'an API server stops only while all others serve',
       {
         file: decideFile,
-        find: 'replacement: [untilAllApiServersServe, untilKubernetesIsObserved, whileComponentsAreTooOld]',
+        find: 'replacement: [untilAllApiServersServe, untilKubernetesIsObserved]',
         put: 'replacement: []',
       },
     ],
