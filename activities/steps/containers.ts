@@ -67,10 +67,18 @@ export async function replaceContainer({ place, fence, mandate }: Replacement): 
   }
   await pullImageIfMissing({ place, fence, mandate });
   if (mandate.component === 'kubelet') await ensureCniPrograms({ place, fence, mandate });
-  if (existing !== undefined) await removeOldContainer({ place, fence, mandate, spec, existing });
+  const readManifest = async () => {
+    const manifest = await place.files.readManifest(spec);
+    if (spec.component === 'kube-apiserver' && manifest?.digest !== filesDigest(spec)) throw staleFilesError(mandate);
+    return manifest;
+  };
+  if (existing !== undefined) {
+    // Checked before the stop as well, so that stale files don't leave the node without an API server.
+    if (spec.component === 'kube-apiserver') await readManifest();
+    await removeOldContainer({ place, fence, mandate, spec, existing });
+  }
   await fence.mayAct(mandate);
-  const manifest = await place.files.readManifest(spec);
-  if (spec.component === 'kube-apiserver' && manifest?.digest !== filesDigest(spec)) throw staleFilesError(mandate);
+  const manifest = await readManifest();
   const labels = containerLabels({
     mandate,
     spec,
