@@ -1,7 +1,11 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { ApprovalRecord } from '../../activities/store/approvals.ts';
 import type { HistoryEntry } from '../../activities/store/history.ts';
-import { historyText, withIssuedCertificates, withAnswers, withLoginKeys } from './history.ts';
+import { print } from '../output.ts';
+import type { Session } from '../session.ts';
+import { historyText, showHistory, withIssuedCertificates, withAnswers, withLoginKeys } from './history.ts';
+
+vi.mock(import('../output.ts'), async (original) => ({ ...(await original()), print: vi.fn() }));
 
 const entry = (at: string): HistoryEntry => ({
   at,
@@ -40,6 +44,21 @@ test('an approval or rejection is listed with the operation that followed it', (
   ]);
   const text = historyText(withEvents, { now: Date.parse('2026-01-01T03:00:00.000Z'), detail: 'steps' });
   expect(text).toContain('bob@bastion rejected upgrade: etcd, v3.6.15 → v3.6.16: not today');
+});
+
+test('--limit 1 leaves out the approvals of the operations that are not listed', async () => {
+  const newestFirst = [entry('2026-01-01T02:00:00.000Z'), entry('2026-01-01T01:00:00.000Z')];
+  const [earlier, later] = ['00:30', '01:30'].map((time) => answeredApproval(`2026-01-01T${time}:00.000Z`, 'approved'));
+  const store = {
+    declarations: { clusters: async () => ['demo'] },
+    destructions: { get: async () => undefined },
+    history: { list: async (_cluster: string, limit: number) => newestFirst.slice(0, limit) },
+    approvals: { list: async () => [earlier, later] },
+    issued: { list: async () => [] },
+    loginKeys: { list: async () => [] },
+  };
+  await showHistory({ store: () => store } as unknown as Session, { limit: 1, output: 'json' });
+  expect(vi.mocked(print).mock.lastCall?.[0].data).toEqual([{ ...newestFirst[0], answers: [later] }]);
 });
 
 test('history shows who obtained a kubeconfig, and for which user', () => {

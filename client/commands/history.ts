@@ -17,7 +17,8 @@ export async function showHistory(session: Session, options: HistoryOptions): Pr
   const { cluster } = await chosenClusterEvenIfDestroyed(session, options);
   const { history, approvals, issued, loginKeys } = session.store();
   const [latest, approvalRecords, issuedRecords, keys] = await Promise.all([
-    history.list(cluster, options.limit),
+    // The extra operation takes all older events, which would otherwise be shown with the first operation that is listed.
+    history.list(cluster, options.limit + 1),
     approvals.list(cluster),
     issued.list(cluster, maxIssuedCertificates),
     loginKeys.list(cluster),
@@ -26,7 +27,7 @@ export async function showHistory(session: Session, options: HistoryOptions): Pr
     historyText(entries, { paint: paintFor(), now: Date.now(), detail: options.steps ? 'steps' : 'summary' });
   const answered = withAnswers(latest.toReversed(), approvalRecords);
   const withEvents = withLoginKeys(withIssuedCertificates(answered, issuedRecords.toReversed()), keys);
-  print({ data: withEvents, format: options.output, asText });
+  print({ data: withEvents.slice(-options.limit), format: options.output, asText });
 }
 
 /** An operation, with what people did since the previous operation ended. */
