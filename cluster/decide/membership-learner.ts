@@ -1,7 +1,7 @@
 import { isControlPlane, controlPlaneNames } from '../declaration/nodes.ts';
 import { mayPromote } from '../etcd/addition.ts';
 import { memberLabel } from '../etcd/quorum.ts';
-import type { EtcdMember, Membership } from '../observation.ts';
+import type { EtcdMember } from '../observation.ts';
 import { nothing, usableNode, type Contribution, type Placement } from './facts.ts';
 import {
   blocked,
@@ -88,22 +88,20 @@ function handleLaggingLearner(input: MembershipContext, learner: EtcdMember, pla
  */
 function handleUnrecordedLearner(input: MembershipContext, learner: EtcdMember): Contribution {
   const label = memberLabel(learner);
-  const lacksMemberId = (membership: Membership | undefined) =>
-    membership?.state === 'first-start' && membership.memberId === undefined;
-  const membershipOnNode = learner.node === undefined ? undefined : input.record.memberships[learner.node];
-  if (lacksMemberId(membershipOnNode) && learner.name === '' && !isControlPlane(input.facts.declaration, learner.node))
-    return planMemberRemoval(input, learner, { manner: 'learner', because: `${label} is not declared any more` });
-  const hasPendingAddition = Object.values(input.record.memberships).some(lacksMemberId);
-  if (hasPendingAddition && learner.node !== undefined && usableNode(input.facts, learner.node) === undefined)
-    return held(learner.node, `${learner.node} can't be observed, so its learner is left unchanged for now`);
-  if (
-    hasPendingAddition &&
-    learner.node !== undefined &&
-    learner.name === '' &&
-    !hasFailedMembershipStep(input.facts, learner.node)
-  )
-    return step({ kind: 'add-etcd-member', target: { node: learner.node, because: 'its addition was interrupted' } });
-  return blocked(learner.node, {
+  const { facts, record } = input;
+  const { node } = learner;
+  const membership = node === undefined ? undefined : record.memberships[node];
+  const wasInterrupted = membership?.state === 'first-start' && membership.memberId === undefined;
+  if (node !== undefined && wasInterrupted) {
+    const hasNeverStarted = learner.name === '';
+    if (hasNeverStarted && !isControlPlane(facts.declaration, node))
+      return planMemberRemoval(input, learner, { manner: 'learner', because: `${label} is not declared any more` });
+    if (usableNode(facts, node) === undefined)
+      return held(node, `${node} can't be observed, so its learner is left unchanged for now`);
+    if (hasNeverStarted && !hasFailedMembershipStep(facts, node))
+      return step({ kind: 'add-etcd-member', target: { node, because: 'its addition was interrupted' } });
+  }
+  return blocked(node, {
     kind: 'refused',
     rule: 'I-13',
     because:

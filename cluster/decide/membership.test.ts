@@ -268,6 +268,23 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
+      'a learner that this program did not add is not taken for an interrupted addition on another node (I-13)',
+      {
+        from: 3,
+        to: 5,
+        change: (facts) => {
+          learner('cp-4', { name: '' })(facts);
+          const { etcd } = facts.observation.records;
+          if (etcd.state !== 'done') return facts;
+          delete etcd.memberships['cp-4'];
+          etcd.memberships['cp-5'] = { directory: 'm-2', state: 'first-start' };
+          return facts;
+        },
+        steps: [],
+        reason: /I-13: .*not added by us/,
+      },
+    ],
+    [
       'a voter on an undeclared node is left for a person to handle (I-13)',
       {
         from: 3,
