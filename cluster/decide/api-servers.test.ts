@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { toEnrolledNode } from '../declaration/enrolled.ts';
+import type { CompareSpec } from './facts.ts';
 import { converged, declare, requireDeclaredNode, requireObservedNode } from './testing/fleet.ts';
 import { planReasons, steps } from './testing/decided.ts';
 import {
@@ -283,4 +284,14 @@ test('the first kubelets wait for an unreachable control plane, whose API server
   expect(planReasons(facts)).toContain(
     "kubelet must not be newer than the API server on cp-3, which can't be observed",
   );
+});
+
+test.each([
+  ['image: kubelet:v1.34.3 → kubelet:v1.34.4', []],
+  ['args: --image-gc-high-threshold=80 added', ['run kubelet on worker-1 (restart)']],
+])('a control plane can’t be observed: only a change of the image waits (%s)', (drift, expected) => {
+  const facts = unreachable('cp-3')(converged());
+  const compare: CompareSpec = ({ component, node }) =>
+    component === 'kubelet' && node.name === 'worker-1' ? drift : undefined;
+  expect(steps({ ...facts, compare }).filter((step) => step.includes('kubelet'))).toEqual(expected);
 });

@@ -201,7 +201,7 @@ export function untilApiServersAreDone(facts: Facts): (one: Placement) => string
   const unobserved = missingControlPlanes(facts);
   return ({ drift }) => {
     if (unfinished) return `waiting for the API server on ${unfinished.node.name}`;
-    if (unobserved.length > 0 && drift?.includes('image'))
+    if (unobserved.length > 0 && drift?.startsWith('image: '))
       return `the version of the API server on ${unobserved.join(', ')} can't be observed`;
     return undefined;
   };
