@@ -51,9 +51,9 @@ function updatesOf(before: NodeDeclaration, after: NodeDeclaration): Update[] {
     return [
       ...Object.entries(newFields)
         .filter(([key, value]) => oldFields[key] !== value)
-        .map(([key, value]) => ({ deed: `${key in oldFields ? 'change' : 'add'} ${kind}`, key, value })),
+        .map(([key, value]) => ({ deed: `${Object.hasOwn(oldFields, key) ? 'change' : 'add'} ${kind}`, key, value })),
       ...Object.keys(oldFields)
-        .filter((key) => !(key in newFields))
+        .filter((key) => !Object.hasOwn(newFields, key))
         .map((key) => ({ deed: `remove ${kind}`, key, value: '' })),
     ];
   });
