@@ -49,7 +49,7 @@ test.each([
   [
     'a file with Windows line endings and an SSH port in block style',
     `nodes:\r\n  - address: 10.0.0.1\r\n    hostname: cp-1\r\n    user: cke\r\n    ssh:\r\n      port: 2222\r\n  - { address: 10.0.0.2, user: cke }\r\n`,
-    `nodes:\r\n  - address: 10.0.0.1\r\n    hostname: cp-1\r\n    user: cke\r\n    ssh:\r\n      port: 2222\n      host_key: "${firstKey}"\r\n  - { address: 10.0.0.2, user: cke, ssh: { host_key: "${secondKey}" } }\r\n`,
+    `nodes:\r\n  - address: 10.0.0.1\r\n    hostname: cp-1\r\n    user: cke\r\n    ssh:\r\n      port: 2222\r\n      host_key: "${firstKey}"\r\n  - { address: 10.0.0.2, user: cke, ssh: { host_key: "${secondKey}" } }\r\n`,
   ],
 ])('host keys are added to %s, and nothing else changes', (_, before, after) => {
   expect(declareHostKeys(documentWith(before), keys)).toBe(documentWith(after));

@@ -29,7 +29,8 @@ function additionTo(map: YAMLMap, { entry, text }: { entry: string; text: string
   if (!keyRange || !valueRange) return { at: text.length, added: '' };
   if (map.flow) return { at: valueRange[1], added: `, ${entry}` };
   const indent = ' '.repeat(keyRange[0] - text.lastIndexOf('\n', keyRange[0]) - 1);
-  return { at: valueRange[1] + text.slice(valueRange[1]).search(/\r?\n|$/u), added: `\n${indent}${entry}` };
+  const lineBreak = text.includes('\r\n') ? '\r\n' : '\n';
+  return { at: valueRange[1] + text.slice(valueRange[1]).search(/\r?\n|$/u), added: `${lineBreak}${indent}${entry}` };
 }
 
 /** Whether `changed` is the same declaration as `text`, with only `hostKeys` added. */
