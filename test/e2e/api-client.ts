@@ -15,7 +15,7 @@ interface Kubeconfig {
   users: { user: { 'client-certificate-data': string; 'client-key-data': string } }[];
 }
 
-const decodeBase64 = (data = ''): string => Buffer.from(data, 'base64').toString();
+export const decodeBase64 = (data = ''): string => Buffer.from(data, 'base64').toString();
 
 /** A new administrator certificate, and the CAs that cke-client currently lists as trusted. */
 export async function newIdentity(): Promise<Identity> {

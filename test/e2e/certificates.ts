@@ -4,6 +4,7 @@ import { authorities } from '../../cluster/certificates/certificate.ts';
 import type { Authority } from '../../cluster/certificates/certificate.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { fromJson } from './json.ts';
+import { decodeBase64 } from './api-client.ts';
 import { cluster, run } from './story.ts';
 
 /** A certificate and a key that are stored together on a node. */
@@ -50,8 +51,6 @@ function pairFromKubeconfig(text: string): PairDetails {
   if (user === undefined) return undefined;
   return pair(decodeBase64(user['client-certificate-data']), decodeBase64(user['client-key-data']));
 }
-
-const decodeBase64 = (data: string): string => Buffer.from(data, 'base64').toString();
 
 function pair(certificate: string, key: string): PairDetails {
   const leaf = new X509Certificate(certificate);

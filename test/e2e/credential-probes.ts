@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import { tokenSigner, type Rotatable } from '../../cluster/certificates/trust.ts';
-import { requestStatus, newIdentity, type Identity } from './api-client.ts';
+import { decodeBase64, requestStatus, newIdentity, type Identity } from './api-client.ts';
 import { fromJson } from './json.ts';
 import { cluster, kubectl, lab } from './story.ts';
 import {
@@ -147,8 +147,6 @@ interface WebhookTlsSecret {
 interface WebhookConfiguration {
   webhooks: { clientConfig: { caBundle: string } }[];
 }
-
-const decodeBase64 = (base64 = ''): string => Buffer.from(base64, 'base64').toString();
 
 async function captureWebhookCertificate(): Promise<CapturedCredential> {
   const { data } = fromJson<WebhookTlsSecret>(await kubectl('get', 'secret', 'hook-tls', '--output', 'json'));

@@ -28,16 +28,17 @@ export async function startBucket(address: string, directory: string) {
   // Pass a copy of the credentials, because the client adds a field to that object.
   const client = new S3Client({ endpoint, region: 'us-east-1', credentials: { ...credentials }, forcePathStyle: true });
   const createBucket = async () => {
-    for (let lastErrorText = ''; ; await sleep(1000)) {
+    for (let lastErrorText = ''; server.pid !== undefined && server.exitCode === null; await sleep(1000)) {
       try {
         await client.send(new CreateBucketCommand({ Bucket: bucket }));
-        return;
+        return undefined;
       } catch (error) {
         const message = String(error);
         if (message !== lastErrorText) process.stdout.write(`    waiting for the bucket: ${message}\n`);
         lastErrorText = message;
       }
     }
+    return ended;
   };
   const failure = await Promise.race([createBucket(), ended]);
   client.destroy();
