@@ -13,15 +13,18 @@ import { createNoResponseTimer, gaveUpWaitingText } from './no-response-timer.ts
 
 const POLL_INTERVAL_MS = 500;
 
-/** `detached`: the user pressed Ctrl-C. `lost`: Temporal or the worker stopped answering. `took`: how long this command watched. */
+/**
+ * `detached`: the user pressed Ctrl-C. `lost`: Temporal or its worker stopped answering. `took`: how long this command watched, in
+ * milliseconds.
+ */
 export type FollowResult =
   { ended: 'done'; report: FollowedReport; took: number } | { ended: 'detached' } | { ended: 'lost' };
 
-/** `durationMs` is the run time of the last operation, excluding time in the queue. Workers of older releases don't report it. */
+/** `durationMs` is the run time of the last operation, excluding time in the queue. Older releases don't report it. */
 export type FollowedReport = OperationReport & { durationMs?: number };
 
 /**
- * Shows progress until the reconcile request with the number `ticket` is complete. Stops watching on Ctrl-C, or when Temporal or the
+ * Shows progress until the reconcile request with the number `ticket` is complete. Stops watching on Ctrl-C, or when Temporal or its
  * worker has not answered for two minutes. In both cases the operation continues without this command.
  */
 export async function follow(client: Client, cluster: string, ticket: number): Promise<FollowResult> {
@@ -75,8 +78,8 @@ function durationOf({ lastStartedAt, lastFinishedAt }: ClusterStatus): Pick<Foll
 type StepsByOperation = Record<string, 'old' | string[]>;
 
 /**
- * Returns `history` plus the steps of newly finished operations. All operations count, not only the user's: an operation that an event
- * triggered just before the user's may already have done the requested work. Pure.
+ * Returns `history` plus the steps of newly finished operations. All operations count, not only the one that the user requested: an
+ * earlier operation, triggered by an event, may already have done the requested work. Pure.
  */
 export function recordFinishedOperation(
   history: StepsByOperation,
@@ -108,7 +111,7 @@ interface Poll {
 
 /**
  * Polls the progress. The status of the cluster's workflow does not change while an operation runs, so the status is queried only once per
- * operation. This reduces the load on the worker.
+ * operation. This reduces the load on the Temporal worker.
  */
 async function pollAgain(client: Client, cluster: string, last: Poll): Promise<Poll> {
   try {
@@ -119,8 +122,8 @@ async function pollAgain(client: Client, cluster: string, last: Poll): Promise<P
       askProgress(client, cluster),
     ]);
     if (status === undefined) throw workflowEnded(cluster);
-    const begun = status.state === 'reconciling' && progress !== undefined;
-    const sample: ProgressSample = begun ? { seen: 'progress', progress, retries } : { seen: 'queued' };
+    const isRunning = status.state === 'reconciling' && progress !== undefined;
+    const sample: ProgressSample = isRunning ? { seen: 'progress', progress, retries } : { seen: 'queued' };
     return { sample, status, ...(run !== undefined && { run }) };
   } catch (error) {
     if (!isTransientTemporalError(error)) throw error;

@@ -24,11 +24,11 @@ test('a saved plan is read back unchanged', () => {
 
 describe('a file that is not a plan is refused', () => {
   test.each([
-    ['not JSON', 'name: prod', 'invalid JSON'],
+    ['not JSON', 'name: prod', 'cannot be read as a saved plan'],
     ['another format version', '{"version":2}', 'plan.json cannot be read as a saved plan'],
-  ])('%s', (_case, text, because) => {
+  ])('%s', (_case, text, message) => {
     writeFileSync(file, text);
-    expect(() => readPlan(file)).toThrow(because === 'invalid JSON' ? 'cannot be read as a saved plan' : because);
+    expect(() => readPlan(file)).toThrow(message);
   });
 
   test('no such file', () => {

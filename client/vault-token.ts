@@ -28,13 +28,13 @@ export async function vaultToken({ vaultTokenStdin }: VaultTokenOptions): Promis
     return requireValidToken((await text(stdin)).replace(/\r?\n$/, ''), 'standard input');
   if (!vaultTokenStdin && (env['VAULT_TOKEN'] || !canAsk())) {
     const token = operatorToken();
-    stderr.write(`${variableWarning}\n`);
+    stderr.write(`${tokenInEnvironmentWarning}\n`);
     return token;
   }
   return requireValidToken(await askHidden("Operator's token for Vault (not shown): "), 'what was typed');
 }
 
-const variableWarning =
+const tokenInEnvironmentWarning =
   'the token is from VAULT_TOKEN. Docker keeps a container’s variables on disk while the container exists. Unset VAULT_TOKEN to be prompted, or use --vault-token-stdin in scripts.';
 
 /** Returns the operator's token from VAULT_TOKEN. @throws CkeError InvalidRequest when the token is missing or malformed */
@@ -48,14 +48,14 @@ function requireValidToken(token: string, source: 'VAULT_TOKEN' | 'standard inpu
   throw new CkeError({
     code: 'InvalidRequest',
     message: "this command needs an operator's token for Vault",
-    got: token === '' ? emptyText : `${source} contains ${strangeCharacter(token)}`,
+    got: token === '' ? emptyText : `${source} contains ${describeInvalidCharacter(token)}`,
     want: 'a token that may manage mounts, policies and AppRoles',
     fix: 'repeat the command in a terminal, which asks for the token, or pipe the token into it with --vault-token-stdin',
     remedy: 'never',
   });
 }
 
-function strangeCharacter(token: string): string {
+function describeInvalidCharacter(token: string): string {
   if (token.includes('…')) return 'the documentation’s placeholder … instead of your token';
   return /[\r\n]/.test(token) ? 'a line break' : 'a character that is invalid in a token';
 }

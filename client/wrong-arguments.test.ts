@@ -22,7 +22,7 @@ beforeAll(() => {
   writeFileSync(join(directory, 'cke.yaml'), JSON.stringify(settings));
   writeFileSync(join(directory, 'notes.md'), '# Notes\n\nA: b: c\n- [x\n');
   vi.stubEnv('CKE_CONFIG', join(directory, 'cke.yaml'));
-  vi.stubEnv('VAULT_TOKEN', 'planted');
+  vi.stubEnv('VAULT_TOKEN', 'fake-token');
   vi.spyOn(process.stderr, 'write').mockImplementation((part) => Boolean((stderrText += String(part))));
 });
 afterAll(() => {
@@ -98,6 +98,7 @@ describe.each(['apply', 'plan', 'images pull', 'nodes prepare'])('cke-client %s'
   });
 
   test('prints a rule violation before it asks the management etcd whether the declaration was already accepted', async () => {
+    // Connecting to the management etcd fails, because the certificate files in the settings are missing.
     expect(await runWithDeclaration(document({ service_subnet: 'service_subnet: 10.0.0.0/8' }))).toMatch(
       /file is configured in the settings/,
     );

@@ -31,7 +31,7 @@ const queuedRepair: RepairRecord = {
 };
 const endedCommand = { at, endedAt: timeAfter(10) };
 
-describe('the machine is still not healthy', () => {
+describe('what follows a failed health check of a machine under repair', () => {
   test.each<[question: string, record: Partial<RepairRecord>, seconds: number, expected: Partial<RepairRecord>]>([
     ['before the first repair command: nothing changes', {}, 0, { step: 0 }],
     [

@@ -12,7 +12,8 @@ export const dockerSocketPath = '/var/run/docker.sock';
 export const diagnosticCommand = `sh -c 'if [ ! -S ${dockerSocketPath} ]; then echo missing; elif [ ! -r ${dockerSocketPath} ] || [ ! -w ${dockerSocketPath} ]; then echo denied; elif ! grep -q " 00010000 .*/run/docker.sock" /proc/net/unix; then echo idle; else echo usable; fi; id -nG'`;
 
 /**
- * Turns the output of the diagnostic command into an error. If the output is not recognized, the error quotes ssh2's message `refusal`.
+ * Turns the output of the diagnostic command into an error. `refusal` is the SSH library's error message for the refused channel; it is
+ * quoted if the output is not recognized.
  */
 export function diagnose(target: NodeTarget, output: string, refusal: string): CkeError {
   const [verdict = '', groups = ''] = output.trim().split('\n');

@@ -29,7 +29,7 @@ export interface FileSet {
   root: string;
   files: FileToInstall[];
   manifest: Manifest;
-  /** The operation that writes the set. It never replaces files that a newer operation of the cluster has published (E-02). */
+  /** The operation that writes the set. An operation never replaces files that a newer operation of the cluster has published (E-02). */
   by: Writer;
 }
 
@@ -95,8 +95,8 @@ export function buildGeneration(set: FileSet): Generation {
 export const writerText = ({ cluster, epoch }: Writer): string => `${cluster} ${epoch}`;
 
 /**
- * Returns the target of the symbolic link at `path`, where the component reads the file. The target never changes, because it goes through
- * `..data`, which always points to the published generation.
+ * The component reads a file through a symbolic link at `path`. Returns the target of that link. The target never changes, because it
+ * goes through `..data`, which always points to the published generation.
  */
 function linkTarget({ root, component }: SetName, path: string): string {
   return posix.relative(posix.dirname(path), `${root}/.sets/${component}/..data/${posix.relative(root, path)}`);

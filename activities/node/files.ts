@@ -64,7 +64,8 @@ export interface NodeFiles {
   /** Renames a path within one of our roots, and creates the parent directories of `to`. Returns `absent` if neither path exists. */
   renamePath(paths: { from: string; to: string }): Promise<'renamed' | 'already-renamed' | 'absent'>;
   /**
-   * Removes all our file sets from the node, including their symbolic links. Keeps other people's files, and those of a newer operation.
+   * Removes all our file sets from the node, including their symbolic links. Keeps files that we did not install, and sets that an
+   * operation newer than `by` has published.
    */
   removeFileSets(by: Writer): Promise<void>;
   /** Removes everything at a path below one of our roots. */
@@ -101,7 +102,7 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, q
       const path = await readArchive(engine, resolversFile);
       return path?.toString().trim() ?? '/etc/resolv.conf';
     },
-    installFileSet: (set) => install({ engine, options, turns: queue }, set),
+    installFileSet: (set) => install({ engine, options, queue }, set),
     makeDirectories: (directories) =>
       enqueue(async () => {
         await ensureFileContainer(engine, options);
@@ -154,23 +155,23 @@ interface InstallContext {
   engine: Engine;
   options: FileContainerOptions;
   /** Serialises the calls that access the node's files. */
-  turns: CallQueue;
+  queue: CallQueue;
 }
 
 /** Uploads a generation and publishes it, together with any other pending generations. Then verifies that this generation is live. */
-async function install({ engine, options, turns }: InstallContext, set: FileSet): Promise<{ generation: string }> {
+async function install({ engine, options, queue }: InstallContext, set: FileSet): Promise<{ generation: string }> {
   const { name, entries } = buildGeneration(set);
-  const id = await turns.enqueue(async () => {
+  const id = await queue.enqueue(async () => {
     const containerId = await ensureFileContainer(engine, options);
     await writeArchive(engine, entries);
     return containerId;
   });
   const publish = async () => void (await runFileContainer(engine, id));
-  const scriptFailure = await turns.enqueueShared(publish).catch((error: unknown) => ({ error }));
+  const scriptFailure = await queue.enqueueShared(publish).catch((error: unknown) => ({ error }));
   const published = await statArchive(engine, `${setDirectory(set)}/..data`);
   if (published.state === 'link' && published.target.endsWith(name)) return { generation: name };
   await requireNotOutdated(engine, set);
-  // One run of the script publishes several sets, and may have failed on another set. So its failure counts only if ours is unpublished.
+  // One run of the file container publishes several sets, and may fail on another set. Its error counts only if this set is unpublished.
   if (scriptFailure !== undefined) throw scriptFailure.error;
   throw dockerFailed(
     engine.target,

@@ -33,7 +33,7 @@ test('a node’s SSH port, host key and bastion are taken from the declaration',
   });
 });
 
-test('only worker nodes of a large cluster get less frequent keepalives, and a growing cluster keeps its connections', () => {
+test('only worker nodes of a large cluster get less frequent keepalives, and the change of interval reopens no connection', () => {
   const targetsOf = (declaration: Declaration) => declaration.nodes.map((node) => nodeTarget(declaration, node));
   const [small, large] = [targetsOf(declareFleet(50)), targetsOf(declareFleet(51))];
   expect([small[3], large[0], large[3]].map((target) => target?.keepaliveSeconds)).toEqual([undefined, undefined, 20]);

@@ -6,20 +6,20 @@ import { clusterKeys } from './keys.ts';
 import { nextEpoch } from './next-epoch.ts';
 import { readValue, type Stored } from './value.ts';
 
-/** Stores orders to destroy a cluster. While a cluster is being destroyed, no operation can start and no declaration is accepted. */
+/** Stores requests to destroy a cluster. While a cluster is being destroyed, no operation can start and no declaration is accepted. */
 export interface Destructions {
-  /** Returns the destruction order, or undefined if no destruction was ordered or the cluster has been recreated since. */
+  /** Returns the destruction request, or undefined if there was none or the cluster has been recreated since. */
   get(cluster: string): Promise<Destruction | undefined>;
   /**
-   * Records the order and acquires a new fencing epoch, in one transaction. If an unfinished order exists, returns that order instead. If
-   * an earlier destruction could not clean some nodes, the new order lists these nodes so that they are retried.
+   * Records the request and acquires a new fencing epoch, in one transaction. If a destruction is unfinished, returns its request instead.
+   * If an earlier destruction could not clean some nodes, the new request lists these nodes so that they are retried.
    * @throws CkeError DeclarationMissing, StoreConflict
    */
-  begin(cluster: string, order: { by: string; data: EtcdDataPolicy }): Promise<Destruction>;
+  begin(cluster: string, request: { by: string; data: EtcdDataPolicy }): Promise<Destruction>;
   /**
-   * Marks the destruction as finished. Deletes the declaration, the pause and the unanswered approval requests. Also deletes the cluster's
-   * records, unless `left` lists nodes that could not be cleaned.
-   * @throws CkeError Fenced when the stored order has another epoch
+   * Marks the destruction as finished and the declaration as destroyed. Deletes the pause, the approval policy, the unanswered approval
+   * requests and the user-defined resources. Also deletes the cluster's records, unless `left` lists nodes that could not be cleaned.
+   * @throws CkeError Fenced when the stored request has another epoch
    */
   conclude(cluster: string, result: { left: UncleanedNode[]; epoch: number }): Promise<Destruction>;
 }
@@ -33,7 +33,7 @@ const schema = z.object({
   finishedAt: z.iso.datetime().exactOptional(),
   left: z.array(z.object({ node: z.string(), because: z.string() })).exactOptional(),
 });
-const pointerSchema = z.object({ revision: z.int().positive() });
+const latestDeclarationSchema = z.object({ revision: z.int().positive() });
 const approvalAnswerSchema = z.object({ answer: z.unknown().optional() });
 
 const maxAttempts = 5;
@@ -56,25 +56,25 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
       for (let attempt = 0; attempt < maxAttempts; attempt++) {
         const existing = await readDestruction(connection, cluster);
         if (existing !== undefined && existing.value.finishedAt === undefined) return existing.value;
-        const pointer = await readValue(connection, keys.latestDeclaration, pointerSchema);
-        if (pointer === undefined) throw neverDeclaredError(cluster);
+        const latestDeclaration = await readValue(connection, keys.latestDeclaration, latestDeclarationSchema);
+        if (latestDeclaration === undefined) throw neverDeclaredError(cluster);
         const epoch = await readValue(connection, keys.epoch, z.int().nonnegative());
-        const { revision } = pointer.value;
+        const { revision } = latestDeclaration.value;
         const left = existing?.value.left;
         const at = now();
         const next = nextEpoch(epoch?.value, at);
-        const order: Destruction = { by, at: at.toISOString(), data, revision, epoch: next, ...(left && { left }) };
+        const request: Destruction = { by, at: at.toISOString(), data, revision, epoch: next, ...(left && { left }) };
         const done = await connection.commit((client) =>
           client
             .if(keys.epoch, 'Mod', '==', epoch?.version ?? 0)
             .and(keys.destruction, 'Mod', '==', existing?.version ?? 0)
-            .and(keys.latestDeclaration, 'Mod', '==', pointer.version)
+            .and(keys.latestDeclaration, 'Mod', '==', latestDeclaration.version)
             .then(
-              client.put(keys.destruction).value(JSON.stringify(order)),
-              client.put(keys.epoch).value(String(order.epoch)),
+              client.put(keys.destruction).value(JSON.stringify(request)),
+              client.put(keys.epoch).value(String(request.epoch)),
             ),
         );
-        if (done) return order;
+        if (done) return request;
       }
       throw new CkeError({
         code: 'StoreConflict',

@@ -10,7 +10,9 @@ import { ensureKeyValueMount, presentMounts, type OperatorCall } from './mounts.
 import { secretsMount } from './paths.ts';
 import { encryptionSecret, serviceAccountSecret, sshSecret } from './secrets.ts';
 
-/** The KV version 1 mount of CKE (Cybozu Kubernetes Engine). It holds the secrets `ssh` and `k8s`. */
+// In this file, CKE means the original Cybozu Kubernetes Engine, from which a cluster is imported.
+
+/** CKE's KV version 1 mount. It holds the secrets `ssh` and `k8s`. */
 const ckeSecretsMount = 'cke/secrets';
 
 /** Name of CKE's own AppRole and policy. They give access to everything below `cke/`, which includes all our clusters. */
@@ -26,7 +28,7 @@ export interface CkeImport {
 /**
  * Takes over CKE's keys and CAs in this Vault, so that the cluster's certificates, tokens and Secrets stay valid. Copies the encryption
  * keys for Secrets, the SSH keys and the signing key for service-account tokens. Then moves the CAs and removes CKE's access. Can be
- * repeated after an interruption.
+ * repeated after an interruption. Returns a description of each change.
  * @throws CkeError InvalidRequest when this is not CKE's Vault, or the cluster has keys or CAs of its own. In these cases nothing is
  * changed.
  */

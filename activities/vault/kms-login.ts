@@ -8,8 +8,8 @@ import { kmsNotPrepared } from './transit.ts';
 
 const storedRole = z.object({ data: z.object({ certificate: z.string() }) });
 
-/** How the CAs that Vault trusts for the certificate login of the KMS plugin (vault-kms) differ from the wanted CAs. */
-interface LoginTrust {
+/** The KMS plugin (vault-kms) logs in to Vault with a certificate. Compares the CAs that Vault trusts for this login with those wanted. */
+interface TrustComparison {
   /** Issuer names of the CAs that are wanted but not trusted. */
   lacking: string[];
   /** Number of CAs that are trusted but not wanted. */
@@ -35,8 +35,8 @@ export async function loginDrift(call: SecretCall, issuers?: readonly string[]):
 }
 
 /**
- * Makes the login trust exactly these issuers. Writes only the `certificate` field, because the worker's policy allows no other.
- * Idempotent.
+ * Makes Vault trust exactly these issuers for the vault-kms login. Writes only the role's `certificate` field, because the Temporal
+ * worker's Vault policy allows no other field. Idempotent.
  */
 export async function ensureLoginTrust(call: SecretCall, issuers: readonly string[]): Promise<void> {
   const { lacking, surplus, wanted } = await compareTrust(call, issuers);
@@ -46,7 +46,7 @@ export async function ensureLoginTrust(call: SecretCall, issuers: readonly strin
   await client.write({ path: kmsLoginRolePath(cluster), token, body, shape: z.unknown() });
 }
 
-async function compareTrust(call: SecretCall, issuers?: readonly string[]): Promise<LoginTrust> {
+async function compareTrust(call: SecretCall, issuers?: readonly string[]): Promise<TrustComparison> {
   const { client, token, cluster } = call;
   const stored = await client.read({ path: kmsLoginRolePath(cluster), token, shape: storedRole });
   if (stored === undefined) throw new CkeError(kmsNotPrepared(cluster));

@@ -3,11 +3,11 @@ import { bind } from './container.ts';
 import type { BindMount, ComponentSpec } from './spec.ts';
 
 /**
- * Restricts which host files the container sees and which capabilities it has. The restrictions depend on `generation`, the version of the
- * default settings that the cluster declares in `defaults`.
+ * Restricts which host files the container sees and which capabilities it has. The restrictions depend on the version of the default
+ * settings, which the cluster declares in `defaults`.
  */
-export function hardenedSpec(spec: ComponentSpec, generation: number): ComponentSpec {
-  const { visibleFiles, capabilities } = defaultsOf(generation);
+export function hardenedSpec(spec: ComponentSpec, defaultsVersion: number): ComponentSpec {
+  const { visibleFiles, capabilities } = defaultsOf(defaultsVersion);
   if (visibleFiles === 'of all components') return spec;
   const allowedCapabilities = capabilities === 'as Docker has them' ? capabilities : capabilities[spec.component];
   const mounts = spec.container.mounts.flatMap((mount) =>
@@ -24,8 +24,9 @@ export function hardenedSpec(spec: ComponentSpec, generation: number): Component
 }
 
 /**
- * A component's files are stored in `.sets/<component>`, and reached through symlinks in shared folders. The container needs mounts of
- * both to see renewed certificates. The shared folders also hold other components' symlinks, which dangle inside the container.
+ * A component's files are stored in `.sets/<component>`. The component reads them through symlinks in other folders, which it may share
+ * with other components. To see renewed certificates, the container must mount both `.sets/<component>` and those folders. The symlinks
+ * of other components dangle inside the container.
  */
 function ownFileMounts({ root, component, files }: ComponentSpec): BindMount[] {
   const folders = files.map(({ path }) => path.slice(0, path.indexOf('/', root.length + 1)));

@@ -29,8 +29,8 @@ export interface ContainerSpec {
   mounts: BindMount[];
   tmpfs: string[];
   /**
-   * Set for programs that write to their root filesystem. Absent means read-only. There is no value for read-only, because the specs in
-   * the labels of existing containers lack this field and must still match.
+   * Set for programs that write to their root filesystem. Absent means read-only. There is no explicit value for read-only: existing
+   * containers have their spec in a label without this field, so adding the field would make them look outdated.
    */
   root_filesystem?: 'writable';
   privilege: 'none' | 'privileged';
@@ -59,7 +59,7 @@ export type FileContent =
   | { content: 'kubeconfig'; cluster: string; server: string; certificate: CertificateRequest; issuers?: string[] }
   /**
    * Keys for service-account tokens, the same on all control planes: one private key signs, the public keys verify. `keys` names the key
-   * pairs. After a rotation was rolled back, `insteadOf` names the key pair that was dropped.
+   * pairs. If a rotation was rolled back, `insteadOf` names the key pair that the rollback dropped.
    */
   | { content: 'service-account'; part: 'public' | 'private'; keys?: string[]; insteadOf?: string }
   /** Docker's config.json with the registry logins that the kubelet passes to containerd. */

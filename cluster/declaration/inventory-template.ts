@@ -23,7 +23,7 @@ import { readYaml } from './yaml-document.ts';
 /** A cluster.yaml without machines: its nodes are templates, and an inventory lists the machines. */
 export interface InventoryTemplate {
   inventory: InventorySettings;
-  /** The node templates for control planes and workers. */
+  /** The node templates for control planes and worker nodes. */
   fleet: FleetTemplate;
   /** All other settings. `nodes` holds placeholders. */
   declaration: Declaration;
@@ -126,7 +126,8 @@ function placeholders(root: Mapping): NodeEntry[] {
 }
 
 /**
- * As in CKE, there must be exactly one template for control planes. If there are several worker templates, each needs a different role.
+ * As in Cybozu's CKE, there must be exactly one template for control planes. If there are several templates for worker nodes, each needs
+ * a different role.
  */
 function roleProblems({ nodes }: TemplateFields, root: Mapping): Problem[] {
   const controlPlanes = nodes.filter((node) => node.control_plane).length;

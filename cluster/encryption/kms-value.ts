@@ -2,7 +2,7 @@ import { readFields, type Field } from './protobuf.ts';
 
 /** The two versions of Vault's transit key that an encrypted value in etcd refers to. */
 export interface KmsVersions {
-  /** The version in the value's key id: the newest version of the transit key that the plugin saw just after wrapping the data key. */
+  /** The version in the value's key id. The plugin sets it to the transit key's newest version, read just after wrapping the data key. */
   named: number;
   /** The version that wrapped the data key, read from the wrapped key itself. */
   wrappedBy: number;

@@ -5,14 +5,14 @@ import { printMeasurement, memberNames, reconcileIsNoOp, reconcile, seconds, unt
 import { underLoad, type DowntimeExcuses } from '../e2e/under-load.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
-/** Each worker death takes 10 s to be noticed, and a scenario has about 70 deaths. */
+/** Temporal takes 10 s to notice that its worker was killed, and a scenario kills the worker about 70 times. */
 export const scenarioTimeoutSeconds = 2400;
 
-type Scenario = (load: DowntimeExcuses) => Promise<void>;
+type Scenario = (excuses: DowntimeExcuses) => Promise<void>;
 
 /**
- * Runs the scenario and kills the worker once at every activity boundary that it reaches. Every boundary in `requiredBoundaries` must be
- * reached. Afterwards nothing may be lost, half done or duplicated.
+ * Runs the scenario, and kills the Temporal worker once at each boundary: just before and just after each activity. The scenario must
+ * reach every boundary in `requiredBoundaries`. Afterwards nothing may be lost, half done or duplicated.
  */
 export async function expectSurvivesEachDeath(
   what: string,
@@ -20,7 +20,7 @@ export async function expectSurvivesEachDeath(
   scenario: Scenario,
 ): Promise<void> {
   const begun = performance.now();
-  const deathBoundaries = await underLoad(what, (load) => withDeathAtEach(() => scenario(load)));
+  const deathBoundaries = await underLoad(what, (excuses) => withDeathAtEach(() => scenario(excuses)));
   printMeasurement(`${what}: ${deathBoundaries.length} deaths`, seconds(performance.now() - begun));
   printMeasurement('died', deathBoundaries.join(', '));
   await expectRecovered();
@@ -30,11 +30,11 @@ export async function expectSurvivesEachDeath(
   ).toEqual([]);
 }
 
-/** Like `expectSurvivesEachDeath`, but kills the worker only at the boundaries in `run`, in that order. */
-export async function expectSurvivesDeaths(run: readonly Boundary[], scenario: Scenario): Promise<void> {
+/** Like `expectSurvivesEachDeath`, but kills the worker only at the given boundaries, in that order. */
+export async function expectSurvivesDeaths(boundaries: readonly Boundary[], scenario: Scenario): Promise<void> {
   const begun = performance.now();
-  const what = run.map(boundaryText).join(', ');
-  await underLoad(what, (load) => withDeaths(run, () => scenario(load)));
+  const what = boundaries.map(boundaryText).join(', ');
+  await underLoad(what, (excuses) => withDeaths(boundaries, () => scenario(excuses)));
   printMeasurement('… duration, including recovery', seconds(performance.now() - begun));
   await expectRecovered();
 }
@@ -44,7 +44,10 @@ async function expectRecovered(): Promise<void> {
   await expectLabAsDeclared();
 }
 
-/** Waits until etcd has exactly `members`, the `removed` machines are clean, and nothing is left to do. Workers may die meanwhile. */
+/**
+ * Waits until etcd has exactly `members`, the `removed` machines have no containers, and nothing is left to do. Temporal workers may die
+ * meanwhile.
+ */
 export async function untilSettled(members: readonly string[], removed: readonly string[]): Promise<void> {
   const wanted = members.toSorted().join();
   const waitOptions = { seconds: scenarioTimeoutSeconds, everyMilliseconds: 2000 };

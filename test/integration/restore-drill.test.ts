@@ -40,12 +40,12 @@ const declaration = { ...parsed, etcd_backup: { schedule: '0 * * * *', retention
 function fakeDependencies() {
   const change = async (_cluster: string, update: (before: BackupRecord) => BackupRecord) =>
     void (record = update(record));
-  const { ca, ...drill } = etcd.authority.credentials('drill');
+  const { ca, ...drillCredentials } = etcd.authority.credentials('drill');
   return {
     declarations: { get: async () => ({ declaration, revision: 1 }) },
     store: { backups: { get: async () => record, change } },
     credentials: { etcd: async () => etcd.credentials },
-    vault: { issue: async () => drill, authorityBundle: async () => ca },
+    vault: { issue: async () => drillCredentials, authorityBundle: async () => ca },
   } as unknown as Parameters<typeof drillActivities>[0];
 }
 
@@ -59,15 +59,15 @@ test('the drill passes if the restored snapshot has the cluster’s keys, and le
   const { store, credentials } = fakeDependencies();
   const records = { all: async () => ({ etcd: { state: 'never' } }) };
   const { nodes } = etcdTargetOf(etcd);
-  const snapshot: EtcdClusters['snapshot'] = (order) => clusters.snapshot({ ...order, nodes });
+  const snapshot: EtcdClusters['snapshot'] = (request) => clusters.snapshot({ ...request, nodes });
   const snapshotPorts = { store: { ...store, records }, credentials, etcd: { snapshot }, snapshots: directory };
   await snapshotBeforeChange(snapshotPorts as never, declaration);
   expect(record.counted?.keys).toEqual({ '/mine/': 1, '/registry/pods/': 2, '/registry/secrets/': 1, plain: 1 });
-  const home = join(directory, 'test');
-  mkdirSync(join(home, 'drill-of-a-killed-worker'));
+  const clusterDirectory = join(directory, 'test');
+  mkdirSync(join(clusterDirectory, 'drill-of-a-killed-worker'));
   expect(await runDrill()).toMatchObject({ outcome: 'passed', keys: 5, place: record.kept[0]?.place });
   expect(record.drill).toMatchObject({ outcome: 'passed' });
-  expect(readdirSync(home)).toHaveLength(1);
+  expect(readdirSync(clusterDirectory)).toHaveLength(1);
 });
 
 test('keys that are missing after the restore fail the drill', async () => {

@@ -20,7 +20,8 @@ describe('the long-running workflow of a cluster (the entity)', () => {
   test('runs one operation at a time, and merges requests that arrive meanwhile into one more operation', async () => {
     const [firstStepGate, concurrency] = [gate(), { current: 0, max: 0 }];
     const scripted = scriptActivities({
-      look: (look) => (look % 2 === 1 ? decisionWithSteps(nodeAttributesStep([`cp-${look}`])) : {}),
+      look: (observationNumber) =>
+        observationNumber % 2 === 1 ? decisionWithSteps(nodeAttributesStep([`cp-${observationNumber}`])) : {},
       step: async ({ node }) => {
         concurrency.current += 1;
         concurrency.max = Math.max(concurrency.max, concurrency.current);
@@ -51,7 +52,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
   test('a wake signal after an operation’s last observation starts another operation', async () => {
     const wakeSent = gate();
     const scripted = scriptActivities({
-      look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
+      look: (observationNumber) => (observationNumber === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
       overrides: { finishOperation: async () => wakeSent.opened },
     });
     await withTestCluster('wake-not-covered', scripted, async (testCluster) => {
@@ -74,7 +75,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
   test('a wake signal before an operation’s last observation starts no further operation', async () => {
     const wakeSent = gate();
     const scripted = scriptActivities({
-      look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
+      look: (observationNumber) => (observationNumber === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
       step: async () => wakeSent.opened,
     });
     await withTestCluster('wake-covered', scripted, async (testCluster) => {
@@ -112,7 +113,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
 
   test('a cancelled operation ends, and the cluster’s workflow continues', async () => {
     const scripted = scriptActivities({
-      look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
+      look: (observationNumber) => (observationNumber === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
       step: async () => Context.current().cancelled,
     });
     await withTestCluster('cancelled', scripted, async (testCluster) => {
@@ -134,7 +135,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
   test('an operation that did not converge is retried soon, without waiting for the next interval', async () => {
     const blocker = { gate: 'I-01', code: 'QuorumAtRisk' as const, because: 'one more failure would stop writes' };
     const blocked = { plan: { phase: 'waiting' as const, steps: [], blockers: [blocker], waits: [] } };
-    const scripted = scriptActivities({ look: (look) => (look === 1 ? blocked : {}) });
+    const scripted = scriptActivities({ look: (observationNumber) => (observationNumber === 1 ? blocked : {}) });
     await withTestCluster('blocked', scripted, async (testCluster) => {
       const first = await testCluster.waitForTicket(await testCluster.request());
       expect(first.lastReport).toMatchObject({ outcome: 'blocked', blockers: [blocker] });

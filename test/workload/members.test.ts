@@ -4,20 +4,24 @@ import { checkMembers, type MemberSample } from './members.ts';
 /**
  * Builds one sample; samples are one second apart. Each letter of `text` is a member: `c` is a voter that runs and answers, `(c)` runs
  * but does not answer, `-c` is not running, and `[c]` is a learner. `excused` lists the members that the scenario itself took down.
+ * `restarted` lists the members whose process has a new start time.
  */
 function sample(text: string, { excused = '', restarted = '' } = {}): Omit<MemberSample, 'at'> {
-  const parsed = [...text.matchAll(/(\(|-|\[)?([a-e])/gu)].map(([, how = '', address = '']) => ({ how, address }));
-  const running = parsed.filter(({ how }) => how !== '-').map(({ address }) => address);
+  const parsed = [...text.matchAll(/(\(|-|\[)?([a-e])/gu)].map(([, marker = '', address = '']) => ({
+    marker,
+    address,
+  }));
+  const running = parsed.filter(({ marker }) => marker !== '-').map(({ address }) => address);
   return {
-    members: parsed.map(({ how, address }, index) => ({
+    members: parsed.map(({ marker, address }, index) => ({
       id: `${index}`,
       address,
-      role: how === '[' ? 'learner' : 'voter',
+      role: marker === '[' ? 'learner' : 'voter',
     })),
     runningSince: Object.fromEntries(
       running.map((address) => [address, restarted.includes(address) ? 'later' : 'first']),
     ),
-    answering: parsed.flatMap(({ how, address }) => (how === '' ? [address] : [])),
+    answering: parsed.flatMap(({ marker, address }) => (marker === '' ? [address] : [])),
     excused: excused.split(''),
   };
 }
@@ -25,7 +29,7 @@ function sample(text: string, { excused = '', restarted = '' } = {}): Omit<Membe
 const violationsOf = (...samples: Omit<MemberSample, 'at'>[]) =>
   checkMembers(samples.map((one, index) => ({ ...one, at: index * 1000 })));
 
-describe('CKE never takes more than one etcd member out of service', () => {
+describe('the manager never takes more than one etcd member out of service', () => {
   test.each([
     ['all members are healthy', violationsOf(sample('abc'), sample('abc'))],
     [

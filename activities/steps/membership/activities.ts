@@ -23,7 +23,7 @@ export type MembershipActivities = Pick<
 >;
 
 export interface MembershipPorts extends EtcdPorts {
-  /** Takes a snapshot of the cluster's etcd, verifies it, stores it on the worker's machine, and records it (W-10). */
+  /** Takes a snapshot of the cluster's etcd, verifies it, stores it on the Temporal worker's machine, and records it (W-10). */
   snapshotBeforeChange: (declaration: Declaration) => Promise<void>;
 }
 

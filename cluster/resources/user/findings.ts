@@ -25,15 +25,17 @@ export interface ResourceFinding {
   holds?: 'kubernetes-webhook';
 }
 
-/** Summary of a live object's `managedFields`: a digest of the fields that we own, and the last other manager that wrote to the object. */
+/** Summary of a live object's `managedFields`. */
 export interface LiveResource {
+  /** Digest of the fields that we own. */
   fields: string;
+  /** The most recent field manager, other than us, that wrote to the object. */
   lastWriter?: string;
 }
 
 interface ResourceFacts {
   declaration: Pick<Declaration, 'certificates' | 'trust'>;
-  /** RFC 3339. */
+  /** Time of the observation, RFC 3339. */
   at: string;
   /** Revision of each definition. */
   defined: ReadonlyMap<ResourceKey, string>;
@@ -88,9 +90,9 @@ function rotationHoldOf(record: AppliedResource | undefined): Pick<ResourceFindi
  */
 function repeatedConflict(
   record: AppliedResource | undefined,
-  { because, rival }: ApplyReason,
+  { because, changedByOthers }: ApplyReason,
 ): (Attempts & Cause) | undefined {
-  if (rival === undefined || record?.contested === undefined) return undefined;
+  if (changedByOthers === undefined || record?.contested === undefined) return undefined;
   return {
     ...record.contested,
     because: `${because}, ${record.contested.attempts} times within an hour: to keep the changes, remove the fields from the definition`,
@@ -101,7 +103,7 @@ type Cause = Pick<ResourceFinding, 'because'>;
 
 interface ApplyReason extends Cause {
   /** Set when somebody else has changed our fields. */
-  rival?: true;
+  changedByOthers?: true;
 }
 
 /**
@@ -122,7 +124,7 @@ function whyApply(
   const liveObject = live.get(keyOf({ group, kind, name, ...(namespace !== undefined && { namespace }) }));
   if (liveObject === undefined) return record.passing ? undefined : { because: 'it is missing' };
   if (liveObject.fields !== record.fields)
-    return { because: `${liveObject.lastWriter ?? 'somebody'} changed fields that are ours`, rival: true };
+    return { because: `${liveObject.lastWriter ?? 'somebody'} changed fields that are ours`, changedByOthers: true };
   const because = whyCertificatesOutdated(declaration, record, at);
   return because === undefined ? undefined : { because };
 }

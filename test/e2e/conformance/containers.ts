@@ -61,17 +61,17 @@ export const containers: Check[] = [
       const script = 'echo one; echo two; [ -e /disk/seen ] && sleep 1000000; touch /disk/seen; echo first; exit 1';
       const volumeMounts = [{ name: 'disk', mountPath: '/disk' }];
       const spec = pod([shellContainer(script, { volumeMounts })], { volumes: [{ name: 'disk', emptyDir: {} }] });
-      await ns.create('Pod', 'talks', { spec });
+      await ns.create('Pod', 'logger', { spec });
       await ns.untilIs(
         'Pod',
-        'talks',
+        'logger',
         'runs again',
         (current) => containerStatusOf(current)?.restartCount === 1 && isReady(current),
       );
-      await untilLog(ns, 'talks', 'one\ntwo\n');
-      expect(await logOf(ns, 'talks', 'previous=true&tailLines=1')).toBe('first\n');
-      expect(await logOf(ns, 'talks', 'timestamps=true&tailLines=1')).toMatch(/^\d{4}-\d\d-\d\dT\S+Z two\n$/u);
-      expect(await logOf(ns, 'talks', 'limitBytes=3')).toBe('one');
+      await untilLog(ns, 'logger', 'one\ntwo\n');
+      expect(await logOf(ns, 'logger', 'previous=true&tailLines=1')).toBe('first\n');
+      expect(await logOf(ns, 'logger', 'timestamps=true&tailLines=1')).toMatch(/^\d{4}-\d\d-\d\dT\S+Z two\n$/u);
+      expect(await logOf(ns, 'logger', 'limitBytes=3')).toBe('one');
     },
   },
   {
@@ -161,7 +161,7 @@ export const containers: Check[] = [
       });
       const main = shellContainer('ls /disk', { volumeMounts });
       const extraSpec = { initContainers: [sidecar], volumes: [{ name: 'disk', emptyDir: {} }] };
-      const { log, pod: finished } = await runPodToCompletion(ns, 'with', pod([main], extraSpec));
+      const { log, pod: finished } = await runPodToCompletion(ns, 'with-sidecar', pod([main], extraSpec));
       expect([log, finished.status?.phase]).toEqual(['up\n', 'Succeeded']);
     },
   },
@@ -179,8 +179,13 @@ export const containers: Check[] = [
     what: 'a pod’s status reports a missing image',
     run: async (ns) => {
       const image = 'cke.lab/nothing:1';
-      await ns.create('Pod', 'none', { spec: pod([sleepContainer({ image, imagePullPolicy: 'Never' })]) });
-      await ns.untilIs('Pod', 'none', 'waits', (current) => containerWaitingReason(current) === 'ErrImageNeverPull');
+      await ns.create('Pod', 'never-pull', { spec: pod([sleepContainer({ image, imagePullPolicy: 'Never' })]) });
+      await ns.untilIs(
+        'Pod',
+        'never-pull',
+        'waits',
+        (current) => containerWaitingReason(current) === 'ErrImageNeverPull',
+      );
       await ns.create('Pod', 'pulls', { spec: pod([sleepContainer({ image: 'registry.invalid/nothing:1' })]) });
       await ns.untilIs('Pod', 'pulls', 'waits', (current) =>
         /ErrImagePull|ImagePullBackOff/u.test(containerWaitingReason(current)),
@@ -193,7 +198,7 @@ export const containers: Check[] = [
       await startPod(ns, 'plain', pod([sleepContainer()]));
       const debugContainer = {
         ...shellContainer('echo looked; ls /proc | grep -c "^[0-9]"'),
-        name: 'look',
+        name: 'debugger',
         targetContainerName: 'main',
       };
       await ns.api.json({
@@ -205,7 +210,7 @@ export const containers: Check[] = [
       await ns.untilIs('Pod', 'plain', 'the ephemeral container has ended', ({ status }) =>
         Boolean(status?.ephemeralContainerStatuses?.[0]?.state?.terminated),
       );
-      expect(await logOf(ns, 'plain', 'container=look')).toMatch(/^looked\n/u);
+      expect(await logOf(ns, 'plain', 'container=debugger')).toMatch(/^looked\n/u);
     },
   },
 ];
