@@ -6,9 +6,9 @@ import { AsyncLocalStorage } from 'node:async_hooks';
  */
 const maxHeartbeatGapMs = 7_000;
 
-/** Detects, with a monotonic clock, that an activity attempt has frozen. An attempt that has frozen may no longer act. */
+/** Detects, with a monotonic clock, that an activity attempt has frozen. After a freeze, the attempt must make no more changes. */
 export interface FreezeDetector {
-  /** Records a heartbeat. Returns `kept` while the attempt may still act. Once it has frozen, every call returns `lost`. */
+  /** Records a heartbeat. Returns `kept` if the attempt has never frozen. After a freeze, every call returns `lost`. */
   beat(): 'kept' | 'lost';
 }
 
@@ -26,7 +26,7 @@ export function createFreezeDetector(now: () => number = () => performance.now()
   };
 }
 
-/** Runs an attempt. Code inside the attempt can call `wasAttemptFrozen` to check whether it may still act. */
+/** Runs an attempt. Code inside the attempt can call `wasAttemptFrozen` before it changes anything. */
 export function runWithFreezeDetector<T>(detector: FreezeDetector, attempt: () => Promise<T>): Promise<T> {
   return freezeDetectors.run(detector, attempt);
 }

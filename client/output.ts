@@ -64,7 +64,7 @@ export function table({ columns, rows: given }: Rows, width: number = stdout.col
   const columnWidths = columns.map((column, index) =>
     rows.reduce((most, row) => Math.max(most, widthOf(row[index] ?? '')), column.length),
   );
-  const wrapWidth = lastColumnWidth({ widest: columnWidths, rows }, width);
+  const wrapWidth = lastColumnWidth({ columnWidths, rows }, width);
   if (wrapWidth === 'too narrow') return rows.map((row) => rowAsBlock(columns, row)).join('\n\n');
   const lines = [columns.map((column) => column.toUpperCase()), ...rows].map((row) => padCells(row, columnWidths));
   const parts = Array.from({ length: Math.ceil(lines.length / rowsPerPart) }, (_, part) =>
@@ -104,12 +104,12 @@ function rowAsBlock(columns: string[], row: string[]): string {
 
 /** The width to which the last column is wrapped; undefined if the table fits without wrapping. */
 function lastColumnWidth(
-  { widest, rows }: { widest: number[]; rows: string[][] },
+  { columnWidths, rows }: { columnWidths: number[]; rows: string[][] },
   width: number,
 ): number | 'too narrow' | undefined {
-  const otherColumnsWidth = widest.slice(0, -1).reduce((sum, column) => sum + column + 2, 0);
+  const otherColumnsWidth = columnWidths.slice(0, -1).reduce((sum, column) => sum + column + 2, 0);
   const room = width - otherColumnsWidth - 1;
-  if (width === 0 || room >= (widest.at(-1) ?? 0)) return undefined;
+  if (width === 0 || room >= (columnWidths.at(-1) ?? 0)) return undefined;
   const words = rows.flatMap((row) => (row.at(-1) ?? '').split(/\s/u));
   const longestWord = words.reduce((most, word) => Math.max(most, widthOf(word)), 0);
   return room >= Math.max(24, longestWord) ? room : 'too narrow';
@@ -127,13 +127,17 @@ export function duration(milliseconds: number): string {
   const seconds = milliseconds / 1000;
   if (seconds < 59.95) return `${seconds.toFixed(1)} s`;
   const roundedSeconds = Math.round(seconds);
-  if (roundedSeconds < 3600) return twoUnitsText(roundedSeconds, { unit: 60, names: ['min', 's'] });
-  if (roundedSeconds < 86_400) return twoUnitsText(Math.round(roundedSeconds / 60), { unit: 60, names: ['h', 'min'] });
-  return twoUnitsText(Math.round(roundedSeconds / 3600), { unit: 24, names: ['d', 'h'] });
+  if (roundedSeconds < 3600) return twoUnitsText(roundedSeconds, { smallPerLarge: 60, names: ['min', 's'] });
+  if (roundedSeconds < 86_400)
+    return twoUnitsText(Math.round(roundedSeconds / 60), { smallPerLarge: 60, names: ['h', 'min'] });
+  return twoUnitsText(Math.round(roundedSeconds / 3600), { smallPerLarge: 24, names: ['d', 'h'] });
 }
 
-function twoUnitsText(amount: number, { unit, names }: { unit: number; names: [string, string] }): string {
-  const [large, small] = [Math.floor(amount / unit), amount % unit];
+function twoUnitsText(
+  amount: number,
+  { smallPerLarge, names }: { smallPerLarge: number; names: [string, string] },
+): string {
+  const [large, small] = [Math.floor(amount / smallPerLarge), amount % smallPerLarge];
   return small === 0 ? `${large} ${names[0]}` : `${large} ${names[0]} ${small} ${names[1]}`;
 }
 

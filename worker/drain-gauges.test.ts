@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { converged, declare } from '../cluster/decide/testing/fleet.ts';
 import { drainGauges } from './drain-gauges.ts';
 
-test('gauges show a drain’s start time, its refused evictions and a reboot’s postponements, then disappear', async () => {
+test('gauges show a drain’s start time and refused evictions, and a reboot’s postponements, until drain and reboot end', async () => {
   const registry = new Registry();
   const updateGauges = drainGauges(registry);
   const facts = converged(declare());

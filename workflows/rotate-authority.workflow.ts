@@ -16,10 +16,11 @@ const pauseSeconds = 5;
 /** Number of checks before the workflow continues as new, which keeps its history short. */
 const checksPerRun = 200;
 
+/** `carried` is set when the workflow continues as new. It holds the new issuer's name (`to`) and the progress so far. */
 export type RotateAuthorityInput = RotateAuthority & { carried?: { to: string; progress: RotationProgress } };
 
 /**
- * Rotates a CA stage by stage. This workflow advances the stages, and the reconcile workflow changes the nodes. A stage begins when the
+ * Rotates a CA stage by stage. This workflow advances the stages, and the cluster's operations change the nodes. A stage begins when the
  * previous stage is complete everywhere. If a temporary problem occurs (Vault is sealed, a node is down), the workflow reports it and
  * waits. Started by `cke-client certificates rotate-ca`, with the workflow id `cluster/<name>/rotate/<authority>`. Cancelling the workflow
  * leaves the cluster in the current stage.
@@ -29,7 +30,7 @@ export async function rotateAuthority({ carried, ...input }: RotateAuthorityInpu
   const ref = { cluster, of };
   const wake = (because: string) => wakeEntity(cluster, because);
   const state: RotationProgress = carried?.progress ?? { stage: 'beginning', missing: [], more: 0 };
-  // The new issuer needs a unique name. Container specs refer to issuers by name, so a reused name would leave the specs unchanged.
+  // `to` names the new issuer, and must be unique: container specs refer to issuers by name, so a reused name would leave them unchanged.
   const to = carried?.to ?? `${of === tokenSigner ? 'key' : 'root'}-${wf.uuid4().slice(0, 8)}`;
   let updateCount = 0;
   const reportProgress = (next: Partial<RotationProgress>) => {

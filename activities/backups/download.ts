@@ -48,7 +48,7 @@ export async function downloadSnapshot(
   const { copyFromS3, sizeInS3 } = await import('./s3.ts');
   const directory = snapshotDirectory(declaration, ports.snapshots);
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  await requireDiskSpace({ place: location, home: directory, bytes: await sizeInS3(access) });
+  await requireDiskSpace({ location, directory, bytes: await sizeInS3(access) });
   // Each attempt writes its own file: an earlier attempt whose heartbeat timed out may still be writing.
   const partial = `${path}.${randomUUID().slice(0, 8)}.partial`;
   try {
@@ -72,20 +72,28 @@ export async function requireSnapshot(ports: DownloadPorts, declaration: Declara
   await sizeInS3(await objectAccessOf(ports, declaration, location));
 }
 
-/** Returns the S3 settings and the credentials that are needed to read the object at `place`. */
-async function objectAccessOf({ vault }: DownloadPorts, declaration: Declaration, place: string) {
+/** Returns the S3 settings and the credentials that are needed to read the object at `location`. */
+async function objectAccessOf({ vault }: DownloadPorts, declaration: Declaration, location: string) {
   const target = declaration.etcd_backup?.s3;
-  if (target === undefined) throw noBucketError(declaration, place);
+  if (target === undefined) throw noBucketError(declaration, location);
   const entry = target.credentials_secret;
-  return { target, credentials: await vault.bucketCredentials({ cluster: declaration.name, entry }), place };
+  return { target, credentials: await vault.bucketCredentials({ cluster: declaration.name, entry }), place: location };
 }
 
-async function requireDiskSpace({ place, home, bytes }: { place: string; home: string; bytes: number }): Promise<void> {
-  const { bavail, bsize } = await statfs(home);
+async function requireDiskSpace({
+  location,
+  directory,
+  bytes,
+}: {
+  location: string;
+  directory: string;
+  bytes: number;
+}): Promise<void> {
+  const { bavail, bsize } = await statfs(directory);
   if (bavail * bsize >= bytes) return;
   throw new CkeError({
     code: 'BackupFailed',
-    message: `the snapshot ${place} does not fit into ${home} on ${hostname()}`,
+    message: `the snapshot ${location} does not fit into ${directory} on ${hostname()}`,
     got: `${megabytes(bavail * bsize)} free`,
     want: megabytes(bytes),
     fix: 'free up space on this disk, or declare another etcd_backup.directory',

@@ -23,7 +23,7 @@ beforeEach(() => {
   [imageDirectory, nodeDirectory] = [join(root, 'image'), join(root, 'node')];
   for (const directory of [imageDirectory, nodeDirectory]) mkdirSync(directory);
   for (const program of ['bridge', 'loopback', 'portmap'])
-    writeFileSync(join(imageDirectory, program), 'of the image', { mode: 0o755 });
+    writeFileSync(join(imageDirectory, program), 'from the image', { mode: 0o755 });
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
@@ -34,19 +34,19 @@ const install = () =>
   ]);
 
 test('missing CNI programs are installed as executables; programs installed by a network plug-in are kept', async () => {
-  writeFileSync(join(nodeDirectory, 'bridge'), 'of a plug-in');
+  writeFileSync(join(nodeDirectory, 'bridge'), 'from a plug-in');
   symlinkSync('/nowhere', join(nodeDirectory, 'portmap'));
   await install();
   await install();
   expect(readdirSync(nodeDirectory).toSorted()).toEqual(['bridge', 'loopback', 'portmap']);
-  expect(readFileSync(join(nodeDirectory, 'bridge'), 'utf8')).toBe('of a plug-in');
-  expect(readFileSync(join(nodeDirectory, 'loopback'), 'utf8')).toBe('of the image');
+  expect(readFileSync(join(nodeDirectory, 'bridge'), 'utf8')).toBe('from a plug-in');
+  expect(readFileSync(join(nodeDirectory, 'loopback'), 'utf8')).toBe('from the image');
   expect(lstatSync(join(nodeDirectory, 'loopback')).mode & 0o777).toBe(0o755);
 });
 
 test('an incomplete file left by an interrupted attempt is replaced', async () => {
   writeFileSync(join(nodeDirectory, '.loopback.next~'), 'half');
   await install();
-  expect(readFileSync(join(nodeDirectory, 'loopback'), 'utf8')).toBe('of the image');
+  expect(readFileSync(join(nodeDirectory, 'loopback'), 'utf8')).toBe('from the image');
   expect(readdirSync(nodeDirectory)).toHaveLength(3);
 });

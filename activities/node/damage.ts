@@ -12,7 +12,7 @@ export interface Damage {
    * What is wrong with the file:
    * - `content`: the content has changed.
    * - `link`: the symbolic link through which the component reads the file points elsewhere.
-   * - `resolvers`: the DNS servers in the file differ from the node's.
+   * - `resolvers`: the file is the kubelet's configuration, and its `resolvConf` is not the file that lists the node's DNS servers.
    * - Any other text: the mode or owner has changed, and the text gives the current values.
    */
   what: string;

@@ -28,7 +28,7 @@ export function nodeError(target: NodeTarget, details: NodeErrorDetails): CkeErr
   });
 }
 
-/** The server does not answer, or has stopped answering. */
+/** The node's SSH server does not answer, or has stopped answering. */
 export function unreachable(target: NodeTarget, got: string): CkeError {
   return nodeError(target, {
     code: 'NodeUnreachable',
@@ -122,10 +122,10 @@ export function dockerForwardingOff(target: NodeTarget): CkeError {
 }
 
 /** Docker answered with an error, or not in time. `got` is usually Docker's own message. */
-export function dockerFailed(target: NodeTarget, doing: string, got: string): CkeError {
+export function dockerFailed(target: NodeTarget, action: string, got: string): CkeError {
   return nodeError(target, {
     code: 'DockerFailed',
-    sentence: `Docker could not ${doing}`,
+    sentence: `Docker could not ${action}`,
     got,
     fix: `for more details, run on ${target.name}: journalctl -u docker -n 50`,
   });

@@ -17,12 +17,12 @@ interface NotifyPorts {
 export function notifyActivities({ declarations, vault }: NotifyPorts): NotifyActivities {
   return {
     async tellWebhook(notification) {
-      const { cluster, webhook: name, story, at } = notification;
+      const { cluster, webhook: name, story: content, at } = notification;
       const { declaration } = await declarations.get(cluster, 'latest');
       const webhook = declaration.notifications.webhooks.find((one) => one.name === name);
       if (webhook === undefined) return;
       const secrets = await vault.notificationSecrets({ cluster });
-      const { event, title, lines } = story;
+      const { event, title, lines } = content;
       await postWebhook({
         name,
         url: addressOf(cluster, webhook, secrets),

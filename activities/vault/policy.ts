@@ -36,16 +36,16 @@ export interface Rule {
  * The worker may:
  * - issue and sign certificates with existing PKI roles, and tidy expired certificates
  * - read the CAs and the cluster's secrets, and store the data of users' Secrets
+ * - read the keys that encrypt Temporal's payloads, which all clusters in the Temporal namespace `namespace` share
  * - renew its own token and replace its own secret-id
  *
  * For rotations, the worker may also:
- * - create a root whose key stays in Vault, choose the default issuer, and delete an issuer with its key
+ * - create a root CA whose key stays in Vault, choose the default issuer, and delete an issuer with its key
  * - set the CAs that the KMS plugin's login trusts
  * - add key pairs for service-account tokens and encryption keys for Secrets
  * - rotate the transit key and disable its old versions
  *
- * The worker may never wrap or unwrap with the transit key, export or import keys, or use `sys/` or another cluster's paths.
- * All clusters in a Temporal namespace share that namespace's payload keys.
+ * The worker may never encrypt or decrypt with the transit key, export or import keys, or use `sys/` or another cluster's paths.
  */
 export function clusterPolicy(cluster: string, namespace: string): string {
   return [...administratorRules(cluster, namespace), ...secretIdRules(cluster)].map(ruleText).join('');
@@ -91,7 +91,7 @@ function fieldsText(kind: 'allowed' | 'denied', fields: ParameterValues | undefi
   return `  ${kind}_parameters = {\n${lines.join('')}  }\n`;
 }
 
-/** These parameters would override the mount's limit for the lifetime (mounts.ts). */
+/** These parameters would override the PKI mount's maximum certificate lifetime (mounts.ts). */
 const lifetimeOverrides = { max_ttl: [], not_after: [] };
 
 function authorityRules(mount: string): Rule[] {
@@ -108,8 +108,8 @@ export function issuingRules(mount: string, role: string, except: readonly strin
 }
 
 /**
- * Allows writing PKI roles for kubeconfigs. `init` can't write these roles, because the groups of a kubeconfig are not known in advance.
- * The roles must limit certificates to 48 hours.
+ * Allows writing PKI roles for kubeconfigs. `cke-client init` can't write these roles, because the groups of a kubeconfig are not known
+ * in advance. The roles must limit certificates to 48 hours.
  */
 export function kubeconfigRoleRule(cluster: string): Rule {
   return {

@@ -30,7 +30,7 @@ const repairSettings = {
   repair_procedures: [
     {
       machine_types: ['type1'],
-      repair_operations: [operation('reset', [{}, {}]), operation('gentle', [{ need_drain: true }])],
+      repair_operations: [operation('reset', [{}, {}]), operation('drain-and-reset', [{ need_drain: true }])],
     },
   ],
 };
@@ -44,10 +44,10 @@ interface Situation {
   reboots?: Record<string, RebootRecord>;
   maxConcurrent?: number;
   unreachable?: string[];
-  /** By node name: how many seconds ago its drain began. */
-  drained?: Record<string, number>;
-  /** By node name: the pods that are still to be evicted. */
-  pods?: Record<string, string[]>;
+  /** Keyed by node name. */
+  drainBeganSecondsAgo?: Record<string, number>;
+  /** Keyed by node name. */
+  podsToEvict?: Record<string, string[]>;
   /** Control planes whose etcd member is not in sync. */
   unsynced?: string[];
   paused?: 'paused';
@@ -59,8 +59,8 @@ function factsFor(situation: Situation): Facts {
     reboots = {},
     maxConcurrent = 1,
     unreachable = [],
-    drained = {},
-    pods = {},
+    drainBeganSecondsAgo = {},
+    podsToEvict = {},
     unsynced = [],
     paused,
   } = situation;
@@ -80,15 +80,18 @@ function factsFor(situation: Situation): Facts {
   );
   if (paused) records.repairPause = { by: 'bob', because: 'no power', at };
   records.drains = Object.fromEntries(
-    Object.entries(drained).map(([name, seconds]) => [name, { since: secondsAgo(seconds), at, asked: 5, refused: [] }]),
+    Object.entries(drainBeganSecondsAgo).map(([name, seconds]) => [
+      name,
+      { since: secondsAgo(seconds), at, asked: 5, refused: [] },
+    ]),
   );
-  kubernetes.podsToEvict = pods;
+  kubernetes.podsToEvict = podsToEvict;
   for (const node of kubernetes.nodes) {
-    if (node.name in drained) node.schedulable = 'no';
+    if (node.name in drainBeganSecondsAgo) node.schedulable = 'no';
     if (unreachable.includes(node.name)) Object.assign(node, { ready: 'unknown', readySince: secondsAgo(1000) });
   }
   for (const name of unreachable)
-    observation.nodes[name] = { state: 'unreachable', code: 'NodeUnreachable', because: `${name} is away` };
+    observation.nodes[name] = { state: 'unreachable', code: 'NodeUnreachable', because: `${name} does not answer` };
   for (const member of etcd.members) if (unsynced.includes(member.node ?? '')) member.sync = 'unsynced';
   return {
     ...base,
@@ -120,7 +123,7 @@ describe('which machine is repaired next', () => {
       ['check-repair cp-1', 'check-repair worker-1'],
     ],
     [
-      'a control plane that the quorum needs is skipped, and other machines are repaired meanwhile',
+      'a control plane is skipped if etcd needs it for quorum, and other machines are repaired meanwhile',
       { repairs: { 'cp-1': {}, 'worker-1': {} }, unsynced: ['cp-2'] },
       ['check-repair worker-1'],
     ],
@@ -155,7 +158,7 @@ describe('which machine is repaired next', () => {
 });
 
 describe('a machine that is not healthy', () => {
-  const needsDrain = { ...unhealthy, operation: 'gentle' };
+  const needsDrain = { ...unhealthy, operation: 'drain-and-reset' };
   test.each<[question: string, situation: Situation, expected: string[]]>([
     ['gets the next repair command', { repairs: { 'worker-1': unhealthy } }, ['repair-machine worker-1 (restart)']],
     [
@@ -170,12 +173,16 @@ describe('a machine that is not healthy', () => {
     ],
     [
       'gets the repair command once it is drained',
-      { repairs: { 'worker-1': needsDrain }, drained: { 'worker-1': 20 } },
+      { repairs: { 'worker-1': needsDrain }, drainBeganSecondsAgo: { 'worker-1': 20 } },
       ['repair-machine worker-1 (restart)'],
     ],
     [
       'has its repair postponed if the drain takes too long',
-      { repairs: { 'worker-1': needsDrain }, drained: { 'worker-1': 601 }, pods: { 'worker-1': ['default/db-0'] } },
+      {
+        repairs: { 'worker-1': needsDrain },
+        drainBeganSecondsAgo: { 'worker-1': 601 },
+        podsToEvict: { 'worker-1': ['default/db-0'] },
+      },
       ['postpone-repair worker-1'],
     ],
     [
@@ -197,18 +204,21 @@ describe('a machine that is not healthy', () => {
       'stays cordoned during the watch period that follows the repair command',
       {
         repairs: { 'worker-1': { ...unhealthy, command: { at: secondsAgo(90), endedAt: secondsAgo(80) } } },
-        drained: { 'worker-1': 200 },
+        drainBeganSecondsAgo: { 'worker-1': 200 },
       },
       [],
     ],
     [
       'is uncordoned if repairs are paused before the command has run',
-      { repairs: { 'worker-1': needsDrain }, drained: { 'worker-1': 20 }, paused: 'paused' },
+      { repairs: { 'worker-1': needsDrain }, drainBeganSecondsAgo: { 'worker-1': 20 }, paused: 'paused' },
       ['uncordon-node worker-1'],
     ],
     [
       'is uncordoned when the repair has failed',
-      { repairs: { 'worker-1': { over: { result: 'failed', at, because: 'a' } } }, drained: { 'worker-1': 20 } },
+      {
+        repairs: { 'worker-1': { over: { result: 'failed', at, because: 'a' } } },
+        drainBeganSecondsAgo: { 'worker-1': 20 },
+      },
       ['uncordon-node worker-1'],
     ],
   ])('%s', (_question, situation, expected) => {
@@ -255,7 +265,7 @@ describe('a machine that is not healthy', () => {
   });
 });
 
-test('with `repair` in required_for, approval is requested once, before the first command', () => {
+test('with `repair` in approvals.required_for, approval is requested once, before the first command', () => {
   const base = factsFor({ repairs: { 'worker-1': unhealthy } });
   const { approvals } = base.declaration;
   const needsApproval = {

@@ -19,8 +19,8 @@ export interface InventoryChange {
   /** Node removals that wait for approval. `fingerprint` identifies exactly these nodes. */
   withheld?: WithheldRemovals & { fingerprint: string };
   /**
-   * Machines added to the repair queue, and the number of machines that did not fit into the queue; absent when nothing has to be
-   * repaired.
+   * `added` lists the machines added to the repair queue. If the machines don't all fit, none is added, and `tooMany` is the number of
+   * entries by which the queue would exceed its limit. Absent if no machine has to be added.
    */
   repairs?: { added: string[]; tooMany: number };
 }

@@ -8,8 +8,9 @@ import { fromJson } from './json.ts';
 import { apply, cluster, kubeconfig, kubectl, lab, run, until, untilConverged } from './story.ts';
 
 /**
- * Recreates the lab with bare nodes and fresh servers, and prepares Vault and the credentials. No worker runs yet. The nodes are spread
- * over all Debian releases, so that every test covers the oldest and the newest Docker, containerd and OpenSSH.
+ * Recreates the lab's nodes and its Temporal, Vault and management etcd, then prepares Vault and the credentials. No cluster exists and no
+ * Temporal worker runs yet. The nodes are spread over all of the lab's Debian releases, so that every test covers the oldest and the newest
+ * Docker, containerd and OpenSSH.
  */
 export async function freshLab(options: Pick<UpOptions, 'images' | 'systems'> = {}): Promise<void> {
   await lab.down();
@@ -32,7 +33,7 @@ export async function ensureCluster(): Promise<void> {
   await prepareKubectl();
 }
 
-/** Recreates the spare machine as a bare one. Deletes its stored SSH host key, because the new machine has a different key. */
+/** Recreates the spare machine from scratch. Deletes its stored SSH host key, because the new machine has a different key. */
 export async function freshSpare(): Promise<void> {
   await lab.removeNode(spare);
   await lab.addNode(spare);

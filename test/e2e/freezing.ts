@@ -16,9 +16,9 @@ export function isFrozen(pid: number): boolean {
 }
 
 /**
- * Runs `act` with one worker after another. Worker n freezes just before the nth of `activities`, and then the next worker starts.
- * The last worker finishes the work. When `act` has ended, returns the pids of the frozen workers in order. Throws if an activity
- * was not called, because the test would then prove nothing.
+ * Runs `act` while Temporal workers freeze (SIGSTOP) one after another. Worker n freezes just before it runs the nth of `activities`, and
+ * then the next worker starts. The last worker does not freeze, and finishes the work. When `act` has ended, returns the pids of the frozen
+ * workers in order. Throws if one of `activities` was never called, because the test would then prove nothing.
  */
 export async function withFrozenWorkers(
   activities: readonly string[],
@@ -58,7 +58,8 @@ async function untilFrozen(number: number): Promise<void> {
 }
 
 /**
- * Freezes the only worker while it runs one of these activities of the current operation. Returns false if `isFinished` returns true first.
+ * Freezes the process `pid`, which must be the only Temporal worker, while it runs one of `activities` for the current operation. Returns
+ * false if `isFinished` returns true before the worker could be frozen.
  */
 export function freezeDuringActivity(
   activities: readonly string[],

@@ -48,11 +48,15 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-/** Opens the store with a person's certificate. `at` is the endpoint, and defaults to the gateway. */
-async function storeOf(name: string, role: PersonRole, { user = name, at = `https://127.0.0.1:${gateway.port}` } = {}) {
+/** Opens the store with a person's certificate, by default through the gateway. */
+async function storeOf(
+  name: string,
+  role: PersonRole,
+  { user = name, endpoint = `https://127.0.0.1:${gateway.port}` } = {},
+) {
   await peopleCa.issue({ name, commonName: user, addresses: [] });
   const credentials = { ...peopleCa.credentials(name), ca: etcd.credentials.ca };
-  const personStore = createStore({ endpoints: [at], credentials, person: { name, role } });
+  const personStore = createStore({ endpoints: [endpoint], credentials, person: { name, role } });
   openClients.push(personStore);
   return personStore;
 }
@@ -82,7 +86,7 @@ test('an operator can pause existing clusters but cannot write a declaration', a
   await expect(operator.declarations.put(cluster, 'a: 2', declared)).rejects.toThrow(refused);
 });
 
-test('a person who was never admitted, or whose access was revoked, cannot read anything', async () => {
+test('a person who was never granted a role, or whose access was revoked, cannot read anything', async () => {
   await expect((await storeOf('eve', 'viewer')).declarations.clusters()).rejects.toThrow('does not know eve');
   const operator = await grantRoleAndConnect('lea', 'operator');
   await operator.declarations.clusters();
@@ -91,7 +95,7 @@ test('a person who was never admitted, or whose access was revoked, cannot read 
 });
 
 test('a person cannot connect directly to an etcd member, and the manager’s programs cannot connect to the gateway', async () => {
-  const direct = await storeOf('ada', 'administrator', { at: etcd.member('m1').clientUrl });
+  const direct = await storeOf('ada', 'administrator', { endpoint: etcd.member('m1').clientUrl });
   await expect(direct.declarations.clusters()).rejects.toThrow('does not answer');
   const program = createStore({ endpoints: [`https://127.0.0.1:${gateway.port}`], credentials: etcd.credentials });
   openClients.push(program);

@@ -118,7 +118,7 @@ beforeAll(async () => {
   mkdirSync(join(directory, 'production'));
   for (const name of ['ca.crt', 'ca.key']) copyFileSync(etcd.authority.file(name), join(directory, name));
   for (const id of ['role-id', 'secret-id'])
-    writeFileSync(join(directory, 'production', id), 'planted-id', { mode: 0o600 });
+    writeFileSync(join(directory, 'production', id), 'dummy-id', { mode: 0o600 });
 });
 afterAll(async () => {
   silentServer?.stop();
@@ -161,12 +161,12 @@ describe.each([
     vi.stubEnv('CKE_CONFIG', writeSettingsFile(servers()));
     vi.stubEnv('CKE_CLUSTER', 'production');
     vi.stubEnv('XDG_CONFIG_HOME', directory);
-    vi.stubEnv('VAULT_TOKEN', 'planted');
+    vi.stubEnv('VAULT_TOKEN', 'dummy');
     for (const stream of [process.stdout, process.stderr]) vi.spyOn(stream, 'write').mockReturnValue(true);
     const deadline = new Promise<void>((resolve) => setTimeout(resolve, limitMs));
     const runs = Object.entries(argsByCommand).map(async ([command, rest]) => {
       const run = program().parseAsync([...command.split(' '), ...rest], { from: 'user' });
-      outcomes.set(command, await run.then(() => 'told what it saw', explainFailure));
+      outcomes.set(command, await run.then(() => 'no error', explainFailure));
     });
     await Promise.race([Promise.all(runs), deadline]);
     vi.restoreAllMocks();

@@ -103,8 +103,8 @@ test('a certificate from the CA grants no access unless it belongs to an etcd us
 });
 
 describe('certificates created by deploy/prepare.sh', () => {
-  const home = mkdtempSync(join(tmpdir(), 'cke-prepare-'));
-  const out = (name: string) => join(home, 'out', name);
+  const directory = mkdtempSync(join(tmpdir(), 'cke-prepare-'));
+  const out = (name: string) => join(directory, 'out', name);
   /** Whether a server accepts a client with the named certificate. */
   const accepts = ({ clientUrl }: TestMember, name: string) =>
     new Promise<boolean>((resolve) => {
@@ -116,7 +116,8 @@ describe('certificates created by deploy/prepare.sh', () => {
     });
 
   const script = readFileSync(new URL('../../deploy/prepare.sh', import.meta.url), 'utf8').replaceAll('/out/', 'out/');
-  const prepare = () => run('sh', ['-c', `chown() { :; }\n${script}`], { cwd: home, env: { ...env, CKE_UID: '1' } });
+  const prepare = () =>
+    run('sh', ['-c', `chown() { :; }\n${script}`], { cwd: directory, env: { ...env, CKE_UID: '1' } });
   const subjectOf = (name: string) => new X509Certificate(readFileSync(out(name))).subject;
 
   beforeAll(async () => {
@@ -136,9 +137,9 @@ describe('certificates created by deploy/prepare.sh', () => {
     writeFileSync(out('ada.crt'), person.certificate);
     writeFileSync(out('ada.key'), person.privateKey);
   });
-  afterAll(() => rmSync(home, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
 
-  test('the manager gets the new common name root, so that the unexpired certificate from release 0.1.0 can be locked out', () => {
+  test('the manager’s certificate has the new common name `root`, so that the one from release 0.1.0 can be locked out', () => {
     expect(subjectOf('manager/client.crt')).toBe('CN=root');
   });
 
@@ -161,7 +162,7 @@ describe('certificates created by deploy/prepare.sh', () => {
   });
 
   /** etcd stands in for Temporal here: both verify certificates with Go's library. */
-  test('a server that trusts only the CA for programs, as Temporal does, rejects a person’s login file', async () => {
+  test('a person’s certificate is rejected by a server that, like Temporal, trusts only the CA of the manager’s programs', async () => {
     const { authority } = etcd;
     const [ca, certificate, privateKey] = ['ca/ca.crt', 'temporal/temporal.crt', 'temporal/temporal.key'].map((name) =>
       readFileSync(out(name), 'utf8'),
@@ -169,7 +170,7 @@ describe('certificates created by deploy/prepare.sh', () => {
     const server = new TestMember({
       name: 'temporal',
       address: etcd.member('m1').address.replace(/\d+$/u, '2'),
-      directory: home,
+      directory,
       binary: (await resolveTools(['etcd'], silentProgress()))('etcd'),
       authority: {
         ...authority,
@@ -202,7 +203,7 @@ test.each(['viewer', 'approver'] as const)('a person with the role %s can read b
   await expect(reader.epochs.acquire(cluster)).rejects.toMatchObject(refused);
 });
 
-test('an operator can pause and get certificates, but cannot write anything that approvals depend on', async () => {
+test('an operator can pause a cluster and record issued certificates, but cannot write the records that approvals depend on', async () => {
   const operator = await loginWithRole('otto', 'operator');
   const refused = 'does not let otto change this';
   await expect(declare(operator)).rejects.toThrow(refused);
@@ -298,12 +299,12 @@ test('the names of the manager’s own certificates cannot be given to a person 
 });
 
 test('a copy of the manager’s certificate from release 0.1.0 no longer grants access', async () => {
-  const former = await storeOf('client');
+  const legacyClient = await storeOf('client');
   const manager = await storeOf('root');
   await manager.access.setUp('client');
-  expect(await former.declarations.clusters()).toEqual([cluster]);
+  expect(await legacyClient.declarations.clusters()).toEqual([cluster]);
   await manager.access.setUp('root');
-  await expect(former.declarations.clusters()).rejects.toThrow(managerRefusedMessage);
+  await expect(legacyClient.declarations.clusters()).rejects.toThrow(managerRefusedMessage);
   expect(await manager.access.roleOf('client')).toBeUndefined();
   expect(await manager.declarations.clusters()).toEqual([cluster]);
 });

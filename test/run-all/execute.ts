@@ -13,7 +13,7 @@ export interface Execution {
 }
 
 const tickMilliseconds = 60_000;
-/** The time between SIGTERM and SIGKILL: long enough for a runner to stop its own children. */
+/** The time between SIGTERM and SIGKILL: long enough for a test runner to stop its child processes. */
 const graceMilliseconds = 10_000;
 
 /** Runs a program in its own process group, sharing our stdout and stderr. When the program exits, the rest of the group is killed. */

@@ -59,7 +59,7 @@ function fakeRotation(missing: (stage: string, look: number) => string[]) {
     },
     settleHolders: async () => void settledStages.push(activeRotation()?.stage ?? ''),
   };
-  return { scripted: scriptActivities({ overrides: activities }), stages, told: settledStages };
+  return { scripted: scriptActivities({ overrides: activities }), stages, settledStages };
 }
 
 async function startRotation({ client, cluster, taskQueue }: TestCluster, of: Rotatable = peerCa) {
@@ -134,25 +134,25 @@ describe('the rotation of a CA', () => {
     });
   });
 
-  test('updates Vault before a stage is complete only for the KMS plugins’ CA; for other CAs it waits until then', async () => {
+  test('runs settleHolders during a stage for the KMS plugins’ CA, but only after the stage is complete for other CAs', async () => {
     for (const [of, name] of [
       ['vault-kms', 'plugins'],
       ['etcd-peer', 'peers'],
     ] as const) {
       let blockedStage = 'trust-both';
-      const { scripted, told } = fakeRotation((stage) =>
-        stage === blockedStage ? ['Vault does not believe it yet'] : [],
+      const { scripted, settledStages } = fakeRotation((stage) =>
+        stage === blockedStage ? ['Vault does not trust the new CA yet'] : [],
       );
       await withTestCluster(`rotation-${name}`, scripted, async (testCluster) => {
         const handle = await startRotation(testCluster, of);
         const isWaiting = async () => (await handle.query(rotationProgress)).missing.length > 0 || undefined;
         await until('it waits', isWaiting);
         if (of === 'vault-kms')
-          await until('Vault’s copy is updated', async () => told.includes('trust-both') || undefined);
-        expect([...new Set(told)]).toEqual(of === 'vault-kms' ? ['trust-both'] : []);
+          await until('Vault’s copy is updated', async () => settledStages.includes('trust-both') || undefined);
+        expect([...new Set(settledStages)]).toEqual(of === 'vault-kms' ? ['trust-both'] : []);
         blockedStage = '';
         await handle.result();
-        expect([...new Set(told)]).toEqual(['trust-both', 'reissue', 'drop-old']);
+        expect([...new Set(settledStages)]).toEqual(['trust-both', 'reissue', 'drop-old']);
         const workflowId = rotationWorkflowId(testCluster.cluster, of);
         if (of === 'vault-kms') await record({ type: 'rotateAuthority', name: 'plugins', workflowId });
       });

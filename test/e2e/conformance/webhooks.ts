@@ -69,14 +69,14 @@ const addDefaultColour: WebhookHandler = ({ object }) => {
 const refuseRed: WebhookHandler = ({ object }) =>
   object.data?.['colour'] === 'red'
     ? { allowed: false, status: { code: 418, message: 'no more red' } }
-    : { allowed: true, warnings: ['a colour of one’s own'] };
+    : { allowed: true, warnings: ['the colour is not the default'] };
 
 const webhookConfig = (ns: CheckNamespace, clientConfig: { url: string; caBundle: string }) => ({
   name: 'colours.example.com',
   clientConfig,
   rules: [configMapCreateRule],
   ...inCheckNamespace(ns),
-  matchConditions: [{ name: 'not-the-cluster', expression: "object.metadata.name != 'kube-root-ca.crt'" }],
+  matchConditions: [{ name: 'not-kube-root-ca', expression: "object.metadata.name != 'kube-root-ca.crt'" }],
   failurePolicy: 'Fail',
   sideEffects: 'None',
   timeoutSeconds: 30,
@@ -94,7 +94,7 @@ export const webhooks: Check[] = [
   {
     what: 'a mutating webhook changes a new object, and a validating webhook refuses the result with its own message',
     run: (ns) =>
-      withWebhooks({ '/colour': addDefaultColour, '/judge': refuseRed }, async (clientConfigOf) => {
+      withWebhooks({ '/colour': addDefaultColour, '/validate': refuseRed }, async (clientConfigOf) => {
         const name = ns.uniqueName('colours');
         await ns.create('MutatingWebhookConfiguration', name, {
           webhooks: [webhookConfig(ns, clientConfigOf('/colour'))],
@@ -105,7 +105,7 @@ export const webhooks: Check[] = [
           waitOptions,
         );
         await ns.create('ValidatingWebhookConfiguration', name, {
-          webhooks: [webhookConfig(ns, clientConfigOf('/judge'))],
+          webhooks: [webhookConfig(ns, clientConfigOf('/validate'))],
         });
         const refused = async () => {
           const { status, text } = await dryRunCreateConfigMap(ns, { size: '1' });
@@ -114,7 +114,7 @@ export const webhooks: Check[] = [
         await until('the validating webhook refuses the added colour', refused, waitOptions);
         const blue = await dryRunCreateConfigMap(ns, { colour: 'blue' });
         expect(blue.status).toBe(201);
-        expect(String(blue.headers['warning'])).toContain('of one');
+        expect(String(blue.headers['warning'])).toContain('not the default');
       }),
   },
   {

@@ -67,9 +67,9 @@ function observeDeparting(world: World, isHidden: (name: string) => boolean): Pi
   const declared = new Set(newestDeclaration(world).nodes.map(({ name }) => name));
   const departing = Object.entries(world.records.nodes ?? {}).filter(([name]) => !declared.has(name));
   if (departing.length === 0) return {};
-  const entries = departing.map(([name, known]) => {
+  const entries = departing.map(([name, record]) => {
     const observation = isHidden(name) ? unreachable(name) : observeHost(world, hostOf(world, name), []);
-    return [name, { node: departedNode(name, known), seen: observation }] as const;
+    return [name, { node: departedNode(name, record), seen: observation }] as const;
   });
   return { departing: Object.fromEntries(entries) };
 }
@@ -126,13 +126,15 @@ function observeContainer(world: World, host: Host, container: ModelContainer): 
   return seen;
 }
 
-/** Queries each member separately. If no member answers as in sync, etcd is unobservable. */
+/** Queries each member separately. If no member is seen to be in sync, etcd is unobservable. */
 export function observeEtcd(world: World, isHidden: (node: string) => boolean = () => false): EtcdObservation {
   const { token, members, authentication } = world.etcd;
   if (token === undefined || world.records.etcd.state === 'never')
     return { state: 'unobservable', because: 'it was never bootstrapped' };
-  const known = etcdNodes(newestDeclaration(world), world.records).map(({ name }) => name);
-  const seen = members.map((member) => observeMember(world, member, { blurred: isHidden(member.node), known }));
+  const etcdNodeNames = etcdNodes(newestDeclaration(world), world.records).map(({ name }) => name);
+  const seen = members.map((member) =>
+    observeMember(world, member, { isHidden: isHidden(member.node), etcdNodeNames }),
+  );
   if (seen.every(({ sync }) => sync !== 'synced')) return { state: 'unobservable', because: 'no member is in sync' };
   return { state: 'observed', clusterId: token, members: seen, authentication };
 }
@@ -140,7 +142,7 @@ export function observeEtcd(world: World, isHidden: (node: string) => boolean = 
 function observeMember(
   world: World,
   { memberId, node, role, started }: ModelMember,
-  { blurred, known }: { blurred: boolean; known: string[] },
+  { isHidden, etcdNodeNames }: { isHidden: boolean; etcdNodeNames: string[] },
 ): EtcdMember {
   const host = hostOf(world, node);
   const base = {
@@ -148,10 +150,10 @@ function observeMember(
     name: started === 'yes' ? host.address : '',
     peerUrls: [peerUrl(host.address)],
     role,
-    ...(known.includes(node) && { node }),
+    ...(etcdNodeNames.includes(node) && { node }),
     alarms: [],
   };
-  if (blurred || !isReachable(host))
+  if (isHidden || !isReachable(host))
     return { ...base, sync: 'unknown', because: 'it does not answer', leader: 'unknown' };
   if (!isSynced(world, node)) return { ...base, sync: 'unsynced', because: 'it does not answer', leader: 'unknown' };
   const leader = world.etcd.leader === node ? 'leader' : 'follower';
