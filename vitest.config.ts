@@ -107,7 +107,7 @@ export default defineConfig({
           hookTimeout: 1_200_000,
           retry: 1,
           fileParallelism: false,
-          // All files share the loaded modules and the processes of reused-client.ts.
+          // All test files share the loaded modules, and the cke-client processes that reused-client.ts keeps running.
           isolate: false,
           // The tests in conformance.test.ts spend most of their time waiting for pods.
           maxConcurrency: 12,

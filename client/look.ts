@@ -25,7 +25,7 @@ export async function askPlan(client: Client, input: { cluster: string; text?: s
   return runWorkflow<PlanPreview>(client, { type: 'planWorkflow', id: `cluster/${input.cluster}/plan`, input });
 }
 
-/** Returns the changes that an inventory run would make. Changes nothing. */
+/** Previews an inventory run, which derives the declared nodes from the machine inventory. Changes nothing. */
 export async function askInventoryPlan(client: Client, input: InventoryOrder): Promise<InventoryRun> {
   return runWorkflow<InventoryRun>(client, {
     type: 'planFromInventory',
@@ -34,7 +34,7 @@ export async function askInventoryPlan(client: Client, input: InventoryOrder): P
   });
 }
 
-/** Returns the changes that an inventory run would make with the given template instead of the stored template. Changes nothing. */
+/** Like `askInventoryPlan`, but uses the given template instead of the stored template. Changes nothing. */
 export async function askTemplatePlan(client: Client, input: TemplateOrder): Promise<InventoryRun> {
   return runWorkflow<InventoryRun>(client, {
     type: 'planFromTemplate',
@@ -99,7 +99,7 @@ export async function askSurvivors(client: Client, input: SurvivorsQuery): Promi
   });
 }
 
-/** Asks the worker to write to the management etcd on a person's behalf. If a declaration is written, returns its revision. */
+/** Asks the Temporal worker to write to the management etcd on a person's behalf. If a declaration is written, returns its revision. */
 export async function askToWrite<Result = void>(client: Client, input: WriteForPersonInput): Promise<Result> {
   return runWorkflow<Result>(client, { type: 'writeForPerson', id: `cluster/${input.cluster}/write`, input });
 }
@@ -125,8 +125,8 @@ async function runWorkflow<T>(
 type RunningWorkflow = Pick<WorkflowHandle, 'describe' | 'terminate'>;
 
 /**
- * Terminates the workflow and throws if the workflow is stuck. It is stuck if no worker has started it (its history has only two events),
- * or if an activity is being retried. In the second case, the activity's failure is thrown.
+ * Terminates the workflow and throws if the workflow is stuck. It is stuck if no Temporal worker has started it (its history has only
+ * two events), or if an activity is being retried. In the second case, the activity's failure is thrown.
  */
 async function requireProgress(client: Client, handle: RunningWorkflow): Promise<void> {
   const { historyLength, status, raw } = await handle.describe();

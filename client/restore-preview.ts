@@ -64,8 +64,10 @@ export function previewText({ cluster, source, nodes, members, lost }: RestorePr
 /** Suggests `etcd recover` if a member still has its data, unless the snapshot is known to be newer than that data. */
 function recoverySuggestion({ cluster, source, members, lost }: Omit<RestorePreview, 'nodes'>): string[] {
   if ('member' in source) return [];
-  const { revision: taken = '0' } = source;
-  const intact = members.filter(({ data, revision = taken }) => data === 'there' && BigInt(revision) >= BigInt(taken));
+  const { revision: snapshotRevision = '0' } = source;
+  const intact = members.filter(
+    ({ data, revision = snapshotRevision }) => data === 'there' && BigInt(revision) >= BigInt(snapshotRevision),
+  );
   const best = intact.find(({ node }) => mayRecoverFrom(node, members).kind === 'allowed') ?? intact[0];
   if (best === undefined) return [];
   const { node } = best;

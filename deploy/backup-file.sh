@@ -1,4 +1,5 @@
 # Functions that encrypt and decrypt a backup, shared by backup.sh and restore.sh.
+# SETTINGS is the path of a .env file.
 
 # password_in SETTINGS: prints the backup password. If several lines set a password, the last line wins, as in docker compose.
 password_in() {

@@ -12,7 +12,7 @@ export interface WakeEvent {
   /** Milliseconds since 1970. */
   at: number;
   because: string;
-  /** A person's name, or `event`. */
+  /** The name of the person who answered, or the literal string `event`. */
   by: string;
 }
 

@@ -33,8 +33,8 @@ export class ApiRefusal extends Error {
 const deadlineMilliseconds = 5_000;
 
 /** Size limit of a response. It is large enough for any list response in a cluster of a thousand nodes. */
-const mostBytes = 256 * 1024 * 1024;
-const tooLong = () => new Error(`the answer exceeds ${mostBytes} bytes`);
+const maxResponseBytes = 256 * 1024 * 1024;
+const tooLong = () => new Error(`the answer exceeds ${maxResponseBytes} bytes`);
 
 /** Creates a client for one API server. The client reuses connections, sets a deadline for each request, and follows no redirects. */
 export function createRequestSender(baseUrl: string, { ca, certificate, privateKey }: ClientCredentials): SendRequest {
@@ -62,6 +62,6 @@ async function exchange(
   };
   const signal = AbortSignal.timeout(deadlineMilliseconds);
   const response = await sendIdempotentRequest(url, { agent, method, headers, signal }, content);
-  const bytes = await readStreamWithLimit(response, { mostBytes, tooLong });
+  const bytes = await readStreamWithLimit(response, { mostBytes: maxResponseBytes, tooLong });
   return { status: response.statusCode ?? 0, text: bytes.toString() };
 }

@@ -29,8 +29,8 @@ const containerName = 'cke-reboot';
 const rebootRequestMilliseconds = 20_000;
 
 /**
- * Creates a `NodeHost` that reboots from a privileged container, because the SSH user may not be root. `image` must contain a shell and
- * chroot, as the rivers image does.
+ * Creates a `NodeHost`. It reboots the machine from a privileged container, because the SSH user might not be root. `image` must contain a
+ * shell and chroot, as the rivers image does.
  */
 export function createNodeHost(connection: NodeConnection, engine: Engine, image: string): NodeHost {
   return {
@@ -38,7 +38,7 @@ export function createNodeHost(connection: NodeConnection, engine: Engine, image
     async reboot() {
       const leftover = await inspectContainer(engine, containerName);
       if (leftover) await removeContainer(engine, leftover.id, 'running too');
-      const { id } = await createContainer(engine, containerName, rebootRequest(image));
+      const { id } = await createContainer(engine, containerName, rebootContainerOptions(image));
       await startContainer(engine, id);
       const code = await awaitContainerExit(engine, id, rebootRequestMilliseconds).catch(exitCodeZeroIfNoAnswer);
       const output = code === 0 ? [] : await tailContainerLog(engine, id, 3);
@@ -55,7 +55,7 @@ function exitCodeZeroIfNoAnswer(error: unknown): number {
   throw error;
 }
 
-function rebootRequest(image: string): Docker.ContainerCreateOptions {
+function rebootContainerOptions(image: string): Docker.ContainerCreateOptions {
   return {
     Image: image,
     Entrypoint: ['chroot', '/proc/1/root'],

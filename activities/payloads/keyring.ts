@@ -2,7 +2,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { PayloadKeys } from './key-file.ts';
 import type { PayloadKey } from './sealed.ts';
 
-/** The payload keys of a Temporal namespace. */
+/** The keys that encrypt the payloads of a Temporal namespace. */
 export interface PayloadKeyring {
   /** Returns the key for encrypting new payloads. */
   current(): Promise<PayloadKey>;
@@ -29,9 +29,9 @@ export interface KeyringPorts {
 const keyCacheMilliseconds = 30_000;
 
 /**
- * Creates a keyring that reads keys from this machine's copy, so that workers and `status` keep working while Vault is sealed. If the copy
- * lacks a key, the keyring reads it from Vault. The methods throw CkeError NotInitialised if the key is not found, or one of the Vault
- * errors if Vault is needed and fails.
+ * Creates a keyring that reads keys from this machine's copy, so that Temporal workers and `cke-client status` keep working while Vault is
+ * sealed. If the copy lacks a key, the keyring reads it from Vault. The methods throw CkeError NotInitialised if the key is not found, or
+ * one of the Vault errors if Vault is needed and fails.
  */
 export function createPayloadKeyring({ fromFile, fromVault, toFile, now = Date.now }: KeyringPorts): PayloadKeyring {
   let cached: { keys: Promise<PayloadKeys | undefined>; until: number } | undefined;

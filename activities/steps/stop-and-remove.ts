@@ -12,7 +12,7 @@ interface StopAndRemove {
 }
 
 /**
- * Stops and removes a container. Before each of the two calls, checks that no newer operation has taken over, because an operation may
+ * Stops and removes a container. Before each of the two calls, checks that no newer operation has taken over, because a newer one may
  * begin while the container is stopping (E-02).
  */
 export async function stopAndRemove({ docker, fence, mandate, containerId, seconds }: StopAndRemove): Promise<void> {

@@ -14,8 +14,8 @@ const dataAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
 
 /**
  * Prepares Vault for the encryption provider `kms`. Needs an operator's token. Creates the transit key, a CA for the KMS plugin
- * (vault-kms), and a `cert` auth role that trusts that CA. The worker issues the plugin's certificates and could use one to log in as
- * the plugin, so the role is restricted to the networks in `from`. The worker can't lift this restriction: it may change only which
+ * (vault-kms), and a `cert` auth role that trusts that CA. The Temporal worker issues the plugin's certificates and could use one to log
+ * in as the plugin, so the role is restricted to the networks in `from`. The worker can't lift this restriction: it may change only which
  * CAs the role trusts. Returns a description of each change. Idempotent.
  */
 export async function ensureKmsAccess(
@@ -126,5 +126,5 @@ function comparable(value: unknown): unknown {
   return Array.isArray(value) ? value.map(String).toSorted() : (value ?? []);
 }
 
-/** Removes the mask of a single address, as Vault does when it stores a token's bound CIDRs, so that `ensureWritten` sees no difference. */
+/** Strips `/32` or `/128` from a single address. Vault does the same to `token_bound_cidrs`, so `ensureWritten` sees no difference. */
 export const withoutHostMask = (cidr: string): string => cidr.replace(cidr.includes(':') ? /\/128$/ : /\/32$/, '');

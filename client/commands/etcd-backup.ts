@@ -13,7 +13,7 @@ import { watchRun } from '../watch-run.ts';
 
 type BackupOptions = ClusterOptions & OutputOptions & WaitOptions;
 
-/** `cke-client etcd backup`: backs up etcd now, as the schedule does. Ctrl-C only detaches. */
+/** `cke-client etcd backup`: backs up etcd now, like a scheduled backup. After Ctrl-C, the backup continues. */
 export async function backUpEtcd(session: Session, options: BackupOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const client = await session.temporal();

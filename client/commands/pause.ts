@@ -30,8 +30,8 @@ async function pause(session: Session, options: PauseOptions): Promise<void> {
 }
 
 /**
- * Pauses one node: records in the management etcd that the operator holds the node's lease. While a control plane is paused, no other
- * control plane is changed either.
+ * Pauses one node: records in the management etcd that the operator has reserved the node. The record is called a lease; it is not a
+ * Kubernetes or etcd lease. While a control plane is paused, no other control plane is changed either.
  */
 async function pauseNode(session: Session, options: PauseOptions & { node: string }): Promise<void> {
   const cluster = await chosenCluster(session, options);

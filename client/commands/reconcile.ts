@@ -13,7 +13,10 @@ import { stdout, stderr } from '../terminal.ts';
 
 type ReconcileOptions = ClusterOptions & OutputOptions & WaitOptions;
 
-/** `cke-client reconcile`: reconciles now, before the interval ends. With `--wait`, exits with 0 if the cluster converged, else with 3. */
+/**
+ * `cke-client reconcile`: reconciles now, without waiting for the next periodic reconcile. With `--wait`, exits with 0 if the cluster
+ * converged, else with 3.
+ */
 export async function reconcile(session: Session, options: ReconcileOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
   const requestedBy = operatorName(session);
@@ -71,7 +74,7 @@ function requestedText(cluster: string, ticket: number): string {
   return `reconcile requested (ticket ${ticket}).\nNext: cke-client status --watch --cluster ${cluster}`;
 }
 
-function durationAndNextCommandText(outcome: string, took: number): string {
+function durationAndNextCommandText(outcome: string, milliseconds: number): string {
   const next = outcome === 'converged' ? 'cke-client status' : 'cke-client status; cke-client why NODE';
-  return `Took ${duration(took)}. Next: ${next}`;
+  return `Took ${duration(milliseconds)}. Next: ${next}`;
 }

@@ -67,8 +67,8 @@ export function explanationOf(name: string, view: ClusterView, report: Report | 
 }
 
 /**
- * Guesses whether a blocker affects this node. A blocker that affects many nodes names only the first few. The guess is yes if the
- * blocker's component is unhealthy on this node. If the blocker has no component, the guess is yes if the node is unreachable or not
+ * A blocker that affects many nodes names only the first few. Guesses whether this node is among the unnamed ones (`others`): yes if the
+ * blocker's component is unhealthy or outdated on this node. For a blocker without a component: yes if the node is unreachable or not
  * Ready.
  */
 function probablyAffects({ others, component }: Blocker, { reachable, ready, components }: NodeView): boolean {

@@ -29,8 +29,8 @@ export const proxyContainer = (configPath: string): ContainerParts => ({
 
 /**
  * Returns the configuration of a TCP proxy for HAProxy 2.6 and later. Each new connection goes to a random upstream that passes its health
- * check. If no upstream passes, the connection goes to any upstream that accepts it. `extra_args` takes the flags of CKE's rivers, with
- * the same meaning.
+ * check. If no upstream passes, the connection goes to any upstream that accepts it. `extra_args` takes the flags of the original CKE's
+ * rivers proxy, with the same meaning.
  *
  * A failed check never closes a connection, because a busy upstream can fail checks and still answer requests. A connection ends when the
  * upstream closes it, or when the upstream's kernel stops acknowledging packets (`tcp-ut`). By default, connections to a machine that has
@@ -46,7 +46,7 @@ export function proxyConfiguration(proxy: ProxyOptions): string {
   const settings = settingsOf(proxy);
   // Servers don't inherit `tcp-ut` from `default-server`.
   const serverAddress = ({ address }: NodeDeclaration) =>
-    `${endpoint(address, upstreamPort)} tcp-ut ${settings.silence}`;
+    `${endpoint(address, upstreamPort)} tcp-ut ${settings.tcpUserTimeout}`;
   return [
     'global',
     // By default HAProxy derives maxconn from the limit on open files, and reserves memory for that many connections.
@@ -62,7 +62,7 @@ export function proxyConfiguration(proxy: ProxyOptions): string {
     '  mode tcp',
     `  timeout connect ${settings.connect}`,
     '  timeout check 5s',
-    // Long timeouts, because a watch can be idle for a long time. TCP keepalive detects dead peers instead.
+    // Long timeouts, because a Kubernetes or etcd watch can be idle for a long time. TCP keepalive detects dead peers instead.
     '  timeout client 24h',
     '  timeout server 24h',
     '  timeout tunnel 24h',
@@ -103,8 +103,8 @@ function settingsOf({ check, params: { extra_args } }: ProxyOptions) {
     interval: flagValue(extra_args, 'check-interval') ?? check.interval,
     connect: flagValue(extra_args, 'dial-timeout') ?? '1s',
     keepAlive,
-    // The TCP user timeout (`tcp-ut`). It allows three keepalive probes, so that one lost probe does not close the connection.
-    silence: `${milliseconds(keepAlive) + 3000}ms`,
+    // Allows three keepalive probes, so that one lost probe does not close the connection.
+    tcpUserTimeout: `${milliseconds(keepAlive) + 3000}ms`,
     shutdown: flagValue(extra_args, 'shutdown-timeout') ?? '1s',
   };
 }

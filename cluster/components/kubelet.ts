@@ -56,7 +56,7 @@ export const kubelet: ComponentDefinition = {
 };
 
 /**
- * Gives the kubelet the credentials of the private registries. No pod then needs a pull secret for them, including the cluster DNS pods.
+ * Gives the kubelet the credentials of the private registries. Pods, including the cluster DNS pods, then need no image pull secret.
  */
 function registryLoginFiles(registries: PrivateRegistry[]): FileSpec[] {
   if (registries.length === 0) return [];
@@ -90,13 +90,13 @@ const hostMounts: BindMount[] = [
  * Data directories of known container runtimes. They are mounted because the kubelet monitors their disk usage. For any other runtime, the
  * user must declare the mount.
  */
-const runtimeData: Readonly<Record<string, string>> = {
+const runtimeDataDirectories: Readonly<Record<string, string>> = {
   containerd: '/var/lib/containerd',
   crio: '/var/lib/containers',
 };
 
 function runtimeMounts(criEndpoint: string): BindMount[] {
-  return Object.entries(runtimeData).flatMap(([name, path]) =>
+  return Object.entries(runtimeDataDirectories).flatMap(([name, path]) =>
     criEndpoint.includes(name) ? [shared(path, 'rshared')] : [],
   );
 }

@@ -15,7 +15,7 @@ interface DnsWorkload {
   trouble: string;
   image: 'coredns' | 'unbound';
   /** The workload's kind as kubectl spells it: `deployment` or `daemonset`. */
-  workload: string;
+  kind: string;
 }
 
 const dnsWorkloads: Record<keyof DnsHealth, DnsWorkload> = {
@@ -23,13 +23,13 @@ const dnsWorkloads: Record<keyof DnsHealth, DnsWorkload> = {
     name: 'cluster DNS',
     trouble: 'cluster DNS is not working',
     image: 'coredns',
-    workload: 'deployment',
+    kind: 'deployment',
   },
   nodes: {
     name: 'the DNS cache of nodes',
     trouble: 'the DNS cache is not working on some nodes',
     image: 'unbound',
-    workload: 'daemonset',
+    kind: 'daemonset',
   },
 };
 
@@ -42,23 +42,23 @@ export const reportDnsHealth: PhaseRule = ({ declaration, observation }) => {
   const { kubernetes, at } = observation;
   if (kubernetes.state !== 'observed' || kubernetes.dns === undefined) return nothing;
   const { dns, outdatedObjects } = kubernetes;
-  // Report nothing yet: applying the outdated objects may repair DNS.
+  // Report nothing while Kubernetes objects still have to be applied, because applying them may repair DNS.
   if (outdatedObjects.length > 0) return nothing;
   if (declaration.nodes.every(({ name }) => kubernetesNode(observation, name)?.ready !== 'true')) return nothing;
   const waits: Wait[] = [];
   const blockers: Blocker[] = [];
   for (const part of ['cluster', 'nodes'] as const) {
-    const { idle } = dns[part];
-    if (idle === undefined) continue;
+    const { idle: unreadyPod } = dns[part];
+    if (unreadyPod === undefined) continue;
     const { name, trouble } = dnsWorkloads[part];
-    const because = describeUnreadyPod(idle);
-    if (secondsBetween(idle.since, at) < dnsGraceSeconds) waits.push({ on: name, because, until: 'started' });
+    const because = describeUnreadyPod(unreadyPod);
+    if (secondsBetween(unreadyPod.since, at) < dnsGraceSeconds) waits.push({ on: name, because, until: 'started' });
     else
       blockers.push({
         gate: 'dns-not-serving',
         code: 'NotHealthy',
         because: `${trouble}: ${because}`,
-        fix: fixFor(idle, dnsWorkloads[part], declaration.images),
+        fix: fixFor(unreadyPod, dnsWorkloads[part], declaration.images),
       });
   }
   return { ...nothing, waits, blockers };
@@ -69,15 +69,11 @@ function describeUnreadyPod({ name, node, state, because }: UnreadyPod): string 
   return `pod ${name}${node === undefined ? '' : ` on ${node}`}: ${because}`;
 }
 
-function fixFor(
-  { name, node = '', state, because }: UnreadyPod,
-  { image, workload }: DnsWorkload,
-  images: Images,
-): string {
+function fixFor({ name, node = '', state, because }: UnreadyPod, { image, kind }: DnsWorkload, images: Images): string {
   const program = /failed to find plugin "([^"]+)" in path/.exec(because)?.[1];
   if (program !== undefined) return missingCniProgramFix(program, node, images['cni-plugins']);
   if (state === 'missing')
-    return `${admissionFix(because)}, then: kubectl --namespace kube-system rollout restart ${workload} ${name}`;
+    return `${admissionFix(because)}, then: kubectl --namespace kube-system rollout restart ${kind} ${name}`;
   if (state === 'pulling')
     return `make the registry reachable from ${node}, or correct images.${image} in cluster.yaml`;
   if (state === 'running') return `kubectl --namespace kube-system logs ${name} --all-containers`;

@@ -17,34 +17,34 @@ function declarationWithPool(options: string, pool: string) {
 
 function nodeOptions(options: string, pool: string) {
   const declaration = declarationWithPool(options, pool);
-  const [plain, member] = declaration.nodes.map((node) => optionsOf(declaration, node));
-  if (plain === undefined || member === undefined) throw new Error('the test needs two declared nodes');
-  return { declaration, plain, member };
+  const [outsidePool, inPool] = declaration.nodes.map((node) => optionsOf(declaration, node));
+  if (outsidePool === undefined || inPool === undefined) throw new Error('the test needs two declared nodes');
+  return { declaration, outsidePool, inPool };
 }
 
 describe.each(['kubelet', 'kube-proxy'] as const)('a pool’s %s settings override the cluster’s', (name) => {
   const optionsWith = (options: string, pool: string) => nodeOptions(`${name}: {${options}}`, `, ${name}: {${pool}}`);
 
   test('extra_args: a flag replaces the cluster’s flag of the same name; hyphens and underscores count as equal', () => {
-    const { plain, member } = optionsWith(
+    const { outsidePool, inPool } = optionsWith(
       'extra_args: [--v=1, --feature-gates=A=true]',
       'extra_args: [--feature_gates=B=true]',
     );
-    expect(member[name].extra_args).toEqual(['--v=1', '--feature_gates=B=true']);
-    expect(plain[name].extra_args).toEqual(['--v=1', '--feature-gates=A=true']);
+    expect(inPool[name].extra_args).toEqual(['--v=1', '--feature_gates=B=true']);
+    expect(outsidePool[name].extra_args).toEqual(['--v=1', '--feature-gates=A=true']);
   });
 
   test('extra_env: variables are merged by name', () => {
-    const { member } = optionsWith('extra_env: {A: a, B: b}', 'extra_env: {B: of the pool, C: c}');
-    expect(member[name].extra_env).toEqual({ A: 'a', B: 'of the pool', C: 'c' });
+    const { inPool } = optionsWith('extra_env: {A: a, B: b}', 'extra_env: {B: of the pool, C: c}');
+    expect(inPool[name].extra_env).toEqual({ A: 'a', B: 'of the pool', C: 'c' });
   });
 
   test('extra_binds: binds are merged by destination', () => {
-    const { member } = optionsWith(
+    const { inPool } = optionsWith(
       'extra_binds: [{source: /a, destination: /opt/a}, {source: /b, destination: /opt/b}]',
       'extra_binds: [{source: /c, destination: /opt/b, read_only: true}]',
     );
-    expect(member[name].extra_binds.map(({ source, destination }) => `${source}:${destination}`)).toEqual([
+    expect(inPool[name].extra_binds.map(({ source, destination }) => `${source}:${destination}`)).toEqual([
       '/a:/opt/a',
       '/c:/opt/b',
     ]);
@@ -52,27 +52,27 @@ describe.each(['kubelet', 'kube-proxy'] as const)('a pool’s %s settings overri
 
   test('config: mappings merge, lists are replaced', () => {
     const typeMeta = name === 'kubelet' ? kubeletConfig : proxyConfig;
-    const { plain, member } = optionsWith(
+    const { outsidePool, inPool } = optionsWith(
       `config: {${typeMeta}, deep: {a: 1, b: {c: 2}}, list: [1, 2]}`,
       `config: {${typeMeta}, deep: {b: {d: 3}}, list: [3]}`,
     );
-    expect(member[name].config).toMatchObject({ deep: { a: 1, b: { c: 2, d: 3 } }, list: [3] });
-    expect(plain[name].config).toMatchObject({ deep: { a: 1, b: { c: 2 } }, list: [1, 2] });
+    expect(inPool[name].config).toMatchObject({ deep: { a: 1, b: { c: 2, d: 3 } }, list: [3] });
+    expect(outsidePool[name].config).toMatchObject({ deep: { a: 1, b: { c: 2 } }, list: [1, 2] });
   });
 
   test('config: if only the pool or only the cluster has a config, that config is used', () => {
     const config = `config: {${name === 'kubelet' ? kubeletConfig : proxyConfig}, field: 1}`;
-    expect(optionsWith('', config).member[name].config).toMatchObject({ field: 1 });
-    expect(optionsWith(config, '').member[name].config).toMatchObject({ field: 1 });
+    expect(optionsWith('', config).inPool[name].config).toMatchObject({ field: 1 });
+    expect(optionsWith(config, '').inPool[name].config).toMatchObject({ field: 1 });
   });
 });
 
-describe('the remaining settings', () => {
+describe('boot_taints, cri_endpoint, in_place_update and disable', () => {
   const clusterOptions =
     'kubelet: {boot_taints: [{key: a, effect: NoExecute}], cri_endpoint: /run/a.sock, in_place_update: false}';
 
   test('the cluster’s kubelet settings apply if the pool does not set them', () => {
-    expect(nodeOptions(clusterOptions, ', kubelet: {extra_args: [--v=4]}').member.kubelet).toMatchObject({
+    expect(nodeOptions(clusterOptions, ', kubelet: {extra_args: [--v=4]}').inPool.kubelet).toMatchObject({
       boot_taints: [{ key: 'a', value: '', effect: 'NoExecute' }],
       cri_endpoint: '/run/a.sock',
       in_place_update: false,
@@ -81,17 +81,17 @@ describe('the remaining settings', () => {
 
   test('the pool’s kubelet settings apply if the pool sets them', () => {
     const pool = 'boot_taints: [{key: b, effect: NoSchedule}], cri_endpoint: /run/b.sock, in_place_update: true';
-    const { plain, member } = nodeOptions(clusterOptions, `, kubelet: {${pool}}`);
-    expect(member.kubelet).toMatchObject({
+    const { outsidePool, inPool } = nodeOptions(clusterOptions, `, kubelet: {${pool}}`);
+    expect(inPool.kubelet).toMatchObject({
       boot_taints: [{ key: 'b', value: '', effect: 'NoSchedule' }],
       cri_endpoint: '/run/b.sock',
       in_place_update: true,
     });
-    expect(plain.kubelet).toMatchObject({ cri_endpoint: '/run/a.sock', in_place_update: false });
+    expect(outsidePool.kubelet).toMatchObject({ cri_endpoint: '/run/a.sock', in_place_update: false });
   });
 
   test('disabling kube-proxy for the cluster also disables it in a pool', () => {
-    expect(nodeOptions('kube-proxy: {disable: true}', '').member['kube-proxy'].disable).toBe(true);
+    expect(nodeOptions('kube-proxy: {disable: true}', '').inPool['kube-proxy'].disable).toBe(true);
   });
 });
 
@@ -126,7 +126,7 @@ describe('warnings', () => {
       ['managed-field /pools/0/kubelet/config/tlsCertFile'],
     ],
     [
-      'the control plane label is reported once, at its path in the pool',
+      'a pool sets the control plane label: one warning, at the label’s path in the pool',
       '{name: gpu, labels: {cke.cybozu.com/master: "true"}}',
       ['managed-field /pools/0/labels/cke.cybozu.com~1master'],
     ],

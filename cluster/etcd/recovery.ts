@@ -17,7 +17,7 @@ export interface Survivor {
   revision?: string;
 }
 
-/** W-11: whether etcd may be restored from the data of one member. `mayRestore` checks separately that the quorum is lost. */
+/** Rule W-11: whether etcd may be restored from the data of one member. `mayRestore` checks separately that the quorum is lost. */
 export function mayRecoverFrom(from: string, survivors: readonly Survivor[]): Verdict {
   const chosen = survivors.find(({ node }) => node === from);
   if (chosen === undefined) return refused('W-11', `${from} has no etcd member`);

@@ -27,7 +27,7 @@ describe('another machine replaces a control plane while clients write', () => {
       await lab.node(outgoing).powerOff();
       await replace(outgoing, incoming);
       await expectMembers([...remaining, incoming]);
-      // Check the disk before the machine is powered on, because the manager may then clean it immediately.
+      // Check the disk before the machine is powered on, because the manager may clean the machine as soon as it is back.
       expect(
         readdirSync(join(lab.node(outgoing).disk, 'docker/containers')),
         'containers left on the disk',

@@ -8,7 +8,7 @@ import { containerOn } from './containers.ts';
 import { clientCredentials } from './servers.ts';
 import { printMeasurement, lab, seconds } from './story.ts';
 
-/** Lets a test mark the nodes that it takes down itself, so that their downtime is not blamed on CKE. */
+/** Lets a test mark the nodes that it takes down itself, so that their downtime is not blamed on the manager. */
 export interface DowntimeExcuses {
   /** From now on, ignore this node's downtime, because the test causes it. */
   excuse(node: string): void;
@@ -17,9 +17,9 @@ export interface DowntimeExcuses {
 }
 
 /**
- * Runs `scenario` while clients keep writing to registers, logs and ConfigMaps, and etcd is sampled once per second. Then checks that no
- * acknowledged write was lost, no value appeared that was never written, no read went back in time, and CKE never had more than one etcd
- * member down at once.
+ * Runs `scenario` while clients keep writing to etcd keys and ConfigMaps, and the etcd members are sampled once per second. Then checks
+ * that no acknowledged write was lost, no value appeared that was never written, no read went back in time, and the manager never had more
+ * than one etcd member down at once.
  */
 export async function underLoad<T>(
   measurementLabel: string,

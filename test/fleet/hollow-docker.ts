@@ -22,7 +22,7 @@ export type RunContainer = (container: HollowContainer, stopped: AbortSignal) =>
 
 export interface HollowDocker {
   handleRequest: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
-  /** Like `docker kill`. Resolves with the milliseconds until a container of that name runs again, or with about 120,000 if none does. */
+  /** Like `docker kill`. Resolves with the milliseconds until a container of that name runs again. Stops waiting after 120 s. */
   kill: (name: string) => Promise<number>;
   isRunning: (name: string) => boolean;
   /** The number of open event streams. */

@@ -127,12 +127,12 @@ describe('fencing', () => {
   test('the first reboot request for a node is kept, and a cancelled request is no longer updated', async () => {
     const { reboots, records, epochs } = store;
     const cluster = uniqueClusterName();
-    const old = await epochs.acquire(cluster);
+    const oldEpoch = await epochs.acquire(cluster);
     const epoch = await epochs.acquire(cluster);
     const request = await reboots.ask(cluster, 'n', 'alice');
     expect(await reboots.ask(cluster, 'n', 'bob')).toEqual(request);
     const begun = { ...request, begun: { at: request.at, bootId: 'b-1' } };
-    expect(await codeOf(reboots.update(cluster, 'n', begun, { epoch: old }))).toBe('Fenced');
+    expect(await codeOf(reboots.update(cluster, 'n', begun, { epoch: oldEpoch }))).toBe('Fenced');
     await reboots.update(cluster, 'n', begun, { epoch });
     expect((await records.all(cluster)).reboots).toEqual({ n: begun });
     const told = { at: request.at, bootId: 'b-1' };
@@ -158,13 +158,13 @@ describe('fencing', () => {
   test('a cancelled repair is no longer updated, and a finished repair is kept until it is deleted', async () => {
     const { repairs, records, epochs } = store;
     const cluster = uniqueClusterName();
-    const old = await epochs.acquire(cluster);
+    const oldEpoch = await epochs.acquire(cluster);
     const epoch = await epochs.acquire(cluster);
     const request = { address: '10.0.0.9', machineType: 'a', operation: 'b', by: 'alice', source: 'person' } as const;
     const created = await repairs.ask(cluster, request);
     expect(await repairs.ask(cluster, { ...request, by: 'bob' })).toEqual(created);
     const advanceStep = (record: RepairRecord) => ({ ...record, step: record.step + 1 });
-    expect(await codeOf(repairs.change(cluster, request.address, advanceStep, { epoch: old }))).toBe('Fenced');
+    expect(await codeOf(repairs.change(cluster, request.address, advanceStep, { epoch: oldEpoch }))).toBe('Fenced');
     expect(await repairs.change(cluster, request.address, advanceStep, { epoch })).toEqual({ ...created, step: 1 });
     const postponed = { times: 1, because: 'a budget', until: '2126-01-01T00:00:00.000Z' };
     await repairs.change(cluster, request.address, (record) => ({ ...record, postponed }), { epoch });
@@ -198,7 +198,7 @@ describe('fencing', () => {
 
   test('a record is written only under the current epoch, and only if it is unchanged since it was read', async () => {
     const cluster = uniqueClusterName();
-    const old = await store.epochs.acquire(cluster);
+    const oldEpoch = await store.epochs.acquire(cluster);
     const { record, version } = await store.records.getEtcdRecord(cluster);
     expect(record).toEqual({ state: 'never' });
     const started = {
@@ -206,17 +206,21 @@ describe('fencing', () => {
       token: 't',
       memberships: { n: { directory: 'm-1', state: 'first-start' } },
     } as const;
-    const nextVersion = await store.records.putEtcdRecord(cluster, started, { version, epoch: old });
-    expect(await store.records.putEtcdRecord(cluster, started, { version, epoch: old }), 'a retry').toBe(nextVersion);
+    const nextVersion = await store.records.putEtcdRecord(cluster, started, { version, epoch: oldEpoch });
+    expect(await store.records.putEtcdRecord(cluster, started, { version, epoch: oldEpoch }), 'a retry').toBe(
+      nextVersion,
+    );
     const done = { ...started, state: 'done' } as const;
-    expect(await codeOf(store.records.putEtcdRecord(cluster, done, { version, epoch: old }))).toBe('StoreConflict');
+    expect(await codeOf(store.records.putEtcdRecord(cluster, done, { version, epoch: oldEpoch }))).toBe(
+      'StoreConflict',
+    );
     const epoch = await store.epochs.acquire(cluster);
-    expect(await codeOf(store.records.putEtcdRecord(cluster, done, { version: nextVersion, epoch: old }))).toBe(
+    expect(await codeOf(store.records.putEtcdRecord(cluster, done, { version: nextVersion, epoch: oldEpoch }))).toBe(
       'Fenced',
     );
     await store.records.putEtcdRecord(cluster, done, { version: nextVersion, epoch });
     const owned = { labels: ['a'], annotations: [], taints: [] };
-    expect(await codeOf(store.records.putOwnedAttributes(cluster, 'n', owned, { epoch: old }))).toBe('Fenced');
+    expect(await codeOf(store.records.putOwnedAttributes(cluster, 'n', owned, { epoch: oldEpoch }))).toBe('Fenced');
     await store.records.putOwnedAttributes(cluster, 'n', owned, { epoch });
     await store.records.putCniConfiguration(cluster, 'n', '{"cni":1}', { epoch });
     expect(await store.records.ofNode(cluster, 'n')).toEqual({ owned });
@@ -280,7 +284,7 @@ async function untilWatched(cluster: string, seen: Seen): Promise<void> {
 const withoutResources = (seen: Seen) => seen.filter((what) => what !== 'resources');
 
 describe('watch', () => {
-  test('a watch reports new declarations and pauses, but not the program’s own writes', async () => {
+  test('a watch reports new declarations and pauses, but not a new epoch', async () => {
     const cluster = uniqueClusterName();
     const seen: Seen = [];
     const stop = new AbortController();

@@ -12,13 +12,13 @@ import { apply, cke, cluster, printMeasurement, kubectl, lab, seconds, until } f
 
 /** Holds scripts and files that the Temporal worker can access, whichever user it runs as. */
 const directory = mkdtempSync(join(tmpdir(), 'cke-repairs-'));
-const powerCycleRequestsFile = join(directory, 'orders');
+const powerCycleRequestsFile = join(directory, 'power-cycle-requests');
 /** This file exists while a machine needs a power cycle. */
-const needsPowerCycleFile = join(directory, 'worn');
+const needsPowerCycleFile = join(directory, 'needs-power-cycle');
 const scriptPath = (name: string) => join(directory, name);
 
 /**
- * The worker requests a power cycle by appending the machine's address to a file.
+ * The Temporal worker requests a power cycle by appending the machine's address to a file.
  * The test acts as the power distribution unit: it reads the file and power-cycles the machine.
  */
 const powerCycle = `#!/bin/sh
@@ -40,7 +40,7 @@ const hasBooted = `#!/bin/sh
 const programs = {
   'power-cycle': powerCycle,
   'is-healthy': isHealthy,
-  'is-fresh': needsNoPowerCycleScript,
+  'needs-no-power-cycle': needsNoPowerCycleScript,
   'has-booted': hasBooted,
 };
 
@@ -55,8 +55,8 @@ const repair = {
           repair_steps: [{ repair_command: [scriptPath('power-cycle')], watch_seconds: 300 }],
         },
         {
-          operation: 'worn',
-          health_check_command: [scriptPath('is-fresh')],
+          operation: 'degraded',
+          health_check_command: [scriptPath('needs-no-power-cycle')],
           repair_steps: [{ repair_command: [scriptPath('power-cycle')], need_drain: true, watch_seconds: 300 }],
         },
         {
@@ -153,7 +153,7 @@ test('the Temporal worker dies before and after each activity of a repair: the n
   const before = powerCycleRequests().length;
   writeFileSync(needsPowerCycleFile, '');
   const deaths = await withDeathAtEach(async () => {
-    const { code, stderr } = await requestRepair('worker-2', 'worn');
+    const { code, stderr } = await requestRepair('worker-2', 'degraded');
     expect(code, stderr).toBe(0);
     await untilReady('worker-2');
   });

@@ -31,10 +31,10 @@ export interface Simulation {
   /** The running operation, if any. */
   run: Run | undefined;
   lastReport: (Report & { at: number }) | undefined;
-  /** Hooks for special kinds of schedule, such as rotations. */
+  /** Hooks for special scenarios, such as rotations. */
   hooks: SimulationHooks;
   decide(round: CarriedOver): { plan: Plan; decision: Decision };
-  /** Ends the pending calls of dead runs, starts the next epoch for a new operation, and returns that epoch. */
+  /** Ends the pending calls of crashed operations, starts the next epoch for a new operation, and returns that epoch. */
   takeOver(): number;
 }
 
@@ -92,7 +92,7 @@ export function createSimulation({ world, specCache }: SimulationInput): Simulat
       return { plan, decision };
     },
     takeOver: () => {
-      settleDeadRuns(simulation);
+      finishCallsOfDeadRuns(simulation);
       simulation.safety.beingReplaced.clear();
       world.epoch += 1;
       return world.epoch;
@@ -116,10 +116,10 @@ function observedNodeNames({ nodes }: Observation): string[] {
 }
 
 /**
- * Delivers or drops each pending call of a dead run, because a takeover leaves no call in flight (E-04). If a call ends as 'done',
- * the dead run's activity gets the response and continues. This models a manager that was only frozen.
+ * Delivers or drops each pending call of a crashed operation, because no call is in flight once a new operation has taken over (E-04).
+ * If a call ends as 'done', the old operation's activity gets the response and continues. This models a manager that was only frozen.
  */
-function settleDeadRuns({ world, calls }: Simulation): void {
+function finishCallsOfDeadRuns({ world, calls }: Simulation): void {
   for (const call of calls.pending.filter(({ run }) => run.state === 'dead'))
     finishCall(world, call, pick(['done', 'answer lost', 'not sent'], Math.floor(world.random() * 3)));
 }

@@ -80,7 +80,7 @@ describe('docker-compose.yml', () => {
     expect(connected.map(([other]) => other)).toEqual(neighbours);
   });
 
-  test('Temporal admits only the manager’s programs (mTLS), because a person with a login may also have a shell on the manager', () => {
+  test('Temporal admits only the manager’s programs (mTLS), because a user of cke-client may also have a shell on the manager', () => {
     expect(compose.services['temporal']?.environment).toMatchObject({
       TEMPORAL_TLS_REQUIRE_CLIENT_AUTH: 'true',
       TEMPORAL_TLS_SERVER_CA_CERT: '/tls/programs.crt',
@@ -88,7 +88,7 @@ describe('docker-compose.yml', () => {
     });
   });
 
-  test('the worker has its own certificate, so that it can’t grant roles to people', () => {
+  test('the Temporal worker has its own client certificate instead of etcd root’s, so it can’t grant roles to people', () => {
     expect(compose.services['worker']?.volumes).toContain('worker-tls:/tls:ro');
     expect(compose.services['prepare']?.volumes).toContain('worker-tls:/out/worker');
   });

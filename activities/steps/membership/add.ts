@@ -36,18 +36,20 @@ export async function addLearner(ports: EtcdPorts, mandate: NodeMandate): Promis
  * again.
  */
 export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const place = await ports.places.at(mandate);
+  const learnerNode = await ports.places.at(mandate);
   const membership = await requireMembership(ports, mandate);
   if (membership.state !== 'first-start') throw staleMembershipError(mandate.node);
-  const etcd = await observeEtcdOrThrow(ports, place.declaration);
+  const etcd = await observeEtcdOrThrow(ports, learnerNode.declaration);
   const member = etcd.members.find(({ id }) => id === membership.memberId);
-  const directory = await place.files.directoryState(etcdDataDirectory(place.declaration, membership.directory));
+  const directory = await learnerNode.files.directoryState(
+    etcdDataDirectory(learnerNode.declaration, membership.directory),
+  );
   if (directory === 'absent') throw memberDataAtRiskError(mandate.node, 'W-06', 'its data directory is not there');
   if (directory === 'empty') {
     const { record } = await ports.store.records.getEtcdRecord(mandate.cluster);
     requireAllowed(mayStartEmpty({ record, ...(member && { member }) }), `start the etcd learner on ${mandate.node}`);
   }
-  await replaceContainer({ place, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
+  await replaceContainer({ place: learnerNode, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
 }
 
 /**
@@ -56,24 +58,25 @@ export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Prom
  */
 export async function promoteLearner(ports: EtcdPorts, mandate: NodeMandate & { memberId: string }): Promise<void> {
   const { memberId } = mandate;
-  const place = await ports.places.at(mandate);
+  const learnerNode = await ports.places.at(mandate);
   const promotionFacts = (seen: ObservedEtcd) => ({
     memberId,
-    staying: controlPlaneNames(place.declaration),
+    staying: controlPlaneNames(learnerNode.declaration),
     caughtUpSeconds: secondsInSyncState(seen, memberId, 'synced'),
   });
+  // The wait assumes that the data directory is the right one. It is checked afterwards, through the container's spec, which mounts it.
   const etcd = await observeEtcdUntilAllowed({
     ports,
-    declaration: place.declaration,
+    declaration: learnerNode.declaration,
     may: (seen) => mayPromote({ ...promotionFacts(seen), etcd: seen, directory: 'matches' }),
   });
-  const container = await place.docker.inspect('etcd');
+  const container = await learnerNode.docker.inspect('etcd');
   const specLabel = container && readLabels(container.labels).spec;
   const runsWantedSpec =
-    container?.state === 'running' && explainDrift(await place.wanted('etcd'), specLabel) === undefined;
+    container?.state === 'running' && explainDrift(await learnerNode.wanted('etcd'), specLabel) === undefined;
   await ports.fence.mayAct(mandate);
   await ports.etcd.promote({
-    ...(await etcdAccessOf(ports, place.declaration)),
+    ...(await etcdAccessOf(ports, learnerNode.declaration)),
     ...promotionFacts(etcd),
     directory: runsWantedSpec ? 'matches' : 'differs',
   });

@@ -11,7 +11,7 @@ import { converged, untouched } from '../../../cluster/decide/testing/fleet.ts';
 import { declareFleet, fleetYaml, withRecords } from '../../fleet/declare-fleet.ts';
 import { nodesFromMemory, fakeObservePorts } from '../../fleet/from-memory.ts';
 
-/** CPU time of one kind of work, in milliseconds for each size of the fleet. */
+/** CPU time of one task, in milliseconds, for each cluster size. */
 export interface Growth {
   what: string;
   milliseconds: number[];
@@ -20,8 +20,8 @@ export interface Growth {
 type Work = () => unknown;
 
 /**
- * Measures the CPU time of a worker and of cke-client for fleets of these sizes. Docker's responses come from memory; connections are
- * measured elsewhere. Each task runs four times, and the fastest of the last three runs counts.
+ * Measures the CPU time of a Temporal worker and of cke-client for these numbers of nodes. Docker's responses are faked in memory, so
+ * the cost of connections is not included. Each task runs four times, and the fastest of the last three runs counts.
  */
 export async function measureGrowth(sizes: readonly number[]): Promise<Growth[]> {
   const timesByTask = new Map<string, number[]>();
@@ -46,7 +46,7 @@ function tasksToMeasure(nodes: number): Record<string, Work> {
   const newCluster = clusterFromMemory(nodes, untouched(declareFleet(nodes)));
   const newKubelets = fleetYaml(nodes, 'options: {kubelet: {extra_args: [--v=3]}}\n');
   return {
-    look: convergedCluster.look,
+    look: convergedCluster.observe,
     'decide, nothing to do': () => decide(convergedFacts),
     // The caches are keyed by the identity of the declaration object, so a copy counts as a changed declaration.
     'decide, declaration changed': () => decide({ ...convergedFacts, declaration: { ...convergedFacts.declaration } }),
@@ -67,7 +67,7 @@ function clusterFromMemory(nodes: number, { declaration, observation }: ReturnTy
   const views = viewActivities({ store, declarations: acceptedDeclarations(store.declarations), observe });
   const cluster = declaration.name;
   return {
-    look: () => observeCluster(observe, declaration),
+    observe: () => observeCluster(observe, declaration),
     status: async () => nodeTable(await views.view({ cluster }), plain),
     plan: async (text?: string) =>
       planText(await views.preview({ cluster, ...(text !== undefined && { text }) }), { next: '' }),
