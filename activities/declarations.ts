@@ -61,7 +61,7 @@ export function declarationOf(
   return { ...parsed.declaration, ...(trust && { trust }) };
 }
 
-/** Parses a stored revision without the state of CA rotations, so that the result can be compared with a declaration file. */
+/** Parses a stored revision without its trusted CAs (`trust`), so that the result can be compared with a declaration file. */
 export function declarationWithoutTrust(cluster: string, { trust: _trust, ...rest }: StoredDeclaration): Declaration {
   return declarationOf(cluster, rest);
 }
@@ -80,7 +80,7 @@ export function parseNextRevision({ cluster, latest, text }: NextDeclaration): D
   return parseDeclaration(text, versionsInForce(cluster, latest));
 }
 
-/** Returns the Kubernetes version, etcd version and `defaults` in force. The next revision inherits any of them that its text omits. */
+/** Returns the Kubernetes version, etcd version and generation of defaults in force. The next revision inherits those that it omits. */
 export function versionsInForce(cluster: string, latest: StoredDeclaration): VersionsAndDefaults {
   const { kubernetes_version: kubernetesVersion, defaults } = declarationOf(cluster, latest);
   return { kubernetesVersion, defaults, ...(latest.etcd !== undefined && { etcd: latest.etcd }) };
@@ -94,8 +94,8 @@ export function requireValidDeclaration(next: NextDeclaration): Declaration {
 }
 
 /**
- * Validates an accepted text after this program has edited it to replace a node. Only problems that the edit introduced count. Otherwise a
- * rule that was added in a later release could prevent the replacement of a dead control plane.
+ * Validates an accepted text after this program has edited it to replace a node. Problems that the text had before the edit are ignored,
+ * so that a rule from a later release can't prevent the replacement of a dead control plane.
  * @throws CkeError DeclarationRefused with the problems that the edit introduced
  */
 export function requireValidEdit({ cluster, latest, text }: NextDeclaration): Declaration {

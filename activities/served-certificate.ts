@@ -3,7 +3,7 @@ import type { CertificateKind } from '../cluster/certificates/certificate.ts';
 import type { Component } from '../cluster/components/component.ts';
 import { ports } from '../cluster/components/endpoint.ts';
 
-const handshakeMilliseconds = 3_000;
+const handshakeTimeoutMilliseconds = 3_000;
 
 /** Ports on which components serve a certificate that they reload without a restart. */
 export const reloadableCertificatePorts: Partial<Record<Component, { kind: CertificateKind; port: number }[]>> = {
@@ -24,7 +24,7 @@ export function servedSerial({ address, port }: { address: string; port: number 
       host: address,
       port,
       rejectUnauthorized: false,
-      timeout: handshakeMilliseconds,
+      timeout: handshakeTimeoutMilliseconds,
       // The server requires a client certificate, and we send none. Only TLS 1.3 lets us finish the handshake before the server refuses.
       minVersion: 'TLSv1.3',
     });

@@ -30,12 +30,12 @@ const run = promisify(execFile);
 
 /** Generates a key and a client certificate signed by the manager's CA. @throws CkeError InvalidRequest when openssl fails */
 export async function makeClientCertificate({
-  authority,
+  authority: caDirectory,
   commonName,
   role,
   days,
 }: CertificateOptions): Promise<ClientCertificate> {
-  const [caFile, caKey] = [join(authority, 'ca.crt'), join(authority, 'ca.key')];
+  const [caFile, caKey] = [join(caDirectory, 'ca.crt'), join(caDirectory, 'ca.key')];
   const tempDir = await mkdtemp(join(tmpdir(), 'cke-client-certificate-'));
   const [key, certificate] = [join(tempDir, 'client.key'), join(tempDir, 'client.crt')];
   const signingArgs = [
@@ -49,7 +49,7 @@ export async function makeClientCertificate({
     '-subj',
     `/CN=${commonName.replaceAll(/[\\/+]/gu, String.raw`\$&`)}${role === undefined ? '' : `/OU=${role}`}`,
   ];
-  const usage = [
+  const extensions = [
     'keyUsage=critical,digitalSignature',
     'extendedKeyUsage=clientAuth',
     'basicConstraints=critical,CA:FALSE',
@@ -71,25 +71,25 @@ export async function makeClientCertificate({
       '-x509',
       ...keyAndOutputArgs,
       ...signingArgs,
-      ...usage.flatMap((one) => ['-addext', one]),
+      ...extensions.flatMap((one) => ['-addext', one]),
     ]);
     const [ca, clientPem, privateKey] = await Promise.all(
       [caFile, certificate, key].map((file) => readFile(file, 'utf8')),
     );
     return { authority: ca ?? '', certificate: clientPem ?? '', privateKey: privateKey ?? '' };
   } catch (error) {
-    throw signingFailed(authority, error);
+    throw signingFailed(caDirectory, error);
   } finally {
     await rm(tempDir, { recursive: true });
   }
 }
 
-function signingFailed(authority: string, error: unknown): CkeError {
+function signingFailed(caDirectory: string, error: unknown): CkeError {
   const firstErrorLine =
     error instanceof Error && 'stderr' in error ? String(error.stderr).trim().split('\n')[0] : String(error);
   return new CkeError({
     code: 'InvalidRequest',
-    message: `the manager's CA in ${authority} cannot sign a certificate`,
+    message: `the manager's CA in ${caDirectory} cannot sign a certificate`,
     got: firstErrorLine ?? 'openssl failed',
     want: 'openssl 3, and read access to ca.crt and ca.key for the current user',
     fix: newLoginText(placeholderPerson),

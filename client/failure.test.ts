@@ -5,22 +5,22 @@ import { describe, expect, test } from 'vitest';
 import { CkeError } from '../cluster/errors.ts';
 import { complaintOf, explainFailure, isTransientTemporalError } from './failure.ts';
 
-const fromWorker = ApplicationFailure.create({
+const dockerDenied = ApplicationFailure.create({
   message: 'cp-2 (10.0.0.12): Docker refused the connection',
   type: 'DockerDenied',
   nonRetryable: true,
   details: [{ code: 'DockerDenied', remedy: 'never', got: 'permission denied', fix: 'usermod -aG docker cke on cp-2' }],
 });
-const inActivity = new ActivityFailure(
+const failedActivity = new ActivityFailure(
   'Activity task failed',
   'view',
   '1',
   'MAXIMUM_ATTEMPTS_REACHED',
   'w',
-  fromWorker,
+  dockerDenied,
 );
 
-function grpc(code: number, details: string): ServiceError {
+function grpcError(code: number, details: string): ServiceError {
   const cause = Object.assign(new Error(`${code} ${details}`), {
     code,
     details,
@@ -39,13 +39,18 @@ describe('the error that a user sees when …', () => {
     ],
     [
       'an activity failed, and its error is wrapped in other errors',
-      wrapped(inActivity),
+      wrapped(failedActivity),
       'DockerDenied',
       /^cp-2 .*refused.*\n {2}got .*\n {2}fix {4}usermod/u,
     ],
-    ['an update was refused', new WorkflowUpdateFailedError('failed', fromWorker), 'DockerDenied', /Docker refused/u],
     [
-      'no worker answers',
+      'a workflow update was refused',
+      new WorkflowUpdateFailedError('failed', dockerDenied),
+      'DockerDenied',
+      /Docker refused/u,
+    ],
+    [
+      'no Temporal worker answers',
       new WorkflowUpdateRPCTimeoutOrCancelledError('late'),
       'TemporalUnavailable',
       /no worker picked this up yet/u,
@@ -63,7 +68,7 @@ describe('the error that a user sees when …', () => {
       /^\/etc\/cke cannot be written .*\n {2}got {4}the disk is read-only/u,
     ],
     [
-      'nothing was ever reconciled',
+      'the cluster’s workflow does not exist',
       new WorkflowNotFoundError('x', 'cluster/a', undefined),
       'NotInitialised',
       /knows no such cluster/u,
@@ -80,20 +85,20 @@ describe('the error that a user sees when …', () => {
       'TemporalUnavailable',
       /terminated the workflow in Temporal/u,
     ],
-    ['Temporal is down', grpc(14, 'No connection established'), 'TemporalUnavailable', /cannot be reached/u],
+    ['Temporal is down', grpcError(14, 'No connection established'), 'TemporalUnavailable', /cannot be reached/u],
     [
-      'a query finds no worker',
-      grpc(9, 'no poller seen for task queue recently, worker may be down'),
+      'a query finds no Temporal worker',
+      grpcError(9, 'no poller seen for task queue recently, worker may be down'),
       'TemporalUnavailable',
       /no worker picked this up yet/u,
     ],
     [
-      'the namespace is missing',
-      grpc(5, 'Namespace x is not found.'),
+      'the Temporal namespace is missing',
+      grpcError(5, 'Namespace x is not found.'),
       'TemporalUnavailable',
       /Namespace x is not found/u,
     ],
-    ['a role does not allow a request', grpc(7, 'denied'), 'TemporalUnavailable', /ask for a login with a role/u],
+    ['a role does not allow a request', grpcError(7, 'denied'), 'TemporalUnavailable', /ask for a login with a role/u],
     [
       'an unexpected error occurs',
       new TypeError('x is not a function\n    at y.ts:3'),
@@ -108,12 +113,9 @@ describe('the error that a user sees when …', () => {
 });
 
 test('an unavailable server and a timeout count as transient errors; other errors are final', () => {
-  expect([grpc(14, ''), grpc(4, ''), grpc(5, ''), grpc(7, '')].map(isTransientTemporalError)).toEqual([
-    true,
-    true,
-    false,
-    false,
-  ]);
+  expect(
+    [grpcError(14, ''), grpcError(4, ''), grpcError(5, ''), grpcError(7, '')].map(isTransientTemporalError),
+  ).toEqual([true, true, false, false]);
   expect(isTransientTemporalError(ckeError())).toBe(false);
 });
 

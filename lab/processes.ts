@@ -52,7 +52,7 @@ export interface StartOptions {
   readonly before?: string;
 }
 
-/** Starts a program that outlives the lab's own process, in a session of its own, and returns once its record is written. */
+/** Starts a program in a new session, so that it outlives the calling process. Returns once the process record is written. */
 export async function startProcess(argv: readonly string[], options: StartOptions): Promise<ProcessRecord> {
   rmSync(options.record, { force: true });
   const log = openSync(options.log, 'a', 0o600);
@@ -66,7 +66,7 @@ export async function startProcess(argv: readonly string[], options: StartOption
   closeSync(log);
   let exited = false;
   child.on('exit', () => (exited = true));
-  for (let waited = 0; waited < 5000; waited += 10) {
+  for (let waitedMs = 0; waitedMs < 5000; waitedMs += 10) {
     const record = runningProcess(options.record);
     if (record !== undefined) return record;
     if (exited) break;
@@ -111,7 +111,7 @@ export function signalIfRunning(pid: number, signal: NodeJS.Signals): void {
 
 /** Whether the recorded process exits within `milliseconds`. */
 export async function exitsWithin(file: string, milliseconds: number): Promise<boolean> {
-  for (let waited = 0; waited < milliseconds; waited += 20) {
+  for (let waitedMs = 0; waitedMs < milliseconds; waitedMs += 20) {
     if (runningProcess(file) === undefined) return true;
     await sleep(20);
   }

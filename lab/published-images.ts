@@ -10,7 +10,7 @@ export interface ImageFacts {
   readonly program: string;
   /** File capabilities of the main program. The kernel refuses to execute the program in a container that is denied these capabilities. */
   readonly capabilities?: 'cap_net_bind_service=+ep';
-  /** If set, `iptables`, `iptables-save` etc. link to a wrapper script. Its first call points these links at nft or legacy. */
+  /** If set, `iptables`, `iptables-save` etc. link to a script that, on its first run, relinks them to the nft or legacy variant. */
   readonly iptables?: 'wrapper';
   /** The image's PATH. If omitted, the container runtime sets its default PATH. */
   readonly path?: string;
@@ -49,8 +49,8 @@ const controlPlane = (name: string): PublishedImage => ({
 });
 
 /**
- * Facts about each default image as it is published, by its name in a declaration. The lab builds its images from these entries, so that
- * anything that fails with a published image also fails in the lab.
+ * Facts about each default image as it is published, keyed by its name under `images` in a declaration. The lab builds its images from
+ * these entries, so that anything that fails with a published image also fails in the lab.
  */
 export const publishedImages = {
   etcd: {

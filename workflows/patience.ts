@@ -12,20 +12,22 @@ const longPauseSeconds = 5;
 const startupWaitSeconds = 600;
 
 /**
- * Returns the seconds until an operation's next check, or undefined if the operation should end. `waited` is the number of seconds that
+ * Returns the seconds until an operation's next check, or undefined if the operation should end. `waitedSeconds` is how long
  * the operation has waited since it last ran a step.
  */
-export function secondsUntilNextRound(waits: readonly Wait[], waited: number): number | undefined {
+export function secondsUntilNextRound(waits: readonly Wait[], waitedSeconds: number): number | undefined {
   // An approval may take a day, and the operation must not hold the cluster's lock for that long.
   if (waits.every(({ until }) => until === 'approval')) return undefined;
-  if (waited < normalWaitSeconds) return shortPauseSeconds;
-  return waited < startupWaitSeconds && waits.some(({ until }) => until === 'started') ? longPauseSeconds : undefined;
+  if (waitedSeconds < normalWaitSeconds) return shortPauseSeconds;
+  return waitedSeconds < startupWaitSeconds && waits.some(({ until }) => until === 'started')
+    ? longPauseSeconds
+    : undefined;
 }
 
 /**
  * Returns the seconds (5 to 30) until a cluster-wide workflow, such as a CA rotation, checks its progress again. The pause is ten
- * times the duration of the last check (`milliseconds`). Each check queries every node, so in a large cluster frequent checks would slow
- * down the rollout.
+ * times the duration of the last check (`lastCheckMilliseconds`). Each check queries every node, so in a large cluster frequent checks
+ * would slow down the rollout.
  */
-export const secondsUntilNextCheck = (milliseconds: number): number =>
-  Math.min(30, Math.max(5, (10 * milliseconds) / 1000));
+export const secondsUntilNextCheck = (lastCheckMilliseconds: number): number =>
+  Math.min(30, Math.max(5, (10 * lastCheckMilliseconds) / 1000));

@@ -2,8 +2,8 @@ import * as wf from '@temporalio/workflow';
 import { clusterWorkflowId, wake } from './contracts.ts';
 
 /**
- * Signals the cluster's main workflow that the desired state has changed. A failed signal is ignored: a workflow that is not running
- * detects the change when it starts.
+ * Signals the entity (the cluster's long-lived workflow) that the desired state has changed. A failed signal is ignored: if the entity is
+ * not running, it detects the change when it starts.
  */
 export async function wakeEntity(cluster: string, because: string): Promise<void> {
   try {

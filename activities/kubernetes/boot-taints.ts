@@ -10,7 +10,7 @@ export interface BootTaints {
   bootId: string;
 }
 
-const attempts = 10;
+const maxAttempts = 10;
 
 /**
  * Adds taints to a node whose machine has rebooted since its kubelet last reported. Does nothing if the node is not registered, because
@@ -26,7 +26,7 @@ export async function taintBootedNodeAt(server: ApiServer, { node, taints, bootI
       await patchCore(server, 'nodes', { name: node }, body);
       return;
     } catch (error) {
-      if (attempt === attempts || classifyKubernetesError(error).kind !== 'conflict') throw error;
+      if (attempt === maxAttempts || classifyKubernetesError(error).kind !== 'conflict') throw error;
     }
   }
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { readEvent } from './container-events.ts';
 
-const line = (action: string, attributes: Record<string, string>) => ({
+const dockerEvent = (action: string, attributes: Record<string, string>) => ({
   Type: 'container',
   Action: action,
   Actor: { ID: 'abc', Attributes: { image: 'x', ...attributes } },
@@ -9,7 +9,7 @@ const line = (action: string, attributes: Record<string, string>) => ({
 });
 
 test('a die event includes the container’s exit code', () => {
-  expect(readEvent(line('die', { name: 'etcd', exitCode: '137' }))).toEqual({
+  expect(readEvent(dockerEvent('die', { name: 'etcd', exitCode: '137' }))).toEqual({
     action: 'die',
     container: 'etcd',
     id: 'abc',
@@ -19,10 +19,10 @@ test('a die event includes the container’s exit code', () => {
 });
 
 test('a user’s container is ignored even if its name starts with the name of one of our containers', () => {
-  expect(readEvent(line('die', { name: 'etcd-backup', exitCode: '1' }))).toBeUndefined();
+  expect(readEvent(dockerEvent('die', { name: 'etcd-backup', exitCode: '1' }))).toBeUndefined();
 });
 
-test.each([line('exec_start: sh', { name: 'etcd' }), line('start', {}), {}, { Action: 'start' }])(
+test.each([dockerEvent('exec_start: sh', { name: 'etcd' }), dockerEvent('start', {}), {}, { Action: 'start' }])(
   'an unknown or incomplete event is ignored (%#)',
   (event) => {
     expect(readEvent(event)).toBeUndefined();

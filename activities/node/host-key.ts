@@ -45,7 +45,7 @@ export function hostKeyPolicy(text: string | undefined): HostKeyPolicy {
   return { kind: 'key', blob, algorithm };
 }
 
-/** Whether the server's key is the expected one. The key of an unknown server is accepted, and pinned after the login. */
+/** Whether the server's key is the expected one. If no key is expected yet, any key is accepted, and is pinned after the login. */
 export function acceptsHostKey(policy: HostKeyPolicy, blob: Buffer): boolean {
   if (policy.kind === 'unknown') return true;
   return policy.kind === 'key' ? sameBytes(policy.blob, blob) : sameBytes(policy.sha256, sha256(blob));

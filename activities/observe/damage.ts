@@ -46,7 +46,7 @@ async function explainFile({ path, what }: Damage, spec: ComponentSpec, context:
   return `${path} was changed`;
 }
 
-/** Whether the certificate that belongs to a private key is damaged too. If so, the message about the certificate explains the damage. */
+/** Whether the certificate that belongs to a private key is damaged too. If so, a mismatch can't be blamed on the key. */
 function isCertificateDamaged(
   { root, component }: ComponentSpec,
   { path }: FileSpec,

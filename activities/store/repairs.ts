@@ -18,8 +18,8 @@ export interface Repairs {
   ask(cluster: string, request: RepairRequest): Promise<RepairRecord>;
   /**
    * Adds the repairs that an inventory requests. Skips machines that already have an entry, even a finished one. Adds nothing if the queue
-   * would then have more than `most` entries (`constraints.maximum_repair_queue_entries`).
-   * @returns the addresses of the added machines, and the number of entries by which the limit would have been exceeded
+   * would then have more than `limit.most` entries (`constraints.maximum_repair_queue_entries`).
+   * @returns `added`, the addresses of the added machines, and `tooMany`, by how many entries the limit would have been exceeded
    */
   askForInventory(
     cluster: string,
@@ -41,7 +41,7 @@ export interface Repairs {
     change: (record: RepairRecord) => RepairRecord | undefined,
     guard: { epoch: number },
   ): Promise<RepairRecord | undefined>;
-  /** Records a pause, unless one exists. Returns the pause that is in force. */
+  /** Pauses the repair queue, unless it is already paused. Returns the pause that is in force. */
   pause(cluster: string, pause: { by: string; because: string }): Promise<Pause>;
   resume(cluster: string): Promise<void>;
 }

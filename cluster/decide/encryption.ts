@@ -24,7 +24,7 @@ export const reportEncryptionMismatch: PhaseRule = ({ declaration, observation: 
   return { ...nothing, blockers: [blocker] };
 };
 
-/** Returns the open approval requests to exclude unobservable API servers from a change of the Secrets encryption key. */
+/** Returns the unanswered approval requests that would let a change of the Secrets encryption key skip an unobservable API server. */
 export function pendingExclusionApprovals(facts: Facts): PendingApproval[] {
   const approvals = facts.approvals ?? noApprovalAnswers;
   return exclusionApprovalRequests({ ...facts, approvals }).filter(

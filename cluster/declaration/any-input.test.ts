@@ -49,9 +49,9 @@ test.each([
   ['token prefixes', (n: number) => 'eyJaaaa-'.repeat(n)],
   ['PEM header prefixes', (n: number) => '-----BEGIN '.repeat(n)],
   ['hyphens', (n: number) => '-'.repeat(n * 8)],
-])('a text of 800 kB made of %s is validated within seconds of CPU time', (_, text) => {
+])('a text of 800 kB made of %s is validated within seconds of CPU time', (_, repeated) => {
   const before = process.cpuUsage();
-  parseDeclaration(document({ name: `name: '${text(70_000)}'`, x: `images: {rivers: '${text(10_000)}'}` }));
+  parseDeclaration(document({ name: `name: '${repeated(70_000)}'`, x: `images: {rivers: '${repeated(10_000)}'}` }));
   const { user, system } = process.cpuUsage(before);
   expect((user + system) / 1e6).toBeLessThan(10);
 });

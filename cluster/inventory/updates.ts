@@ -4,7 +4,7 @@ import { settingDifferences } from '../declaration/differences.ts';
 
 type Fields = Readonly<Record<string, string>>;
 
-/** The node fields that the inventory and its template set. For each kind of field, a function reads them from a node. */
+/** For each kind of node field that the inventory or its template can set, a function that reads those fields from a node. */
 const fieldReadersByKind: Readonly<Record<string, (node: NodeDeclaration) => Fields>> = {
   label: ({ labels }) => labels,
   annotation: ({ annotations }) => annotations,
@@ -19,8 +19,8 @@ const fieldReadersByKind: Readonly<Record<string, (node: NodeDeclaration) => Fie
 };
 
 interface Update {
-  /** The action and the kind of field, such as `add label`. */
-  deed: string;
+  /** The verb and the kind of field, such as `add label`. */
+  action: string;
   key: string;
   /** The new value; empty for a removal. */
   value: string;
@@ -37,7 +37,9 @@ export function updatesBetween(before: Declaration, after: Declaration): string[
     const updates = old === undefined ? [] : updatesOf(old, node);
     return updates.length === 0 ? [] : [{ name: node.name, updates }];
   });
-  const nodesByUpdates = Map.groupBy(updated, ({ updates }) => updates.map(({ deed, key }) => `${deed} ${key}`).join());
+  const nodesByUpdates = Map.groupBy(updated, ({ updates }) =>
+    updates.map(({ action, key }) => `${action} ${key}`).join(),
+  );
   const sentences = [...nodesByUpdates.values()].map(
     (nodes) =>
       `update ${shortList(nodes.map(({ name }) => name))}: ${describeUpdates(nodes.flatMap(({ updates }) => updates))}`,
@@ -51,19 +53,19 @@ function updatesOf(before: NodeDeclaration, after: NodeDeclaration): Update[] {
     return [
       ...Object.entries(newFields)
         .filter(([key, value]) => oldFields[key] !== value)
-        .map(([key, value]) => ({ deed: `${Object.hasOwn(oldFields, key) ? 'change' : 'add'} ${kind}`, key, value })),
+        .map(([key, value]) => ({ action: `${Object.hasOwn(oldFields, key) ? 'change' : 'add'} ${kind}`, key, value })),
       ...Object.keys(oldFields)
         .filter((key) => !Object.hasOwn(newFields, key))
-        .map((key) => ({ deed: `remove ${kind}`, key, value: '' })),
+        .map((key) => ({ action: `remove ${kind}`, key, value: '' })),
     ];
   });
 }
 
 function describeUpdates(updates: readonly Update[]): string {
-  return [...Map.groupBy(updates, ({ deed }) => deed)]
-    .map(([deed, group]) => {
+  return [...Map.groupBy(updates, ({ action }) => action)]
+    .map(([action, group]) => {
       const keys = [...Map.groupBy(group, ({ key }) => key)].map(([key, keyUpdates]) => describeField(key, keyUpdates));
-      return `${deed}${keys.length === 1 ? '' : 's'} ${keys.join(', ')}`;
+      return `${action}${keys.length === 1 ? '' : 's'} ${keys.join(', ')}`;
     })
     .join('; ');
 }

@@ -9,8 +9,8 @@ interface InstalledOptions {
 
 /**
  * The files of an `as-installed` node, by path. Such a node resembles a server on which only Docker's installation guide was followed:
- * sshd and Docker keep their default settings. The node uses the gateway as its DNS server, so DNS works only while a test listens there.
- * The gateway also proxies the Debian archives that the host uses.
+ * sshd and Docker keep their default settings. The node's DNS server is the lab's gateway, so DNS works only while a test runs a DNS server
+ * on that address. The gateway also proxies the Debian package archives that the host uses.
  */
 export function asInstalledNodeFiles({
   system,

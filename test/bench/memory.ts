@@ -5,7 +5,7 @@ import type { BenchLab } from './site.ts';
 
 const idleMilliseconds = 5_000;
 
-/** Memory use of the idle worker process. */
+/** Memory use of the idle Temporal worker process. */
 export async function memory(site: BenchLab): Promise<Figure[]> {
   await site.waitUntilConverged();
   await sleep(idleMilliseconds);

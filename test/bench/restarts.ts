@@ -53,17 +53,17 @@ function withFlag({ lab }: BenchLab, component: 'etcd' | 'kube-api', flag: strin
 /** The activities that make up a member's restart, from its preparation until the member is in sync again. */
 const restartActivityNames = ['moveLeaderAway', 'restartMember', 'awaitMemberSynced'];
 
-/** For each restart of a member, the longest time without an acknowledged write. */
+/** For each restart of a member, the longest time without an acknowledged write, in milliseconds. */
 function longestGaps({ operations, writes }: ApplyMeasurement): number[] {
-  const parts = operations
+  const restartActivities = operations
     .flatMap(({ activities }) => activities)
     .filter(({ name }) => restartActivityNames.includes(name));
-  const gaps = gapsBetweenWrites(writes).map((lasted, index) => ({ lasted, began: writes[index] ?? 0 }));
-  return [...Map.groupBy(parts, ({ place }) => place.node).values()].map((runs) => {
+  const gaps = gapsBetweenWrites(writes).map((durationMs, index) => ({ durationMs, began: writes[index] ?? 0 }));
+  return [...Map.groupBy(restartActivities, ({ place }) => place.node).values()].map((runs) => {
     const began = Math.min(...runs.map(({ scheduledAt }) => scheduledAt));
     const ended = Math.max(...runs.map(({ endedAt }) => endedAt));
     return Math.max(
-      ...gaps.flatMap((gap) => (gap.began + gap.lasted > began && gap.began < ended ? [gap.lasted] : [])),
+      ...gaps.flatMap((gap) => (gap.began + gap.durationMs > began && gap.began < ended ? [gap.durationMs] : [])),
     );
   });
 }

@@ -11,7 +11,7 @@ import { declaredNames, nodeEntry, writeDeclaration } from './declaration.ts';
 import { kubernetesNodes, ensureCluster } from './cluster-setup.ts';
 import { apply, cke, cluster, history, lab, lastReport, reconcile, run, status, until } from './story.ts';
 
-const signingKey = 'a-key-of-the-story';
+const signingKey = 'a-test-signing-key';
 const nodeToRemove = 'worker-2';
 
 interface Notification {
@@ -78,7 +78,7 @@ describe('approval of risky steps, saved plans, and pausing', () => {
     );
   });
 
-  test('a rejection blocks the removal and shows who rejected it and why, until the declaration is applied again', async () => {
+  test('a rejection blocks the removal until the declaration is applied again, and the blocker says who rejected it and why', async () => {
     expect((await cke('reject', await pendingFingerprint(), '--reason', 'not today', '--cluster', cluster)).code).toBe(
       0,
     );
@@ -123,7 +123,7 @@ describe('approval of risky steps, saved plans, and pausing', () => {
   });
 
   test('a paused cluster reports which step is next', async () => {
-    await cke('pause', '--reason', 'the story', '--cluster', cluster);
+    await cke('pause', '--reason', 'an e2e test', '--cluster', cluster);
     const report = await apply(declarationFile(5));
     expect(report).toMatchObject({ outcome: 'paused', done: [] });
     expect(report.nextStep).toContain('kube-scheduler');
@@ -143,11 +143,11 @@ const withoutNodeOrApprovals = (document: Document) => {
   document.delete('approvals');
 };
 
-function declarationFile(verbosity: number, change: (document: Document) => void = () => undefined): string {
+function declarationFile(schedulerVerbosity: number, change: (document: Document) => void = () => undefined): string {
   return writeDeclaration((document) => {
     document.setIn(['approvals'], { required_for: ['worker-removal', 'data-loss'], expire_after_hours: 1 });
     document.setIn(['notifications'], { webhooks: [{ name: 'chat', url_secret: 'chat' }] });
-    document.setIn(['options', 'kube-scheduler', 'extra_args'], [`--v=${verbosity}`]);
+    document.setIn(['options', 'kube-scheduler', 'extra_args'], [`--v=${schedulerVerbosity}`]);
     change(document);
   });
 }

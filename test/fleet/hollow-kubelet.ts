@@ -19,8 +19,8 @@ export type AskApi = (call: ApiCall) => Promise<{ status: number; answer: unknow
 export const administrator = 'fleet';
 
 /**
- * A client for the API server at `address`. It authenticates with the front proxy's certificate from that control plane's `files`,
- * and names the user in each request, so all kubelets can share connections.
+ * A client for the API server at `address`. It authenticates with the front-proxy client certificate from that control plane's `files`,
+ * and names the user in a header of each request, so that all kubelets can share connections.
  */
 export function createApiClient(address: string, files: HollowFiles): AskApi {
   const pki = (name: string) => files.published(`/etc/kubernetes/pki/${name}`);
@@ -66,7 +66,7 @@ export async function runKubelet(api: AskApi, kubelet: HollowKubelet, stopped: A
   const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
   const status = statusOf(kubelet);
   const labels = { 'kubernetes.io/hostname': name, 'kubernetes.io/os': 'linux', 'kubernetes.io/arch': 'amd64' };
-  await untilDone(stopped, async () => {
+  await retryUntilSuccess(stopped, async () => {
     const node = { kind: 'Node', apiVersion: 'v1', metadata: { name, labels }, status };
     const created = await api({ method: 'POST', path: nodes, user, body: node });
     if (created.status !== 409) return created.status;
@@ -101,14 +101,14 @@ export async function runControllers(api: AskApi, nodes: number, stopped: AbortS
       })
     ).status;
   const deploymentStatus = { replicas: 2, readyReplicas: 2, availableReplicas: 2 };
-  await untilDone(stopped, () => patchStatus(`deployments/${dnsNames.app}`, deploymentStatus));
-  await untilDone(stopped, () =>
+  await retryUntilSuccess(stopped, () => patchStatus(`deployments/${dnsNames.app}`, deploymentStatus));
+  await retryUntilSuccess(stopped, () =>
     patchStatus(`daemonsets/${dnsNames.cache}`, { ...daemonSetStatus, numberMisscheduled: 0 }),
   );
 }
 
 /** Retries every second until the API server returns a 2xx status. */
-async function untilDone(stopped: AbortSignal, attempt: () => Promise<number>): Promise<void> {
+async function retryUntilSuccess(stopped: AbortSignal, attempt: () => Promise<number>): Promise<void> {
   while (!stopped.aborted) {
     const status = await attempt().catch(() => 0);
     if (status >= 200 && status < 300) return;

@@ -55,7 +55,7 @@ test('nothing but the destruction itself may change a cluster that is being dest
   });
 });
 
-test('a destruction’s epoch comes from the clock, so nodes accept it even after the store was restored from an old backup', async () => {
+test('a destruction’s epoch comes from the clock, so nodes accept the epoch even if the store was restored from a backup', async () => {
   const cluster = uniqueClusterName();
   await store.declarations.put(cluster, 'name: a', { kubernetesVersion, defaults: 1, by: 'alice' });
   expect((await store.destructions.begin(cluster, request)).epoch).toBe(Math.floor(now.getTime() / 1000));

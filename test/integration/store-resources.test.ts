@@ -35,7 +35,7 @@ describe('resources', () => {
     expect(after.has(key(9))).toBe(false);
   });
 
-  test('the store records who deleted a definition, and forgets that person when the resource is defined and applied again', async () => {
+  test('the store records who deleted a definition, and clears that name when the resource is defined and applied again', async () => {
     const cluster = uniqueClusterName();
     const epoch = await store.epochs.acquire(cluster);
     const define = async () => {
@@ -54,12 +54,12 @@ describe('resources', () => {
 
   test('only the current operation can record what was applied', async () => {
     const cluster = uniqueClusterName();
-    const old = await store.epochs.acquire(cluster);
+    const oldEpoch = await store.epochs.acquire(cluster);
     const record = { apiVersion: 'v1', revision: '7', fields: 'f' };
-    await store.resources.putApplied(cluster, new Map([[key(1), record]]), { epoch: old });
+    await store.resources.putApplied(cluster, new Map([[key(1), record]]), { epoch: oldEpoch });
     const epoch = await store.epochs.acquire(cluster);
-    const late = store.resources.putApplied(cluster, new Map([[key(1), 'forget' as const]]), { epoch: old });
-    expect(await codeOf(late)).toBe('Fenced');
+    const staleWrite = store.resources.putApplied(cluster, new Map([[key(1), 'forget' as const]]), { epoch: oldEpoch });
+    expect(await codeOf(staleWrite)).toBe('Fenced');
     expect(await store.resources.applied(cluster)).toEqual(new Map([[key(1), record]]));
     await store.resources.putApplied(cluster, new Map([[key(1), 'forget' as const]]), { epoch });
     expect((await store.resources.applied(cluster)).size).toBe(0);

@@ -27,7 +27,7 @@ import { typeAtTerminal } from './terminal.ts';
  */
 const testOptions = { retry: 0, timeout: 900_000 };
 
-const inDemo: GuideSubstitution = { guide: 'prod', here: 'demo' };
+const prodToDemo: GuideSubstitution = { guide: 'prod', here: 'demo' };
 const confirmWithYes = { 'Type yes': 'yes' };
 const debianRelease = 'forky';
 
@@ -82,7 +82,7 @@ test('a node is changed (nodes.md)', testOptions, async () => {
 });
 
 test('reboots wait for an approval (reboots.md, approvals.md)', testOptions, async () => {
-  const [rebootNamedNodes = '', all = '', list = '', cancel = '', pause = '', resume = ''] = chapterCommandLines(
+  const [rebootNamedNodes = '', rebootAll = '', list = '', cancel = '', pause = '', resume = ''] = chapterCommandLines(
     'reboots.md',
     'Reboots',
   );
@@ -105,7 +105,7 @@ test('reboots wait for an approval (reboots.md, approvals.md)', testOptions, asy
   await runDocumentedCommands(resume);
   editDeclaration((document) => document.delete('approvals'));
   await untilShown('cke-client apply cluster.yaml', /converged/u);
-  expect(await runDocumentedCommands(all)).toContain('rebooted: worker-1, worker-2');
+  expect(await runDocumentedCommands(rebootAll)).toContain('rebooted: worker-1, worker-2');
 });
 
 test('machines are repaired (repairs.md)', testOptions, async () => {
@@ -165,8 +165,8 @@ test('the manager’s secrets are stored in Vault (backups.md, images.md, notifi
   const [login = ''] = shellBlocksOfChapter('images.md', 'Private registries', 1);
   const [webhooks = ''] = shellBlocksOfChapter('notifications.md', 'Notifications', 1);
   await runDocumentedCommands(bucket, { instead: [{ guide: 'cke/NAME', here: 'cke/demo' }] });
-  await runDocumentedCommands(login, { instead: [inDemo] });
-  await runDocumentedCommands(webhooks, { instead: [inDemo] });
+  await runDocumentedCommands(login, { instead: [prodToDemo] });
+  await runDocumentedCommands(webhooks, { instead: [prodToDemo] });
   expect(await runDocumentedCommands('vault kv get -mount=cke/demo/secrets registries')).toMatch(/harbor +robot:…/u);
 });
 
@@ -187,28 +187,28 @@ test('the commands for troubleshooting name resolution work (dns.md)', testOptio
 
 test('a cluster and a node are paused and resumed (operations.md, nodes.md)', testOptions, async () => {
   const [pause = '', resume = ''] = chapterCommandLines('operations.md', 'Something is wrong');
-  const [onNode = ''] = shellBlocksOfChapter('nodes.md', 'Work on a node', 1);
+  const [workOnNode = ''] = shellBlocksOfChapter('nodes.md', 'Work on a node', 1);
   expect(await runDocumentedCommands(pause)).toContain('paused');
   expect(await runDocumentedCommands(resume)).toContain('resumed');
-  await runDocumentedCommands(onNode, { instead: [{ guide: 'worker-3', here: 'worker-2' }] });
+  await runDocumentedCommands(workOnNode, { instead: [{ guide: 'worker-3', here: 'worker-2' }] });
 });
 
-test('people get access by a CertificateSigningRequest (certificates.md)', testOptions, async () => {
+test('people get access through a CertificateSigningRequest (certificates.md)', testOptions, async () => {
   const [request = ''] = shellBlocksOfChapter('certificates.md', 'CertificateSigningRequests', 1);
   expect(await runDocumentedCommands(request)).toMatch(/Username +alice/u);
 });
 
 test('kubeconfigs and Vault logins are revoked (keys.md)', testOptions, async () => {
-  const [kubeconfigs = ''] = shellBlocksOfChapter('keys.md', 'Take kubeconfigs back', 1);
+  const [revokeKubeconfigs = ''] = shellBlocksOfChapter('keys.md', 'Take kubeconfigs back', 1);
   const [rotateSecretId = ''] = shellBlocksOfChapter('keys.md', 'Rotate the worker', 1);
-  const [logins = ''] = shellBlocksOfChapter('keys.md', 'End copied logins', 1);
-  await runDocumentedCommands(kubeconfigs);
+  const [revokeLogins = ''] = shellBlocksOfChapter('keys.md', 'End copied logins', 1);
+  await runDocumentedCommands(revokeKubeconfigs);
   expect(await runDocumentedCommands('kubectl get nodes', { code: 1 })).toContain('Forbidden');
   await runDocumentedCommands('cke-client resume');
   await untilShown('kubectl auth can-i get nodes', /yes/u);
   expect(await runDocumentedCommands(rotateSecretId)).toContain('the secret-id was replaced');
   const answers = { "Operator's token": lab.environment()['VAULT_TOKEN'] ?? '', ...confirmWithYes };
-  expect(await runDocumentedCommands(`unset VAULT_TOKEN\n${logins}`, { answers })).toContain(
+  expect(await runDocumentedCommands(`unset VAULT_TOKEN\n${revokeLogins}`, { answers })).toContain(
     'this machine has a new secret-id',
   );
 });
@@ -295,24 +295,24 @@ test('the new host key of a reinstalled machine is accepted (errors.md)', testOp
 });
 
 test('certificates and keys are renewed (certificates.md, keys.md, secrets-encryption.md)', testOptions, async () => {
-  const [certificates = '', access = ''] = shellBlocksOfChapter('certificates.md', 'Certificates', 2);
-  const [authority = ''] = shellBlocksOfChapter('keys.md', 'Rotate a CA', 1);
-  const [secrets = ''] = shellBlocksOfChapter('secrets-encryption.md', 'Rotate the key, or', 1);
+  const [certificates = '', issueCredentials = ''] = shellBlocksOfChapter('certificates.md', 'Certificates', 2);
+  const [rotateCa = ''] = shellBlocksOfChapter('keys.md', 'Rotate a CA', 1);
+  const [rotateSecretsKey = ''] = shellBlocksOfChapter('secrets-encryption.md', 'Rotate the key, or', 1);
   expect(await runDocumentedCommands(certificates)).toMatch(/sound +worker-1/u);
-  expect(await runDocumentedCommands(access, { instead: [{ guide: 'NAME', here: 'app' }] })).toContain(
+  expect(await runDocumentedCommands(issueCredentials, { instead: [{ guide: 'NAME', here: 'app' }] })).toContain(
     'BEGIN CERTIFICATE',
   );
   // Use another CA, because a rotation of the `kubernetes` CA waits until a person has restarted the pods.
   const instead = [{ guide: 'kubernetes', here: 'kubernetes-webhook' }];
-  expect(await runDocumentedCommands(authority, { instead })).toContain('kubernetes-webhook is rotated');
-  expect(await runDocumentedCommands(secrets)).toContain('Secrets are encrypted with secretbox key-2');
+  expect(await runDocumentedCommands(rotateCa, { instead })).toContain('kubernetes-webhook is rotated');
+  expect(await runDocumentedCommands(rotateSecretsKey)).toContain('Secrets are encrypted with secretbox key-2');
 });
 
 test('the encryption key for Secrets moves into Vault (secrets-encryption.md)', testOptions, async () => {
   const [prepare = '', change = ''] = shellBlocksOfChapter('secrets-encryption.md', 'Keys that never leave Vault', 2);
   const [apply = '', rotate = ''] = change.split('\n');
   const { gateway, ports, subnet } = lab.record();
-  await runDocumentedCommands(prepare, { instead: [inDemo, { guide: '10.0.0.0/28', here: subnet }] });
+  await runDocumentedCommands(prepare, { instead: [prodToDemo, { guide: '10.0.0.0/28', here: subnet }] });
   const vault = { address: `https://${gateway}:${ports.vault}`, ca: readFileSync(lab.paths.pki('ca.crt'), 'utf8') };
   editDeclaration((document) => document.set('secrets_encryption', { provider: 'kms', vault }));
   // Exit code 3 (blocked): the cluster waits for `rotate-key`.
@@ -348,7 +348,7 @@ test(
   'a cluster is built on a new server, and its SSH key rotated (README.md, servers.md, keys.md)',
   testOptions,
   async () => {
-    const [key = '', user = ''] = shellBlocksOfChapter('servers.md', 'Create the key', 2);
+    const [printKey = '', createUser = ''] = shellBlocksOfChapter('servers.md', 'Create the key', 2);
     const [, build = ''] = shellBlocksOfChapter('README.md', 'CKE on Temporal', 3);
     const [init = '', create = '', prepare = '', plan = '', ...apply] = build.split('\n');
     const [prepareAllServers = '', prepareOneServer = ''] = chapterCommandLines('servers.md', 'Prepare servers with');
@@ -357,8 +357,8 @@ test(
     await lab.addNode('server-1', { system: debianRelease, setup: 'as-installed' });
     mkdirSync(inReaderDirectory('prod'));
     const [publicKey = ''] = /^ssh-ed25519 \S+/mu.exec(await runDocumentedCommands(forProd(init))) ?? [];
-    expect(await runDocumentedCommands(forProd(key)), 'the same key').toContain(publicKey);
-    await asRoot(applySubstitutions(user, [{ guide: 'PUBLIC-KEY', here: publicKey }]), 'kate');
+    expect(await runDocumentedCommands(forProd(printKey)), 'the same key').toContain(publicKey);
+    await asRoot(applySubstitutions(createUser, [{ guide: 'PUBLIC-KEY', here: publicKey }]), 'kate');
     await declareProd(create);
     const ready = '1 of 1 node ready';
     expect(await runDocumentedCommands(forProd(prepare), { answers: confirmWithYes })).toContain(ready);
@@ -381,11 +381,11 @@ test('Kubernetes is upgraded, and an etcd downgrade is enabled and cancelled (up
   const [downgradeCommands = ''] = shellBlocksOfChapter('upgrades.md', 'Go back to an older etcd', 1);
   expect(await runDocumentedCommands(forProd(versions))).toContain(presentVersions.kubernetes);
   // The lab has no later patch release, so tag the current images with that version too.
-  const later = presentVersions.kubernetes.replace(/\d+$/u, (patch) => String(Number(patch) + 1));
+  const nextPatch = presentVersions.kubernetes.replace(/\d+$/u, (patch) => String(Number(patch) + 1));
   const retagScript = `docker images --format '{{.Repository}}:{{.Tag}}' | sed -n 's/:v${presentVersions.kubernetes}$//p' |
-  while read -r name; do docker tag "$name:v${presentVersions.kubernetes}" "$name:v${later}"; done`;
+  while read -r name; do docker tag "$name:v${presentVersions.kubernetes}" "$name:v${nextPatch}"; done`;
   await lab.node('server-1').exec(['sh', '-c', retagScript]);
-  editDeclaration((document) => document.set('kubernetes_version', later), 'prod/cluster.yaml');
+  editDeclaration((document) => document.set('kubernetes_version', nextPatch), 'prod/cluster.yaml');
   expect(await runDocumentedCommands(forProd(plan), { code: 2 })).toContain('kube-apiserver');
   await runDocumentedCommands(forProd(pull));
   expect(await runDocumentedCommands(forProd(apply))).toContain('converged');
@@ -421,9 +421,9 @@ test(
   'root creates a user with a password, and configures a proxy for Docker (getting-started.md, servers.md)',
   testOptions,
   async () => {
-    const [user = ''] = shellBlocksOfChapter('getting-started.md', 'Getting started', 1);
+    const [createUser = ''] = shellBlocksOfChapter('getting-started.md', 'Getting started', 1);
     const [proxy = ''] = shellBlocksOfChapter('servers.md', 'Servers behind a proxy', 1);
-    await asRoot(user, 'carl', 'a password\na password\n');
+    await asRoot(createUser, 'carl', 'a password\na password\n');
     const node = lab.node('server-1');
     expect(await node.exec(['su', 'carl', '-c', 'sudo -n id -un'])).toBe('root\n');
     await node.exec(['bash', '-ec', proxy]);
@@ -434,14 +434,14 @@ test(
 /** Tolerates exit code 3 (blocked): an operation may end while a container is still waiting. The next operation finishes the work. */
 const allowBlocked = (command: string) => `${command.trimEnd()} || test $? = 3`;
 
-const snapshot = { place: '' };
+const snapshot = { location: '' };
 
 test('etcd recovers from the remaining member (backups.md)', testOptions, async () => {
   const [backups = ''] = shellBlocksOfChapter('backups.md', 'Backups', 1);
   const [recover = ''] = shellBlocksOfChapter('backups.md', 'Recover from the member', 1);
   const output = await runDocumentedCommands(backups);
   expect(output).toContain('the restore drill passed');
-  snapshot.place = /\S+:\/\S+\.db/u.exec(output)?.[0] ?? '';
+  snapshot.location = /\S+:\/\S+\.db/u.exec(output)?.[0] ?? '';
   for (const name of ['cp-3', 'cp-7']) await loseData(name);
   await untilShown('cke-client status', /EtcdUnavailable/u);
   await runDocumentedCommands(allowBlocked(recover), { answers: confirmWithYes });
@@ -475,7 +475,7 @@ test('a snapshot is restored (backups.md)', testOptions, async () => {
   const [restore = ''] = shellBlocksOfChapter('backups.md', 'Restore a snapshot', 1);
   await loseData('cp-1');
   await untilShown('cke-client status', /EtcdUnavailable/u);
-  const instead = [{ guide: 'PLACE', here: snapshot.place }];
+  const instead = [{ guide: 'PLACE', here: snapshot.location }];
   await runDocumentedCommands(allowBlocked(restore), { instead, answers: { "Type the cluster's name": 'demo' } });
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
@@ -487,8 +487,8 @@ test('a snapshot is restored onto a new machine (backups.md)', testOptions, asyn
   await lab.removeNode('cp-1');
   editNode('cp-1', { address, hostname: 'cp-4' });
   // Prepare only cp-4: the command needs sudo, which the lab's other nodes lack.
-  const only = { guide: 'cluster.yaml', here: 'cluster.yaml cp-4' };
-  expect(await runDocumentedCommands(prepare, { instead: [only], answers: confirmWithYes })).toContain(
+  const onlyCp4 = { guide: 'cluster.yaml', here: 'cluster.yaml cp-4' };
+  expect(await runDocumentedCommands(prepare, { instead: [onlyCp4], answers: confirmWithYes })).toContain(
     '1 of 1 node ready',
   );
   const instead = [{ guide: 'cp-1 cp-2 cp-3', here: 'cp-1' }];
@@ -497,14 +497,14 @@ test('a snapshot is restored onto a new machine (backups.md)', testOptions, asyn
     "etcd can't be observed",
   );
   await runDocumentedCommands(allowBlocked(restore), {
-    instead: [...instead, { guide: 'PLACE', here: snapshot.place }],
+    instead: [...instead, { guide: 'PLACE', here: snapshot.location }],
     answers: { "Type the cluster's name": 'demo' },
   });
   await untilShown('cke-client reconcile --wait', /converged/u);
   await runDocumentedCommands('cke-client kubeconfig > admin.kubeconfig');
 });
 
-/** Runs commands as root on server-1, with the user name cke replaced by `name`, because lab machines already have a user cke. */
+/** Runs commands as root on server-1. Replaces the user name `cke` in them with `name`, because lab machines already have that user. */
 function asRoot(commands: string, name: string, input?: string): Promise<string> {
   const substituted = applySubstitutions(commands, [{ guide: /\bcke\b/gu, here: name }]);
   return lab.node('server-1').exec(['bash', '-ec', `cd /root\n${substituted}`], input);

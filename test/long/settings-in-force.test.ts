@@ -10,7 +10,7 @@ import { apply, printMeasurement, kubectl, lab, seconds, until } from '../e2e/st
 
 const controlPlanes = declaredNames.filter((name) => !workerNames.includes(name));
 const [, acceptedNode = ''] = workerNames;
-const extendedResource = 'example.com/shelf';
+const extendedResource = 'example.com/device';
 const auditLog = '/var/log/audited/audit.log';
 const waitOptions = { seconds: 120, everyMilliseconds: 1000 };
 
@@ -69,7 +69,7 @@ const withSettings = (extender: OutsideServer) => (document: Document) => {
 const idlePod = (name: string, spec: object, resources: object = {}) => ({
   apiVersion: 'v1',
   kind: 'Pod',
-  metadata: { name, labels: { story: 'settings' } },
+  metadata: { name, labels: { suite: 'settings' } },
   spec: {
     terminationGracePeriodSeconds: 0,
     containers: [{ name: 'main', image: 'cke.lab/busybox:1', command: ['sleep', '1000000'], resources }],
@@ -105,7 +105,7 @@ describe('component settings take effect in the cluster', () => {
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
   });
   afterAll(async () => {
-    await kubectl('delete', 'pod', '-l', 'story=settings', '--ignore-not-found');
+    await kubectl('delete', 'pod', '-l', 'suite=settings', '--ignore-not-found');
     await ensureCluster();
     await extender?.stop();
     for (const name of controlPlanes) await lab.node(name).exec(['rm', '-rf', '/var/log/audited']);
@@ -115,17 +115,17 @@ describe('component settings take effect in the cluster', () => {
     extenderCalls.length = 0;
     expect(
       await schedulePod(
-        idlePod('with-shelf', {}, { limits: { [extendedResource]: '1' }, requests: { [extendedResource]: '1' } }),
+        idlePod('with-device', {}, { limits: { [extendedResource]: '1' }, requests: { [extendedResource]: '1' } }),
       ),
     ).toBe(acceptedNode);
-    await schedulePod(idlePod('without-shelf', {}));
-    expect([...new Set(extenderCalls.map(({ pod }) => pod))]).toEqual(['with-shelf']);
+    await schedulePod(idlePod('without-device', {}));
+    expect([...new Set(extenderCalls.map(({ pod }) => pod))]).toEqual(['with-device']);
     expect(extenderCalls[0]?.nodes.length).toBeGreaterThan(1);
   });
 
-  test('a second profile schedules the pods that name it', async () => {
-    await schedulePod(idlePod('of-second', { schedulerName: 'second' }));
-    const events = ['get', 'events', '--field-selector', 'involvedObject.name=of-second,reason=Scheduled'];
+  test('a second scheduler profile schedules the pods that select it by schedulerName', async () => {
+    await schedulePod(idlePod('second-profile', { schedulerName: 'second' }));
+    const events = ['get', 'events', '--field-selector', 'involvedObject.name=second-profile,reason=Scheduled'];
     const reportingScheduler = async () =>
       (await kubectl(...events, '--output', 'jsonpath={.items[0].reportingComponent}')) || undefined;
     expect(await until('the event', reportingScheduler, waitOptions)).toBe('second');
@@ -154,14 +154,14 @@ describe('component settings take effect in the cluster', () => {
     const big = {
       apiVersion: 'v1',
       kind: 'ConfigMap',
-      metadata: { generateName: 'big-', labels: { story: 'settings' } },
+      metadata: { generateName: 'big-', labels: { suite: 'settings' } },
     };
     const text = JSON.stringify({ ...big, data: { big: 'x'.repeat(200_000) } });
     for (let times = 0; times < 10; times += 1) {
       const { code, stderr } = await lab.run('kubectl', [...serverFlagsFor(name), 'create', '-f', '-'], text);
       expect(code, stderr).toBe(0);
     }
-    await kubectl(...serverFlagsFor(name), 'delete', 'configmap', '-l', 'story=settings');
+    await kubectl(...serverFlagsFor(name), 'delete', 'configmap', '-l', 'suite=settings');
     const hasTwoOldLogs = async () => {
       const listed = (await lab.node(name).exec(['ls', '/var/log/audited'])).trim().split('\n');
       return listed.filter((file) => file !== 'audit.log').length === 2 || undefined;

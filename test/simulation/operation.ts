@@ -17,39 +17,39 @@ const maxAttempts = 4;
 export type Report = Pick<OperationReport, 'outcome' | 'done' | 'blockers' | 'waits' | 'pending' | 'rounds'>;
 
 /**
- * Mirrors the loop of workflows/reconcile.workflow.ts and round.ts on the model's clock and activities. It uses the real step sequences
- * and the real decide().
+ * Simulates one operation. Mirrors the loop of workflows/reconcile.workflow.ts and round.ts, with the model's clock and activities, but
+ * with the real step sequences and the real decide().
  */
 export async function operate(simulation: Simulation, run: Run): Promise<Report> {
   const { world, calls } = simulation;
   run.epoch = simulation.takeOver();
   const setAside: SetAside[] = [];
   const done: string[] = [];
-  let spent: string[] = [];
+  let spentApprovals: string[] = [];
   const activities = withRetries(simulation, run, modelActivities(simulation, run));
-  for (let waited = 0, rounds = 1; ; rounds += 1) {
-    const { plan, decision } = simulation.decide({ setAside, spent });
-    spent = [];
+  for (let waitedSeconds = 0, rounds = 1; ; rounds += 1) {
+    const { plan, decision } = simulation.decide({ setAside, spent: spentApprovals });
+    spentApprovals = [];
     run.decision = decision;
     await calls.moment(`round ${rounds} of epoch ${run.epoch}: ${plan.phase}`, run);
     await hangIfDead(run);
     if (run.epoch !== world.epoch) return reportOf('failed', { plan, done, rounds });
     if (plan.steps.length === 0) {
-      if (plan.waits.every(({ until }) => until === 'approval') || waited >= maxWaitSeconds)
+      if (plan.waits.every(({ until }) => until === 'approval') || waitedSeconds >= maxWaitSeconds)
         return conclude({ plan, done, rounds, setAside });
-      const seconds = 1 + Math.floor(waited / 2);
+      const seconds = 1 + Math.floor(waitedSeconds / 2);
       await calls.sleep(seconds);
       await hangIfDead(run);
-      waited += seconds;
+      waitedSeconds += seconds;
       continue;
     }
-    waited = 0;
+    waitedSeconds = 0;
     const mandate = { cluster: world.declarations[0]?.name ?? '', revision: decision.revision, epoch: run.epoch };
     const results = await Promise.all(
       plan.steps.map((step) => runStep({ step, mandate, activities, simulation, done })),
     );
     const failed = results.flat();
-    spent = approvalsConsumedBy(plan.steps, new Set(failed.map(({ step }) => step)));
+    spentApprovals = approvalsConsumedBy(plan.steps, new Set(failed.map(({ step }) => step)));
     setAside.push(...failed);
   }
 }
@@ -104,14 +104,14 @@ function withRetries(simulation: Simulation, run: Run, activities: StepActivitie
 }
 
 async function callWithRetries(simulation: Simulation, run: Run, call: () => Promise<void>): Promise<void> {
-  for (let tried = 1; ; tried += 1) {
+  for (let attempt = 1; ; attempt += 1) {
     try {
       await call();
       return await hangIfDead(run);
     } catch (error) {
       if (!(error instanceof CkeError)) throw error;
       await hangIfDead(run);
-      if (error.complaint.remedy === 'never' || tried >= maxAttempts) throw error;
+      if (error.complaint.remedy === 'never' || attempt >= maxAttempts) throw error;
       await simulation.calls.sleep(1);
       await hangIfDead(run);
     }

@@ -11,25 +11,25 @@ export interface KeyChangeDependencies {
 }
 
 /**
- * How soon to check again. The pace is `busy` while API servers are being replaced, and `idle` while the key change waits for people or
- * servers.
+ * How soon to check again. The pace is `idle` if no Secret is left to rewrite but the key change can't advance, for example because an API
+ * server is down. Otherwise it is `busy`.
  */
 export type Pace = 'busy' | 'idle';
 
-/** Checks the current stage of the key change, and advances to the next stage if possible. Keeps waiting while servers are down. */
+/** Checks the current stage of the key change, and advances to the next stage if possible. Keeps waiting while API servers are down. */
 export async function checkKeyChange(cluster: string, campaign: KeyChangeDependencies): Promise<Pace> {
   const { activities, reportProgress, wake } = campaign;
   const result = await activities.advanceKeyChange({ cluster, secrets: 'unknown' });
   reportProgress({ ...(result.stage && { stage: result.stage }), because: result.because });
   if (result.state === 'done') reportProgress({ stage: 'done', because: result.because });
   if (result.state === 'moved') await wake(`key of Secrets: ${result.because}`);
-  return result.stage === 'rewriting' ? rewriteAll({ cluster, look: result }, campaign) : 'busy';
+  return result.stage === 'rewriting' ? rewriteAll({ cluster, checkBefore: result }, campaign) : 'busy';
 }
 
 interface RewritePassInput {
   cluster: string;
   /** Result of the check that ran right before the rewrite. */
-  look: KeyChangeCheckResult;
+  checkBefore: KeyChangeCheckResult;
 }
 
 /**
@@ -37,7 +37,7 @@ interface RewritePassInput {
  * the API servers once more, so that the old key can be dropped.
  */
 async function rewriteAll(
-  { cluster, look }: RewritePassInput,
+  { cluster, checkBefore }: RewritePassInput,
   { activities, reportProgress, wake }: KeyChangeDependencies,
 ): Promise<Pace> {
   let pass = { cluster, looked: 0, rewritten: 0, after: undefined as string | undefined };
@@ -48,11 +48,11 @@ async function rewriteAll(
   } while (pass.after !== undefined);
   reportProgress({ because: `${pass.looked} Secrets were checked, and ${pass.rewritten} were rewritten` });
   if (pass.rewritten > 0) return 'busy';
-  // An API server that came back during the pass may have written Secrets with the old key. So the pass counts only if every API server
-  // had the keys of this stage right before the pass began. `servers === 'open'` means that the check could not confirm those keys.
-  if (look.servers === 'open') {
-    reportProgress({ because: look.because });
-    return look.state === 'moved' ? 'busy' : 'idle';
+  // An API server that came back during the pass may have written Secrets with the old key. So the pass can be trusted only if every
+  // API server had this stage's keys right before the pass began. `servers === 'open'` means that the check could not confirm this.
+  if (checkBefore.servers === 'open') {
+    reportProgress({ because: checkBefore.because });
+    return checkBefore.state === 'moved' ? 'busy' : 'idle';
   }
   const result = await activities.advanceKeyChange({ cluster, secrets: 'clean' });
   reportProgress({ ...(result.stage && { stage: result.stage }), because: result.because });
