@@ -7,7 +7,7 @@ const oldContainerd: Lack = {
   what: 'its containerd is 1.7.24, want 2 or newer',
   cure: { by: 'commands on a drained node', commands: ['upgrade'] },
 };
-const criDisabled: Lack = { what: 'containerd runs without its CRI plugin', cure: commands('switch on') };
+const criDisabled: Lack = { what: 'containerd runs without its CRI plugin', cure: commands('enable CRI') };
 const outdatedNode = (node: string): PreparedNode => ({ node, ran: [], state: 'lacking', lacks: [oldContainerd] });
 
 interface Scenario {
@@ -39,8 +39,8 @@ async function runScenario({ answer = 'yes', failingNode }: Scenario) {
       },
       confirm: async (question) => (questions.push(question), answer === 'yes'),
       tell: () => undefined,
-      pauseNode: recordAction('held'),
-      resumeNode: recordAction('given back'),
+      pauseNode: recordAction('paused'),
+      resumeNode: recordAction('resumed'),
       whyNotDrain: async () => undefined,
       evict: async () => [],
       observe: async () => ({ ready: 'true', runtime: 'containerd://2.1.5', pods: [] }),
@@ -49,28 +49,28 @@ async function runScenario({ answer = 'yes', failingNode }: Scenario) {
       pauseMilliseconds: 0,
     },
   );
-  return { did: actions, questions, states: result.map(({ node, state }) => `${node} ${state}`) };
+  return { actions, questions, states: result.map(({ node, state }) => `${node} ${state}`) };
 }
 
 const upgradeActions = (node: string) =>
-  ['held', 'upgrade', 'switch on', 'docker start kubelet', 'uncordoned', 'given back'].map((one) => `${node} ${one}`);
+  ['paused', 'upgrade', 'enable CRI', 'docker start kubelet', 'uncordoned', 'resumed'].map((one) => `${node} ${one}`);
 
 test('after one confirmation, nodes are upgraded one at a time, and CRI is re-enabled before each node is uncordoned', async () => {
-  const { did, questions, states } = await runScenario({});
-  expect(did).toEqual([...upgradeActions('w-1'), ...upgradeActions('w-2')]);
+  const { actions, questions, states } = await runScenario({});
+  expect(actions).toEqual([...upgradeActions('w-1'), ...upgradeActions('w-2')]);
   expect(questions).toEqual(['Upgrade the container runtime of w-1, w-2? Each is drained first, one after the other.']);
   expect(states).toEqual(['w-1 ready', 'w-0 ready', 'w-2 ready']);
 });
 
 test('no node is drained without confirmation', async () => {
   expect(await runScenario({ answer: 'no' })).toMatchObject({
-    did: [],
+    actions: [],
     states: ['w-1 lacking', 'w-0 ready', 'w-2 lacking'],
   });
 });
 
 test('after the first failure, the remaining nodes are left untouched', async () => {
-  const { did, states } = await runScenario({ failingNode: 'w-1' });
-  expect(did).toEqual(['w-1 held', 'w-1 upgrade']);
+  const { actions, states } = await runScenario({ failingNode: 'w-1' });
+  expect(actions).toEqual(['w-1 paused', 'w-1 upgrade']);
   expect(states).toEqual(['w-1 unknown', 'w-0 ready', 'w-2 lacking']);
 });

@@ -18,10 +18,10 @@ export async function upgradeRuntimes(
   const question = `Upgrade the container runtime of ${names.join(', ')}? Each is drained first, one after the other.`;
   if (names.length === 0 || !(await ports.confirm(question))) return prepared;
   const results = new Map(prepared.map((one) => [one.node, one]));
-  const confirm = () => Promise.resolve(true);
+  const alreadyConfirmed = () => Promise.resolve(true);
   for (const name of names) {
     const upgrade = async () => {
-      const [result] = await prepareNodes([name], { ...ports, confirm }, fixKindsOnDrainedNode);
+      const [result] = await prepareNodes([name], { ...ports, confirm: alreadyConfirmed }, fixKindsOnDrainedNode);
       if (result === undefined) return;
       results.set(name, result);
       if (result.state === 'unknown' || needsDrain(result)) throw notUpgraded(name);

@@ -16,8 +16,8 @@ export async function warnOfWorkerVersion(client: Client): Promise<void> {
 }
 
 /**
- * Returns a warning if no worker has the client's version. One matching worker is enough, because Temporal keeps listing replaced workers
- * for some minutes. Pure.
+ * Returns a warning if no worker has the client's version. One matching worker is enough, because after an upgrade Temporal keeps listing
+ * the old workers for some minutes.
  */
 export function versionWarning(clientVersion: string, workers: string[]): string | undefined {
   const versions = [...new Set(workers.flatMap((identity) => versionOfWorker(identity) ?? []))];

@@ -1,13 +1,13 @@
 #!/bin/sh
 # Creates the manager's own CA, and issues the certificates of its etcd, Vault, Temporal and clients. Each certificate goes into a
-# directory that only its owner mounts. The script runs at each `docker compose up`, and keeps certificates that are valid for at
-# least 30 more days.
+# directory that is mounted only where it is needed. The script runs at each `docker compose up`, and keeps certificates that are
+# valid for at least 30 more days.
 set -eu
 umask 077
 
 ca=/out/ca
-days=730
-month=2592000
+lifetime_days=730
+renew_before_seconds=2592000
 
 make_authority() {
   [ -s "$ca/ca.crt" ] && return
@@ -26,12 +26,12 @@ make_programs_authority() {
     -addext basicConstraints=critical,CA:TRUE,pathlen:0 -addext keyUsage=critical,keyCertSign,cRLSign
 }
 
-# is_good FILE EXTENDED-KEY-USAGES COMMON-NAME
+# can_keep_certificate FILE EXTENDED-KEY-USAGES COMMON-NAME
 # Succeeds if the certificate is signed by the CA $authority, is valid for another 30 days, and has this common name and exactly
 # these usages.
-is_good() {
+can_keep_certificate() {
   usages=$(echo "$2" | sed 's/serverAuth/TLS Web Server Authentication/; s/clientAuth/TLS Web Client Authentication/; s/,/, /')
-  openssl x509 -checkend $month -noout -in "$1" >/dev/null 2>&1 &&
+  openssl x509 -checkend $renew_before_seconds -noout -in "$1" >/dev/null 2>&1 &&
     [ "$(openssl x509 -noout -subject -nameopt RFC2253 -in "$1")" = "subject=CN=$3" ] &&
     openssl verify -partial_chain -trusted "$ca/$authority.crt" "$1" >/dev/null 2>&1 &&
     openssl x509 -noout -ext extendedKeyUsage -in "$1" | grep -qx " *$usages"
@@ -42,14 +42,14 @@ is_good() {
 # certificates of etcd and Vault can't be used to log in anywhere.
 issue() {
   directory=$1 name=$2 owner=$3 purpose=$4 names=$5 common_name=${6:-$2}
-  if ! is_good "$directory/$name.crt" "$purpose" "$common_name"; then
+  if ! can_keep_certificate "$directory/$name.crt" "$purpose" "$common_name"; then
     work=$(mktemp -d)
     openssl ecparam -name prime256v1 -genkey -noout -out "$work/$name.key"
     openssl req -new -sha256 -key "$work/$name.key" -subj "/CN=$common_name" -out "$work/request"
     printf '%s\n' 'basicConstraints=critical,CA:FALSE' 'keyUsage=critical,digitalSignature' \
       "extendedKeyUsage=$purpose" "subjectAltName=$names" > "$work/extensions"
     openssl x509 -req -sha256 -in "$work/request" -CA "$ca/$authority.crt" -CAkey "$ca/$authority.key" -CAcreateserial \
-      -days $days -extfile "$work/extensions" -out "$work/$name.crt"
+      -days $lifetime_days -extfile "$work/extensions" -out "$work/$name.crt"
     # Append the intermediate CA for servers and clients that know only the root CA.
     [ $authority = ca ] || cat "$ca/$authority.crt" >> "$work/$name.crt"
     cp "$work/$name.key" "$work/$name.crt" "$directory/"

@@ -9,7 +9,7 @@ interface InputCarrier {
   header?: temporal.api.common.v1.IHeader | null;
 }
 
-/** What a request does in Temporal. `end` cancels or terminates a workflow. */
+/** What a request does in Temporal. `end` cancels or terminates a workflow; `other` changes a schedule or search attributes. */
 type TemporalAction =
   | { kind: 'start'; workflow: string; id: string; carrier: InputCarrier }
   | { kind: 'update'; update: string; carrier: InputCarrier }
@@ -17,10 +17,10 @@ type TemporalAction =
   | { kind: 'end'; id: string }
   | { kind: 'other' };
 
-/** A decoded request: its actions (`acts`) are checked against the role, and `encode` returns the bytes to forward. */
+/** A decoded request: its `actions` are checked against the role, and `encode` returns the bytes to forward. */
 interface DecodedRequest {
   /** What the request does in Temporal. Empty for a request that only reads. */
-  acts: readonly TemporalAction[];
+  actions: readonly TemporalAction[];
   encode: () => Buffer;
 }
 
@@ -46,7 +46,7 @@ const readOnlyWorkflowId =
  * supplies (`planFromTemplate`).
  *
  * Only administrators may start a workflow that is neither listed here nor read-only. Such workflows destroy a cluster, replace its data,
- * change who can log in to its nodes, or run steps of an operation without asking for approval themselves.
+ * change who can log in to its nodes, or run an operation's steps and leave the approval check to their parent workflow.
  */
 const operatorWorkflows = [
   'applyInventory',
@@ -132,13 +132,13 @@ export const allowedMethods: Record<string, Record<string, (request: Buffer) => 
 };
 
 /** Whether a role allows this request. */
-export function roleAllowsRequest(role: PersonRole, { acts }: DecodedRequest): boolean {
-  return acts.every((action) => roleAllowsAction(role, action));
+export function roleAllowsRequest(role: PersonRole, { actions }: DecodedRequest): boolean {
+  return actions.every((action) => roleAllowsAction(role, action));
 }
 
 /** Encodes the request for Temporal, after adding to each workflow input a header that names `person` as the sender. */
-export function encodeWithSender(person: string, { acts, encode }: DecodedRequest): Buffer {
-  for (const action of acts)
+export function encodeWithSender(person: string, { actions, encode }: DecodedRequest): Buffer {
+  for (const action of actions)
     if ('carrier' in action)
       action.carrier.header = { fields: headersWithSender(action.carrier.header?.fields ?? {}, person) };
   return encode();
@@ -155,13 +155,13 @@ function decodedAs<T>(
 ): (request: Buffer) => DecodedRequest {
   return (bytes) => {
     const request = message.decode(bytes);
-    return { acts: actionsOf(request), encode: () => Buffer.from(message.encode(request).finish()) };
+    return { actions: actionsOf(request), encode: () => Buffer.from(message.encode(request).finish()) };
   };
 }
 
 /** Handles a method whose requests carry no workflow input. An allowed request is forwarded unchanged. */
-function forwardedUnchanged(...acts: TemporalAction[]): (request: Buffer) => DecodedRequest {
-  return (bytes) => ({ acts, encode: () => bytes });
+function forwardedUnchanged(...actions: TemporalAction[]): (request: Buffer) => DecodedRequest {
+  return (bytes) => ({ actions, encode: () => bytes });
 }
 
 function readOnlyMethods(names: string[]): Record<string, (request: Buffer) => DecodedRequest> {

@@ -20,7 +20,7 @@ for (const program of ['etcd', 'etcdutl']) {
 
 const at = '2026-01-01T00:00:00Z';
 const place = locationOfLocalPath(join(directory, 'a.db'));
-const kept = [{ at, clusterId: 'c', revision: '10', bytes: 10, place }];
+const keptSnapshots = [{ at, clusterId: 'c', revision: '10', bytes: 10, place }];
 
 async function runDrill(before: BackupRecord) {
   vi.stubEnv('PATH', directory);
@@ -44,14 +44,16 @@ async function runDrill(before: BackupRecord) {
 }
 
 test('if the cluster’s keys were not counted for the snapshot, a restore drill reports that it compared nothing', async () => {
-  expect(await runDrill({ kept, counted: { place, keys: restoredKeyCounts } })).not.toHaveProperty('uncompared');
+  expect(await runDrill({ kept: keptSnapshots, counted: { place, keys: restoredKeyCounts } })).not.toHaveProperty(
+    'uncompared',
+  );
   const nothingCounted = { outcome: 'passed', keys: 2, uncompared: expect.stringContaining('were not counted') };
-  expect(await runDrill({ kept })).toMatchObject(nothingCounted);
+  expect(await runDrill({ kept: keptSnapshots })).toMatchObject(nothingCounted);
   const otherSnapshotCounts = { place: locationOfLocalPath('/b.db'), keys: restoredKeyCounts };
-  expect(await runDrill({ kept, counted: otherSnapshotCounts })).toMatchObject(nothingCounted);
+  expect(await runDrill({ kept: keptSnapshots, counted: otherSnapshotCounts })).toMatchObject(nothingCounted);
 });
 
-test('a skipped restore drill keeps the time of the last passed drill on record', async () => {
+test('after a skipped restore drill, the record still has the time when a drill last passed', async () => {
   const passed = { outcome: 'passed', at, place, keys: 2 } as const;
   expect(await runDrill({ kept: [], drill: passed })).toMatchObject({ outcome: 'skipped', passedAt: at });
 });

@@ -17,7 +17,7 @@ const commandOptions = {
 };
 
 /**
- * Lists the machines in the inventory that a template names.
+ * Lists the machines of an inventory, which is a sabakan server, a URL or the output of a command.
  * @throws CkeError InventoryFailed, or NotHealthy if `inventory.command` fails
  */
 export async function listMachines({ sabakan, url, command = [] }: InventorySettings): Promise<ListedMachine[]> {

@@ -13,7 +13,7 @@ const set: FileSet = {
   by: { cluster: 'demo', epoch: 7 },
 };
 
-describe('a generation of a file set', () => {
+describe('a generation (one uploaded version) of a file set', () => {
   const { name, entries } = buildGeneration(set);
   const setDir = '/host/etc/kubernetes/.sets/kube-apiserver';
   const textOf = (file: string) => {

@@ -34,7 +34,7 @@ async function startReceiver(handler: RequestListener, tls?: { key: string; cert
   const server = tls === undefined ? createServer(listener) : createTlsServer(tls, listener);
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  return { heard: requests, port: (server.address() as AddressInfo).port };
+  return { requests, port: (server.address() as AddressInfo).port };
 }
 
 /** Creates a self-signed certificate for `name`, which only the test trusts. */
@@ -70,7 +70,7 @@ const delivery = (url: string, overrides: Partial<Delivery> = {}): Delivery => (
   now: 1_767_225_600_000,
   ...overrides,
 });
-const complaintOf = (call: Promise<void>) =>
+const errorTextOf = (call: Promise<void>) =>
   call.then(
     () => 'no error',
     (error: unknown) =>
@@ -81,9 +81,9 @@ const complaintOf = (call: Promise<void>) =>
 
 describe('delivery to a webhook receiver', () => {
   test('the receiver gets a JSON POST with the event, a stable delivery id and a verifiable signature', async () => {
-    const { heard, port } = await startReceiver(ok);
+    const { requests, port } = await startReceiver(ok);
     await postWebhook(delivery(`http://127.0.0.1:${port}/hook`, { signingKey: 'shared' }));
-    const [call] = heard;
+    const [call] = requests;
     expect(call).toMatchObject({ method: 'POST', body: '{"cluster":"prod"}' });
     expect(call?.headers).toMatchObject({
       'content-type': 'application/json',
@@ -95,19 +95,19 @@ describe('delivery to a webhook receiver', () => {
   });
 
   test('no signature is sent without a signing key', async () => {
-    const { heard, port } = await startReceiver(ok);
+    const { requests, port } = await startReceiver(ok);
     await postWebhook(delivery(`http://127.0.0.1:${port}/`));
-    expect(heard[0]?.headers['cke-signature']).toBeUndefined();
+    expect(requests[0]?.headers['cke-signature']).toBeUndefined();
   });
 
   test('TLS is verified', async () => {
     const pair = testCertificate('localhost');
-    const { heard, port } = await startReceiver(ok, pair);
-    expect(await complaintOf(postWebhook(delivery(`https://localhost:${port}/`)))).toMatch(
+    const { requests, port } = await startReceiver(ok, pair);
+    expect(await errorTextOf(postWebhook(delivery(`https://localhost:${port}/`)))).toMatch(
       /retry: .* could not be called: (DEPTH_ZERO_)?SELF_SIGNED/,
     );
     await postWebhook(delivery(`https://localhost:${port}/`, { ca: pair.cert }));
-    expect(heard).toHaveLength(1);
+    expect(requests).toHaveLength(1);
   });
 });
 
@@ -124,7 +124,7 @@ describe('a webhook is never called if its URL is', () => {
     ['a URL with credentials', 'https://me:secret@10.0.0.9/', 'credentials'],
     ['a host name without a scheme', 'chat.example', 'not a URL with a host'],
   ])('%s', async (_case, url, because) => {
-    const complaint = await complaintOf(postWebhook(delivery(url)));
+    const complaint = await errorTextOf(postWebhook(delivery(url)));
     expect(complaint).toContain(because);
     expect(complaint).not.toContain('secret@');
   });
@@ -161,15 +161,15 @@ describe('delivery fails with a clear error when the receiver', () => {
   ])(
     '%s',
     async (_case, handler, because) => {
-      const { heard, port } = await startReceiver(handler);
-      expect(await complaintOf(postWebhook(delivery(`http://127.0.0.1:${port}/hook-with-token`)))).toContain(because);
-      expect(heard).toHaveLength(1);
+      const { requests, port } = await startReceiver(handler);
+      expect(await errorTextOf(postWebhook(delivery(`http://127.0.0.1:${port}/hook-with-token`)))).toContain(because);
+      expect(requests).toHaveLength(1);
     },
     15_000,
   );
 
   test('is not listening; the error omits the URL, which may contain a token', async () => {
-    const complaint = await complaintOf(postWebhook(delivery('http://127.0.0.1:1/hook-with-token')));
+    const complaint = await errorTextOf(postWebhook(delivery('http://127.0.0.1:1/hook-with-token')));
     expect(complaint).toContain('ECONNREFUSED');
     expect(complaint).not.toContain('token');
   });

@@ -15,21 +15,21 @@ const renewalResponse = z.object({ auth: z.object({ lease_duration: z.number().p
 const backOffMs = 16 * 60_000;
 
 interface RefusedLogin {
-  /** The refused login request as JSON, including its credentials. */
-  asked: string;
+  /** The refused login request, including its credentials. */
+  requestJson: string;
   error: CkeError;
-  /** Milliseconds since the epoch. */
-  until: number;
+  /** When the same request may be sent again, in milliseconds since the Unix epoch. */
+  retryAt: number;
 }
 
 interface Session {
   token: string;
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the Unix epoch. */
   renewAt: number;
   expiresAt: number;
 }
 
-/** A wildcard cluster name for logins by client certificate. Vault picks the first cluster whose login accepts the certificate. */
+/** A wildcard cluster name for logins by client certificate. Vault then uses the first role that matches the certificate. */
 export const anyCluster = '';
 
 /** The person for whom a login file was created. */
@@ -44,7 +44,8 @@ export interface VaultLoginOptions {
   /** Absent for the worker. */
   person?: Person | undefined;
   /**
-   * Called for each login, so that replaced files are used without a restart. Returns `certificate` to log in with the client certificate.
+   * Called for each login, so that replaced credential files are used without a restart. Returns `certificate` to log in with the client
+   * certificate.
    */
   credentials: (cluster: string) => Promise<AppRoleCredentials | 'certificate'>;
   now?: () => number;
@@ -74,7 +75,7 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
     const request = requestOf(cluster, await credentials(cluster));
     const requestJson = JSON.stringify(request);
     const last = refused.get(cluster);
-    if (last?.asked === requestJson && now() < last.until) throw last.error;
+    if (last?.requestJson === requestJson && now() < last.retryAt) throw last.error;
     try {
       const answer = await client.write({ ...request, shape: loginResponse });
       return sessionOf(answer.auth.client_token, answer.auth.lease_duration);
@@ -84,7 +85,7 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
       const loginError = new CkeError(
         person ? personLoginRefused(cluster, person) : loginRefused(cluster, request.path),
       );
-      refused.set(cluster, { asked: requestJson, error: loginError, until: now() + backOffMs });
+      refused.set(cluster, { requestJson, error: loginError, retryAt: now() + backOffMs });
       throw loginError;
     }
   };

@@ -66,8 +66,8 @@ function asText({ cluster, encryption, because }: EncryptionStatus): string {
 }
 
 /**
- * `cke-client secrets rotate-key`: encrypts Secrets with a new key of the declared provider. Ctrl-C only detaches; repeat the command to
- * follow the progress again.
+ * `cke-client secrets rotate-key`: encrypts Secrets with a new key of the declared provider. Ctrl-C does not stop the key change; repeat
+ * the command to follow the progress again.
  */
 export async function rotateKey(session: Session, options: RotateOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);
@@ -84,7 +84,7 @@ export async function rotateKey(session: Session, options: RotateOptions): Promi
   return exitCode;
 }
 
-/** Waits until the key change is recorded. From then on, the change continues without this command. */
+/** Waits until the key change is recorded in the management etcd. From then on, the change continues without this command. */
 async function waitUntilRecorded(handle: WorkflowHandle): Promise<ExitCode> {
   while ((await askProgress(handle)).stage === 'beginning') {
     await requireNotFailed(handle);
@@ -93,7 +93,7 @@ async function waitUntilRecorded(handle: WorkflowHandle): Promise<ExitCode> {
   return exitCodes.ok;
 }
 
-/** Prints each stage and any reason for waiting, until the key change is done. Ctrl-C only detaches. */
+/** Prints each stage and any reason for waiting, until the key change is done. Ctrl-C stops only the printing. */
 async function followKeyChange(
   session: Session,
   { cluster, handle }: { cluster: string; handle: WorkflowHandle },

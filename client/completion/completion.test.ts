@@ -4,7 +4,7 @@ import { program } from '../program.ts';
 import { completionScript } from './scripts.ts';
 import { flagValues } from './tree.ts';
 
-/** Pairs of typed words (the last word is unfinished) and the expected completions. */
+/** Each case has the words that the user typed (the last word is unfinished), and the expected completions. */
 const cases: [string[], string[]][] = [
   [['cert'], ['certificates']],
   [['nodes', 'p'], ['prepare']],

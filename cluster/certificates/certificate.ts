@@ -10,7 +10,7 @@ export const authorities = [
 
 /**
  * The CA that issues certificates only for vault-kms, the API server's KMS plugin. Vault verifies these certificates when the plugin logs
- * in. The CA exists only if Vault has been set up for the Secrets encryption provider `kms`.
+ * in. The CA exists only if Vault has been set up to encrypt Secrets with the `kms` provider.
  */
 export const kmsPluginAuthority = 'vault-kms' as const;
 

@@ -1,7 +1,7 @@
 import type { Declaration } from '../declaration/declaration.ts';
 import type { CertificateKind, IssuedCertificate } from './certificate.ts';
 
-const hour = 3_600_000;
+const hourMs = 3_600_000;
 
 /** Milliseconds by which Vault's clock and ours may differ. */
 const maxClockSkewMs = 5 * 60_000;
@@ -60,11 +60,11 @@ export function whyRenew({
   const notYetValid = certificates.find(({ notBefore }) => Date.parse(notBefore) > now);
   if (notYetValid) return `its ${notYetValid.kind} certificate is not valid before ${notYetValid.notBefore}`;
   const [firstDue] = certificates
-    .filter((one) => Date.parse(one.notAfter) - now <= renewBeforeHours * hour)
+    .filter((one) => Date.parse(one.notAfter) - now <= renewBeforeHours * hourMs)
     .toSorted((a, b) => Date.parse(a.notAfter) - Date.parse(b.notAfter));
   if (firstDue) return `its ${firstDue.kind} certificate ${expiryVerb(firstDue, now)} at ${firstDue.notAfter}`;
   const tooLongLived = certificates.find(
-    ({ notAfter }) => Date.parse(notAfter) - now > lifetimeHours * hour + maxClockSkewMs,
+    ({ notAfter }) => Date.parse(notAfter) - now > lifetimeHours * hourMs + maxClockSkewMs,
   );
   if (tooLongLived)
     return `its ${tooLongLived.kind} certificate ends at ${tooLongLived.notAfter}, which is later than its lifetime allows now`;
@@ -80,11 +80,11 @@ const expiryVerb = ({ notAfter }: IssuedCertificate, now: number): string =>
 
 /** Returns the time at which a certificate is renewed automatically, in milliseconds since the Unix epoch. */
 export const renewsAt = ({ notAfter }: Pick<IssuedCertificate, 'notAfter'>, renewBeforeHours: number): number =>
-  Date.parse(notAfter) - renewBeforeHours * hour;
+  Date.parse(notAfter) - renewBeforeHours * hourMs;
 
 /**
- * Returns the expiry state of a certificate. `due` means that the certificate should be renewed now. `overdue` means that half of the
- * renewal window has passed, so operators are warned.
+ * Returns the expiry state of a certificate. `due` means that the certificate should be renewed now. `overdue` means that at most half of
+ * `renewBeforeHours` is left, so operators are warned.
  */
 export function expiryStateOf(
   { notAfter }: Pick<IssuedCertificate, 'notAfter'>,
@@ -93,11 +93,11 @@ export function expiryStateOf(
 ): 'fresh' | 'due' | 'overdue' | 'expired' {
   const remainingMs = Date.parse(notAfter) - Date.parse(at);
   if (remainingMs <= 0) return 'expired';
-  if (remainingMs <= (renewBeforeHours / 2) * hour) return 'overdue';
-  return remainingMs <= renewBeforeHours * hour ? 'due' : 'fresh';
+  if (remainingMs <= (renewBeforeHours / 2) * hourMs) return 'overdue';
+  return remainingMs <= renewBeforeHours * hourMs ? 'due' : 'fresh';
 }
 
-/** Describes the overdue or expired certificate that ends first. Returns undefined if no certificate is overdue or expired. */
+/** Describes the overdue or expired certificate that expires first. Returns undefined if no certificate is overdue or expired. */
 export function describeOverdueCertificate(
   certificates: readonly IssuedCertificate[],
   at: string,

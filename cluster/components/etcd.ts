@@ -35,7 +35,7 @@ export function etcdDataDirectory(declaration: Pick<Declaration, 'options'>, dir
   return `${etcdVolume(declaration)}/${directory}`;
 }
 
-/** The etcd member of a control plane. The member's name is the node's address, as in CKE's runbooks. */
+/** The etcd member of a control plane. The member's name is the node's address, as in the runbooks of Cybozu's CKE. */
 export const etcd: ComponentDefinition = {
   runs: 'always',
   healthPort: 'none',

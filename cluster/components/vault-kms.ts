@@ -38,7 +38,7 @@ export const kmsLoginMountOf = (cluster: string): string => `cke/${cluster}/vaul
  */
 export const vaultKms: ComponentDefinition = {
   runs: (declaration, node) => node.control_plane && usesKmsProvider(declaration),
-  // The check uses `/metrics`, because `/live` calls Vault and fails while Vault is down. The check runs on the node itself, so it
+  // The health check uses `/metrics`, because `/live` calls Vault and fails while Vault is down. The check runs on the node itself, so it
   // still works if a firewall blocks the port.
   healthPort: () => ({ scheme: 'http', port: ports.kmsHealth, path: '/metrics', from: 'node' }),
   parts({ declaration }) {

@@ -9,10 +9,10 @@ const registrationSeconds = 60;
 
 /**
  * Seconds of uptime after which a kubelet that has not initialized its CSINode counts as stuck. The initialization fails until the Node
- * object exists, and the kubelet waits 0.03, 0.24, 1.9, 15 and 123 seconds between attempts. The first four waits total about 17 seconds,
- * so after 25 seconds a kubelet that registered its node too late is in the longest backoff. The node is not Ready during that backoff.
+ * object exists, and the kubelet waits 0.03, 0.24, 1.9, 15 and 123 seconds between attempts. The first four waits total about 17 seconds.
+ * A kubelet that registers its node later than that is "too late": it waits the full 123 seconds, during which the node is not Ready.
  */
-const csiNodeBackoffSeconds = 25;
+const csiNodeStuckSeconds = 25;
 
 /**
  * A kubelet that registered too late is restarted only within this many seconds after its node became not Ready. After a restart, the
@@ -21,7 +21,7 @@ const csiNodeBackoffSeconds = 25;
 const restartWindowSeconds = 30;
 
 /**
- * Restarts kubelets without a Node object (KubeletUnrecognized in the original CKE), and kubelets that registered too late and are now
+ * Restarts kubelets without a Node object (KubeletUnrecognized in Cybozu's CKE), and kubelets that registered too late and are now
  * in a two-minute backoff. A restart is needed because a kubelet registers its node and prepares its CSINode only when it starts.
  */
 export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contribution {
@@ -34,7 +34,7 @@ export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contri
     ...unregistered.filter(hasRunLongerThan(registrationSeconds)).map(restartOf('its Node object is gone')),
     ...running
       .filter(({ node }) => registeredTooLate(facts, node.name))
-      .filter(hasRunLongerThan(csiNodeBackoffSeconds))
+      .filter(hasRunLongerThan(csiNodeStuckSeconds))
       .map(restartOf('it registered its node too late to initialize its CSINode')),
   ];
   return {

@@ -27,7 +27,7 @@ const addonSchema = withPathRule(
   (addon) => (addonSource(addon) === undefined ? [{ at: ['source'], finding: sourceMissing }] : []),
 );
 
-/** `addons`: third-party manifests, by name. */
+/** `addons`: a list of third-party manifests, each with a unique name. */
 export const addonsSchema = withPathRule(z.array(addonSchema).max(50), (addons) =>
   duplicateFindings(addons, 'name', duplicateAddon),
 );

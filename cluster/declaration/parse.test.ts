@@ -13,7 +13,7 @@ describe('the examples', () => {
     expect(parseDeclaration(example(name))).toMatchObject({ outcome: 'accepted', warnings: [] });
   });
 
-  test('the demo has three control planes and two workers', () => {
+  test('the demo has three control planes and two worker nodes', () => {
     const demo = accepted(example('demo').toString());
     expect(controlPlaneNames(demo)).toEqual(['cp-1', 'cp-2', 'cp-3']);
     expect(workers(demo).map(({ name }) => name)).toEqual(['worker-1', 'worker-2']);
@@ -65,19 +65,19 @@ describe('default values', () => {
 describe('input that is accepted without a warning', () => {
   // prettier-ignore
   const cases = [
-    { words: 'merge keys and anchors', source: document(nodes('<<: &n {user: cke}, address: 10.0.0.1, control_plane: true', '<<: *n, address: 10.0.0.2')) },
-    { words: 'null in place of a list, which Cybozu’s CKE accepts too', source: document({ x: 'dns_servers:\noptions:\n  kubelet:\n    extra_args:\n' }) },
-    { words: 'kube-proxy with nftables', source: document(options('kube-proxy', 'config: {apiVersion: kubeproxy.config.k8s.io/v1alpha1, kind: KubeProxyConfiguration, mode: nftables}')) },
-    { words: 'a boolean flag without value', source: document(options('kube-api', 'extra_args: [--profiling, -v=2]')) },
-    { words: 'CKE’s flags for rivers', source: document(options('rivers', 'extra_args: [--check-interval=5s]')) },
-    { words: 'CKE’s role labels', source: document(worker("address: 10.0.0.2, user: cke, labels: {cke.cybozu.com/role: worker, node-role.kubernetes.io/worker: ''}")) },
-    { words: 'JSON', source: JSON.stringify({ name: 'j', service_subnet: '10.96.0.0/16', nodes: [{ address: '10.0.0.1', user: 'a', control_plane: true }] }) },
-    { words: 'a public host key line', source: document(worker('address: 10.0.0.2, user: cke, ssh: {host_key: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGZjZ2hqa2xtbm9wcXJzdHV2d3h5ejAxMjM0NTY3ODk}')) },
-    { words: 'a volume name and heartbeat of etcd', source: document(options('etcd', 'volume_name: data, extra_args: [--heartbeat-interval=200, --election-timeout=2000]')) },
-    { words: 'IPv6', source: document({ ...nodes("address: 'fd00::1', user: a, control_plane: true"), service_subnet: "service_subnet: 'fd01::/112'" }) },
+    { title: 'merge keys and anchors', source: document(nodes('<<: &n {user: cke}, address: 10.0.0.1, control_plane: true', '<<: *n, address: 10.0.0.2')) },
+    { title: 'null in place of a list, which Cybozu’s CKE accepts too', source: document({ x: 'dns_servers:\noptions:\n  kubelet:\n    extra_args:\n' }) },
+    { title: 'kube-proxy with nftables', source: document(options('kube-proxy', 'config: {apiVersion: kubeproxy.config.k8s.io/v1alpha1, kind: KubeProxyConfiguration, mode: nftables}')) },
+    { title: 'a boolean flag without value', source: document(options('kube-api', 'extra_args: [--profiling, -v=2]')) },
+    { title: 'the flags that Cybozu’s CKE has for rivers', source: document(options('rivers', 'extra_args: [--check-interval=5s]')) },
+    { title: 'the role labels of Cybozu’s CKE', source: document(worker("address: 10.0.0.2, user: cke, labels: {cke.cybozu.com/role: worker, node-role.kubernetes.io/worker: ''}")) },
+    { title: 'JSON', source: JSON.stringify({ name: 'j', service_subnet: '10.96.0.0/16', nodes: [{ address: '10.0.0.1', user: 'a', control_plane: true }] }) },
+    { title: 'a public host key line', source: document(worker('address: 10.0.0.2, user: cke, ssh: {host_key: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGZjZ2hqa2xtbm9wcXJzdHV2d3h5ejAxMjM0NTY3ODk}')) },
+    { title: 'etcd’s volume name and heartbeat interval', source: document(options('etcd', 'volume_name: data, extra_args: [--heartbeat-interval=200, --election-timeout=2000]')) },
+    { title: 'IPv6', source: document({ ...nodes("address: 'fd00::1', user: a, control_plane: true"), service_subnet: "service_subnet: 'fd01::/112'" }) },
   ];
 
-  test.each(cases)('$words', ({ source }) => {
+  test.each(cases)('$title', ({ source }) => {
     expect(parseDeclaration(source)).toMatchObject({ outcome: 'accepted', warnings: [] });
   });
 });

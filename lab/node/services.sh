@@ -19,7 +19,7 @@ ip addr add "$NODE_ADDRESS/$NODE_PREFIX" dev eth0
 ip link set eth0 up
 ip route add default via "$NODE_GATEWAY"
 
-keep() {
+keep_running() {
   name=$1
   shift
   while :; do
@@ -43,7 +43,7 @@ shut_down_when_asked() {
 }
 shut_down_when_asked &
 
-# A node has no module files. Listing the kernel's modules as built in makes modprobe succeed, as it does on a server.
+# A lab node has no kernel module files. So that modprobe succeeds as on a real server, all loaded modules are listed as built in.
 list_built_in_modules() {
   modules=/lib/modules/$(uname -r)
   mkdir -p "$modules"
@@ -65,13 +65,13 @@ case $NODE_SETUP in
     chmod 700 /home/cke/.ssh
     [ -d "/lib/modules/$(uname -r)" ] || list_built_in_modules
     install -d -o systemd-resolve -g systemd-resolve /run/systemd/resolve
-    keep systemd-resolved setpriv --reuid systemd-resolve --regid systemd-resolve --clear-groups \
+    keep_running systemd-resolved setpriv --reuid systemd-resolve --regid systemd-resolve --clear-groups \
       --inh-caps +net_bind_service,+net_raw --ambient-caps +net_bind_service,+net_raw /lib/systemd/systemd-resolved &
     ;;
 esac
 
-keep sshd /usr/sbin/sshd -D -e &
-keep containerd /usr/bin/containerd &
+keep_running sshd /usr/sbin/sshd -D -e &
+keep_running containerd /usr/bin/containerd &
 until [ -S /run/containerd/containerd.sock ]; do sleep 0.05; done
 if [ "$NODE_SETUP" = as-installed ]; then
   # There is no registry: the lab's pause image also gets the name that this containerd would pull.
@@ -79,5 +79,5 @@ if [ "$NODE_SETUP" = as-installed ]; then
     ctr -n k8s.io images tag --force "$(ctr -n k8s.io images ls -q | grep -m 1 /pause:)" "$name" >/dev/null
   done
 fi
-keep dockerd /usr/sbin/dockerd --containerd=/run/containerd/containerd.sock &
+keep_running dockerd /usr/sbin/dockerd --containerd=/run/containerd/containerd.sock &
 wait

@@ -1,10 +1,12 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
-/** Requests that this process sent during a measurement. Docker and Vault use HTTP/1; etcd and Kubernetes use gRPC or HTTP/1. */
+/** The number of requests that this process sent during a measurement. */
 export interface Requests {
+  /** HTTP/1 requests through `node:http` or `node:https`. */
   http: number;
   /** HTTP/2 streams, that is, gRPC calls. */
   grpc: number;
+  /** Requests through `fetch`. */
   fetch: number;
 }
 
@@ -14,7 +16,7 @@ const channels: [keyof Requests, string][] = [
   ['fetch', 'undici:request:create'],
 ];
 
-/** Counts requests through Node's diagnostics channels, so the measured code needs no instrumentation. */
+/** Counts requests through the diagnostics channels of Node.js, so the measured code needs no instrumentation. */
 export async function countRequests(work: () => Promise<void>): Promise<Requests> {
   const counted: Requests = { http: 0, grpc: 0, fetch: 0 };
   const listeners = channels.map(([kind, channel]) => ({ channel, listen: () => void (counted[kind] += 1) }));

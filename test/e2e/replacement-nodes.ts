@@ -10,7 +10,7 @@ export interface ReplacementNodes {
   readonly incoming: string;
 }
 
-/** Chooses the nodes for a replacement. First finishes any work that an earlier test, or an earlier try, has left behind. */
+/** Chooses the nodes for a replacement. First finishes any work that an earlier test, or an earlier try of this one, left undone. */
 export async function pickReplacementNodes(): Promise<ReplacementNodes> {
   await lab.startWorkers();
   for (const node of lab.nodes()) await node.powerOn();

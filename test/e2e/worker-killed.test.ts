@@ -11,11 +11,11 @@ import { runningActivities, withTemporal } from './temporal-server.ts';
 import { expectClusterIntact } from './intact.ts';
 
 /** The activities during which the worker is killed, in the order in which a bootstrap reaches them. */
-const killActivities = ['checkNode', 'installFiles', 'replaceContainer', 'awaitHealthy', 'restartMember'];
+const activitiesToInterrupt = ['checkNode', 'installFiles', 'replaceContainer', 'awaitHealthy', 'restartMember'];
 
 interface Kill {
   readonly activity: string;
-  /** How many file sets were being installed when the worker was killed. */
+  /** How many `installFiles` activities were running when the worker was killed. Each installs one file set. */
   readonly fileSets: number;
 }
 
@@ -37,7 +37,7 @@ describe('the worker is killed with SIGKILL at five different moments of a boots
       'killed in the middle of',
       kills.map(({ activity, fileSets }) => `${activity} (${fileSets})`).join(', '),
     );
-    expect(kills.map(({ activity }) => activity)).toEqual(killActivities);
+    expect(kills.map(({ activity }) => activity)).toEqual(activitiesToInterrupt);
     // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
     await untilConverged(300);
     expect(createdTooOften(await creations.end()), 'containers that were created too often').toEqual([]);
@@ -48,12 +48,12 @@ describe('the worker is killed with SIGKILL at five different moments of a boots
   }, 1_200_000);
 });
 
-/** Kills the worker once during each activity in `killActivities`, and starts a new worker. Returns when the apply has finished. */
+/** Kills the worker once during each activity in `activitiesToInterrupt`, and starts a new worker. Returns when the apply has finished. */
 async function killAtEachMoment(client: Client, applied: Promise<OperationReport>): Promise<Kill[]> {
   const kills: Kill[] = [];
   const applyFinished = new AbortController();
   void applied.catch(() => undefined).then(() => applyFinished.abort());
-  for (const activity of killActivities) {
+  for (const activity of activitiesToInterrupt) {
     const [pid = 0] = await lab.startWorkers();
     while (!applyFinished.signal.aborted && !(await runningActivities(client, pid)).includes(activity)) await sleep(20);
     if (applyFinished.signal.aborted) break;
@@ -68,7 +68,7 @@ async function killAtEachMoment(client: Client, applied: Promise<OperationReport
   return kills;
 }
 
-/** Lists the containers that were created too often. An etcd container is created twice: for the first start, then with its final spec. */
+/** Lists containers that were created too often. An etcd container is created twice: for the first start, then with its settled spec. */
 function createdTooOften(counts: Record<string, number>): string[] {
   return Object.entries(counts).flatMap(([key, count]) =>
     count > (key.endsWith('/etcd') ? 2 : 1) ? [`${key}: ${count}`] : [],

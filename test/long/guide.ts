@@ -122,7 +122,7 @@ export function codeBlocksOfPage(page: string): Block[] {
   return blocks;
 }
 
-/** Returns the shell blocks of one chapter. If `count` is given, checks that there are exactly that many. */
+/** Returns the shell blocks below the heading that begins with `chapter`. If `count` is given, there must be exactly that many. */
 export function shellBlocksOfChapter(page: string, chapter: string, count?: number): string[] {
   const blocks = codeBlocksOfPage(page).filter((one) => one.chapter.startsWith(chapter) && one.language === 'sh');
   if (count !== undefined) expect(blocks, `blocks below ${chapter} in ${page}`).toHaveLength(count);

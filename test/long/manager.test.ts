@@ -21,7 +21,7 @@ import { directory, runDocumentedCommands, type DocumentedRunOptions } from './r
 const vault = { unsealKeys: [''], rootToken: '' };
 
 /** Returns Vault's unseal keys in turn, as if each were held by a different person. */
-function nextKey(): string {
+function nextUnsealKey(): string {
   const [key = '', ...others] = vault.unsealKeys;
   vault.unsealKeys = [...others, key];
   return key;
@@ -56,7 +56,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const statusCommand = 'docker compose exec -T vault vault status >/dev/null || test $? = 2';
     const isUp = async () => (await manager.run(statusCommand), true as const);
     await until('a Vault that answers', isUp, { seconds: 120, everyMilliseconds: 1000 });
-    for (const _person of [1, 2, 3]) await runOnManager(command, { answers: { 'Unseal Key': nextKey } });
+    for (const _person of [1, 2, 3]) await runOnManager(command, { answers: { 'Unseal Key': nextUnsealKey } });
   }
 
   async function untilDoctorPasses(): Promise<void> {
@@ -64,8 +64,8 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const doctorCommands = applySubstitutions(doctor, [
       { guide: 'cke-client doctor', here: 'cke-client doctor || true' },
     ]);
-    const isWell = async () => (await runOnManager(doctorCommands)).includes('All is well') || undefined;
-    await until('cke-client doctor to pass', isWell, { seconds: 300, everyMilliseconds: 5_000 });
+    const doctorPasses = async () => (await runOnManager(doctorCommands)).includes('All is well') || undefined;
+    await until('cke-client doctor to pass', doctorPasses, { seconds: 300, everyMilliseconds: 5_000 });
   }
 
   beforeAll(async () => {
@@ -112,7 +112,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     await untilDoctorPasses();
   });
 
-  test('cke-client uses the Node compile cache that is built into the image', async () => {
+  test('cke-client uses the Node.js compile cache that is built into the image', async () => {
     const output = await manager.run(
       'docker compose run --rm -T -e NODE_DEBUG_NATIVE=COMPILE_CACHE client history 2>&1',
     );
@@ -232,7 +232,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const controlC = '\u0003';
     await runOnManager(check, { answers: { 'Unseal Key': controlC }, code: 1 });
     expect(await manager.run('docker volume ls --quiet')).not.toContain('cke-check');
-    const checked = await runOnManager(check, { answers: { 'Unseal Key': nextKey } });
+    const checked = await runOnManager(check, { answers: { 'Unseal Key': nextUnsealKey } });
     expect(checked).toContain(`clusters: ${cluster}`);
     expect(checked).toContain('The unseal keys are right');
     expect(await manager.run('docker volume ls --quiet')).not.toContain('cke-check');
@@ -261,7 +261,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
       const [restore = ''] = shellBlocksOfChapter('manager-care.md', 'Restore the manager', 1);
       const [configure = '', build = '', runRestore = '', , unseal = '', , plan = '', apply = ''] = restore.split('\n');
       const before = await containerIds();
-      // The script reuses the token from the previous backup, so it does not prompt.
+      // The script reuses the Vault token from the previous backup, so it does not prompt.
       const backup = await manager.run('deploy/backup.sh | base64');
       const password = /^BACKUP_PASSWORD=(.*)$/mu.exec(await manager.run('cat .env'))?.[1] ?? '';
       await lab.removeNode('manager-1');
@@ -295,7 +295,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     await unsealVault('docker compose exec vault vault operator unseal');
     await untilDoctorPasses();
 
-    await runOnManager(check, { answers: { 'Unseal Key': nextKey } });
+    await runOnManager(check, { answers: { 'Unseal Key': nextUnsealKey } });
     const unseal = rollbackCommands.pop() ?? '';
     const restore = 'deploy/restore.sh manager.backup';
     // Simulate Ctrl-C once the container cke-restored-etcd exists, then restore again.
@@ -344,7 +344,7 @@ const fillInEnv = (values: Readonly<Record<string, string>>): GuideSubstitution 
 const withoutComments = (commands: string) => commands.replaceAll(/ +#.*/gu, '');
 
 /**
- * Adds a machine with Node and the cke-client package, whose user may log in to the manager over SSH.
+ * Adds a machine with Node.js and the cke-client package. The machine's user may log in to the manager over SSH.
  * Returns a function that runs commands on that machine.
  */
 async function laptopWithClient(install: string): Promise<(commands: string) => Promise<string>> {

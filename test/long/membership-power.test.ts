@@ -9,7 +9,7 @@ import { expectLabAsDeclared } from '../e2e/intact.ts';
 describe('a control plane is replaced, while clients write', () => {
   beforeAll(ensureCluster);
 
-  test('when another control plane loses power, the replacement pauses, names that node, and resumes once it is back', async () => {
+  test('when another control plane loses power, a blocker names that node, and the replacement waits until the node is back', async () => {
     const { outgoing, remaining, incoming } = await pickReplacementNodes();
     const [victim = ''] = remaining;
     await underLoad('power lost in the middle of a replacement', async (load) => {

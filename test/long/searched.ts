@@ -7,7 +7,7 @@ import { fromJson } from '../e2e/json.ts';
 import { clientCredentials } from '../e2e/servers.ts';
 import { lab, run } from '../e2e/story.ts';
 
-/** Each exported function returns the contents of one place where a secret could leak. The canary tests search these contents. */
+/** Each exported function returns the contents of one place where a secret could leak. canaries.test.ts searches them for known secrets. */
 
 export async function temporalDatabase(): Promise<string> {
   const directory = lab.paths.server('temporal');
@@ -64,10 +64,10 @@ export function nodeLogsAndTempFiles(): Promise<string> {
 }
 
 export async function commandLines(): Promise<string> {
-  const onAll = await onNodes('cat /proc/*/cmdline /proc/*/environ 2>/dev/null || true');
+  const ofNodes = await onNodes('cat /proc/*/cmdline /proc/*/environ 2>/dev/null || true');
   const worker = runningProcess(lab.paths.record('worker-1'));
-  const onWorker = ['cmdline', 'environ'].map((what) => readFileSync(`/proc/${worker?.pid}/${what}`, 'utf8'));
-  return [onAll, ...onWorker].join('\n').replaceAll('\0', ' ');
+  const ofWorker = ['cmdline', 'environ'].map((what) => readFileSync(`/proc/${worker?.pid}/${what}`, 'utf8'));
+  return [ofNodes, ...ofWorker].join('\n').replaceAll('\0', ' ');
 }
 
 async function onNodes(script: string): Promise<string> {

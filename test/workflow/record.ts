@@ -31,7 +31,7 @@ export async function record({ type, name, workflowId, runId }: RecordOptions): 
   );
 }
 
-/** Keeps values that identify the recording machine out of the repository. */
+/** Removes values that identify the recording machine: worker identities, stack traces and the names of sticky task queues. */
 function scrubMachineIdentity(key: string, value: unknown): unknown {
   if (key === 'name' && typeof value === 'string' && value.includes('@')) return 'sticky';
   return ['identity', 'stackTrace'].includes(key) ? undefined : value;

@@ -16,36 +16,36 @@ import type { Change } from './situations.ts';
 export function resized({ from, to, leaves = [] }: { from: number; to: number; leaves?: string[] }): Facts {
   const largest = declare({ controlPlanes: 5, workers: 2 });
   const names = controlPlaneNames(largest);
-  const before = names.slice(0, from);
-  const staying = names.filter((name) => !leaves.includes(name)).slice(0, to);
+  const running = names.slice(0, from);
+  const declared = names.filter((name) => !leaves.includes(name)).slice(0, to);
   const withControlPlanes = (wanted: string[]): Declaration => ({
     ...largest,
     nodes: largest.nodes.filter(({ name, control_plane }) => !control_plane || wanted.includes(name)),
   });
-  const facts = converged(withControlPlanes([...before, ...staying.filter((name) => !before.includes(name))]));
+  const facts = converged(withControlPlanes([...running, ...declared.filter((name) => !running.includes(name))]));
   const { observation } = facts;
   const { etcd, records, kubernetes } = observation;
   if (etcd.state !== 'observed' || records.etcd.state !== 'done' || kubernetes.state !== 'observed')
     throw new Error('expected etcd and Kubernetes to be observed in a converged cluster');
   etcd.members = etcd.members
-    .filter(({ node }) => before.includes(node ?? ''))
+    .filter(({ node }) => running.includes(node ?? ''))
     .map((member) => ({ ...member, sinceSeconds: 3600, appliedIndex: '5000' }));
   records.etcd.memberships = Object.fromEntries(
     etcd.members.map(({ node = '', id }) => [node, { directory: 'm-1', memberId: id, state: 'settled' as const }]),
   );
   records.nodes = Object.fromEntries(largest.nodes.map((node) => [node.name, toEnrolledNode(node)]));
-  const declaration = withControlPlanes(staying);
+  const declaration = withControlPlanes(declared);
   kubernetes.apiEndpoints.ready = controlPlanes(declaration)
-    .filter(({ name }) => before.includes(name))
+    .filter(({ name }) => running.includes(name))
     .map(({ address }) => address);
-  for (const name of staying.filter((one) => !before.includes(one))) {
+  for (const name of declared.filter((one) => !running.includes(one))) {
     const seen = observation.nodes[name];
     if (seen?.state === 'observed') {
       delete seen.containers.etcd;
       delete seen.containers['kube-apiserver'];
     }
   }
-  const departed = largest.nodes.filter(({ name }) => before.includes(name) && !staying.includes(name));
+  const departed = largest.nodes.filter(({ name }) => running.includes(name) && !declared.includes(name));
   observation.departing = Object.fromEntries(
     departed.map((node) => {
       const seen = observation.nodes[node.name];
@@ -58,7 +58,7 @@ export function resized({ from, to, leaves = [] }: { from: number; to: number; l
     departed.map(({ name }) => [name, { since: observation.at, at: observation.at, refused: [] }]),
   );
   for (const node of kubernetes.nodes) if (departed.some(({ name }) => name === node.name)) node.schedulable = 'no';
-  // The proxies are updated before the membership changes; here they already match the declaration.
+  // `compare` reports no drift, as if rivers and etcd-rivers had already been updated, which happens before the membership changes.
   return { ...facts, declaration, compare: () => undefined };
 }
 

@@ -1,8 +1,8 @@
 import type { IssuedCertificate } from '../../certificates/certificate.ts';
 
 /**
- * Record of a user's object, created at the first attempt to apply the object. The record stays after the definition is deleted, until the
- * object is deleted, too.
+ * Record of a user-defined Kubernetes object, created at the first attempt to apply the object. When the user deletes the object's
+ * definition, the record stays until the live object is deleted, too.
  */
 export interface AppliedResource {
   apiVersion: string;
@@ -19,8 +19,8 @@ export interface AppliedResource {
   /** Set if Kubernetes deletes the object once it has finished (a Job with `ttlSecondsAfterFinished`). */
   passing?: true;
   /**
-   * How many times the same definition was reapplied to revert changes by others. The count restarts after an hour without such a
-   * change.
+   * How many times the same definition was reapplied because someone else had changed the live object. The count restarts after an hour
+   * without such a change.
    */
   contested?: Attempts;
   /** Comma-separated names of the issuers in the webhooks' injected CA bundle, or the string `first` if the CA was never rotated. */

@@ -1,5 +1,5 @@
 #!/bin/sh
-# If Temporal listens on all addresses, it advertises the container's own address to its other services by default.
+# If Temporal listens on 0.0.0.0, its services need a real address to reach one another. The default is the container's address.
 set -eu
 own=$(hostname -i)
 export BIND_ON_IP="${BIND_ON_IP:-$own}"

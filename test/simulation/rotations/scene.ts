@@ -23,11 +23,11 @@ export interface RotationScene {
   simulation: Simulation;
   rotationState: RotationState;
   campaigns: Campaigns;
-  /** Selects the mix of faults and edits. */
+  /** Selects the mix of faults and declaration changes. */
   seed: number;
 }
 
-/** The old and the new key both verify tokens for 72 s, which is longer than the 60 s for which a simulated token is used. */
+/** For 72 s, both the old and the new service account key verify tokens. A simulated token is used for only 60 s. */
 const overlapHours = 0.02;
 
 export async function createScene(input: {
@@ -41,7 +41,7 @@ export async function createScene(input: {
   world.files = 'looked into';
   const simulation = createSimulation({ world, specCache: input.specCache });
   const rotationState = freshRotationState(world.now);
-  await seedFileSets(simulation, rotationState);
+  await installInitialFileSets(simulation, rotationState);
   simulation.hooks = {
     activities: (run) => fileActivities(simulation, rotationState, run),
     approvals: () => approvalFacts(rotationState.approvals, world.declarations.length, new Date(world.now * 1000)),
@@ -70,7 +70,7 @@ function withShortTokenOverlap(declaration: Declaration): Declaration {
 }
 
 /** Gives every container the files that it would have been started with, and the matching labels. */
-async function seedFileSets(simulation: Simulation, rotationState: RotationState): Promise<void> {
+async function installInitialFileSets(simulation: Simulation, rotationState: RotationState): Promise<void> {
   const { world, specCache } = simulation;
   const vault = modelVault(simulation, rotationState, { epoch: 1, state: 'alive' });
   const declaration = newestDeclaration(world);

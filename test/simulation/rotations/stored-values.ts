@@ -6,7 +6,7 @@ const ascii = (text: string): number[] => Array.from(text, (character) => charac
 /** Encodes a string field of a protobuf message. The text must be shorter than 128 bytes. */
 const protobufField = (number: number, text: string): number[] => [(number << 3) | 2, text.length, ...ascii(text)];
 
-/** The bytes stored in etcd, reduced to the part that is inspected: the prefix that names the provider and the key. */
+/** The bytes of the value in etcd, reduced to the part that this program reads: the prefix that names the provider and the key. */
 export function bytesOf(value: StoredValue): Uint8Array {
   switch (value.provider) {
     case 'identity':
