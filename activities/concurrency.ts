@@ -9,9 +9,9 @@ export async function mapWithConcurrency<T, R>(
 ): Promise<R[]> {
   const results: R[] = [];
   const queue = [...items.entries()];
-  const runWorker = async () => {
+  const drainQueue = async () => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) results[next[0]] = await visit(next[1]);
   };
-  await Promise.all(Array.from({ length: Math.min(limit, items.length) }, runWorker));
+  await Promise.all(Array.from({ length: Math.min(limit, items.length) }, drainQueue));
   return results;
 }

@@ -31,7 +31,7 @@ test('a new declaration is validated against today’s rules', async () => {
   expect(await codeOf((async () => previewAcceptance(next))())).toBe('DeclarationRefused');
 });
 
-test('when a node is replaced in a declaration that breaks a newer rule, only problems that the edit introduces are refused', async () => {
+test('replacing a node is refused only for problems that the edit introduces, even if the declaration breaks a newer rule', async () => {
   const edited = text.replace('10.0.0.11', '10.0.0.12');
   const declaration = requireValidEdit({ cluster: 'demo', latest: stored, text: edited });
   expect(declaration.nodes[0]).toMatchObject({ address: '10.0.0.12' });
@@ -49,7 +49,7 @@ const withVersion = (version: string) => document({ x: `kubernetes_version: ${ve
 // prettier-ignore
 test.each([
   { question: 'a new cluster', latest: undefined, text: plain, version: defaultKubernetesVersion },
-  { question: 'a cluster of release 0.1.0', latest: { text: plain }, text: `${plain}dns_exporter: true\n`, version: '1.34.4' },
+  { question: 'a cluster built by release 0.1.0', latest: { text: plain }, text: `${plain}dns_exporter: true\n`, version: '1.34.4' },
   { question: 'a cluster that is edited', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: `${plain}dns_exporter: true\n`, version: '1.36.8' },
   { question: 'the accepted text is applied again', latest: { text: plain, kubernetesVersion: '1.36.8' }, text: plain, version: '1.36.8' },
   { question: 'kubernetes_version is removed', latest: { text: withVersion('1.35.12'), kubernetesVersion: '1.35.12' }, text: plain, version: '1.35.12' },

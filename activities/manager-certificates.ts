@@ -18,12 +18,12 @@ export interface ManagerCertificate {
 const handshakeMilliseconds = 5_000;
 
 /**
- * Returns the certificates that the manager's servers currently present, plus the caller's own client certificate, whose `owner` is set to
- * `caller`. Skips a server that does not answer or does not use TLS. Throws if the caller's certificate or key can't be read.
+ * Returns the certificates that the manager's servers currently present, plus this process's client certificate for the management etcd.
+ * Skips a server that does not answer or does not use TLS. Throws if the client certificate or its key can't be read.
  */
 export async function managerCertificates(
   { etcd, temporal, vault }: Settings,
-  caller: string,
+  clientCertificateOwner: string,
 ): Promise<ManagerCertificate[]> {
   const servers = [
     ...etcd.endpoints.map((url) => ({ name: 'the management etcd', url })),
@@ -42,7 +42,10 @@ export async function managerCertificates(
       return notAfter === undefined ? [] : [{ owner: `${name} at ${host}`, notAfter }];
     }),
   );
-  return [{ owner: caller, notAfter: new X509Certificate(clientCredentials.cert).validToDate }, ...found.flat()];
+  return [
+    { owner: clientCertificateOwner, notAfter: new X509Certificate(clientCredentials.cert).validToDate },
+    ...found.flat(),
+  ];
 }
 
 interface Server {

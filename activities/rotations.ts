@@ -31,14 +31,15 @@ export interface RotationPorts {
   credentials: OwnCredentials;
 }
 
-/** Maximum number of reasons in one result, since the result is sent as a payload and printed. */
+/** A check lists at most this many reasons why a stage is incomplete, since its result is stored in Temporal's history and printed. */
 const maxReasons = 12;
 
 /**
  * Activities of the workflow that rotates a CA. They:
  * - change which CAs are trusted, by compare-and-swap on the declaration's revision;
- * - check whether reconcile has rolled out that change;
- * - update the CAs that Kubernetes publishes and the KMS plugin's login in Vault, because reconcile manages neither.
+ * - check whether reconciliation has rolled out that change;
+ * - update what reconciliation does not manage: the client CAs that the API servers publish, pods that trust only the old CA, and the
+ *   CAs that Vault accepts for the KMS plugin's login.
  */
 export function rotationActivities(ports: RotationPorts): RotationActivities {
   const { store, vault } = ports;
@@ -76,11 +77,11 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
       const stored = await ports.declarations.get(cluster, 'latest');
       const current = rotationOf(stored, of);
       if (current === undefined) throw notRotating(cluster, of);
-      const redirected = turn === 'back' ? rolledBackRotation(current, now()) : current;
-      if (redirected === undefined) throw tooLateToRollBack(of, current);
+      const afterAnyRollback = turn === 'back' ? rolledBackRotation(current, now()) : current;
+      if (afterAnyRollback === undefined) throw tooLateToRollBack(of, current);
       const next = {
-        ...redirected,
-        without: [...new Set([...redirected.without, ...without])],
+        ...afterAnyRollback,
+        without: [...new Set([...afterAnyRollback.without, ...without])],
         ...(pods && { pods }),
       };
       if (JSON.stringify(next) !== JSON.stringify(current))

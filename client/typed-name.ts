@@ -14,7 +14,7 @@ export function withConfirm(command: Command): Command {
 interface ConfirmationPrompt {
   /** What will happen, as a sentence. */
   question: string;
-  /** The action to confirm, as a past participle for the error message, e.g. `destroyed`. */
+  /** The word that completes the error message "CLUSTER can be … only if you confirm its name", e.g. `destroyed`. */
   only: string;
 }
 

@@ -64,7 +64,7 @@ describe('etcd counts as observed only if the members agree on one cluster (I-14
     expect(seen).toMatchObject({ state: 'unobservable', because: expect.stringContaining('and cp-3 lists') as string });
   });
 
-  test('a member that forms its own cluster is out of sync, and the other two count as our cluster', async () => {
+  test('a member that forms its own cluster is out of sync, and the other two members count as the real cluster', async () => {
     const seen = await observeWith([fullList, fullList, { clusterId: '5', memberIds: [3] }]);
     expect(seen).toMatchObject({ state: 'observed', clusterId: '77' });
     expect(seen.state === 'observed' && seen.members[2]).toMatchObject({ sync: 'unsynced' });

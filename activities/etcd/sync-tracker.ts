@@ -1,21 +1,21 @@
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import type { EtcdObservation } from '../../cluster/observation.ts';
 
-/** If two observations are further apart than this, each member's time in sync restarts at 0: the member may have lagged unseen. */
+/** If two observations are further apart than this, the timers of in-sync members are reset: a member may have lagged in between. */
 const longestGapMilliseconds = 90_000;
 
 interface SyncHistory {
   /** The cluster id and the members' ids and roles, as one string. It changes whenever the member list changes. */
-  list: string;
+  signature: string;
   /** Time of the last successful observation, in milliseconds since 1970. */
   at: number;
   /** For each member id: whether the member was in sync, and when it entered that state. */
-  members: Map<string, { sync: 'synced' | 'not'; since: number }>;
+  members: Map<string, { sync: 'synced' | 'not synced'; since: number }>;
 }
 
 /**
  * Tracks how long each member has been in sync or out of sync. Any change to the member list resets the timers of all in-sync members
- * (I-04). Adding a member waits for these timers, so a removed member's peer URL can't be reused right away (I-12).
+ * (I-04). A member is added only after these timers reach 10 s, so a removed member's peer URL can't be reused right away (I-12).
  */
 export interface SyncTracker {
   /** Returns the observation with `sinceSeconds` filled in. */
@@ -23,7 +23,8 @@ export interface SyncTracker {
 }
 
 /**
- * The timers live in this worker's memory. After a restart, or on another worker, they start at 0. That is safe: it only delays changes.
+ * The timers live in this Temporal worker's memory. After the worker restarts, or on another worker, they start at 0. That is safe: it
+ * only delays changes.
  */
 export function createSyncTracker(now: () => number = Date.now): SyncTracker {
   const histories = new Map<string, SyncHistory>();
@@ -32,22 +33,22 @@ export function createSyncTracker(now: () => number = Date.now): SyncTracker {
       const before = histories.get(cluster);
       if (etcd.state === 'unobservable') {
         // The next observation resets the timers of in-sync members. The timers of out-of-sync members keep running.
-        if (before) histories.set(cluster, { ...before, list: 'not observed' });
+        if (before) histories.set(cluster, { ...before, signature: 'not observed' });
         return etcd;
       }
       const at = now();
-      const list = memberListSignature(etcd);
+      const signature = memberListSignature(etcd);
       const unbrokenHistory =
-        before && before.list === list && at - before.at <= longestGapMilliseconds ? before : undefined;
+        before && before.signature === signature && at - before.at <= longestGapMilliseconds ? before : undefined;
       const members: SyncHistory['members'] = new Map();
       const timedMembers = etcd.members.map((member) => {
-        const sync = member.sync === 'synced' ? ('synced' as const) : ('not' as const);
-        const last = (unbrokenHistory ?? (sync === 'not' ? before : undefined))?.members.get(member.id);
+        const sync = member.sync === 'synced' ? ('synced' as const) : ('not synced' as const);
+        const last = (unbrokenHistory ?? (sync === 'not synced' ? before : undefined))?.members.get(member.id);
         const since = last?.sync === sync ? last.since : at;
         members.set(member.id, { sync, since });
         return { ...member, sinceSeconds: (at - since) / 1000 };
       });
-      histories.set(cluster, { list, at, members });
+      histories.set(cluster, { signature, at, members });
       return { ...etcd, members: timedMembers };
     },
   };

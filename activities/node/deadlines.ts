@@ -14,7 +14,7 @@ export interface Deadlines {
   list: number;
   /** One image pull. */
   pull: number;
-  /** Interval after which an open connection checks whether the private key has changed. */
+  /** Interval after which an open connection checks whether the SSH login key has been replaced. */
   keyCheck: number;
 }
 
@@ -40,12 +40,12 @@ export class DeadlineExceeded extends Error {
   }
 }
 
-const ticks = 10;
+const ticksPerDeadline = 10;
 
 /**
  * Returns the result of `promise`, or throws DeadlineExceeded after `milliseconds`.
- * The deadline is counted as ten timer ticks. Node.js drops missed ticks, so a stall of this process, however long, costs at most one
- * tick. A tick does not count if `isPaused` returns true.
+ * The time is counted in ten ticks of an interval timer. Node.js drops missed ticks, so if this process stalls, however long, the stall
+ * uses up at most a tenth of the time. A tick does not count if `isPaused` returns true.
  */
 export function awaitWithTimeout<T>(
   milliseconds: number,
@@ -53,14 +53,14 @@ export function awaitWithTimeout<T>(
   isPaused: () => boolean = () => false,
 ): Promise<T> {
   return new Promise((resolve, reject) => {
-    let ticksLeft = ticks;
+    let ticksLeft = ticksPerDeadline;
     const timer = setInterval(() => {
       if (isPaused()) return;
       ticksLeft -= 1;
       if (ticksLeft > 0) return;
       clearInterval(timer);
       reject(new DeadlineExceeded(milliseconds));
-    }, milliseconds / ticks);
+    }, milliseconds / ticksPerDeadline);
     promise.then(resolve, reject).finally(() => clearInterval(timer));
   });
 }

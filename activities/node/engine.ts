@@ -10,15 +10,15 @@ import { dockerFailed, unreachable } from './node-errors.ts';
 import type { NodeTarget } from './target.ts';
 
 export interface Call<T> {
-  /** The action for error messages. It completes the sentence "Docker could not …". */
+  /** What the call does, worded to complete the error message "Docker could not …". */
   doing: string;
-  /** Sends the request. Only requests that bypass dockerode need `agent`. */
+  /** Sends the request. `agent` is the HTTP agent, for requests that bypass dockerode. */
   use: (docker: Docker, signal: AbortSignal, agent: ChannelAgent) => Promise<T>;
   /** Deadline for the whole call, in milliseconds; `deadlines.call` by default. */
   milliseconds?: number;
   /** Cancels the call. */
   signal?: AbortSignal;
-  /** Whether to retry once if the channel breaks. Enable this for reads. */
+  /** Whether to retry once if the SSH channel breaks. Enable this for reads. */
   repeat?: 'never' | 'when the channel broke';
   /** Which pool of SSH channels to use. Use `stream` for answers that Docker streams, such as events and pulls. */
   channel?: 'call' | 'stream';
@@ -46,7 +46,7 @@ export interface Engine {
   close: () => void;
 }
 
-/** Docker's API over an SSH connection. Uses at most 8 channels: six for calls, two for streams. */
+/** Docker's API over an SSH connection. Uses at most eight SSH channels: six for calls, two for streams. */
 export function createEngine(connection: NodeConnection, deadlines: Deadlines): Engine {
   const { target } = connection;
   const agents = {

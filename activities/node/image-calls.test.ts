@@ -21,7 +21,7 @@ const refusals: [string, string][] = [
   ],
 ];
 
-test.each(refusals)('when a pull is refused by %s, the fix is to declare a login', (_registry, got) => {
+test.each(refusals)('when a pull is refused by %s, the error suggests declaring a registry login', (_registry, got) => {
   const { complaint } = pullFailed(target, { image: 'ghcr.io/acme/api:1', got, cure: loginFix });
   expect(complaint).toMatchObject({ code: 'RegistryRefused', got, fix: loginFix, remedy: 'never' });
 });
@@ -31,13 +31,16 @@ test.each([
   "pull access denied for acme/api, repository does not exist or may require 'docker login'",
   'pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed',
   'denied: requested access to the resource is denied',
-])('Docker Hub does not say whether an image is private or missing, so the fix allows for both: %s', (got) => {
-  const { complaint } = pullFailed(target, { image: 'acme/api:1', got, cure: loginFix });
-  expect(complaint).toMatchObject({
-    code: 'RegistryRefused',
-    fix: 'if acme/api:1 is the right name, declare its login',
-  });
-});
+])(
+  'Docker Hub does not say whether an image is private or missing, so the suggested fix covers both cases: %s',
+  (got) => {
+    const { complaint } = pullFailed(target, { image: 'acme/api:1', got, cure: loginFix });
+    expect(complaint).toMatchObject({
+      code: 'RegistryRefused',
+      fix: 'if acme/api:1 is the right name, declare its login',
+    });
+  },
+);
 
 test('a rate limit on anonymous pulls is retried, and the fix suggests a login', () => {
   const got = 'toomanyrequests: You have reached your unauthenticated pull rate limit.';

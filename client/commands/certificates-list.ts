@@ -44,11 +44,11 @@ function rowOf(
   const expiresInMs = Date.parse(notAfter) - Date.parse(at);
   const renewsInMs = Date.parse(renewsAt) - Date.parse(at);
   const expires = expiresInMs <= 0 ? 'expired' : duration(expiresInMs);
-  const isLate = state === 'overdue' || state === 'expired';
+  const isOverdueOrExpired = state === 'overdue' || state === 'expired';
   return [
     node,
     kind,
-    isLate ? paint.red(expires) : expires,
+    isOverdueOrExpired ? paint.red(expires) : expires,
     renewsInMs <= 0 ? paint.yellow('due') : duration(renewsInMs),
     String(generation),
     subject,

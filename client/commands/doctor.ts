@@ -24,7 +24,7 @@ import { stdout } from '../terminal.ts';
 type DoctorOptions = ClusterOptions & OutputOptions;
 
 /**
- * `cke-client doctor`: checks the settings, Temporal, the worker, the management etcd, Vault, the Vault transit key of the `kms`
+ * `cke-client doctor`: checks the settings, Temporal, the Temporal worker, the management etcd, Vault, the Vault transit key of the `kms`
  * encryption provider, and the nodes. Each failed check is reported with a fix. The exit code is 3 if any check failed, otherwise 0.
  */
 export async function runDoctor(options: DoctorOptions): Promise<ExitCode> {
@@ -36,7 +36,7 @@ export async function runDoctor(options: DoctorOptions): Promise<ExitCode> {
   };
   const path = clientSettingsPath(options);
   const settingsOk = report(await runCheck('settings', async () => (clientSettings(options), path)));
-  if (settingsOk) await inSession(options, (session) => examineServers(session, options, report));
+  if (settingsOk) await inSession(options, (session) => checkServicesAndNodes(session, options, report));
   if (options.output !== 'table') print({ data: results, format: options.output, asText: () => '' });
   if (options.output === 'table') stdout.write(`${doctorSummary(results)}\n`);
   return results.some(({ state }) => state === 'bad') ? exitCodes.attention : exitCodes.ok;
@@ -53,11 +53,11 @@ export function doctorSummary(results: CheckResult[]): string {
 /** Records and prints a check's result. Returns whether the check passed. */
 type Report = (result: CheckResult) => boolean;
 
-async function examineServers(session: Session, options: DoctorOptions, report: Report): Promise<void> {
+async function checkServicesAndNodes(session: Session, options: DoctorOptions, report: Report): Promise<void> {
   const temporalOk = report(await runCheck('temporal', () => checkTemporal(session)));
   const workerOk = temporalOk && report(await runCheck('worker', () => checkWorker(session)));
   if (temporalOk) report(await runCheck('search attributes', () => checkSearchAttributes(session)));
-  const storeOk = report(await runCheck('management etcd', () => checkStore(session)));
+  const storeOk = report(await runCheck('management etcd', () => checkManagementEtcd(session)));
   report(await checkManagerCertificates(session));
   const cluster = storeOk ? await clusterToCheck(session, options, report) : namedCluster(options);
   if (cluster === undefined)
@@ -97,7 +97,7 @@ async function checkSearchAttributes(session: Session): Promise<string> {
   });
 }
 
-async function checkStore(session: Session): Promise<string> {
+async function checkManagementEtcd(session: Session): Promise<string> {
   const clusters = await session.store().declarations.clusters();
   return clusters.length === 0
     ? 'reachable; no cluster is declared yet'
@@ -120,7 +120,7 @@ async function checkVault(session: Session, cluster: string): Promise<string> {
   return `unsealed; the worker can log in and read the CA of ${cluster}`;
 }
 
-/** Returns no checks until a declaration is accepted. */
+/** Checks the `kms` encryption provider. Returns an empty list if the cluster has no accepted declaration yet. */
 async function checkKms(session: Session, cluster: string): Promise<CheckResult[]> {
   const { declarations, encryption } = session.store();
   if ((await declarations.get(cluster, 'latest')) === undefined) return [];

@@ -29,15 +29,15 @@ const answeredApproval = (at: string, answer: 'approved' | 'rejected'): Approval
   answer: { answer, by: 'bob@bastion', at, ...(answer === 'rejected' && { reason: 'not today' }) },
 });
 
-test('an approval or rejection is listed with the operation that followed it', () => {
+test('an approval or rejection is listed with the next operation, or with the last operation if none followed', () => {
   const entries = [entry('2026-01-01T01:00:00.000Z'), entry('2026-01-01T02:00:00.000Z')];
   const answers = [
     answeredApproval('2026-01-01T00:30:00.000Z', 'approved'),
     answeredApproval('2026-01-01T01:30:00.000Z', 'rejected'),
     answeredApproval('2026-01-01T02:30:00.000Z', 'approved'),
   ];
-  const { answer: _none, ...open } = answeredApproval('2026-01-01T03:00:00.000Z', 'approved');
-  const withEvents = withAnswers(entries, [...answers, open]);
+  const { answer: _none, ...unanswered } = answeredApproval('2026-01-01T03:00:00.000Z', 'approved');
+  const withEvents = withAnswers(entries, [...answers, unanswered]);
   expect(withEvents.map((one) => one.answers?.map(({ fingerprint }) => fingerprint))).toEqual([
     ['2026-01-01T00:30:00.000Z'],
     ['2026-01-01T01:30:00.000Z', '2026-01-01T02:30:00.000Z'],

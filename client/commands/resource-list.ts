@@ -9,8 +9,8 @@ import type { Session } from '../session.ts';
 type ListOptions = ClusterOptions & OutputOptions;
 
 /**
- * `cke-client resource list`: reads the management etcd only, so it works while Temporal or the cluster is down. Exits with 3 if an
- * object was refused.
+ * `cke-client resource list`: reads the management etcd only, so it works while Temporal or the cluster is down. Exits with 3 if a
+ * resource is in the state `refused`.
  */
 export async function listResources(session: Session, options: ListOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);

@@ -36,7 +36,12 @@ describe('the signing CA and the trusted CAs at each stage of a rotation', () =>
     ['never rotated', undefined, undefined, undefined],
     ['both CAs are trusted', newRotation, 'root-1', ['root-1', 'root-2']],
     ['certificates are being reissued', { ...newRotation, stage: 'reissue' }, 'root-2', ['root-1', 'root-2']],
-    ['old credentials are left to expire', { ...newRotation, stage: 'overlap' }, 'root-2', ['root-1', 'root-2']],
+    [
+      'the rotation waits for old tokens to expire',
+      { ...newRotation, stage: 'overlap' },
+      'root-2',
+      ['root-1', 'root-2'],
+    ],
     ['the old CA is dropped', { ...newRotation, stage: 'drop-old' }, 'root-2', ['root-2']],
     ['the rotation is finished', { stage: 'settled', issuer: 'root-2' }, 'root-2', ['root-2']],
   ])('%s', (_, trust, signs, trusted) => {
@@ -75,7 +80,7 @@ describe('rolling back a rotation', () => {
     expect(rolledBackRotation({ ...newRotation, stage: 'drop-old' }, at)).toBeUndefined();
   });
 
-  test('after a rollback, new certificates record the abandoned CA in insteadOf, until the CA of a later rotation signs them', () => {
+  test('after a rollback, insteadOf names the dropped CA until a later rotation switches to a new signing CA', () => {
     const rolledBack = rolledBackRotation({ ...newRotation, stage: 'reissue' }, at);
     if (rolledBack === undefined) throw new Error('the rollback was refused');
     const issuerFields = { issuer: 'root-1', insteadOf: 'root-2' };
@@ -116,14 +121,13 @@ const wantedPeer = (trust: AuthorityTrust): Peer => {
 const isUpToDate = (peer: Peer, wanted: Peer): boolean =>
   peer.issuer === wanted.issuer && peer.trusts.join(' ') === wanted.trusts.join(' ');
 
-/** `bring` updates one node, `advance` enters the next stage, and `turn back` rolls the rotation back. */
-type Event = { kind: 'bring'; node: number } | { kind: 'advance' } | { kind: 'turn back' };
+type Event = { kind: 'update node'; node: number } | { kind: 'advance stage' } | { kind: 'roll back' };
 
 /** A random event: a node is updated, the stage advances if all nodes are up to date, or a person rolls the rotation back. */
 const event: fc.Arbitrary<Event> = fc.oneof(
-  { weight: 6, arbitrary: fc.record({ kind: fc.constant('bring' as const), node: fc.nat(4) }) },
-  { weight: 2, arbitrary: fc.constant({ kind: 'advance' as const }) },
-  { weight: 1, arbitrary: fc.constant({ kind: 'turn back' as const }) },
+  { weight: 6, arbitrary: fc.record({ kind: fc.constant('update node' as const), node: fc.nat(4) }) },
+  { weight: 2, arbitrary: fc.constant({ kind: 'advance stage' as const }) },
+  { weight: 1, arbitrary: fc.constant({ kind: 'roll back' as const }) },
 );
 
 describe('whatever the order in which nodes change, do any two of them trust each other at every moment?', () => {
@@ -132,9 +136,9 @@ describe('whatever the order in which nodes change, do any two of them trust eac
     let trust: AuthorityTrust = newRotation;
     for (const one of events) {
       const wanted = wantedPeer(trust);
-      if (one.kind === 'bring') peers[one.node] = wanted;
+      if (one.kind === 'update node') peers[one.node] = wanted;
       else if (trust.stage === 'settled') continue;
-      else if (one.kind === 'turn back') trust = rolledBackRotation(trust, at) ?? trust;
+      else if (one.kind === 'roll back') trust = rolledBackRotation(trust, at) ?? trust;
       else if (mayAdvance(peers, wanted)) trust = trustAfterStage('kubernetes', trust, at);
       const untrusted = peers.find(({ issuer }) => peers.some(({ trusts }) => !trusts.includes(issuer)));
       if (untrusted) return untrusted;

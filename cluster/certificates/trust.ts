@@ -48,8 +48,8 @@ export interface Rotation {
   without: string[];
   pods: PodPolicy;
   /**
-   * Set after a rollback: the name of the issuer that was dropped. Later certificate requests include this name. It
-   * distinguishes the certificates issued after the rollback from those that the same issuer signed before the rotation.
+   * Set after a rollback: the name of the issuer that the rollback dropped. Later certificate requests include this name, so that they
+   * differ from the requests made before the rotation, although both name the original issuer as the signer.
    */
   insteadOf?: string;
 }
@@ -58,8 +58,8 @@ export interface Rotation {
 export type AuthorityTrust = { stage: 'settled'; issuer: string; insteadOf?: string } | Rotation;
 
 /**
- * The trusted issuers of each CA. A CA that was never rotated has no entry. For such a CA, all its issuers in Vault are trusted, and the
- * default issuer signs.
+ * The trusted issuers of each CA. (An issuer is Vault's term for one certificate and key of a CA.) A CA that was never rotated has no
+ * entry: all its issuers in Vault are trusted, and the default issuer signs.
  */
 export type ClusterTrust = Partial<Record<Rotatable, AuthorityTrust>>;
 
@@ -127,7 +127,7 @@ export function rolledBackRotation(rotation: Rotation, at: string): Rotation | u
   const { from, to, stage, direction } = rotation;
   if (direction === 'back') return rotation;
   if (stage === 'drop-old') return undefined;
-  // In the stage `trust-both` the new issuer has signed nothing yet, so it can be dropped at once.
   const reversed = { ...rotation, from: to, to: from, since: at, direction: 'back' as const };
+  // In the stage `trust-both` the new issuer has signed nothing yet, so it can be dropped at once.
   return stage === 'trust-both' ? { ...reversed, stage: 'drop-old' } : { ...reversed, stage: 'reissue', insteadOf: to };
 }

@@ -15,8 +15,8 @@ interface ConfigLayers {
 }
 
 /**
- * Returns the text of a component's configuration file. As in CKE, the user's document overrides our defaults, and the forced values
- * override both. Objects are merged; all other values are replaced.
+ * Returns the text of a component's configuration file. As in Cybozu's CKE, the user's document overrides our defaults, and the forced
+ * values override both. Objects are merged; all other values are replaced.
  */
 export function configText({ apiVersion, kind, defaults, declared, forced }: ConfigLayers): string {
   const merged = overlay(overlay(defaults, declared ?? {}), forced);

@@ -16,8 +16,8 @@ interface ObservedChange {
 type Members = Extract<EtcdView, { state: 'observed' }>['members'];
 
 /**
- * Checks a change that removes control planes against the observed state of etcd (D-05, D-08). The returned problems include the member
- * counts. If there is no problem, the change may be accepted.
+ * Checks a change that removes control planes against the observed state of etcd (D-05, D-08). Returns an empty list if the change
+ * may be accepted.
  */
 export function controlPlaneRemovalProblems({ accepted, wished, etcd }: ObservedChange): Problem[] {
   const desiredNames = controlPlaneNames(wished);
@@ -72,7 +72,8 @@ export function lostMachinesProblems({ accepted, wished, view, lost }: LostMachi
 
 /**
  * Checks that a majority of the current etcd members stays (D-04). An earlier change may be accepted but unfinished, and the two changes
- * together could replace all members. Returns nothing if `majorityProblems`, which compares only the declarations, already refuses.
+ * together could replace all members. `majorityProblems` makes the same check on the declarations alone; if it already refuses the
+ * change, this function adds no second problem.
  */
 function currentMajorityProblems({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
   if (wished.update_strategy.rolling_replace || majorityProblems(accepted, wished).length > 0) return [];
@@ -91,13 +92,13 @@ function currentMajorityProblems({ accepted, wished }: Omit<ObservedChange, 'etc
  */
 function failureToleranceProblems(voters: Members, leaving: string[]): Problem[] {
   const down = voters.filter(({ node, sync }) => sync !== 'synced' && !leaving.includes(node));
-  const healthy = voters.filter(({ node, sync }) => sync === 'synced' && leaving.includes(node));
-  if (down.length === 0 || healthy.length === 0) return [];
+  const syncedLeaving = voters.filter(({ node, sync }) => sync === 'synced' && leaving.includes(node));
+  if (down.length === 0 || syncedLeaving.length === 0) return [];
   const remaining = voters.filter(({ node }) => !leaving.includes(node));
   const synced = remaining.length - down.length;
   const downText = down.map(({ node, sync }) => `${node} is ${sync}`).join(', ');
   return refusal(
-    `${healthy
+    `${syncedLeaving
       .map(({ node }) => node)
       .toSorted()
       .join(', ')} in sync would leave while ${downText}`,

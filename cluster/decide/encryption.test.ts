@@ -20,7 +20,7 @@ const recordAt = (stage?: KeyChangeStage): EncryptionRecord => ({
   ...(stage && { change: { stage, to: 'secretbox key-2', by: 'ann', since: '2026-01-01T00:00:00Z' } }),
 });
 
-/** A cluster with this encryption record. Each API server is configured for the corresponding record in `configured`. */
+/** A cluster with this encryption record. The API servers on cp-1, cp-2 and cp-3 run with the keys of the records in `configured`. */
 function clusterWithEncryption(
   record: EncryptionRecord,
   configured: EncryptionRecord[] = [record, record, record],
@@ -72,13 +72,13 @@ describe('reconciliation follows the encryption record', () => {
     ).toEqual([]);
   });
 
-  test.each<[declared: 'aescbc' | 'none' | 'secretbox' | undefined, said: string[]]>([
+  test.each<[declared: 'aescbc' | 'none' | 'secretbox' | undefined, reasons: string[]]>([
     [undefined, []],
     ['secretbox', []],
     ['aescbc', ['Secrets are still written with secretbox, and aescbc is declared']],
     ['none', ['Secrets are still written with secretbox, and none is declared']],
   ])(
-    'provider %s is declared: a blocker asks for a key rotation only if another provider is in use',
+    'provider %s is declared: a blocker asks for a key rotation only if Secrets are written with a different provider',
     (declared, reasons) => {
       const facts = clusterWithEncryption(recordAt());
       if (declared !== undefined)

@@ -15,8 +15,8 @@ type ObservedEtcd = Extract<EtcdObservation, { state: 'observed' }>;
 
 /**
  * Whether the member on a node may be restarted (I-03, A-06). With one or two control planes, a restart causes an outage. A user who
- * declares so few control planes accepts that outage, but decide() still waits for an approval if the policy requires one for outages.
- * Both decide() and the activity that restarts the member call this function.
+ * declares so few control planes accepts that outage, but decide() still waits for an approval if the approval policy requires one for
+ * outages. Both decide() and the activity that restarts the member call this function.
  */
 export function mayRestartMember(declaration: Declaration, etcd: EtcdObservation, node: string): Verdict {
   if (etcd.state === 'unobservable')
@@ -80,11 +80,12 @@ function restartOrder(etcd: ObservedEtcd, one: Placement): number {
 
 /**
  * Why the next member must not be restarted now. A member is restarted only while all others are in sync, and only if no restart has
- * failed. Otherwise a bad flag would break one member after the other. This is stricter than table T1 in docs/rules.md, which allows two
- * of five members to be down: with two members stopped, one more machine failure would stop writes.
+ * failed. Otherwise a bad flag would break one member after the other. Table T1 in docs/rules.md allows a restart while one of five
+ * members is down. This function does not: two members would then be stopped, and one more machine failure would stop writes.
  *
- * A learner, or a member that is known to be out of sync, waits only while the new spec is failing or still starting elsewhere
- * (`whyUnproven`). A member that can't be observed does not get this exception, since it may be in sync.
+ * There is one exception. The restart of a learner, or of a member that is known to be out of sync, waits only while the new spec is
+ * failing or still starting on another node (`whyUnproven`). The exception does not cover a member that can't be observed, since that
+ * member may be in sync.
  */
 function whyNotRestartMember(etcd: ObservedEtcd, members: Placement[], next: Placement): string | undefined {
   const member = memberOf(etcd, next);

@@ -5,7 +5,7 @@ import { converged, requireObservedNode } from './testing/fleet.ts';
 const timeAfterDays = (count: number): string =>
   new Date(Date.parse('2026-01-01T00:00:00Z') + count * 86_400_000).toISOString();
 
-/** `renew_before_hours` is 720 by default: thirty days. */
+/** The numbers are days until expiry. The renewal window (`renew_before_hours`) is the last 30 days by default. */
 test.each([
   ['no, while there is still time for the automatic renewal', 20, []],
   ['yes, once half of the renewal window has passed', 14, ['cp-1 etcd']],

@@ -34,7 +34,7 @@ interface DefaultSettings extends Partial<
   config?: ConfigDocument;
 }
 
-/** Cipher suites of TLS 1.2 with authenticated encryption. All suites of TLS 1.3 have authenticated encryption anyway. */
+/** The TLS 1.2 cipher suites with authenticated encryption (AEAD). TLS 1.3 needs no list, since all its suites are AEAD. */
 const aeadCipherSuites = [
   'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256',
   'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256',
@@ -75,7 +75,7 @@ const generations: readonly [Defaults, ...Defaults[]] = [
         audit_log_policy: auditPolicy,
       },
       'kube-controller-manager': { extra_args: [onLoopback, tlsCipherSuites] },
-      // The configuration file disables profiling, too, but security audits of a node read only the flag.
+      // The scheduler's configuration file also disables profiling, but security audits check only the command-line flag.
       'kube-scheduler': { extra_args: [onLoopback, '--profiling=false', tlsCipherSuites] },
       'kube-proxy': {
         config: {
@@ -116,7 +116,7 @@ const generations: readonly [Defaults, ...Defaults[]] = [
   },
 ];
 
-/** The generation for clusters that have no stored generation, because they were accepted before generations existed. */
+/** The generation for a cluster whose declaration was accepted before generations existed, and so has none stored. */
 export const firstDefaultsGeneration = 1;
 
 /** The newest generation: the highest value of `defaults:`, and the default for new clusters. */

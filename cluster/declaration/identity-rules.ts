@@ -32,7 +32,7 @@ export function nodeIdentityProblems({ nodes, fields }: DeclarationParts): Probl
   ];
 }
 
-/** Refuses a hostname that is the address of another node: the node would get a certificate that is valid for the other node (C-04). */
+/** Refuses a hostname that is another node's address: one node would get a certificate that is also valid for the other (C-04). */
 function hostnameCollisionProblems(nodes: RawNode[]): Problem[] {
   const canonical = (text: string | undefined) => (text === undefined ? undefined : canonicalAddress(text));
   const owners = new Map(nodes.map(({ address, index }) => [canonical(address), index]));

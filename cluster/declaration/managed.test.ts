@@ -8,8 +8,8 @@ import type { ServiceName } from './service-flags.ts';
 import { accepted, document, withKms } from './testing/minimal.ts';
 
 /**
- * Flags that we set and that a user may set again: the later value wins, or the two values are joined. An entry `component/flag` applies
- * to that component only.
+ * Flags that we set and that a user may set again: the user's value replaces ours, or is added to ours. An entry `component/flag`
+ * applies to that component only.
  */
 const overridableFlags = new Set([
   'admission-control-config-file',
@@ -72,11 +72,11 @@ describe('a user cannot set a flag or a mount that we already set for a componen
     );
     const unrestricted = reservedFlags.filter((flag) => flagRestriction(serviceName, flag.name, 'false') === 'free');
     expect(unrestricted.map((flag) => flag.name)).toEqual([]);
-    const unguarded = container.mounts.filter(
+    const unrestrictedMounts = container.mounts.filter(
       ({ destination }) =>
         !replaceableMounts.has(destination) && mountDestinationFinding(serviceName, destination) === undefined,
     );
-    expect(unguarded.map(({ destination }) => destination)).toEqual([]);
+    expect(unrestrictedMounts.map(({ destination }) => destination)).toEqual([]);
   });
 });
 

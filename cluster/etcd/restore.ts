@@ -3,9 +3,9 @@ import { allOf, allowed, refused, unknown } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
 export interface RestoreFacts {
-  /** Number of voters in sync, and of all voters; undefined while the cluster can't be observed. */
+  /** Number of voters in sync, and of all voters; undefined while etcd can't be queried. */
   voters: { synced: number; total: number } | undefined;
-  /** Nodes on which etcd runs; only used while the cluster can't be observed. */
+  /** Nodes on which an etcd process runs. They are named in the message if etcd can't be queried. */
   running?: readonly string[];
   /** The snapshot's etcd revision, as a decimal string. */
   snapshotRevision: string | undefined;

@@ -5,7 +5,7 @@ import type { LabNode } from '../../lab/lab-node.ts';
 import { p50AndP95Text, type Figure } from './figures.ts';
 import type { BenchLab } from './site.ts';
 
-/** Ways to end a container. The worker must undo `docker kill` and `docker rm -f`; Docker's restart policy undoes `kill -9`. */
+/** Ways to kill a container. After `kill -9`, Docker's restart policy brings it back; after the other two, the Temporal worker does. */
 const killMethods = ['docker kill', 'docker rm -f', 'kill -9'] as const;
 type KillMethod = (typeof killMethods)[number];
 
@@ -14,20 +14,21 @@ const maxRounds = 3;
 
 const timeoutMilliseconds = 60_000;
 
+/** Recovery times of Cybozu's CKE at its default reconcile interval of one minute, and at a shorter interval. */
 const cybozuCkeFigures: Partial<Record<Component, string>> = {
   'kube-scheduler': '42 s (3.4 s at an interval of 3 s)',
   rivers: '36 s (2.5 s at an interval of 3 s)',
 };
 
-/** For each component, the time from ending its container until it runs again. */
-export async function measureRecovery(site: BenchLab, rounds: number): Promise<Figure[]> {
+/** For each component, the time from killing its container until it runs again. */
+export async function measureRecovery(bench: BenchLab, rounds: number): Promise<Figure[]> {
   const figures: Figure[] = [];
   for (const component of components.filter((one) => one !== 'vault-kms')) {
     const times = new Map<KillMethod, number[]>(killMethods.map((method) => [method, []]));
     for (let round = 0; round < Math.min(rounds, maxRounds); round++)
       for (const method of killMethods) {
-        await site.waitUntilConverged();
-        times.get(method)?.push(await timeContainerRecovery(nodeFor(site, component, round), component, method));
+        await bench.waitUntilConverged();
+        times.get(method)?.push(await timeContainerRecovery(nodeFor(bench, component, round), component, method));
       }
     const ckeFigure = cybozuCkeFigures[component];
     figures.push({
@@ -36,7 +37,7 @@ export async function measureRecovery(site: BenchLab, rounds: number): Promise<F
       ...(ckeFigure !== undefined && { cke: ckeFigure }),
       ...(component === 'rivers' && { goal: '< 2 s' }),
     });
-    site.progress.log(`${component}: ${figures.at(-1)?.ours}`);
+    bench.progress.log(`${component}: ${figures.at(-1)?.ours}`);
   }
   return figures;
 }

@@ -6,7 +6,10 @@ import type { Component } from '../../cluster/components/component.ts';
 import { ensureCluster } from './cluster-setup.ts';
 import { printMeasurement, history, lab, percentile, reconcile, seconds, until } from './story.ts';
 
-/** Generous, because the machine may be busy. The reconcile interval is 15 minutes, so any recovery this fast is due to an event. */
+/**
+ * Generous, because the machine may be busy. The periodic reconcile runs only every 15 minutes, so a recovery within this time must
+ * be a direct reaction to the kill.
+ */
 const timeoutSeconds = 60;
 
 const victims: [Component, string][] = [
@@ -106,11 +109,11 @@ async function untilHistoryHasStep(step: string, since: number): Promise<void> {
   expect(entry.because).toMatch(/ on .* (died|was removed)/);
 }
 
-/** Waits for a history entry whose reason contains `death`. Docker itself restarts the container, so the entry has no step to look for. */
-async function untilHistoryHasReason(death: string, since: number): Promise<void> {
+/** Waits for a history entry with this reason. Docker itself restarts the container, so the entry has no step to look for. */
+async function untilHistoryHasReason(reasonText: string, since: number): Promise<void> {
   await until(
-    `an entry in history because ${death}`,
-    async () => (await history()).find(({ at, because }) => Date.parse(at) >= since && because.includes(death)),
+    `an entry in history because ${reasonText}`,
+    async () => (await history()).find(({ at, because }) => Date.parse(at) >= since && because.includes(reasonText)),
     { seconds: 60, everyMilliseconds: 500 },
   );
 }

@@ -18,7 +18,7 @@ const anything = z.unknown();
 
 let server: TestVault;
 let credentials: AppRoleCredentials;
-/** Uses the worker's own AppRole, so any call that the worker is not allowed to make fails here. */
+/** Uses the Temporal worker's own AppRole, so any call that the worker is not allowed to make fails here. */
 let vault: Vault;
 
 beforeAll(async () => {
@@ -30,7 +30,7 @@ beforeAll(async () => {
 
 afterAll(() => server.stop());
 
-/** Issues a certificate for the request, and returns the common name of the CA in the bundle that signed it. */
+/** Issues a certificate for the request, and returns the common name of the CA that signed it. The CA is looked up in `bundle`. */
 async function signerOf(request: CertificateRequest, bundle: string): Promise<string | undefined> {
   const { certificate } = await vault.issue({ cluster, request });
   const leaf = new X509Certificate(certificate);
@@ -45,7 +45,7 @@ const certificatesOf = (bundle: string): X509Certificate[] =>
     .map((pem) => new X509Certificate(pem));
 
 describe('a CA is rotated with the worker’s own AppRole', () => {
-  test.each(authorities)('%s: a new issuer is added, both sign, then the old one is removed', async (ca) => {
+  test.each(authorities)('%s: a new issuer is added, both can sign, then the old one is removed', async (ca) => {
     const from = await vault.currentIssuer({ cluster, of: ca });
     const to = 'root-2-abc123';
     expect(from).toBe('root-1');

@@ -142,8 +142,8 @@ describe('certificates', () => {
     expect((leaf.subjectAltName ?? '').split(', ').filter(Boolean).sort()).toEqual(names.sort());
     const usages = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2' };
     expect([...leaf.keyUsage].sort()).toEqual(request.usages.map((usage) => usages[usage]).sort());
-    const lifetime = (leaf.validToDate.getTime() - Date.now()) / 3_600_000;
-    expect(lifetime).toBeCloseTo(request.lifetimeHours, 0);
+    const lifetimeHours = (leaf.validToDate.getTime() - Date.now()) / 3_600_000;
+    expect(lifetimeHours).toBeCloseTo(request.lifetimeHours, 0);
     expect(Date.now() - leaf.validFromDate.getTime()).toBeGreaterThan(299_000);
     expect(issued).toMatchObject({
       kind,
@@ -201,7 +201,7 @@ describe('certificates', () => {
     ],
     ['to set another group', { organization: ['system:masters'] }, 'organizations: got system:masters'],
   ])(
-    'if somebody rewrites a role %s, its certificates are rejected, and init restores the role',
+    'if somebody changes a PKI role %s, issuing a certificate fails until init restores the role',
     async (_, change, got) => {
       const input = { cluster: 'alpha', request: requestForKind('kube-proxy') };
       const { parameters } = rolesWrittenByInit.find(({ name }) => name === 'kube-proxy') ?? {};
@@ -227,7 +227,7 @@ describe('certificates', () => {
     expect(leaf.subject).toContain('CN=alice@example.com');
   });
 
-  test('a lifetime beyond the limit fails, and the error names the fix', async () => {
+  test('a request for a longer lifetime than Vault allows fails, and the error suggests cke-client init', async () => {
     const request = { ...requestForKind('scheduler'), lifetimeHours: 100_000 };
     const complaint = await complaintOf(vault.issue({ cluster: 'alpha', request }));
     expect(complaint.code).toBe('VaultFailed');
@@ -243,7 +243,7 @@ describe('certificates', () => {
 });
 
 describe('secrets', () => {
-  test('the SSH key given to init is returned for any address', async () => {
+  test('the SSH key given to init is returned for any node address', async () => {
     expect(await vault.sshPrivateKey({ cluster: 'alpha', address: '10.0.0.11' })).toBe(sshPrivateKey);
   });
 
@@ -271,7 +271,7 @@ describe('secrets', () => {
 });
 
 describe('access', () => {
-  test('the worker logs in again automatically after its token is revoked', async () => {
+  test('the Temporal worker logs in again automatically after its token is revoked', async () => {
     const path = 'auth/token/revoke-accessor';
     const accessors = await server.operator.list({
       path: 'auth/token/accessors',
@@ -294,7 +294,7 @@ describe('access', () => {
     expect(keys).toEqual([sshPrivateKey, sshPrivateKey, sshPrivateKey]);
   });
 
-  test('with wrong credentials, the error names init as the fix', async () => {
+  test('with wrong credentials, the error suggests cke-client init', async () => {
     const complaint = await complaintOf(vault.sshPrivateKey({ cluster: 'unknown', address: '10.0.0.11' }));
     expect(complaint).toMatchObject({ code: 'VaultDenied', fix: 'cke-client init unknown' });
   });

@@ -31,7 +31,7 @@ beforeAll(ensureCluster);
 afterAll(() => apply(writeDeclaration()));
 
 test(
-  `with ${busyProcesses} busy processes, changes are still applied and no connection to a running machine is dropped`,
+  `with ${busyProcesses} busy processes, changes are still applied and no control plane aborts a TCP connection after a timeout`,
   { timeout: 1_800_000, retry: 0 },
   async () => {
     const before = abortsByNode();

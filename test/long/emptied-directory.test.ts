@@ -9,7 +9,7 @@ import { underLoad } from '../e2e/under-load.ts';
 const victim = 'cp-3';
 const asideDirectory = '/var/lib/put-aside';
 
-describe('an etcd member’s data directory is emptied without CKE’s knowledge', () => {
+describe('an etcd member’s data directory is emptied by hand', () => {
   const victimData = { directory: '' };
   beforeAll(ensureCluster);
   afterAll(async () => {
@@ -17,7 +17,7 @@ describe('an etcd member’s data directory is emptied without CKE’s knowledge
     if (code === 0) await putBack(victimData.directory);
   });
 
-  test('the member stays stopped and the status reports a blocker, while clients write', () =>
+  test('under write load, the member stays stopped and the status reports a blocker', () =>
     underLoad('an emptied data directory', async (load) => {
       load.excuse(victim);
       victimData.directory = await putDataAside(victim, asideDirectory);
@@ -53,7 +53,7 @@ describe('an etcd member’s data directory is emptied without CKE’s knowledge
     await lab.node(victim).tryExec(['docker', 'kill', 'etcd']);
   });
 
-  test('the member recovers automatically once its data is put back, while clients write', () =>
+  test('under write load, the member recovers automatically after its data is put back', () =>
     underLoad('an emptied data directory that is put back', async (load) => {
       load.excuse(victim);
       await putBack(victimData.directory);

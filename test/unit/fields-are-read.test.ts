@@ -19,7 +19,7 @@ function pathsIn({ properties = {}, items }: Schema, path = ''): string[] {
   return [...fields, ...inner];
 }
 
-/** The code that acts on a declaration. The schema, types and checks are excluded: they read every field without acting on it. */
+/** The source code that acts on a declaration. The schema, types and validation are excluded: they read fields without acting on them. */
 const code = globSync('{cluster,activities,workflows,worker,client}/**/*.ts', { cwd: root })
   .filter((file) => !/\.test\.ts$|\/testing\/|^cluster\/declaration\//.test(file))
   .map((file) => readFileSync(`${root}${file}`, 'utf8').replaceAll(/\/\*[^]*?\*\/|\/\/ .*/g, ''))
@@ -43,8 +43,8 @@ for (const [, before = '', fields = '', after = ''] of code.matchAll(destructuri
   }
 
 /**
- * Whether some code reads the field. A name with an underscore or a hyphen occurs only in declarations, so any occurrence counts.
- * Other names, such as `name`, count only if the code reads them from the field's parent object.
+ * Whether some code reads the field. Only fields of cluster.yaml have an underscore or a hyphen in their name, so any occurrence of such
+ * a name counts as a read. Any other field, such as `url`, counts only if the code reads it from the field's parent object.
  */
 function isRead(path: string): boolean {
   const [name = '', parent = 'declaration'] = path.replaceAll('[]', '').split('.').slice(1).toReversed();

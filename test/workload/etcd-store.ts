@@ -1,13 +1,13 @@
 import type { Etcd3 } from 'etcd3';
 import type { Outcome } from './history.ts';
 
-/** A value, and the version that guards a change to it. */
+/** A value and its version. A write succeeds only if the stored version is still the same. */
 export interface VersionedValue {
   readonly value: string;
   readonly version: string;
 }
 
-/** A key-value store, accessed through one server. A call that throws counts as unanswered. */
+/** A key-value store, accessed through one server. If a call throws, its outcome counts as unknown. */
 export interface Store {
   /** A linearizable read. Returns undefined if the object does not exist. */
   read(object: string): Promise<VersionedValue | undefined>;

@@ -7,7 +7,7 @@ import { newMembership } from './first-membership.ts';
 
 type MembershipUpdate = (membership: Membership | undefined) => Membership | undefined;
 
-/** Updates one node's membership in the etcd record by compare-and-swap (E-03). */
+/** Updates the record of a node's etcd membership, which is stored in the management etcd, by compare-and-swap (E-03). */
 export async function updateMembership(
   { store, fence }: EtcdPorts,
   mandate: NodeMandate,
@@ -23,7 +23,7 @@ export async function updateMembership(
   await store.records.putEtcdRecord(mandate.cluster, changed, { version, epoch: mandate.epoch });
 }
 
-/** Reads a node's etcd membership from the store. Returns undefined if there is none. */
+/** Reads a node's etcd membership from the management etcd. Returns undefined if there is none. */
 export async function recordedMembership(
   { store }: EtcdPorts,
   { cluster, node }: NodeMandate,
@@ -40,8 +40,8 @@ export async function requireMembership(ports: EtcdPorts, mandate: NodeMandate):
 }
 
 /**
- * Records a new membership, including the name of its data directory. This happens before the directory is created, so a retry uses the
- * same directory, and no other membership ever uses it.
+ * Records a new membership, including the name of its data directory. The name is recorded before the directory is created, so a retry
+ * uses the same directory, and no other membership ever uses that directory.
  */
 export function recordMembership(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   return updateMembership(ports, mandate, (membership) => {

@@ -6,7 +6,7 @@ import { whyOldIssuersRemain } from './trust.ts';
 import { playReversedRotation, reversedRotations } from './reversed-rotations.ts';
 
 test.each(reversedRotations)(
-  'credentials stay trusted when the rotation of $of is reversed while $while',
+  'credentials stay trusted when the rotation of $of is rolled back while $while',
   async (scenario) => {
     const { simulation } = await playReversedRotation(scenario, createSpecCache());
     const { world } = simulation;
