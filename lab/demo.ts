@@ -13,8 +13,8 @@ import { Progress } from './progress.ts';
 const system = 'forky';
 
 /**
- * `npm run demo` starts a lab and a worker, builds a cluster from examples/demo.yaml, runs a Deployment and sends requests to its Service.
- * Each phase reuses what already exists, so the demo can be run again no matter how the last run ended.
+ * `npm run demo` starts a lab and a Temporal worker, builds a cluster from examples/demo.yaml, runs a Deployment and sends requests to its
+ * Service. Each phase reuses what already exists, so the demo can be run again no matter how the last run ended.
  */
 async function demo(lab: Lab, progress: Progress): Promise<void> {
   await lab.up({ systems: [system] });

@@ -46,7 +46,7 @@ export interface Roots {
   readonly key: string;
   /** Path of the root file system on which images are based. */
   readonly base: string;
-  /** Path of the root file system of a `prepared` bookworm node. */
+  /** Path of the root file system of a bookworm node with the setup `prepared` (ready for Kubernetes). */
   readonly node: string;
 }
 
@@ -144,8 +144,8 @@ async function debootstrap({ system, packages, directory, detail }: DebootstrapO
 }
 
 /**
- * The Release files of an unreleased suite expire after a week, and a mirror may lag by more than that. So the expiry check is turned off;
- * signatures are still checked.
+ * The Release files of an unreleased suite expire after a week, and a mirror may lag by more than that. So the expiry check is turned off
+ * for forky. Signatures are still checked.
  */
 function aptOptionsOf(system: System): string[] {
   return system === 'forky' ? ['--aptopt=Acquire::Check-Valid-Until "false"'] : [];

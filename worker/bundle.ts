@@ -15,9 +15,9 @@ export const failureConverterPath = modulePath('../workflows/failure-converter',
 const packagedBundlePath = join(import.meta.dirname, 'workflow-bundle.js');
 
 /**
- * Loads the workflow code as one file. Uses the prebuilt bundle that CKE_WORKFLOW_BUNDLE names, as in the Docker image. Without that
- * variable, uses the package's bundle. If the package has no bundle, builds a bundle now. Throws if the named file is missing, because a
- * fallback would hide a broken image.
+ * Loads the workflow code as one file. If CKE_WORKFLOW_BUNDLE is set, as in the Docker image, reads that file. Throws if that file is
+ * missing, because a fallback would hide a broken image. Without the variable, reads the released package's bundle, or builds a bundle if
+ * there is none.
  */
 export async function loadWorkflowBundle(): Promise<string> {
   const prebuilt = env['CKE_WORKFLOW_BUNDLE'] || (existsSync(packagedBundlePath) && packagedBundlePath);

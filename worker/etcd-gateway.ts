@@ -21,7 +21,7 @@ export interface EtcdGatewayOptions {
   /** Connection to the management etcd, with all rights. */
   etcd: Pick<StoreConnection, 'read' | 'write'>;
   /** Returns a user's permissions in the management etcd. The list is empty if the user is unknown, or if the login was revoked. */
-  rightsOf: (person: string) => Promise<IPermission[]>;
+  rightsOf: (user: string) => Promise<IPermission[]>;
 }
 
 /**

@@ -11,13 +11,13 @@ import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './legacy-logins.ts'
 
 const caCreatedAt = new Date('2026-01-01T00:00:00Z');
 
-test('login files of release 0.1.0 work for 31 days after an upgrade, and never on a new manager', () => {
+test('login files of release 0.1.0 work for 31 days after the manager is upgraded, and never on a new installation', () => {
   expect(legacyLoginsExpireAt({ begun: caCreatedAt, renewed: new Date('2026-01-01T00:00:30Z') })).toBe(0);
   const end = legacyLoginsExpireAt({ begun: caCreatedAt, renewed: new Date('2026-02-01T00:00:00Z') });
   expect(new Date(end).toISOString()).toBe('2026-03-04T00:00:00.000Z');
 });
 
-test('a client without TLS reaches Temporal, which sees the certificate of the manager', async () => {
+test('the proxy forwards a client without TLS to Temporal, and presents the manager’s certificate', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'cke-former-logins-'));
   const authority = await createAuthority(directory);
   await authority.issue({ name: 'temporal', commonName: 'temporal', addresses: ['127.0.0.1'] });

@@ -10,14 +10,14 @@ const hashOf = (version: string): KmsKeyId => ({
 });
 const noAnswer: KmsKeyId = { state: 'unknown', because: 'no answer' };
 
-const notYet = 'the API server on cp-2 does not know of kms v2 yet: it polls its KMS plugin once a minute';
-const notSeen = "can't check whether the API server on cp-3 knows kms v2: no answer";
+const oldVersionMessage = 'the API server on cp-2 does not know of kms v2 yet: it polls its KMS plugin once a minute';
+const noAnswerMessage = "can't check whether the API server on cp-3 knows kms v2: no answer";
 
-test.each<[question: string, known: KmsKeyId[], without: string[], expected: string | undefined]>([
-  ['all know the new version', ['2', '2', '2'].map(hashOf), [], undefined],
-  ['one API server knows only the previous version', ['2', '1', '2'].map(hashOf), [], notYet],
-  ['one API server knows no version', [hashOf('2'), { state: 'known', hash: '' }, hashOf('2')], [], notYet],
-  ['one API server does not answer', [hashOf('2'), hashOf('2'), noAnswer], [], notSeen],
+test.each<[title: string, keyIds: KmsKeyId[], excludedNodes: string[], expected: string | undefined]>([
+  ['all API servers know the new version', ['2', '2', '2'].map(hashOf), [], undefined],
+  ['one API server knows only the previous version', ['2', '1', '2'].map(hashOf), [], oldVersionMessage],
+  ['one API server knows no version', [hashOf('2'), { state: 'known', hash: '' }, hashOf('2')], [], oldVersionMessage],
+  ['one API server does not answer', [hashOf('2'), hashOf('2'), noAnswer], [], noAnswerMessage],
   [
     'an API server that a person has excluded does not answer',
     [hashOf('2'), hashOf('2'), noAnswer],

@@ -32,10 +32,10 @@ export interface EtcdClusters extends MembershipClient {
   enableAuthentication(target: EtcdTarget): Promise<void>;
   /** Idempotent: a retry completes an interrupted attempt. @throws CkeError EtcdUnavailable, EtcdRefused, InvalidRequest */
   ensureUser(input: EtcdTarget & { wanted: EtcdUser }): Promise<void>;
-  /** Moves leadership to the member with this id, unless it leads already. @throws CkeError QuorumAtRisk, EtcdUnavailable, EtcdRefused */
+  /** Moves leadership to the member with the id `to`, unless it leads. @throws CkeError QuorumAtRisk, EtcdUnavailable, EtcdRefused */
   moveLeader(move: EtcdTarget & { to: string }): Promise<void>;
-  /** Streams a snapshot from an in-sync voter into a file under `order.directory`, and verifies the file (W-10). */
-  snapshot(order: EtcdTargetWithKnownMembers & SnapshotOptions): Promise<Snapshot>;
+  /** Streams a snapshot from an in-sync voter into a file under `input.directory`, and verifies the file (W-10). */
+  snapshot(input: EtcdTargetWithKnownMembers & SnapshotOptions): Promise<Snapshot>;
   /**
    * Reads one page of the keys under a prefix from an in-sync voter. Returns `query.mark(value)` in place of each value.
    * @throws CkeError EtcdUnavailable, EtcdRefused
@@ -58,14 +58,14 @@ const authStatusCacheMs = 300_000;
 export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = {}): EtcdClusters {
   const gateways = createEtcdGateways({ timeoutMs });
   const observer = { gateways, prober: createProber() };
-  const authEnabledAt = new Map<string, number>();
+  const authSeenEnabledAt = new Map<string, number>();
   const syncTracker = createSyncTracker();
 
   const authenticationOf = async (target: EtcdTarget, etcd: ObservedEtcd) => {
     const key = `${target.cluster} ${etcd.clusterId}`;
-    if (Date.now() - (authEnabledAt.get(key) ?? 0) < authStatusCacheMs) return 'enabled';
+    if (Date.now() - (authSeenEnabledAt.get(key) ?? 0) < authStatusCacheMs) return 'enabled';
     const state = await authenticationState(syncedGateway(target, etcd));
-    if (state === 'enabled') authEnabledAt.set(key, Date.now());
+    if (state === 'enabled') authSeenEnabledAt.set(key, Date.now());
     return state;
   };
   const syncedGateway = (target: EtcdTarget, etcd: ObservedEtcd): EtcdGateway => {
@@ -87,7 +87,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       return tracked;
     return { ...tracked, authentication: await authenticationOf(target, tracked) };
   };
-  /** Observes the members afresh, before or after a call. Throws EtcdUnavailable if etcd is unobservable. */
+  /** Observes the members afresh. Throws EtcdUnavailable if etcd is unobservable. */
   const observeOrThrow = async (target: EtcdTargetWithKnownMembers): Promise<ObservedEtcd> => {
     const etcd = await observeMembers(observer, target);
     if (etcd.state === 'unobservable') throw etcdUnavailableError(target.cluster, etcd.because);
@@ -150,7 +150,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       if (endpoint === undefined) throw etcdUnavailableError(input.cluster, 'none of its voters is in sync');
       const gateway = gateways.at(input, endpoint);
       const { revision } = await asCkeError(input.cluster, 'report its revision', gateway.status());
-      // If counting fails, the snapshot is still valid. Only restore drills need the key counts, for their comparison.
+      // If counting fails, the snapshot is still valid. Only restore drills (test restores of a snapshot) need the key counts.
       const keys = await gateway.countKeys(revision).catch(() => undefined);
       const alarms = [...new Set(etcd.members.flatMap((one) => one.alarms))];
       const { clusterId } = etcd;

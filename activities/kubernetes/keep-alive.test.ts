@@ -15,7 +15,7 @@ const agent = createKeepAliveAgent({ rejectUnauthorized: false });
 const requestCounts = new Map<unknown, number>();
 let server: Server;
 
-/** The server answers the first request on a connection and closes it on the second, like a server that ends idle connections. */
+/** The server answers a connection's first request. At the second request it closes the connection, as if after an idle timeout. */
 beforeAll(async () => {
   const authority = await createAuthority(directory);
   await authority.issue({ name: 'server', commonName: 'kube-apiserver', addresses: ['127.0.0.1'] });

@@ -21,7 +21,7 @@ export type OpenChannelResult =
 /** SSH_OPEN_CONNECT_FAILED (RFC 4254): sshd allowed the forwarding, but could not connect to the target. */
 const connectFailed = 2;
 
-/** A liveness probe that requests a channel to the directory `/`. sshd always refuses at once, which proves that it still answers. */
+/** A liveness probe: asks sshd to forward to `/`, which is not a socket. sshd refuses at once, and the refusal proves that it is alive. */
 export const livenessProbeRequest: ChannelRequest = (client, done) => client.openssh_forwardOutStreamLocal('/', done);
 
 /** Opens a channel within `milliseconds`. Never throws. */

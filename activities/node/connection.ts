@@ -69,8 +69,8 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
   };
 
   /**
-   * Logs in. If the server was unreachable last time, first waits for its SSH banner. This avoids reading keys from Vault and the
-   * management etcd at every attempt while the server is down.
+   * Logs in. If the server was unreachable last time, first waits for its SSH banner. This avoids reading the private key from Vault
+   * and the host key from the management etcd at every attempt while the server is down.
    */
   const logIn = async (): Promise<Login> => {
     if (!wasUnreachable(lastFailure)) return sshLogin({ ...options, ticket }, openStream);
@@ -182,7 +182,7 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       if ('stream' in result) return result.stream;
       const output = await execute(result.client, diagnosticCommand, deadlines).catch(() => '');
       const error = diagnose(target, output, result.refusal);
-      // The user's groups and sshd's configuration are read only at login. Drop the connection, so that the next login picks up a fix.
+      // The user's groups and sshd's configuration are read only at login. Drop the connection, so that the next login sees any changes.
       if (
         currentLogin?.client === result.client &&
         ['DockerDenied', 'DockerForwardingOff'].includes(error.complaint.code)
@@ -221,8 +221,9 @@ interface Failure {
 }
 
 /**
- * For this long after a failed login, callers fail fast with the same error, and new logins continue in the background. The watch on the
- * node's Docker events retries more often than this, so callers keep failing fast while a watched node is down.
+ * For this long after a failed login, callers fail fast with the same error, and new logins continue in the background. The stream of a
+ * watched node's Docker events reconnects more often than this, and each failed login restarts the window. So callers keep failing fast for
+ * as long as a watched node is down.
  */
 const failFastWindowMilliseconds = 3 * 60_000;
 
@@ -237,9 +238,9 @@ function wasUnreachable(failure: Failure | undefined): boolean {
   return failure?.error instanceof CkeError && failure.error.complaint.code === 'NodeUnreachable';
 }
 
-function loginOrFailFast(dialling: Promise<Login>, lastError: unknown): Promise<Login> {
+function loginOrFailFast(pendingLogin: Promise<Login>, lastError: unknown): Promise<Login> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(lastError), failFastMilliseconds);
-    dialling.then(resolve, reject).finally(() => clearTimeout(timer));
+    pendingLogin.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

@@ -3,7 +3,7 @@ const maxConcurrentLogins = 20;
 
 /** The priority and state of an SSH login in the queue. */
 export interface LoginTicket {
-  /** What needs the login. A login for a Docker call goes before a login that only a stream needs, such as Docker's event stream. */
+  /** What needs the login. A login for a Docker API call has priority over a login for a stream, such as Docker's event stream. */
   wantedBy: 'a stream' | 'a call';
   /** While the login is queued, deadlines of the calls that wait for it are suspended. */
   state: 'queued' | 'not queued';
@@ -18,8 +18,8 @@ const waiting: QueuedLogin[] = [];
 let running = 0;
 
 /**
- * Runs a login when a slot is free. Logins for Docker calls go first. The slots exist to limit CPU use. A login that waits for a
- * silent server uses no CPU, so it can call `releaseSlot` to free its slot early.
+ * Runs a login when a slot is free. Logins for Docker calls go first. The slots exist to limit CPU use. A login that waits for an
+ * unresponsive server uses no CPU, so it can call `releaseSlot` to free its slot early.
  */
 export async function runQueuedLogin<T>(
   ticket: LoginTicket,

@@ -6,13 +6,13 @@ import { describeFileError } from '../../cluster/file-errors.ts';
 import type { PayloadKeyring } from './keyring.ts';
 import { isValidPass, isSameSecret } from './pass.ts';
 
-/** The settings in the `temporal` section that control who may use the codec server. */
+/** The settings in the `temporal` section that control who may use the codec server, which decrypts Temporal's payloads. */
 export interface CodecAccessSettings {
   /** The setting `codec_server`. The Host header of a request must be the host of this address, or a loopback host. */
   address: string;
   /** The setting `ui`. The URL of the Web UI, which is the only origin that may call the codec server from a browser. */
   ui?: string | undefined;
-  /** The token in `codec_token_file`. A caller can present it instead of a pass (an expiring signed token; see `pass.ts`). */
+  /** The token in `codec_token_file`. A caller can present it instead of a pass (a signed credential that expires; see `pass.ts`). */
   token?: string | undefined;
   /**
    * The setting `codec_login`. If true, only callers with a pass or the token are accepted. If false, any program on this machine may

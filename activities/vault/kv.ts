@@ -4,11 +4,11 @@ import { canonicalJson } from '../../cluster/canonical.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { VaultClient } from './client.ts';
 
-/** One value in KV version 2. */
+/** The arguments for reading or writing one value in Vault's KV secrets engine, version 2. */
 export interface ValueCall<T> {
   client: VaultClient;
   token: string;
-  /** API path of its latest version, `MOUNT/data/NAME`. */
+  /** API path of the value's latest version, `MOUNT/data/NAME`. */
   path: string;
   shape: z.ZodType<T>;
 }
@@ -37,16 +37,16 @@ async function readLatest<T>({
 }
 
 export interface ValueChange<T> {
-  /** Computes the new value from the present one. */
-  next: (present: T | undefined) => Promise<T>;
+  /** Computes the new value from the current value. */
+  next: (current: T | undefined) => Promise<T>;
   /** Allows a deleted value to be written anew instead of failing. Set this only if nothing depends on the old value. */
   whenDeleted?: 'write again';
 }
 
 /**
- * Replaces the value with `next(present value)`, by check-and-set on its version. Returns `kept` when nothing had to be written. Retries
+ * Replaces the value with `next(current value)`, by check-and-set on its version. Returns `kept` when nothing had to be written. Retries
  * if another writer changed the value first, or if a newly created mount does not accept writes yet.
- * @throws CkeError NotInitialised for a value that was deleted and can't be replaced
+ * @throws CkeError NotInitialised if the value was deleted and `whenDeleted` is not set
  */
 export async function updateValue<T extends Record<string, unknown>>(
   call: ValueCall<T> & ValueChange<T>,
@@ -54,10 +54,10 @@ export async function updateValue<T extends Record<string, unknown>>(
   const { client, token, path, next, whenDeleted } = call;
   for (let attempt = 1; ; attempt++) {
     try {
-      const { value: present, version } = await readLatest(call);
-      if (present === null && version > 0 && whenDeleted === undefined) throw deletedSecretError(path, version);
-      const value = await next(present ?? undefined);
-      if (present !== null && canonicalJson(present) === canonicalJson(value)) return { value, done: 'kept' };
+      const { value: current, version } = await readLatest(call);
+      if (current === null && version > 0 && whenDeleted === undefined) throw deletedSecretError(path, version);
+      const value = await next(current ?? undefined);
+      if (current !== null && canonicalJson(current) === canonicalJson(value)) return { value, done: 'kept' };
       const body = { options: { cas: version }, data: value };
       await client.write({ path, token, body, shape: z.unknown() });
       return { value, done: 'written' };

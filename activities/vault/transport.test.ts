@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createAuthority } from '../../test/fixtures/etcd-certificates.ts';
 import { createTransport } from './transport.ts';
 
-test('a request is not sent again if its response breaks off, because Vault has executed it', async () => {
+test('a request is not sent again if its response is cut off, because Vault has already executed the request', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'cke-transport-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const authority = await createAuthority(directory);

@@ -83,7 +83,7 @@ async function follow(cluster: string, handle: Handle, { output, wait }: Destroy
         return current.left.length === 0 ? exitCodes.ok : exitCodes.attention;
       }
       if (!wait && current.stage !== 'beginning') {
-        print({ data: { cluster, ...current }, format: output, asText: () => begunText(cluster) });
+        print({ data: { cluster, ...current }, format: output, asText: () => destructionStartedText(cluster) });
         return exitCodes.ok;
       }
     } catch (error) {
@@ -101,7 +101,7 @@ async function follow(cluster: string, handle: Handle, { output, wait }: Destroy
   return exitCodes.detached;
 }
 
-const begunText = (cluster: string) =>
+const destructionStartedText = (cluster: string) =>
   `${cluster} is being destroyed.\nNext: cke-client destroy --cluster ${cluster} shows the progress`;
 
 /** Returns the workflow's progress, or its result if the workflow has ended. */

@@ -1,7 +1,7 @@
 import type { Component } from '../components/component.ts';
 import type { CertificateKind } from './certificate.ts';
 
-/** The holder of a certificate: a component on the nodes, this program (`worker`), people, or applications and webhooks in the cluster. */
+/** The holder of a certificate: a component on the nodes, the Temporal worker, people, or applications and webhooks in the cluster. */
 export type Holder = Component | 'worker' | 'people' | 'applications' | 'webhooks';
 
 export interface CertificateLocation {
@@ -11,7 +11,7 @@ export interface CertificateLocation {
    * description in words.
    */
   places: string[];
-  /** `declared` is `certificates.lifetime_hours`; `as asked` is chosen by the person who requests the certificate. */
+  /** `declared`: `certificates.lifetime_hours` sets the lifetime. `as asked`: the person who requests the certificate chooses it. */
   lifetime: 'declared' | '2 hours' | 'as asked';
 }
 

@@ -28,6 +28,6 @@ export function hasMembershipEnded(
 
 function canCleanUpNow(facts: Facts, node: string): boolean {
   if (facts.setAside.some((entry) => entry.node === node && entry.step === 'retire-etcd-member')) return false;
-  const seen = facts.observation.departing?.[node]?.seen ?? usableNode(facts, node);
-  return seen?.state === 'observed' && isPrepared(seen);
+  const observedNode = facts.observation.departing?.[node]?.seen ?? usableNode(facts, node);
+  return observedNode?.state === 'observed' && isPrepared(observedNode);
 }

@@ -12,16 +12,16 @@ export const rollOutRivers: PhaseRule = (facts) => {
   return rollOut(placements(facts, 'rivers', nodes), { atOnce: update_strategy.max_concurrent_updates });
 };
 
-/** Rolls out etcd-rivers to control planes, whose API servers need it, and to workers if `on_workers` is set. */
+/** Rolls out etcd-rivers to control planes, whose API servers need it, and to worker nodes if `on_workers` is set. */
 export const rollOutEtcdRivers =
-  (onControlPlanes: Blocks): PhaseRule =>
+  (controlPlaneBlocks: Blocks): PhaseRule =>
   (facts) => {
     const { declaration } = facts;
     const workersWithProxy = workers(declaration).filter((node) =>
       componentsOf(declaration, node).includes('etcd-rivers'),
     );
     return combine([
-      rollOut(controlPlaneEtcdRivers(facts), { atOnce: 1, ...limitsOf(facts, onControlPlanes) }),
+      rollOut(controlPlaneEtcdRivers(facts), { atOnce: 1, ...limitsOf(facts, controlPlaneBlocks) }),
       rollOut(placements(facts, 'etcd-rivers', workersWithProxy), {
         atOnce: declaration.update_strategy.max_concurrent_updates,
       }),
@@ -72,8 +72,8 @@ const isAwaitingRecreation = (one: Placement): boolean =>
   one.drift !== undefined && !isRunning(one.condition) && one.aside === undefined;
 
 /**
- * An etcd-rivers that Docker is about to restart may work again at any moment. Replacing it could then cut off a working API server, so
- * the replacement waits while an API server or etcd-rivers on another node is down.
+ * If Docker is about to restart a node's etcd-rivers, that container may work again at any moment. Replacing it could then cut a
+ * working API server off from etcd. So the replacement waits while an API server or etcd-rivers on another node is unhealthy.
  */
 export function whileEtcdRiversMayRecover(facts: Facts): ReturnType<Block> {
   const all = [...apiServerPlacements(facts), ...controlPlaneEtcdRivers(facts)];

@@ -8,8 +8,8 @@ const maxListedIndividually = 10;
 const maxReasons = 50;
 
 /**
- * Merges blockers that have the same reason, because a failing canary can hold back thousands of nodes. The merged blocker reports the
- * number of nodes and the first few node names.
+ * Merges blockers that have the same reason, because a failure on the first node of a rollout can block thousands of nodes. The merged
+ * blocker reports the number of nodes and the first few node names.
  */
 export function mergeBlockersByReason(facts: Facts, blockers: Blocker[]): Blocker[] {
   if (blockers.length <= maxListedIndividually) return blockers;
@@ -33,7 +33,7 @@ export function mergeBlockersByReason(facts: Facts, blockers: Blocker[]): Blocke
   return [...groups.slice(0, maxReasons).flat(), overflow];
 }
 
-/** Merges waits that have the same reason. The merged wait is the first wait, with "and N others" appended to its `on`. */
+/** Merges waits that have the same reason. The merged wait is the first wait, with "and N others" appended to the field `on`. */
 export function mergeWaitsByReason(facts: Facts, waits: Wait[]): Wait[] {
   if (waits.length <= maxListedIndividually) return waits;
   const mask = nodeAndNumberMasker(facts);

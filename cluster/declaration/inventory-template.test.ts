@@ -52,7 +52,7 @@ describe('a mistake is reported with its line in the template', () => {
     ['no inventory', text.replace(/inventory:\n.*\n/, ''), 'required /inventory undefined'],
     ['two inventories', text.replace('  sabakan', '  command: [machines]\n  sabakan'), 'one-of /inventory 4'],
     [
-      'a generic inventory with an unencrypted URL',
+      'an inventory with an http:// URL in the field url',
       text.replace(/sabakan.*/, 'url: http://10.0.0.5/'),
       'invalid-url /inventory/url 5',
     ],
@@ -80,7 +80,7 @@ describe('a mistake is reported with its line in the template', () => {
   });
 });
 
-test('empty addresses, as in CKE’s templates, are accepted', () => {
+test('empty addresses, as in the original CKE’s templates, are accepted', () => {
   expect(accepted(text.replaceAll('user: cke', 'address: "", user: cke')).fleet.workers).toHaveLength(2);
 });
 

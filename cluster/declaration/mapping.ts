@@ -4,7 +4,7 @@ import type { PathStep } from './problem.ts';
 export type Mapping = Record<string, unknown>;
 
 /** Reports a field that uses the syntax of an older release. Takes the field's path, its value, and the syntax to use instead. */
-export type ReportOldSyntax = (steps: PathStep[], value: unknown, replacement: string) => void;
+export type ReportOldSyntax = (path: PathStep[], value: unknown, replacement: string) => void;
 
 export function isMapping(value: unknown): value is Mapping {
   return typeof value === 'object' && value !== null && !Array.isArray(value);

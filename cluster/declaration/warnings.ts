@@ -16,7 +16,7 @@ export function warningsFor(declaration: Declaration): Problem[] {
   return [
     ...untestedVersionWarnings(declaration),
     ...overwrittenFields(declaration),
-    ...allocationWarnings(declaration),
+    ...clusterCidrFlagWarnings(declaration),
     ...masterLabelAndTaintWarnings(declaration),
     ...emptyPoolWarnings(declaration),
     ...shortLivedCertificates(declaration),
@@ -81,10 +81,10 @@ function configValueAt(config: ConfigDocument | undefined, field: string[]): unk
 }
 
 /**
- * Warns if the pod subnet is set with the flag --cluster-cidr, as CKE's documentation describes, instead of with `pod_subnet`. Also warns
- * if that subnet contains a node's address.
+ * Warns if the pod subnet is set with the flag --cluster-cidr, as in the original CKE, instead of with `pod_subnet`. Also warns if that
+ * subnet contains a node's address.
  */
-function allocationWarnings({ options, nodes }: Declaration): Problem[] {
+function clusterCidrFlagWarnings({ options, nodes }: Declaration): Problem[] {
   return options['kube-controller-manager'].extra_args.flatMap((entry, index) => {
     const flag = flagOf(entry);
     if (flag?.name !== 'cluster-cidr') return [];

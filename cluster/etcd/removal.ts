@@ -27,9 +27,9 @@ export interface RemoveHealthyVoter {
 }
 
 /**
- * Whether a voter in sync may be removed. The remaining voters must be a quorum (I-02, I-08). They must also tolerate one more failure
+ * Whether an in-sync voter may be removed. The remaining voters must be a quorum (I-02, I-08). They must also tolerate one more failure
  * (I-03), unless the cluster shrinks to fewer than three members. The voter must be neither the leader (I-08) nor the last voter (I-10).
- * No other change may be under way (I-04, I-15).
+ * No other change may be under way (I-04, I-15). docs/rules.md explains the rule numbers.
  */
 export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
   const { etcd, memberId, wantedSize, staying, stableSeconds } = removal;
@@ -149,8 +149,8 @@ export interface RemoveLearner {
 }
 
 /**
- * Whether a learner may be removed. A learner has no vote, so a quorum that can commit the removal is enough. But we only remove learners
- * that we added (I-13).
+ * Whether a learner may be removed. A learner has no vote, so a quorum that can commit the removal is enough. But this program removes only
+ * learners that it added (I-13).
  */
 export function mayRemoveLearner({ etcd, memberId, recorded }: RemoveLearner): Verdict {
   const member = memberById(etcd, memberId);
@@ -159,7 +159,7 @@ export function mayRemoveLearner({ etcd, memberId, recorded }: RemoveLearner): V
   return allOf(isOurs(member, recorded), hasQuorum(etcd));
 }
 
-/** Whether we added this learner: its id is on record, or our addition was interrupted before the id was recorded. */
+/** Whether this program added the learner: its id is recorded, or the step that added it was interrupted before recording the id. */
 function isOurs(member: EtcdMember, recorded: Membership | undefined): Verdict {
   if (recorded?.memberId === member.id) return allowed;
   if (recorded?.state === 'first-start' && recorded.memberId === undefined && member.name === '') return allowed;

@@ -1,6 +1,6 @@
 import { CkeError } from '../errors.ts';
 
-/** An application's own etcd user: it may read and write the keys below a prefix. */
+/** An etcd user for an application. The user may read and write the keys below a prefix. */
 export interface EtcdUser {
   /** The common name of the user's certificate. */
   user: string;
@@ -12,7 +12,7 @@ export interface EtcdUser {
 const kubernetesKeyPrefix = '/registry/';
 const reservedRoles = ['root', 'kube-apiserver', 'etcd-rivers'];
 
-/** @throws CkeError InvalidRequest for a prefix that would give access to Kubernetes' keys, or for one of our own roles */
+/** @throws CkeError InvalidRequest for a prefix that would give access to Kubernetes' keys, or for a reserved role */
 export function requireSafeEtcdUser({ role, prefix }: EtcdUser): void {
   if (prefix === '' || kubernetesKeyPrefix.startsWith(prefix) || prefix.startsWith(kubernetesKeyPrefix))
     throw refused(

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { apiEndpointsObject, apiEndpointSlice } from './api-endpoints.ts';
 
-test('both objects mark the addresses that are not ready, and the EndpointSlice is sorted by address', () => {
+test('the Endpoints and the EndpointSlice mark the addresses that are not ready, and the slice is sorted by address', () => {
   const endpoints = { ready: ['10.0.0.13', '10.0.0.11'], notReady: ['10.0.0.12'] };
   expect(apiEndpointsObject(endpoints)['subsets']).toEqual([
     {
@@ -25,6 +25,6 @@ test('a draining address is marked terminating and serving, so that clients with
   ]);
 });
 
-test('without any endpoint there is no subset: the API refuses an empty one', () => {
+test('an Endpoints object without addresses has no subset, because the API server refuses an empty subset', () => {
   expect(apiEndpointsObject({ ready: [], notReady: [] })['subsets']).toEqual([]);
 });

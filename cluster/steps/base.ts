@@ -19,7 +19,7 @@ export interface ContainerTarget extends Target {
 
 export interface StepBase {
   disruption: Disruption;
-  /** The risk for which the approval policy may require an approval of this step. Set by decide(). */
+  /** The kind of risk that this step carries. The approval policy may require an approval for that kind. Set by decide(). */
   risk?: ApprovalReason;
   /** Fingerprints of the approvals that allow the step, if it needed any. */
   approvals?: string[];

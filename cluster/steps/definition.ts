@@ -18,9 +18,9 @@ export interface StepDefinition<S extends StepBase> {
   phase(step: S): Phase;
   /** One line for people, e.g. `run kube-scheduler on cp-2: extra_args changed`. */
   title(step: S): string;
-  /** The units that run in parallel, each a sequence of activities. */
+  /** Splits the step into units, which run in parallel. Each unit is a sequence of activities. */
   units(step: S, mandate: Mandate): Unit[];
-  /** Applies the result of a successful step to the observation, for the forecast of `plan`. */
+  /** Predicts the step's effect for `cke-client plan`: changes the draft observation as if the step had succeeded. */
   after(step: S, draft: Draft, effects: Effects): void;
 }
 

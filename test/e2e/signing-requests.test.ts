@@ -18,7 +18,7 @@ interface CsrOptions {
 }
 
 const requests = ['story-alice', 'story-server', 'story-other'];
-const [alice = '', server = '', other = ''] = requests;
+const [aliceCsr = '', serverCsr = '', otherSignerCsr = ''] = requests;
 const key = join(lab.paths.directory, 'alice.key');
 const certificate = join(lab.paths.directory, 'alice.crt');
 
@@ -52,10 +52,10 @@ describe('kubectl certificate approve', () => {
 
   test('the certificate is issued, and gives kubectl the permissions of the certificate’s group', async () => {
     const signer = 'kubernetes.io/kube-apiserver-client';
-    await createAndApprove({ name: alice, subject: '/O=story-viewers/CN=alice', signer, usages: ['client auth'] });
-    const begun = performance.now();
-    const issued = await until('the certificate', async () => (await csrStatus(alice)).certificate, { seconds: 60 });
-    printMeasurement('from the approval to the certificate', seconds(performance.now() - begun));
+    await createAndApprove({ name: aliceCsr, subject: '/O=story-viewers/CN=alice', signer, usages: ['client auth'] });
+    const approvedAt = performance.now();
+    const issued = await until('the certificate', async () => (await csrStatus(aliceCsr)).certificate, { seconds: 60 });
+    printMeasurement('from the approval to the certificate', seconds(performance.now() - approvedAt));
     writeFileSync(certificate, Buffer.from(issued, 'base64'));
 
     const kubeconfig = readFileSync(lab.paths.kubeconfig, 'utf8');
@@ -75,14 +75,14 @@ describe('kubectl certificate approve', () => {
     rmSync(file);
   });
 
-  test('a request that breaks its signer’s rule fails and names the rule; a request for another signer is ignored', async () => {
+  test('a request that breaks its signer’s rule is marked Failed, naming the rule; other signers’ requests are ignored', async () => {
     const usages = ['server auth', 'digital signature'];
-    await createAndApprove({ name: other, subject: '/CN=web', signer: 'example.com/own', usages });
-    await createAndApprove({ name: server, subject: '/CN=web', signer: 'kubernetes.io/kubelet-serving', usages });
-    const failed = async () => (await csrStatus(server)).conditions?.find(({ type }) => type === 'Failed');
+    await createAndApprove({ name: otherSignerCsr, subject: '/CN=web', signer: 'example.com/own', usages });
+    await createAndApprove({ name: serverCsr, subject: '/CN=web', signer: 'kubernetes.io/kubelet-serving', usages });
+    const failed = async () => (await csrStatus(serverCsr)).conditions?.find(({ type }) => type === 'Failed');
     const { message } = await until('the condition Failed', failed, { seconds: 60 });
     expect(message).toContain('"system:nodes" alone');
-    expect(await csrStatus(server)).not.toHaveProperty('certificate');
-    expect(await csrStatus(other)).toEqual({ conditions: [expect.objectContaining({ type: 'Approved' })] });
+    expect(await csrStatus(serverCsr)).not.toHaveProperty('certificate');
+    expect(await csrStatus(otherSignerCsr)).toEqual({ conditions: [expect.objectContaining({ type: 'Approved' })] });
   });
 });

@@ -9,7 +9,10 @@ import { packTar } from '../../activities/node/tar.ts';
 /** The files of one hollow (simulated) node, as seen through `cke-files`, the helper container that installs files. */
 export interface HollowFiles {
   write: (archive: Readable) => Promise<void>;
-  /** Like the script in `cke-files`: runs the queued file operations, then switches each pending file set to its new generation. */
+  /**
+   * Like the script in `cke-files`: runs the queued file operations, then switches each pending file set (files that are replaced together)
+   * to its new generation (version).
+   */
   publish: () => void;
   /** The value of Docker's path-stat header for a path, or undefined if the path does not exist. */
   stat: (path: string) => string | undefined;
@@ -25,8 +28,8 @@ const [directoryMode, linkMode] = [2 ** 31, 2 ** 27];
 /** The CNI programs exist on every node. */
 const cniDirectory = `${hostPrefix}/opt/cni/bin`;
 
-/** Keeps files in memory. If `disk` is given, published files are also written under that directory, for real programs to read. */
-export function createHollowFiles(disk?: string): HollowFiles {
+/** Keeps files in memory. If `diskDirectory` is given, published files are also written there, for real programs to read. */
+export function createHollowFiles(diskDirectory?: string): HollowFiles {
   const files = new Map<string, Buffer>();
   const directories = new Set<string>();
   /** The current generation of each file set, keyed by the set's directory. */
@@ -40,7 +43,7 @@ export function createHollowFiles(disk?: string): HollowFiles {
     for (const path of files.keys())
       if (path.startsWith(`${directory}/`) && !path.startsWith(keptPrefix)) files.delete(path);
   };
-  const onDisk = (path: string): string => `${disk}${path.slice(hostPrefix.length)}`;
+  const pathOnDisk = (path: string): string => `${diskDirectory}${path.slice(hostPrefix.length)}`;
 
   const applyOperation = (line: string): void => {
     const [verb = '', path = ''] = line.split('\t');
@@ -51,11 +54,11 @@ export function createHollowFiles(disk?: string): HollowFiles {
   const switchSet = (set: string, generation: string): void => {
     currentGenerations.set(set, generation);
     removeBelow(set, `${set}/${generation}/`);
-    if (disk === undefined) return;
+    if (diskDirectory === undefined) return;
     const root = set.slice(0, set.indexOf('/.sets/'));
     for (const [path, bytes] of files) {
       if (!path.startsWith(`${set}/${generation}/`)) continue;
-      const target = onDisk(`${root}/${path.slice(`${set}/${generation}/`.length)}`);
+      const target = pathOnDisk(`${root}/${path.slice(`${set}/${generation}/`.length)}`);
       mkdirSync(dirname(target), { recursive: true });
       writeFileSync(`${target}.next`, bytes);
       renameSync(`${target}.next`, target);
@@ -68,8 +71,8 @@ export function createHollowFiles(disk?: string): HollowFiles {
         const path = `/${entry.header.name.replace(/\/$/, '')}`;
         if (entry.header.type === 'directory') directories.add(path);
         else files.set(path, await buffer(entry));
-        if (disk !== undefined && entry.header.type === 'directory' && path.startsWith(`${hostPrefix}/var/`))
-          mkdirSync(onDisk(path), { recursive: true, mode: 0o700 });
+        if (diskDirectory !== undefined && entry.header.type === 'directory' && path.startsWith(`${hostPrefix}/var/`))
+          mkdirSync(pathOnDisk(path), { recursive: true, mode: 0o700 });
         entry.resume();
       }
     },
@@ -94,8 +97,9 @@ export function createHollowFiles(disk?: string): HollowFiles {
     async read(path) {
       const bytes = files.get(resolve(path));
       if (bytes !== undefined) return packTar([{ type: 'file', name: path, mode: 0o600, bytes }]);
-      if (disk === undefined || !path.startsWith(`${hostPrefix}/var/`) || !existsSync(onDisk(path))) return undefined;
-      const names = readdirSync(onDisk(path));
+      if (diskDirectory === undefined || !path.startsWith(`${hostPrefix}/var/`) || !existsSync(pathOnDisk(path)))
+        return undefined;
+      const names = readdirSync(pathOnDisk(path));
       return packTar(names.map((name) => ({ type: 'file', name, mode: 0o600, bytes: Buffer.alloc(0) })));
     },
     published(path) {

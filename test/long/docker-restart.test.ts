@@ -29,7 +29,7 @@ describe('Docker is restarted on a node', () => {
     const before = await podContainer();
     const processBefore = await pidAndStartTimeOf(before.id);
     await lab.endWorkers();
-    const begun = performance.now();
+    const startedAt = performance.now();
     await lab.node(node).stopService('dockerd');
     await until('a stopped Docker', dockerIsDown, { seconds: 30 });
     expect(await pidAndStartTimeOf(before.id), 'the pod’s process while Docker is down').toBe(processBefore);
@@ -38,7 +38,7 @@ describe('Docker is restarted on a node', () => {
       await until(`${name} after the restart`, () => isRunning(name), { seconds: 60 });
     printMeasurement(
       'from Docker’s restart until the components run, without a Temporal worker',
-      seconds(performance.now() - begun),
+      seconds(performance.now() - startedAt),
     );
     await untilReady(node, 'True');
     expect(await podContainer()).toEqual(before);

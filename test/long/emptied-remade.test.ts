@@ -29,7 +29,7 @@ describe('the data directory of an etcd member is emptied and never put back', (
         everyMilliseconds: 1000,
       });
       expect(await dataDirectory(victim), 'the data directory is kept until the approval').toBe(lostDirectory);
-      const begun = performance.now();
+      const approvedAt = performance.now();
       expect(await cke('approve', fingerprint, '--cluster', cluster)).toMatchObject({ code: 0 });
       await until(
         `the same members as before, with a new data directory on ${victim}`,
@@ -38,7 +38,7 @@ describe('the data directory of an etcd member is emptied and never put back', (
           undefined,
         { seconds: 300, everyMilliseconds: 2000 },
       );
-      printMeasurement('from the approval until the node is a voter again', seconds(performance.now() - begun));
+      printMeasurement('from the approval until the node is a voter again', seconds(performance.now() - approvedAt));
       await untilConverged(180);
       expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [], blockers: [] });
       await expectLabAsDeclared();

@@ -14,7 +14,7 @@ export interface Campaign {
   of: Rotatable | 'secrets';
   /** The current activity attempt. Undefined while no activity is running. */
   run: Run | undefined;
-  /** Kills the worker, and with it the current activity attempt. */
+  /** Kills the Temporal worker, and with it the current activity attempt. */
   crash(): void;
 }
 
@@ -42,7 +42,7 @@ export function createCampaigns(simulation: Simulation, rotationState: RotationS
       open.add(campaign);
       campaignNumber += 1;
       logTrace(simulation.world, `campaign: ${of}`);
-      void run({ simulation, rotationState, campaign }, campaignNumber).then((outcome) => {
+      void runCampaign({ simulation, rotationState, campaign }, campaignNumber).then((outcome) => {
         open.delete(campaign);
         logTrace(simulation.world, `campaign of ${of} ends: ${outcome}`);
       });
@@ -60,43 +60,43 @@ interface CampaignContext {
   campaign: Campaign;
 }
 
-async function run(running: CampaignContext, number: number): Promise<string> {
-  const { of } = running.campaign;
+async function runCampaign(context: CampaignContext, campaignNumber: number): Promise<string> {
+  const { of } = context.campaign;
   try {
-    return await (of === 'secrets' ? changeKey(running) : rotate(running, of, `to-${number}`));
+    return await (of === 'secrets' ? changeKey(context) : rotate(context, of, `to-${campaignNumber}`));
   } catch (error) {
     if (!(error instanceof CkeError)) throw error;
     return error.message;
   }
 }
 
-/** The loop of workflows/rotate-authority.workflow.ts. */
-async function rotate(running: CampaignContext, of: Rotatable, to: string): Promise<string> {
-  const { simulation } = running;
-  const activities = durableActivities(running);
+/** Mirrors the loop of workflows/rotate-authority.workflow.ts. */
+async function rotate(context: CampaignContext, of: Rotatable, to: string): Promise<string> {
+  const { simulation } = context;
+  const activities = durableActivities(context);
   const target = { cluster: 'model', of };
-  await untilDone(running, () => activities.beginRotation({ ...target, by: 'ann', without: [], to }));
+  await retryUntilDone(context, () => activities.beginRotation({ ...target, by: 'ann', without: [], to }));
   for (;;) {
-    const seen = await tryAndRecordFailure(running, () =>
+    const seen = await tryAndRecordFailure(context, () =>
       lookAtRotation(target, { activities, wake: async () => undefined }),
     );
     if (seen?.state === 'over') return 'done';
-    for (const because of seen?.missing ?? []) running.rotationState.visibleTexts.push(because);
+    for (const because of seen?.missing ?? []) context.rotationState.visibleTexts.push(because);
     if (seen?.state !== 'complete') await simulation.calls.sleep(pauseSeconds);
   }
 }
 
-/** The loop of workflows/secrets-key.workflow.ts. */
-async function changeKey(running: CampaignContext): Promise<string> {
-  const { simulation, rotationState } = running;
-  const activities = durableActivities(running);
-  await untilDone(running, () => activities.beginKeyChange({ cluster: 'model', by: 'ann' }));
+/** Mirrors the loop of workflows/secrets-key.workflow.ts. */
+async function changeKey(context: CampaignContext): Promise<string> {
+  const { simulation, rotationState } = context;
+  const activities = durableActivities(context);
+  await retryUntilDone(context, () => activities.beginKeyChange({ cluster: 'model', by: 'ann' }));
   for (let stage = 'adding'; ;) {
     const reportProgress = (next: { stage?: string; because: string }) => {
       stage = next.stage ?? stage;
       rotationState.visibleTexts.push(next.because);
     };
-    await tryAndRecordFailure(running, () =>
+    await tryAndRecordFailure(context, () =>
       checkKeyChange('model', { activities, reportProgress, wake: async () => undefined }),
     );
     if (stage === 'done') return stage;
@@ -105,13 +105,13 @@ async function changeKey(running: CampaignContext): Promise<string> {
 }
 
 /** Retries a campaign's first activity until it succeeds. A permanent refusal ends the campaign. */
-async function untilDone<T>(running: CampaignContext, act: () => Promise<T>): Promise<void> {
+async function retryUntilDone<T>(context: CampaignContext, act: () => Promise<T>): Promise<void> {
   for (let done = false; !done;) {
     const throwIfPermanent = (error: CkeError) => {
       if (error.complaint.remedy === 'never') throw error;
     };
-    done = (await tryAndRecordFailure(running, async () => (await act(), true), throwIfPermanent)) ?? false;
-    if (!done) await running.simulation.calls.sleep(pauseSeconds);
+    done = (await tryAndRecordFailure(context, async () => (await act(), true), throwIfPermanent)) ?? false;
+    if (!done) await context.simulation.calls.sleep(pauseSeconds);
   }
 }
 
@@ -131,7 +131,7 @@ async function tryAndRecordFailure<T>(
   }
 }
 
-/** Runs activities as Temporal does: if the worker dies, the attempt is repeated with the same input. */
+/** Runs activities as Temporal does: if the Temporal worker dies, the attempt is repeated with the same input. */
 function durableActivities({ simulation, rotationState, campaign }: CampaignContext): CampaignActivities {
   const attempt = async (name: keyof CampaignActivities, input: unknown): Promise<unknown> => {
     const attemptRun: Run = { epoch: Infinity, state: 'alive' };
