@@ -41,7 +41,7 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
 
     async askForRenewal({ cluster, kind, node, by, id }) {
       const { declaration } = await declarations.get(cluster, 'latest');
-      if (node !== undefined && nodeNamed(declaration, node) === undefined) throw notDeclared(cluster, node);
+      if (node !== undefined && nodeNamed(declaration, node) === undefined) throw notDeclaredError(cluster, node);
       const request = {
         by,
         id,
@@ -61,7 +61,7 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
     async lookAtReplacement({ cluster, old, replacement }) {
       const { declaration } = await declarations.get(cluster, 'latest');
       if (nodeNamed(declaration, old) !== undefined || nodeNamed(declaration, replacement) === undefined)
-        throw replacementSuperseded({ old, replacement });
+        throw replacementSupersededError({ old, replacement });
       const observation = await observeCluster(observe, declaration);
       const { steps, waits, blockers, pending = [], notes = [] } = decide({ declaration, observation, setAside: [] });
       const remaining = steps.length + waits.length + blockers.length + pending.length;
@@ -75,7 +75,7 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
 
     async askForReboot({ cluster, node, by }) {
       const { declaration } = await declarations.get(cluster, 'latest');
-      if (nodeNamed(declaration, node) === undefined) throw notDeclared(cluster, node);
+      if (nodeNamed(declaration, node) === undefined) throw notDeclaredError(cluster, node);
       await store.reboots.ask(cluster, node, by);
     },
 
@@ -131,8 +131,8 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
 }
 
 /**
- * Whether a machine under repair has not been checked for two minutes. If so, the cluster's workflow must be woken, because its next
- * periodic run may be a long time away.
+ * Whether a machine under repair has had no health check for two minutes. If so, the cluster's workflow must be woken, because the next
+ * periodic reconcile may be a long time away.
  */
 function isCheckOverdue(record: RepairRecord | undefined): boolean {
   if (record === undefined || !hasTurn(record)) return false;
@@ -152,7 +152,7 @@ function renewalProgressOf({ certificates, unknown }: CertificatesView, generati
   return { state: 'done', because: `${certificates.length} certificates are new` };
 }
 
-function notDeclared(cluster: string, node: string): CkeError {
+function notDeclaredError(cluster: string, node: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${cluster} has no node ${node}`,
@@ -161,7 +161,7 @@ function notDeclared(cluster: string, node: string): CkeError {
   });
 }
 
-function replacementSuperseded({ old, replacement }: { old: string; replacement: string }): CkeError {
+function replacementSupersededError({ old, replacement }: { old: string; replacement: string }): CkeError {
   return new CkeError({
     code: 'StalePlan',
     message: `the declaration was changed during the replacement: it no longer replaces ${old} with ${replacement}`,

@@ -104,8 +104,8 @@ export function operationActivities({
 }
 
 /**
- * Whether the approval policy in force must be stored. The first policy is stored only if it requires approval by another person.
- * After that, every change is stored.
+ * Whether the approval policy in force must be stored. While no policy is stored, a policy is stored only if it sets `by_another_person`.
+ * Once a policy is stored, every change to it is stored too.
  */
 function mustStorePolicy(inForce: ApprovalPolicy, stored: ApprovalPolicy | undefined): boolean {
   if (stored === undefined) return inForce.by_another_person === true;
@@ -121,7 +121,7 @@ async function recordMembers(
   await records.putEtcdRecord(cluster, etcd, { version, epoch });
 }
 
-/** Whether a person requested this operation. If so, refused SSH logins are retried early, because the person may have fixed the cause. */
+/** Whether a person requested this operation. If so, refused SSH logins are retried sooner: the person may have fixed the cause. */
 const isRequestedByPerson = ({ requestedBy = 'nobody' }: Pick<Round, 'requestedBy'>): boolean =>
   !['nobody', 'timer', 'event'].includes(requestedBy);
 
@@ -162,8 +162,8 @@ function secondsUntilReconcile(declaration: Declaration, observation: Observatio
 }
 
 /**
- * How many units of a step (such as one container on one node) run concurrently. This is the declared batch size for node components, but
- * at least 10, so that a small batch size does not slow down the control plane's components.
+ * How many units of a step (such as one container on one node) run concurrently: `max_concurrent_updates`, but at least 10. That setting
+ * is meant for node components, and a small value should not slow down the control plane's components.
  */
 function stepConcurrency({ update_strategy }: Declaration): number {
   return Math.max(update_strategy.max_concurrent_updates, 10);

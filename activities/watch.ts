@@ -20,9 +20,11 @@ export interface WatchPorts {
   quiet: QuietNodeCache;
   /** Raises an alarm (a request to wake the cluster's workflow) when an approved CertificateSigningRequest awaits its certificate. */
   followRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;
-  /** Makes this worker poll the cluster's own task queue and run the cluster's observations, until the signal aborts. Never throws. */
+  /**
+   * Makes this Temporal worker poll the cluster's own task queue and run the cluster's observations, until `signal` aborts. Never throws.
+   */
   takeLooks: (cluster: string, signal: AbortSignal) => Promise<void>;
-  /** Aborts when this worker shuts down. The watch then ends, so that the shutdown need not wait for it and another worker takes over. */
+  /** Aborts when this Temporal worker shuts down. The watch then ends without delaying the shutdown, and another worker takes over. */
   stopping: AbortSignal;
   /** Signals the cluster's long-running workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
@@ -86,15 +88,15 @@ interface FollowInput {
   quiet: QuietNodeCache;
   signal: AbortSignal;
   alarms: Alarms;
-  /** 'again' if this watch replaces an interrupted watch, so that events may have been missed. */
+  /** 'again' if this watch replaces an interrupted watch. In that case, events may have been missed. */
   begun: WatchStartKind;
 }
 
 type UpdateFollowedNodes = (declaration: Declaration, watchedNodes: readonly NodeDeclaration[]) => void;
 
 /**
- * Keeps one stream of Docker events per node. The returned function is called with each new declaration. Nodes that were removed from the
- * declaration but could not be cleaned up are also watched, so that they are cleaned up when they become reachable again.
+ * Keeps one stream of Docker events per node. Call the returned function with each new declaration. `watchedNodes` also includes removed
+ * nodes that still await their cleanup, so that the cleanup starts as soon as such a node is reachable again.
  */
 function followNodes({ nodes, quiet, signal, alarms, ...first }: FollowInput): UpdateFollowedNodes {
   const followed = new Map<string, AbortController>();

@@ -5,7 +5,7 @@ import { isDnsLabel } from '../cluster/declaration/kubernetes-names.ts';
 import { CkeError } from '../cluster/errors.ts';
 
 /**
- * A single file with everything that a user needs to connect to a manager (the machine that manages the clusters).
+ * A single file with everything that a user needs to connect to a manager (an installation of this program).
  * `cke-client login-file` writes the file, and `cke-client login` reads it.
  */
 export interface LoginFile {
@@ -45,7 +45,7 @@ function tryParseYaml(text: string): unknown {
   }
 }
 
-/** Formats the login file as JSON, which is valid YAML. Each string is quoted and on one line, so a terminal's CRLF can't change it. */
+/** Formats the login file as JSON, which is valid YAML. Each string is quoted and on one line, so CRLF line endings can't alter it. */
 export function loginFileText(file: LoginFile, comment: string): string {
   return `# ${comment}\n${JSON.stringify(file, null, 2)}\n`;
 }

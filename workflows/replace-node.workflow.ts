@@ -5,11 +5,12 @@ import { wakeEntity } from './wake.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 import { showDetails } from './show-details.ts';
 
-const pauseSeconds = 5;
+const checkIntervalSeconds = 5;
 
 /** Number of checks before the workflow continues as new, which keeps its history short. */
 const checksPerRun = 200;
 
+/** `carried` is the progress so far. It is set only when the workflow continues as new. */
 export type ReplaceNodeInput = ReplaceNode & { carried?: ReplacementProgress };
 
 /**
@@ -41,7 +42,7 @@ export async function replaceNode({ carried, ...input }: ReplaceNodeInput): Prom
     const result = await generalActivities.lookAtReplacement({ cluster, old, replacement });
     reportProgress({ ...state, stage: result.state === 'done' ? 'done' : 'reconciling', because: result.because });
     if (result.state === 'done') return state;
-    await wf.sleep(pauseSeconds * 1000, { summary: 'waiting for reconciliation' });
+    await wf.sleep(checkIntervalSeconds * 1000, { summary: 'waiting for reconciliation' });
   }
   return wf.continueAsNew<typeof replaceNode>({ ...input, carried: state });
 }

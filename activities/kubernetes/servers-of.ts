@@ -4,7 +4,7 @@ import type { OwnCredentials } from '../credentials.ts';
 import type { ApiServers } from './servers.ts';
 
 /**
- * Returns the API servers of all declared control planes, with the worker's own client certificate.
+ * Returns the API servers of all declared control planes, with the Temporal worker's own client certificate.
  * @throws CkeError with one of the Vault error codes
  */
 export async function serversOf(credentials: OwnCredentials, declaration: Declaration): Promise<ApiServers> {

@@ -30,9 +30,9 @@ export interface ServerPool {
    * Tries the servers in turn until one answers, starting with the server that answered most recently. The call must be idempotent.
    * @throws CkeError KubernetesUnavailable when no server answers, KubernetesRefused when a server refuses the request
    */
-  call<T>(servers: ApiServers, what: string, call: (server: ApiServer) => Promise<T>): Promise<T>;
+  call<T>(servers: ApiServers, action: string, call: (server: ApiServer) => Promise<T>): Promise<T>;
   /** Reads from any API server. If a server is slow, also sends the read to the next server and uses the first answer. */
-  read<T>(servers: ApiServers, what: string, read: (server: ApiServer) => Promise<T>): Promise<T>;
+  read<T>(servers: ApiServers, action: string, read: (server: ApiServer) => Promise<T>): Promise<T>;
 }
 
 const noServerKnown: KubernetesFailure = { kind: 'unavailable', because: 'no API server is known', remedy: 'retry' };
@@ -60,13 +60,13 @@ export function createServerPool(): ServerPool {
   }
 
   return {
-    async read(servers, what, read) {
+    async read(servers, action, read) {
       const query = async (address: string, progress: () => void) => {
         const server = serverAt(servers, address);
         const result = await read({ ...server, send: (request) => server.send(request).finally(progress) });
         return { address, result };
       };
-      if (servers.addresses.length === 0) throw kubernetesError(what, noServerKnown);
+      if (servers.addresses.length === 0) throw kubernetesError(action, noServerKnown);
       const isFinalError = (error: unknown) => classifyKubernetesError(error).kind !== 'unavailable';
       try {
         const first = await hedge({
@@ -78,10 +78,10 @@ export function createServerPool(): ServerPool {
         preferredAddresses.set(servers.cluster, first.address);
         return first.result;
       } catch (error) {
-        throw kubernetesError(what, classifyKubernetesError(error));
+        throw kubernetesError(action, classifyKubernetesError(error));
       }
     },
-    async call(servers, what, call) {
+    async call(servers, action, call) {
       let failure = noServerKnown;
       for (const address of preferredFirst(servers)) {
         try {
@@ -94,7 +94,7 @@ export function createServerPool(): ServerPool {
           if (classified.kind !== 'unavailable') break;
         }
       }
-      throw kubernetesError(what, failure);
+      throw kubernetesError(action, failure);
     },
   };
 }

@@ -32,7 +32,7 @@ const runTimeoutMilliseconds = 60_000;
 
 /**
  * Ensures that the file container exists and is up to date, and returns its id. We read and write a node's files through this container's
- * mounts. The container runs only briefly, to publish uploaded files or to do another file operation.
+ * mounts. The container runs only briefly, to publish uploaded files (move them into place) or to do another file operation.
  */
 export async function ensureFileContainer(engine: Engine, options: FileContainerOptions): Promise<string> {
   const existing = await inspectContainer(engine, fileContainerName);
@@ -73,11 +73,11 @@ export function fileContainerRequest({
 
 /**
  * Runs the container once and waits until it exits. If the container is already running, waits for that run first. Returns `damaged` if
- * the last check found damaged files and they have not been reinstalled since. If the script fails, throws CkeError DockerFailed with the
- * script's output.
+ * the last check found damaged files and they have not been reinstalled since; otherwise returns `sound`. If the script fails, throws
+ * CkeError DockerFailed with the script's output.
  */
 export async function runFileContainer(engine: Engine, id: string): Promise<'sound' | 'damaged'> {
-  // A run that another worker started may have missed our pending files, so the container has to run again.
+  // A run that another Temporal worker started may have missed the files that we just uploaded, so the container has to run again.
   while ((await startContainer(engine, id)) === 'already-running')
     await awaitContainerExit(engine, id, runTimeoutMilliseconds);
   const code = await awaitContainerExit(engine, id, runTimeoutMilliseconds);

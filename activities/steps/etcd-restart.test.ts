@@ -6,12 +6,12 @@ import { mandate, fakeEtcdPorts, type FakeEtcdState } from './membership/testing
 const settledSpec = '--initial-cluster=settled=https://127.0.0.1:2380';
 const memberships = { 'cp-1': { directory: 'm-1', memberId: '1', state: 'settled' as const } };
 
-function start(scene: Partial<FakeEtcdState>) {
+function start(state: Partial<FakeEtcdState>) {
   const { ports, happened } = fakeEtcdPorts({
     etcd: etcdWith({ synced: 3 }),
     memberships,
     spec: settledSpec,
-    ...scene,
+    ...state,
   });
   return { happened, done: startMember(ports, { ...mandate, node: 'cp-1', containerId: 'etcd-id' }) };
 }
@@ -32,8 +32,8 @@ describe('a member that has stopped', () => {
       'settled spec',
     ],
     ['when its container is gone', {}, 'is gone'],
-  ])('is not started %s', async (_, scene, expectedError) => {
-    const { happened, done } = start(scene);
+  ])('is not started %s', async (_, state, expectedError) => {
+    const { happened, done } = start(state);
     await expect(done).rejects.toThrow(expectedError);
     expect(happened).toEqual([]);
   });

@@ -22,7 +22,7 @@ export async function moveLeaderAway(ports: EtcdPorts, mandate: NodeMandate): Pr
   const etcdAccess = await etcdAccessOf(ports, declaration);
   const seen = await ports.etcd.observe(etcdAccess);
   const to = seen.state === 'observed' ? successorIfLeader(declaration, seen, mandate.node) : undefined;
-  if (to !== undefined) await moveLeaderTo(ports, mandate, { reach: etcdAccess, to });
+  if (to !== undefined) await moveLeaderTo(ports, mandate, { etcdAccess, to });
 }
 
 /**
@@ -39,7 +39,7 @@ function successorIfLeader(declaration: Declaration, seen: ObservedEtcd, fromNod
 
 interface LeaderTransfer {
   /** The nodes and credentials for connecting to etcd. */
-  reach: Awaited<ReturnType<typeof etcdAccessOf>>;
+  etcdAccess: Awaited<ReturnType<typeof etcdAccessOf>>;
   /** Member id of the new leader. */
   to: string;
 }
@@ -47,16 +47,16 @@ interface LeaderTransfer {
 async function moveLeaderTo(
   { fence, etcd }: EtcdPorts,
   mandate: NodeMandate,
-  { reach, to }: LeaderTransfer,
+  { etcdAccess, to }: LeaderTransfer,
 ): Promise<void> {
   await fence.mayAct(mandate);
-  await etcd.moveLeader({ ...reach, to });
+  await etcd.moveLeader({ ...etcdAccess, to });
 }
 
 /**
  * Restarts a member, after checking these rules against the current state:
  * - A voter is started only on an intact data directory (W-05, W-06). A running voter whose directory was emptied is left running,
- *   because it could not be started again.
+ *   because it would not start again once stopped.
  * - A voter is stopped only while the other voters form a quorum (I-03). Clusters of one or two voters accept the outage (A-06).
  */
 export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { containerId?: string }): Promise<void> {
@@ -126,7 +126,7 @@ async function requireRestartable(ports: EtcdPorts, mandate: NodeMandate, declar
   };
   const to = await checkQuorumAndPickSuccessor();
   if (to === undefined) return;
-  await moveLeaderTo(ports, mandate, { reach: await etcdAccessOf(ports, declaration), to });
+  await moveLeaderTo(ports, mandate, { etcdAccess: await etcdAccessOf(ports, declaration), to });
   if ((await checkQuorumAndPickSuccessor()) !== undefined)
     throw restartRefusedError(mandate.node, 'it is the leader again, although leadership was moved to another member');
 }

@@ -10,7 +10,7 @@ import { crashLoopError, startupOf } from './startup.ts';
 const syncTimeoutMilliseconds = 45_000;
 
 /**
- * Waits until all initial members are in sync, and returns them.
+ * Waits until the members on all declared control planes are in sync, and returns them.
  * @throws CkeError NotHealthy on timeout; a retry of the activity continues to wait
  * @throws CkeError CrashLoop as soon as a member is found to keep crashing
  */
@@ -24,10 +24,10 @@ export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promis
     const synced = syncedMembers(seen);
     if (synced.length === controlPlaneNodes.length) return synced;
     await Promise.all(controlPlaneNodes.map(({ name }) => requireNoCrashLoop(ports, { ...mandate, node: name })));
-    const waited = Date.now() - began;
-    if (waited > syncTimeoutMilliseconds)
-      throw notSynced(controlPlaneNodes.map(({ name }) => name).join(', '), seen, controlPlaneNodes.length);
-    await sleep(pollDelayAfter(waited));
+    const waitedMilliseconds = Date.now() - began;
+    if (waitedMilliseconds > syncTimeoutMilliseconds)
+      throw notSyncedError(controlPlaneNodes.map(({ name }) => name).join(', '), seen, controlPlaneNodes.length);
+    await sleep(pollDelayAfter(waitedMilliseconds));
   }
 }
 
@@ -58,20 +58,20 @@ function syncedMembers(seen: EtcdObservation): EtcdMember[] {
   return seen.state === 'observed' ? seen.members.filter(({ sync }) => sync === 'synced') : [];
 }
 
-function notSynced(nodes: string, seen: EtcdObservation, wanted: number): CkeError {
+function notSyncedError(nodes: string, seen: EtcdObservation, wantedCount: number): CkeError {
   return new CkeError({
     code: 'NotHealthy',
     message: `etcd was started on ${nodes}, but is not in sync yet`,
-    got: describeSync(seen, wanted),
+    got: describeSync(seen, wantedCount),
     fix: 'docker logs etcd on the nodes named above',
     remedy: 'retry',
   });
 }
 
-function describeSync(seen: EtcdObservation, wanted: number): string {
+function describeSync(seen: EtcdObservation, wantedCount: number): string {
   if (seen.state === 'unobservable') return seen.because;
   const unsynced = seen.members
     .filter(({ sync }) => sync !== 'synced')
     .map(({ node, because }) => `${node}: ${because}`);
-  return `${seen.members.length - unsynced.length} of ${wanted} members are in sync; ${unsynced.join('; ')}`;
+  return `${seen.members.length - unsynced.length} of ${wantedCount} members are in sync; ${unsynced.join('; ')}`;
 }

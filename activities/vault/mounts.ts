@@ -13,12 +13,12 @@ export interface OperatorCall {
   cluster: string;
 }
 
-/** Lifetime of root certificates in hours: ten years. CAs are rotated long before. */
-const rootHours = 87_600;
+/** Lifetime of root certificates in hours: ten years. CAs are rotated long before they expire. */
+const rootLifetimeHours = 87_600;
 
 /**
  * A mount's default limit on certificate lifetime, in hours; raised if the declaration needs a longer lifetime. Vault enforces the limit,
- * so even somebody with a copy of the worker's login can't get a longer-lived certificate.
+ * so even somebody with a copy of the Temporal worker's Vault login can't get a longer-lived certificate.
  */
 const defaultLimitHours = 8_784;
 
@@ -30,7 +30,7 @@ export interface Lifetimes {
 const mountListAnswer = z.object({ data: z.record(z.string(), z.object({ type: z.string() })) });
 const ignoredAnswer = z.unknown();
 
-/** Enables the AppRole method, the six PKI mounts with their roots, and the KV mounts. Returns what was changed. */
+/** Enables the AppRole method, the six PKI mounts with their root CAs, and the KV mounts. Returns what was changed. */
 export async function ensureMounts(call: OperatorCall, lifetimes: Lifetimes): Promise<string[]> {
   const { client, token } = call;
   const methods = await client.read({ path: 'sys/auth', token, shape: mountListAnswer });
@@ -73,7 +73,7 @@ export async function ensureAuthority(
   const mount = authorityMount(cluster, authority);
   const limitHours = Math.max(Math.ceil(lifetimeHours), defaultLimitHours);
   const changes: string[] = [];
-  if (present.has(`${mount}/`)) changes.push(...(await limitLifetime(call, { mount, longest: limitHours })));
+  if (present.has(`${mount}/`)) changes.push(...(await limitLifetime(call, { mount, limitHours })));
   else {
     const config = { max_lease_ttl: `${limitHours}h`, default_lease_ttl: '720h' };
     const body = { type: 'pki', config, description: `cke: ${authority} CA of ${cluster}` };
@@ -90,23 +90,23 @@ export async function ensureAuthority(
 const mountTuneAnswer = z.object({ data: z.object({ max_lease_ttl: z.number() }) });
 
 /**
- * Sets the mount's limit on certificate lifetime to `longest` hours. Keeps a higher limit, because an operator may have chosen it.
+ * Sets the mount's limit on certificate lifetime to `limitHours`. Keeps a higher limit, because an operator may have chosen it.
  * The exception is a limit equal to the root's lifetime: older releases set that limit by default, and it restricts nothing.
  */
 async function limitLifetime(
   { client, token }: OperatorCall,
-  { mount, longest }: { mount: string; longest: number },
+  { mount, limitHours }: { mount: string; limitHours: number },
 ): Promise<string[]> {
   const path = `sys/mounts/${mount}/tune`;
-  const hours = ((await client.read({ path, token, shape: mountTuneAnswer }))?.data.max_lease_ttl ?? 0) / 3600;
-  if (hours >= longest && (hours !== rootHours || longest === rootHours)) return [];
-  await client.write({ path, token, body: { max_lease_ttl: `${longest}h` }, shape: ignoredAnswer });
-  return [`limited certificates of ${mount} to ${longest} hours`];
+  const currentHours = ((await client.read({ path, token, shape: mountTuneAnswer }))?.data.max_lease_ttl ?? 0) / 3600;
+  if (currentHours >= limitHours && (currentHours !== rootLifetimeHours || limitHours === rootLifetimeHours)) return [];
+  await client.write({ path, token, body: { max_lease_ttl: `${limitHours}h` }, shape: ignoredAnswer });
+  return [`limited certificates of ${mount} to ${limitHours} hours`];
 }
 
 /**
- * Generates a root whose key never leaves Vault (C-07). The issuer name is fixed and Vault refuses duplicate names, so a second init can't
- * add a second root.
+ * Generates a root whose key never leaves Vault (C-07). The issuer name is fixed and Vault refuses duplicate names, so a second
+ * `cke-client init` can't add a second root.
  */
 async function generateRoot(
   { client, token, cluster }: OperatorCall,
@@ -123,7 +123,7 @@ export function rootParameters(commonName: string) {
     key_type: 'ec',
     key_bits: 256,
     // `ttl` would be capped by the mount's limit; `not_after` is not.
-    not_after: new Date(Date.now() + rootHours * 3_600_000).toISOString().replace(/\.\d+/, ''),
+    not_after: new Date(Date.now() + rootLifetimeHours * 3_600_000).toISOString().replace(/\.\d+/, ''),
     not_before_duration: `${backdatingSeconds}s`,
     exclude_cn_from_sans: true,
   };

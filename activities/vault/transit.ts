@@ -30,12 +30,12 @@ export async function readTransitKey({ client, token, cluster }: SecretCall): Pr
   const stored = await client.read({ path: transitKeyPath(cluster), token, shape: storedKey, whenRefused });
   if (stored === undefined) throw new CkeError(whenRefused);
   const { type, latest_version: latest, min_decryption_version: oldest, ...supports } = stored.data;
-  if (!supports.supports_encryption || !supports.supports_decryption) throw wrongType(cluster, type);
+  if (!supports.supports_encryption || !supports.supports_decryption) throw wrongTypeError(cluster, type);
   return { latest, oldest };
 }
 
-/** The key can have a wrong type, because init adopts any existing key of this name, whoever created it. */
-function wrongType(cluster: string, type: string): CkeError {
+/** The key can have the wrong type, because `cke-client init` adopts any existing key of this name, whoever created it. */
+function wrongTypeError(cluster: string, type: string): CkeError {
   return new CkeError({
     code: 'VaultFailed',
     message: `${cluster}: the transit key can neither wrap nor unwrap`,
@@ -55,7 +55,7 @@ export async function ensureVersionAfter(call: SecretCall, version: number): Pro
   return (await readTransitKey(call)).latest;
 }
 
-/** Disables decryption with transit key versions older than `version`. Vault keeps them, and an operator can enable them again. */
+/** Disables decryption with transit key versions older than `version`. Vault keeps those versions, so an operator can undo this. */
 export async function dropVersionsBefore(call: SecretCall, version: number): Promise<void> {
   const { client, token, cluster } = call;
   if ((await readTransitKey(call)).oldest >= version) return;

@@ -75,13 +75,13 @@ afterEach(() => {
   process.exitCode = 0;
 });
 
-test('plan reports how long the declared version is supported, and still exits with 0', async () => {
+test('plan reports that support for the declared version has ended, and still exits with 0', async () => {
   await planCommand().parseAsync(['--cluster', 'demo', '--output', 'json'], { from: 'user' });
   expect(JSON.parse(printed)).toMatchObject({ support: { ...endedSupport, newer: ['1.35.12', '1.36.8', '1.37.3'] } });
   expect(process.exitCode).toBe(0);
 });
 
-test('status reports how long the running version is supported', async () => {
+test('status reports that support for the running version has ended', async () => {
   await statusCommand().parseAsync(['--cluster', 'demo', '--output', 'json'], { from: 'user' });
   expect(JSON.parse(printed)).toMatchObject({ support: endedSupport });
 });

@@ -25,7 +25,7 @@ export async function askForRepairs(session: Session, names: string[], options: 
   const machineType = chooseMachineType(declaration, options);
   const machines = [...new Set(names.map((name) => resolveMachineName(declaration, name)))];
   const before = await repairsOf(session, cluster);
-  // Check for conflicts with unfinished repairs before starting any workflow: a new workflow replaces the machine's current one.
+  // Check for conflicts with unfinished repairs before starting any workflow: a new repair workflow replaces the machine's running one.
   for (const one of before.filter((known) => machines.includes(known.machine) && !isRepairFinished(known)))
     requireSameRepair({ cluster, machine: one.machine }, one, { operation, machineType });
   const client = await session.temporal();

@@ -54,7 +54,7 @@ describe('the second generation of defaults', () => {
   });
 });
 
-test('with defaults: 1, containers still mount the whole root directory of their files, and spec labels omit capabilities', () => {
+test('with first-generation defaults, each container mounts its files’ whole root directory, and its spec label omits capabilities', () => {
   for (const one of specs(1)) {
     expect(one.container.mounts.some(({ source }) => source === one.root)).toBe(true);
     expect(specText(one)).not.toContain('capabilities');

@@ -18,11 +18,11 @@ export const etcdEndpoints: PhaseRule = (facts) => {
     const address = addressOfMember(facts, member);
     return address === undefined ? [] : [{ address, member }];
   });
-  const serving = members.filter(isSyncedVoter);
-  const leaving = serving.filter(({ member }) => isUndeclaredMember(facts, member));
+  const syncedVoters = members.filter(isSyncedVoter);
+  const leaving = syncedVoters.filter(({ member }) => isUndeclaredMember(facts, member));
   // If half or more of the synced voters are leaving, the leaving voters stay ready: clients need them until their replacements are ready.
-  const draining = leaving.length * 2 < serving.length ? leaving : [];
-  const readyMembers = serving.filter((one) => !draining.includes(one));
+  const draining = leaving.length * 2 < syncedVoters.length ? leaving : [];
+  const readyMembers = syncedVoters.filter((one) => !draining.includes(one));
   const ready = addressesOf(readyMembers);
   const notReady = addressesOf(members.filter((one) => !readyMembers.includes(one)));
   const wanted = endpointsIn({ ready, notReady, draining: addressesOf(draining) });

@@ -29,7 +29,7 @@ const quorumLost: Change = (facts) => {
 };
 
 describe('members that have stopped', () => {
-  test.each<[question: string, change: Change, steps: string[]]>([
+  test.each<[title: string, change: Change, steps: string[]]>([
     [
       'a killed member is restarted',
       all(stopped('etcd', 'cp-2'), unsynced('cp-2'), etcdDirectory('intact', 'cp-2')),
@@ -70,7 +70,7 @@ describe('members that have stopped', () => {
       ),
       [],
     ],
-  ])('%s', (_question, change, steps) => {
+  ])('%s', (_title, change, steps) => {
     expect(etcdSteps(change(converged()))).toEqual(steps);
   });
 
@@ -122,7 +122,7 @@ describe('a lost quorum', () => {
 describe('members with an outdated spec', () => {
   const allOutdated = outdated('etcd', 'cp-1', 'cp-2', 'cp-3');
 
-  test.each<[question: string, change: Change, steps: string[]]>([
+  test.each<[title: string, change: Change, steps: string[]]>([
     ['all three are outdated: a follower is restarted first', allOutdated, ['restart-etcd-member cp-2 (restart)']],
     [
       'the leader is restarted when it is the last outdated member',
@@ -164,11 +164,11 @@ describe('members with an outdated spec', () => {
       all(allOutdated, patchMembers(['cp-3'], { alarms: ['CORRUPT'] })),
       [],
     ],
-  ])('%s', (_question, change, steps) => {
+  ])('%s', (_title, change, steps) => {
     expect(etcdSteps(change(converged()))).toEqual(steps);
   });
 
-  test('five members, one crashes with a bad flag: no second member gets the flag', () => {
+  test('one of five members crashes because of a bad flag: no other member is restarted with that flag', () => {
     const facts = converged(declare({ controlPlanes: 5 }));
     all(
       outdated('etcd', 'cp-1', 'cp-3', 'cp-4', 'cp-5'),

@@ -3,7 +3,7 @@ import { bad, testBadInputs } from './testing/bad-input.ts';
 import { document, fleet, nodes, worker } from './testing/minimal.ts';
 
 const manyLabels = Array.from({ length: 60_000 }, (_, index) => `l${index}: a`).join(', ');
-const key = `SHA256:${'A1b2'.repeat(10)}xyz`;
+const hostKey = `SHA256:${'A1b2'.repeat(10)}xyz`;
 
 // One line per bad input.
 // prettier-ignore
@@ -16,7 +16,7 @@ const cases = [
   bad('9 control planes', { source: document(fleet(9)), code: 'control-plane-count', says: /too many/ }),
   bad('a number of control planes that differs from control_plane_count', { source: document({ x: 'constraints: {control_plane_count: 3}' }), code: 'control-plane-count', }),
   bad('same address twice', { source: document(worker('address: 10.0.0.11, user: cke')), code: 'duplicate-address', path: '/nodes/1/address', says: /nodes\/0 and nodes\/1/, }),
-  bad('same address, once mapped into IPv6', { source: document(worker("address: '::ffff:10.0.0.11', user: cke")), code: 'duplicate-address', says: /canonicalisation/, }),
+  bad('same address twice, one of them in IPv4-mapped IPv6 form', { source: document(worker("address: '::ffff:10.0.0.11', user: cke")), code: 'duplicate-address', says: /canonicalisation/, }),
   bad('leading zero', { source: document(worker('address: 010.0.0.1, user: cke')), code: 'address-not-canonical', says: /10\.0\.0\.1.*non-canonical IPv4/, }),
   bad('10.0.0.256', { source: document(worker('address: 10.0.0.256, user: cke')), code: 'invalid-address' }),
   bad('1.2.3', { source: document(worker('address: 1.2.3, user: cke')), code: 'invalid-address' }),
@@ -43,7 +43,7 @@ const cases = [
   bad('SSH port "22 "', { source: document({ x: 'ssh: {port: "22 "}' }), code: 'wrong-type', says: /without quotes/, }),
   bad('malformed host key', { source: document(worker('address: 10.0.0.2, user: cke, ssh: {host_key: "SHA256:abc"}')), code: 'invalid-host-key', }),
   bad('MD5 fingerprint', { source: document(worker('address: 10.0.0.2, user: cke, ssh: {host_key: "00:11:22:33:44:55:66:77:88:99:aa:bb:cc:dd:ee:ff"}')), code: 'invalid-host-key', says: /SHA256 form/, }),
-  bad('same host key on two nodes', { source: document(nodes(`address: 10.0.0.1, user: a, control_plane: true, ssh: {host_key: "${key}"}`, `address: 10.0.0.2, user: a, ssh: {host_key: "${key}"}`)), code: 'duplicate-host-key', path: '/nodes/1/ssh/host_key', }),
+  bad('same host key on two nodes', { source: document(nodes(`address: 10.0.0.1, user: a, control_plane: true, ssh: {host_key: "${hostKey}"}`, `address: 10.0.0.2, user: a, ssh: {host_key: "${hostKey}"}`)), code: 'duplicate-host-key', path: '/nodes/1/ssh/host_key', }),
   bad('label name over 63 characters', { source: document(worker(`address: 10.0.0.2, user: cke, labels: {${'a'.repeat(64)}: x}`)), code: 'invalid-key', says: /64 characters/, }),
   bad('label value over 63 characters', { source: document(worker(`address: 10.0.0.2, user: cke, labels: {a: ${'a'.repeat(64)}}`)), code: 'invalid-label-value', path: '/nodes/1/labels/a', }),
   bad('taint key over 63 characters', { source: document(worker(`address: 10.0.0.2, user: cke, taints: [{key: ${'a'.repeat(64)}, effect: NoSchedule}]`)), code: 'invalid-key', }),

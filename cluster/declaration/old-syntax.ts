@@ -8,8 +8,8 @@ import { dropRemovedAdmissionPlugins } from './admission-plugins.ts';
 import { dropEtcdDataBind } from './own-mounts.ts';
 
 /**
- * Converts fields of older CKE releases (1.14 and later) to the current syntax, and returns a warning for each converted field. As in CKE,
- * null entries and empty optional strings count as absent. Does not modify `root`.
+ * Converts fields from older releases of Cybozu's CKE (1.14 and later) to the current syntax, and returns a warning for each converted
+ * field. As in Cybozu's CKE, null entries and empty optional strings count as absent. Does not modify `root`.
  */
 export function convertOldSyntax(root: Mapping): { root: Mapping; warnings: Problem[] } {
   const copy = withoutNulls(root);
@@ -62,8 +62,8 @@ function convertConstraints(root: Mapping, report: ReportOldSyntax): void {
 }
 
 /**
- * In old CKE releases, backups were made by a CronJob with a volume claim. A disabled `etcd_backup` is dropped. An enabled `etcd_backup`
- * is kept, and the schema then requires a target (`directory` or `s3`).
+ * In old releases of Cybozu's CKE, a CronJob wrote backups to a PersistentVolumeClaim. This function drops a disabled `etcd_backup`. It
+ * keeps an enabled one, for which the schema then requires a target (`directory` or `s3`).
  */
 function convertBackup(root: Mapping, report: ReportOldSyntax): void {
   const backup = root['etcd_backup'];

@@ -1,6 +1,6 @@
 import { looksSecret, secretIn } from './secrets.ts';
 
-/** A mistake in a declaration, or a warning. Its texts never contain secrets. */
+/** An error or a warning about a declaration. No field contains a secret. */
 export interface Problem {
   /** A stable identifier that programs can match on, such as `unknown-field` or `duplicate-address`. */
   code: string;

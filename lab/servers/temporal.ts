@@ -26,7 +26,7 @@ export const temporal: Server = {
       'http-port': ports.temporalHttp,
       'metrics-port': ports.temporalMetrics,
       'db-filename': join(paths.server('temporal'), 'temporal.db'),
-      // By default a shard reads its transfer queue only 20 times a second, so each of several consecutive activities waits 50 ms.
+      // By default Temporal polls its internal transfer queue only 20 times a second, which delays each activity in a sequence by 50 ms.
       'dynamic-config-value': 'history.transferProcessorMaxPollRPS=500',
       'log-level': 'warn',
     });

@@ -110,7 +110,7 @@ function kmsLoginUrl(): string {
   return `https://${gateway}:${ports.vault}/v1/auth/cke/${cluster}/vault-kms/login`;
 }
 
-/** Logs in to Vault from the lab's bridge. Vault restricts this login to one network, which includes the bridge's address. */
+/** Logs in to Vault from the lab's network bridge. Vault allows this login from only one network, which includes the bridge's address. */
 const probeWithVaultLogin: CredentialProbe = async (url, identity) => {
   const answer = await requestStatus(url, identity, { method: 'POST', body: '{"name":"vault-kms"}' });
   return answer === 200 ? 'yes' : String(answer);
@@ -165,12 +165,12 @@ async function captureWebhookCertificate(): Promise<CapturedCredential> {
 
 /** Creates a service account token. Each check sends a TokenReview for the token to every API server. */
 async function captureToken(): Promise<CapturedCredential> {
-  const signed = (await kubectl('create', 'token', 'default')).trim();
+  const token = (await kubectl('create', 'token', 'default')).trim();
   return {
     what: 'a token of a service account',
     check: async () => {
       for (const node of ['cp-1', 'cp-2', 'cp-3']) {
-        const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token: signed } };
+        const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'TokenReview', spec: { token } };
         const text = await submitTokenReview(node, review);
         if (!text.includes('"authenticated":true')) return `${node}: ${text.slice(0, 200)}`;
       }
@@ -189,7 +189,7 @@ async function submitTokenReview(node: string, review: object): Promise<string> 
 
 /**
  * Repeatedly captures the authority's current certificates or tokens, and checks that they are accepted. Use this if none of our own
- * components holds a certificate from the authority.
+ * components holds a certificate from the authority. A connection failure is recorded as `away`.
  */
 export function sampleCredentials(authority: Rotatable): ConnectionSampler {
   return startConnectionSampler(async (record) => {

@@ -50,7 +50,7 @@ describe('a server set up only by following Docker’s installation guide', () =
     await untilReady(newServer, 'True');
   });
 
-  test('once the server is in the cluster, the ports that the cluster uses are not reported as a problem', async () => {
+  test('after the server has joined, nodes prepare does not complain about ports that the cluster’s own components use', async () => {
     expect(await prepare()).toEqual(alreadyPrepared);
   });
 });

@@ -156,8 +156,8 @@ test('leadership moves to the requested member, and repeating the request is har
 });
 
 describe('a member that lost its disk and was started without the --initial-cluster flags', () => {
-  test('is reported as another cluster, whether the other members are running or not', async () => {
-    const known = membersOf(await observe()).map(({ id }) => id);
+  test('is recognised as belonging to another cluster, whether the other members are running or not', async () => {
+    const knownIds = membersOf(await observe()).map(({ id }) => id);
     await etcd.member('m2').end('SIGTERM');
     etcd.member('m2').wipe();
     await etcd.member('m2').start();
@@ -169,7 +169,7 @@ describe('a member that lost its disk and was started without the --initial-clus
     expect(memberOn(seen, 'm1')).toMatchObject({ sync: 'synced' });
     await etcd.member('m1').end('SIGTERM');
     await etcd.member('m3').end('SIGTERM');
-    const alone = await clusters.observe({ ...etcdTargetOf(etcd), knownMembers: known });
+    const alone = await clusters.observe({ ...etcdTargetOf(etcd), knownMembers: knownIds });
     expect(alone).toMatchObject({ state: 'unobservable', because: expect.stringContaining('none of our members') });
     await Promise.all([etcd.member('m1').start(), etcd.member('m3').start()]);
     await etcd.member('m2').end('SIGKILL');
@@ -180,8 +180,8 @@ describe('a member that lost its disk and was started without the --initial-clus
     const target = etcdTargetOf(etcd);
     const m2 = etcd.member('m2');
     await expect.poll(async () => (await observe()).state, { timeout: 15_000 }).toBe('observed');
-    const failed = memberOn(await observe(), 'm2').id ?? '';
-    const removal = { ...target, memberId: failed, failedSeconds: 600, graceSeconds: 600 } as const;
+    const failedId = memberOn(await observe(), 'm2').id ?? '';
+    const removal = { ...target, memberId: failedId, failedSeconds: 600, graceSeconds: 600 } as const;
     const add = { ...target, peerUrl: m2.peerUrl, wantedSize: 3, stableSeconds: 10 };
     await expect(clusters.addLearner(add), 'add before remove').rejects.toThrow('has a member with the peer URL');
     await expect(clusters.removeFailedVoter({ ...removal, cause: 'none' })).rejects.toThrow('alone is no reason');
@@ -252,7 +252,7 @@ const connectAs = async (name: string) => {
 };
 
 describe('authentication', () => {
-  test('is enabled from a half-finished setup, can be enabled twice, and is observed as enabled', async () => {
+  test('can be enabled after an interrupted attempt, can be enabled twice, and is observed as enabled', async () => {
     const root = await connectAs('root');
     await root.auth((auth) => auth.userAdd({ name: 'kube-apiserver', options: { no_password: true } }));
     await root.auth((auth) => auth.roleAdd({ name: 'kube-apiserver' }));
@@ -265,7 +265,7 @@ describe('authentication', () => {
     root.close();
   });
 
-  test('an application’s user can access only its own keys, even if its creation was interrupted earlier', async () => {
+  test('an application’s etcd user can access only its own keys, even after an interrupted attempt to create the user', async () => {
     const root = await connectAs('root');
     await root.auth((auth) => auth.roleAdd({ name: 'app' }));
     root.close();

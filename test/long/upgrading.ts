@@ -16,8 +16,8 @@ import { startRiversClients } from '../workload/rivers-clients.ts';
 export const controlPlanes = declaredNames.filter((name) => !workerNames.includes(name));
 
 /**
- * Runs `change` under load, while an extra client on every node sends requests through rivers and retries them.
- * Checks that none of these requests fails.
+ * Runs `change` under load, while an extra client on every node sends requests through rivers and retries failed attempts.
+ * Checks that none of these requests fails, and that neither etcd nor kube-apiserver is ever down on several nodes at once.
  */
 export async function withClients<T>(what: string, change: () => Promise<T>): Promise<T> {
   const { kubernetes } = await clientCredentials();
@@ -70,9 +70,9 @@ export async function expectUpgradeOrder(): Promise<void> {
   const started = (name: string) =>
     containers.filter((one) => one.name === name).map((one) => Date.parse(one.startedAt));
   const apiServerStarts = started('kube-apiserver').toSorted((a, b) => a - b);
-  const last = Math.max(...apiServerStarts);
-  for (const follower of ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'])
-    expect(Math.min(...started(follower)), follower).toBeGreaterThan(last);
+  const lastApiServerStart = Math.max(...apiServerStarts);
+  for (const component of ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'])
+    expect(Math.min(...started(component)), component).toBeGreaterThan(lastApiServerStart);
 }
 
 interface NodeList {

@@ -4,7 +4,7 @@ import { tryRun } from '../../lab/command.ts';
 
 const gibibyte = 2 ** 30;
 
-/** The files of a run take up to 5 GiB, and its processes about as much. */
+/** A test run needs up to 5 GiB for its files, and about as much again for its processes. */
 const neededBytes = 12 * gibibyte;
 
 /**

@@ -24,7 +24,10 @@ export const keepsVoterQuorum: Acceptance = (world, after) => {
   return newControlPlanes.length % 2 === 1 && staying >= quorum(voterNodes.length);
 };
 
-/** The checks of client/change-rules.ts: compares the two declarations and, if the change requires it, also checks a fresh observation. */
+/**
+ * Runs the checks of `apply` (client/change-rules.ts). Compares the new declaration with the accepted one. If the change removes a control
+ * plane or upgrades to another minor version, also checks a fresh observation.
+ */
 export const passesApplyChecks: Acceptance = (world, wished) => {
   const accepted = newestDeclaration(world);
   if (controlPlanes(wished).length % 2 === 0 || !keepsControlPlanesDuringBootstrap(world, wished)) return false;

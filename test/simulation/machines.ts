@@ -29,7 +29,7 @@ export interface Machines {
 /** `goesDownAfter` is the number of seconds from the reboot command until the machine goes down. */
 export function createMachines(world: World, { goesDownAfter }: { goesDownAfter: number }): Machines {
   const rebootRequests: string[] = [];
-  const boots = new Map<string, number>();
+  const bootCounts = new Map<string, number>();
   const timedRequests: { name: string; at: number }[] = [];
   return {
     rebootRequests,
@@ -42,14 +42,14 @@ export function createMachines(world: World, { goesDownAfter }: { goesDownAfter:
     },
     bootId: async (name) => {
       if (!isReachable(hostOf(world, name))) throw new Error(`${name} is down`);
-      return `boot ${boots.get(name) ?? 0}`;
+      return `boot ${bootCounts.get(name) ?? 0}`;
     },
     advance: () => {
       for (const { name, at } of timedRequests) {
         const host = hostOf(world, name);
         if (world.now === at + goesDownAfter) powerOff(world, host);
         if (world.now !== at + goesDownAfter + downSeconds || host.power === 'on') continue;
-        boots.set(name, (boots.get(name) ?? 0) + 1);
+        bootCounts.set(name, (bootCounts.get(name) ?? 0) + 1);
         powerOn(world, host);
       }
     },

@@ -8,6 +8,7 @@ export interface Client {
   readonly name: string;
   /** The client picks one of these objects at random for each iteration. */
   readonly objects: readonly string[];
+  /** A `register` client replaces the object's value. A `log` client appends to the value. */
   readonly kind: 'register' | 'log';
   readonly servers: ServerPicker<Store>;
   readonly pauseMilliseconds: number;
