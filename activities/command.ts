@@ -13,7 +13,7 @@ interface CommandOptions {
   machine?: string;
   /** Time limit for one attempt; 0 means no limit. */
   timeoutSeconds: number;
-  /** The declaration field that sets `timeoutSeconds`. The error message for a timeout suggests raising this field. */
+  /** The declaration field that sets `timeoutSeconds`. The error message for a timeout suggests raising its value. */
   timeoutField?: string;
   /** How many times a failed command is retried. */
   retries: number;
@@ -27,7 +27,7 @@ interface CommandOptions {
 const execute = promisify(execFile);
 
 /**
- * Runs a command from the declaration on the worker's machine, without a shell. Returns the command's standard output.
+ * Runs a command from the declaration on the Temporal worker's machine, without a shell. Returns the command's standard output.
  * @throws CkeError NotHealthy. The error's remedy is `never` (no retry) if the worker can't run the program at all.
  */
 export async function runCommand(argv: readonly string[], options: CommandOptions): Promise<string> {

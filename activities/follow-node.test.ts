@@ -4,11 +4,11 @@ import type { FollowEventsOptions } from './node/container-events.ts';
 import { authenticationRefused } from './node/node-errors.ts';
 
 /**
- * Follows a node whose connection attempts go as listed in `attempts`, then stops. Returns the reasons of the raised alarms.
- * `stands, then breaks` is a connection that opens and is then lost. `begun` is `again` if this worker takes over an earlier watch.
+ * Runs `followNode` for one connection attempt per outcome in `attempts`. Returns the reasons of the raised alarms.
+ * `begun` is `again` if this Temporal worker takes over an earlier watch.
  */
 async function alarmReasonsAfter(
-  attempts: readonly ('stands, then breaks' | 'refused')[],
+  attempts: readonly ('opens, then breaks' | 'refused')[],
   begun: 'at first' | 'again' = 'at first',
 ) {
   const reasons: string[] = [];
@@ -37,7 +37,7 @@ const answersAgain = 'cp-2 answers again';
 
 test('an alarm is raised each time a node stops answering, not only the first time', async () => {
   expect(
-    await alarmReasonsAfter(['stands, then breaks', 'refused', 'refused', 'stands, then breaks', 'refused']),
+    await alarmReasonsAfter(['opens, then breaks', 'refused', 'refused', 'opens, then breaks', 'refused']),
   ).toEqual([stoppedAnswering, answersAgain, stoppedAnswering]);
 });
 
@@ -45,8 +45,8 @@ test('a node that has never answered raises one alarm', async () => {
   expect(await alarmReasonsAfter(['refused', 'refused', 'refused'])).toEqual([stoppedAnswering]);
 });
 
-test('a worker that takes over the watch reports the interruption', async () => {
-  expect(await alarmReasonsAfter(['stands, then breaks'], 'again')).toEqual([
+test('a Temporal worker that takes over the watch reports the interruption', async () => {
+  expect(await alarmReasonsAfter(['opens, then breaks'], 'again')).toEqual([
     'the watch of the nodes was interrupted',
     stoppedAnswering,
   ]);
@@ -89,10 +89,10 @@ test.each([
     60 * minute,
     10_000,
   ],
-])('%s', (_what, error, silentMilliseconds, pause) => {
-  expect(reconnectPause(error, silentMilliseconds, 0)).toBe(pause);
-  expect(reconnectPause(error, silentMilliseconds, 1)).toBeLessThan(pause);
-  expect(reconnectPause(error, silentMilliseconds + 1, 0.1), 'a timer needs whole milliseconds').toSatisfy(
+])('%s', (_what, error, downtimeMilliseconds, pause) => {
+  expect(reconnectPause(error, downtimeMilliseconds, 0)).toBe(pause);
+  expect(reconnectPause(error, downtimeMilliseconds, 1)).toBeLessThan(pause);
+  expect(reconnectPause(error, downtimeMilliseconds + 1, 0.1), 'a timer needs whole milliseconds').toSatisfy(
     Number.isInteger,
   );
 });

@@ -31,8 +31,8 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
     const { declaration } = await declarations.get(cluster, 'latest');
     const etcdRecord = requireBootstrappedEtcd(cluster, (await store.records.getEtcdRecord(cluster)).record);
     if (etcdRecord.state === 'started' && from !== undefined)
-      throw restoreInProgress(cluster, etcdRecord.restore?.place ?? 'a snapshot');
-    // Require a lost quorum only if no restore is in progress. During a restore, a repeated request must pass even if members run again.
+      throw restoreInProgressError(cluster, etcdRecord.restore?.place ?? 'a snapshot');
+    // Require a lost quorum only before a restore begins. A repeated request must pass even if the restored members are already running.
     if (etcdRecord.state === 'done')
       await requireLostQuorum(ports, declaration, { order: { ...query, loss: 'accepted' }, known: etcdRecord });
     if (place !== undefined) await requireSnapshot(ports, declaration, place);
@@ -45,7 +45,7 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
     async beginRecovery(request) {
       const { cluster, from, ...rest } = request;
       const { record } = await store.records.getEtcdRecord(cluster);
-      // An earlier attempt already started this restore, and its worker crashed before reporting success.
+      // An earlier attempt of this activity already started the restore, but its Temporal worker crashed before reporting success.
       if (record.state === 'started' && record.restore?.place.endsWith(copySuffix(from))) return;
       const { declaration } = await checkRecovery(request);
       const place = locationOfLocalPath(await copyMemberDatabase(ports, declaration, from));
@@ -54,10 +54,10 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
   };
 }
 
-/** File name suffix for a copy of the etcd database from this node. */
+/** File name suffix for a copy of a node's etcd database. */
 const copySuffix = (node: string) => `-of-${node}.db`;
 
-function restoreInProgress(cluster: string, place: string): CkeError {
+function restoreInProgressError(cluster: string, place: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `etcd of ${cluster} is already being restored from ${place}`,
@@ -118,8 +118,8 @@ async function memberDataAccess({ store, nodes }: RecoveryPorts, declaration: De
 const unchangedSeconds = 5;
 
 /**
- * Copies the database file of an etcd member, even if the member does not serve clients. Appends the file's SHA-256, as etcd does for a
- * snapshot. Returns the path of the copy.
+ * Copies the database file of an etcd member, even if the member does not serve clients. Appends the file's SHA-256 to the copy, as
+ * etcd does for a snapshot. Returns the path of the copy.
  * @throws CkeError BackupFailed when something writes to the database during the copy
  */
 async function copyMemberDatabase(ports: RecoveryPorts, declaration: Declaration, node: string): Promise<string> {
@@ -137,7 +137,7 @@ async function copyMemberDatabase(ports: RecoveryPorts, declaration: Declaration
     await files.downloadFile({ from: database, to: partial });
     const after = await files.stat(database);
     if (before.state !== 'file' || after.state !== 'file' || before.modifiedAt !== after.modifiedAt)
-      throw databaseChanged(node, database);
+      throw databaseChangedError(node, database);
     const hash = createHash('sha256');
     await pipeline(createReadStream(partial), hash);
     await appendFile(partial, hash.digest());
@@ -148,7 +148,7 @@ async function copyMemberDatabase(ports: RecoveryPorts, declaration: Declaration
   }
 }
 
-function databaseChanged(node: string, database: string): CkeError {
+function databaseChangedError(node: string, database: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',
     message: `${database} on ${node} changes while it is copied`,

@@ -20,7 +20,7 @@ export interface UnreachableControlPlane {
 }
 
 export interface RunningMembers {
-  /** Nodes on which etcd runs, or may run. */
+  /** Nodes on which etcd runs. Also includes unreachable former control planes, unless they were reported as lost. */
   running: string[];
   /** Declared control planes that could not be queried. */
   silent: UnreachableControlPlane[];
@@ -56,8 +56,8 @@ export async function runningMembers(
 }
 
 /**
- * Builds the error for unreachable control planes, which block a restore. The error names each unreachable control plane, and explains how
- * to continue without it.
+ * Builds the error for a restore that is blocked by unreachable control planes. The error names them, and explains how to continue
+ * without them.
  */
 export function unreachableControlPlanesError(
   cluster: string,

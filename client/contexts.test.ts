@@ -101,7 +101,7 @@ describe('a login file from the manager', () => {
   });
 
   test.each(['../../.ssh/authorized_keys', '/etc/passwd', 'a/../../b', '.bashrc'])(
-    'is refused if it has the path %s',
+    'is refused if it contains a file with the path %s',
     (path) => {
       const file = { context: 'manager', files: { 'cke.yaml': '', [path]: 'x' } };
       expect(() => readLoginFile(JSON.stringify(file), 'login.cke')).toThrow(/not a login file/u);
@@ -142,7 +142,7 @@ describe('several managers', () => {
     expect(clientSettingsPath({})).toBe('b.yaml');
   });
 
-  test('the user of a login is recognised through any path to its settings file', () => {
+  test('the logged-in user is identified whichever path names the login’s settings file', () => {
     const folder = join(home, 'cke-client');
     const personOf = (config: string) => loggedInPerson({ config }, loadSettings(config));
     for (const path of ['contexts/prod', 'current', 'contexts/../current'])
@@ -159,7 +159,7 @@ describe('several managers', () => {
     expect(listContexts().map(({ name }) => name)).toEqual(['prod']);
   });
 
-  test('an expired login is reported before any server is contacted, with the command to renew it for the same role', () => {
+  test('an expired login is reported before any server is contacted, and the fix renews the login with the same role', () => {
     expect(clientSettings({}).ssh).toBe('alice@manager.example.com');
     vi.useFakeTimers({ now: Date.now() + 8 * 86_400_000 });
     const complaint: unknown = expect.objectContaining({

@@ -56,7 +56,7 @@ function isWrapper(error: unknown): error is Error {
   );
 }
 
-/** Workers put the error code into the failure's type, the message into its message, and all other fields into its details. */
+/** A Temporal worker puts a complaint's message into `failure.message`, and all its other fields into `failure.details`. */
 function applicationComplaint(failure: ApplicationFailure): Complaint {
   const [details] = failure.details ?? [];
   if (isComplaintDetails(details)) return { ...details, message: failure.message };
@@ -107,6 +107,7 @@ function cancelledOrTerminated(error: Error): Complaint {
 }
 
 const UNAVAILABLE = 14;
+/** The complaint for each gRPC status code. 1 is CANCELLED, 4 is DEADLINE_EXCEEDED, 5 is NOT_FOUND, and 7 is PERMISSION_DENIED. */
 const grpcComplaints: Record<number, (details: string) => Complaint> = {
   1: () => timedOut(),
   4: () => timedOut(),
@@ -124,7 +125,7 @@ const grpcComplaints: Record<number, (details: string) => Complaint> = {
     fix: 'ask for a login with a role that allows it (docs/client.md, "Roles")',
     remedy: 'never',
   }),
-  /** FAILED_PRECONDITION is the answer to a query while no worker polls. */
+  /** 9 is FAILED_PRECONDITION, which Temporal returns for a query while no worker polls the task queue. */
   9: (details) => (details.includes('no poller') ? noWorker().complaint : unexpected(`Temporal: ${details}`)),
   [UNAVAILABLE]: (details) => ({
     code: 'TemporalUnavailable',
@@ -160,7 +161,7 @@ function fileWriteComplaint(error: unknown): Complaint | undefined {
   };
 }
 
-/** Whether the same request may succeed a moment later, because a server or the worker is restarting. */
+/** Whether the same request may succeed a moment later, because Temporal's server or worker is restarting. */
 export function isTransientTemporalError(error: unknown): boolean {
   const inner = error instanceof ServiceError ? error.cause : error;
   // 1 is CANCELLED, 4 is DEADLINE_EXCEEDED, 8 is RESOURCE_EXHAUSTED, and 9 is FAILED_PRECONDITION.

@@ -28,7 +28,7 @@ test('a failure is printed, but the success of its retry is not', async () => {
   );
 });
 
-test('a reason is printed once, with the number of attempts so far', async () => {
+test('a repeated failure is printed only once, with the number of attempts so far', async () => {
   expect(await printedFor([failing('Vault is sealed', 4)], [failing('Vault is sealed', 5)])).toBe(
     'retrying: Vault is sealed (NotHealthy; tried 3 times)\n',
   );

@@ -20,6 +20,7 @@ const nodeRecord = z.object({
 
 const labRecord = z.object({
   name: z.string(),
+  /** A number that no other lab on this machine uses. It determines the lab's subnet and ports. */
   slot: z.number(),
   subnet: z.string(),
   gateway: z.string(),
@@ -37,7 +38,7 @@ const labRecord = z.object({
     codecServer: z.number(),
   }),
   bridge: z.string(),
-  /** The parent of the nodes' cgroups, in every hierarchy. */
+  /** The parent of the nodes' cgroups, in every cgroup hierarchy. */
   cgroup: z.string(),
   /** Which additional images the nodes hold. If absent, they hold only the default images. */
   images: z.enum(['older too', 'all older too', 'first release too', 'metrics-server too', 'kms too']).optional(),
@@ -52,7 +53,7 @@ export function machineKindOf({ system = 'bookworm', setup = 'prepared' }: NodeR
   return { system, setup };
 }
 
-/** The description of a lab. Written before any part of the lab is created, so that `down` knows what to look for. */
+/** The description of a lab. Written before any part of the lab is created, so that `lab down` knows what to remove. */
 export type LabRecord = Readonly<z.infer<typeof labRecord>> & LabAddresses;
 
 /** The repository's root. */
@@ -70,7 +71,7 @@ export function stateDirectoryOf(name: string): string {
   return resolve(process.env.CKE_LAB_STATE ?? join(repository, '.lab'), name);
 }
 
-/** Where built programs, node roots and images are kept between labs. */
+/** The directory in which built programs, nodes' root file systems and images are kept from one lab to the next. */
 export function cacheDirectory(): string {
   const cache = process.env.XDG_CACHE_HOME ?? '';
   return resolve(process.env.CKE_LAB_CACHE ?? join(isAbsolute(cache) ? cache : join(homedir(), '.cache'), 'cke-lab'));
@@ -98,8 +99,9 @@ export function writeAtomically(file: string, text: string, mode = 0o644): void 
 }
 
 /**
- * Returns a temporary name beside `path`, to be renamed once the content is complete, and removes the leftovers of killed builds. Each
- * build has its own name, because a child process of a killed build may still be writing. Call this under the lock that guards `path`.
+ * Returns a temporary path in which to build the content of `path`. The caller renames it to `path` when the build is complete. Also
+ * removes the temporary paths that killed builds left behind. Each build gets its own path, because a child process of a killed build may
+ * still be writing. Call this under the lock that guards `path`.
  */
 export function freshPartialPath(path: string): string {
   for (const name of readdirSync(dirname(path))) {

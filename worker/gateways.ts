@@ -10,10 +10,10 @@ import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 
-// deploy/three/docker-compose.yml runs this program on each machine. Users' certificates come from a separate CA, which etcd and Temporal
-// do not trust. So users can connect only to these gateways, which limit each user to the rights of a role. The roles are recorded in the
-// user accounts of the management etcd. etcd's own authentication stays off. Otherwise Patroni, which elects the PostgreSQL leader through
-// this etcd, would lose its lease and the leadership each time an etcd token expired.
+// deploy/three/docker-compose.yml runs these gateways on each of the manager's machines. Users' certificates come from a separate CA,
+// which etcd and Temporal do not trust. So users can connect only to the gateways, which limit each user to the rights of a role. The
+// roles are recorded in the user accounts of the management etcd, but etcd's own authentication stays off: Patroni elects the PostgreSQL
+// leader through this etcd, and would lose its lease and the leadership each time an etcd token expired.
 
 async function main(): Promise<void> {
   const { etcd, temporal } = loadSettings();

@@ -1,6 +1,6 @@
 import { defaultPayloadConverter, type PayloadConverter } from '@temporalio/common';
 
-/** The metadata key that the worker sets on a payload that arrived unencrypted (`worker/unencrypted.ts`). */
+/** The metadata key that the Temporal worker sets on a payload that arrived unencrypted (`worker/unencrypted.ts`). */
 export const unencryptedMark = 'cke-unencrypted';
 
 const unencrypted = new WeakSet<object>();
@@ -18,8 +18,8 @@ export const payloadConverter: PayloadConverter = {
 };
 
 /**
- * Whether the input was encrypted with the manager's key. Every valid workflow input is an object, so any other value is refused. If the
- * worker has no key, it marks no payload as unencrypted, and every object is accepted.
+ * Whether the input was encrypted with the manager's key. Returns false for a value that is not an object, since every valid workflow
+ * input is an object. A Temporal worker without a key marks no payload as unencrypted, so this returns true for every object.
  */
 export function isFromManager(input: unknown): boolean {
   return typeof input === 'object' && input !== null && !unencrypted.has(input);

@@ -7,7 +7,7 @@ import { generalActivities } from './proxies.ts';
 export type RebootNodeInput = RebootNodeRequest & { carried?: RebootProgress };
 
 /**
- * Reboots one node. This workflow records the request, and polls until the reconcile workflow has carried it out. Started by
+ * Reboots one node. This workflow records the request, and polls until a reconcile has rebooted the node. Started by
  * `cke-client reboot`, with the workflow id `cluster/<name>/reboot/<node>`. Cancelling the workflow cancels the reboot, unless the reboot
  * command was already sent.
  */

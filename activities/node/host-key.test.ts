@@ -23,26 +23,39 @@ const line = publicKeyLine(knownKey);
 
 describe('verifying the server’s host key', () => {
   test.each([
-    { known: undefined, words: 'any key is accepted provisionally while no key is known', mine: true, other: true },
-    { known: line, words: 'a known public key line accepts only that key', mine: true, other: false },
+    {
+      known: undefined,
+      title: 'any key is accepted provisionally while no key is known',
+      acceptsKnown: true,
+      acceptsOther: true,
+    },
+    { known: line, title: 'a known public key line accepts only that key', acceptsKnown: true, acceptsOther: false },
     {
       known: `${line} root@cp-1\n`,
-      words: 'a known public key line with a comment accepts only that key',
-      mine: true,
-      other: false,
+      title: 'a known public key line with a comment accepts only that key',
+      acceptsKnown: true,
+      acceptsOther: false,
     },
-    { known: fingerprintOf(knownKey), words: 'a known fingerprint accepts only that key', mine: true, other: false },
+    {
+      known: fingerprintOf(knownKey),
+      title: 'a known fingerprint accepts only that key',
+      acceptsKnown: true,
+      acceptsOther: false,
+    },
     {
       known: ` ${fingerprintOf(knownKey)}= `,
-      words: 'a known fingerprint with padding accepts only that key',
-      mine: true,
-      other: false,
+      title: 'a known fingerprint with padding accepts only that key',
+      acceptsKnown: true,
+      acceptsOther: false,
     },
-  ])('$words', ({ known, ...accepted }) => {
+  ])('$title', ({ known, acceptsKnown, acceptsOther }) => {
     const policy = hostKeyPolicy(known);
-    expect({ mine: acceptsHostKey(policy, knownKey), other: acceptsHostKey(policy, otherKey) }).toMatchObject({
-      mine: accepted.mine,
-      other: accepted.other,
+    expect({
+      acceptsKnown: acceptsHostKey(policy, knownKey),
+      acceptsOther: acceptsHostKey(policy, otherKey),
+    }).toMatchObject({
+      acceptsKnown,
+      acceptsOther,
     });
     if (known !== undefined) expect(describePolicy(policy)).toBe(fingerprintOf(knownKey));
   });
@@ -60,12 +73,12 @@ describe('verifying the server’s host key', () => {
 });
 
 test.each([
-  { known: undefined, offers: 1 },
-  { known: line, offers: 1 },
-  { known: fingerprintOf(knownKey), offers: 3 },
-])('no offered host key algorithm uses SHA-1 ($known)', ({ known, offers }) => {
+  { known: undefined, handshakes: 1 },
+  { known: line, handshakes: 1 },
+  { known: fingerprintOf(knownKey), handshakes: 3 },
+])('no offered host key algorithm uses SHA-1 ($known)', ({ known, handshakes }) => {
   const offered = hostKeyAlgorithms(hostKeyPolicy(known));
-  expect(offered).toHaveLength(offers);
+  expect(offered).toHaveLength(handshakes);
   expect(offered.flat()).not.toContain('ssh-rsa');
 });
 

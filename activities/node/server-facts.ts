@@ -31,7 +31,7 @@ async function clockOffsetOf(shell: RootShell): Promise<NodeFacts['clockOffset']
   };
 }
 
-/** Connects to Docker in the same way as the worker will later: as the declared user, through sshd. */
+/** Connects to Docker in the same way as the Temporal worker will later: as the declared user, through sshd. */
 async function dockerState(docker: NodeDocker, user: string): Promise<DockerState> {
   try {
     return { state: 'answers', ...(await docker.facts()) };

@@ -39,8 +39,8 @@ export interface QuietNodeCache {
    */
   askChanged: NodeQueryPolicy;
   /**
-   * Queries a quiet node only if the digest of its cached observation is not in `digests`. The digests come from observations
-   * that Temporal workers have just made, so a match shows that the cached observation is still accurate.
+   * Queries a quiet node only if the digest of its cached observation is not in `digests`. The digests come from the full observation
+   * that was just split among the Temporal workers, so a match shows that the cached observation is still accurate.
    */
   askUnconfirmed: (digests: readonly string[]) => NodeQueryPolicy;
 }
@@ -59,7 +59,7 @@ interface CachedObservation {
   declaration: Declaration;
   seen: NodeObservation;
   /** The node's state in the observation before `seen`. Undefined if an event arrived between the two observations. */
-  before: NodeObservation['state'] | undefined;
+  previousState: NodeObservation['state'] | undefined;
   /** When the query for `seen` began. */
   at: number;
   /** When a Temporal worker last confirmed that `seen` is still accurate. */
@@ -73,7 +73,8 @@ export function createQuietNodeCache(now = () => performance.now()): QuietNodeCa
   const askAll: NodeQueryPolicy = async ({ declaration, node }, ask) => {
     const [entry, at] = [entries.get(keyOf(declaration.name, node.name)), now()];
     const seen = await ask();
-    if (entry !== undefined) entry.last = { declaration, seen, before: entry.last?.seen.state, at, verifiedAt: at };
+    if (entry !== undefined)
+      entry.last = { declaration, seen, previousState: entry.last?.seen.state, at, verifiedAt: at };
     return seen;
   };
 
@@ -125,7 +126,10 @@ export function digestOfNode({ name }: Pick<NodeDeclaration, 'name'>, seen: Node
   return hash('sha256', JSON.stringify([name, digestInputOf(seen)]), 'base64url').slice(0, 8);
 }
 
-/** Removes the uptimes. Also removes the spec and certificate labels, which are long and never change for a given container id. */
+/**
+ * Returns the part of an observation that is hashed. Each uptime is reduced to whether it has reached `assumeHealthySeconds`. The spec and
+ * certificate labels are left out, because they are long and never change for a given container id.
+ */
 function digestInputOf(seen: NodeObservation): unknown {
   if (seen.state === 'unreachable') return seen.code;
   const containers = Object.values(seen.containers).map(({ upSeconds, spec: _spec, certificates: _all, ...rest }) => ({
@@ -154,12 +158,12 @@ function mustAlwaysQuery({ declaration, node, records }: Parameters<NodeQueryPol
 }
 
 /**
- * Whether a cached observation can be reused until the next event, because the watch would notice any change. "Unreachable" is reused
- * while the event stream is broken. After two "unreachable" results in a row, the result is reused even while the stream is open, so that
- * a hanging Docker daemon does not delay repairs on other nodes. The node is retried when its entry expires or all nodes are queried.
+ * Whether a cached observation can be reused until the next event, because the watch would notice any change. An "unreachable" result is
+ * reused while the event stream is broken. After two such results in a row, it is reused even while the stream is open, so that a hanging
+ * Docker daemon does not delay repairs on other nodes. The node is queried again when its entry expires, or in the next full observation.
  */
-function isValidUntilEvent({ seen, before }: CachedObservation, stream: EventStream): boolean {
-  if (seen.state === 'unreachable') return stream === 'broken' || before === 'unreachable';
+function isValidUntilEvent({ seen, previousState }: CachedObservation, stream: EventStream): boolean {
+  if (seen.state === 'unreachable') return stream === 'broken' || previousState === 'unreachable';
   return stream === 'open' && Object.values(seen.containers).every(({ health }) => health.state === 'healthy');
 }
 

@@ -9,6 +9,7 @@ const rotation = z.object({
   startedAt: z.iso.datetime(),
   since: z.iso.datetime(),
   direction: z.enum(['forward', 'back']),
+  /** Nodes that an operator has excluded from the rotation. */
   without: z.array(z.string()),
   pods: z.enum(['ask', 'restart', 'leave']),
   /** After a rollback: the name of the issuer that was dropped. */
@@ -21,5 +22,5 @@ const settled = z.object({
   insteadOf: z.string().exactOptional(),
 });
 
-/** Schema of the trusted CAs, which are stored next to the text of a declaration's revision. */
+/** Schema of each CA's trusted issuers. They are stored with each revision of the declaration, next to its YAML text. */
 export const trustSchema: z.ZodType<ClusterTrust> = z.partialRecord(z.enum(rotatables), z.union([settled, rotation]));

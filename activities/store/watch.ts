@@ -18,8 +18,8 @@ export interface WatchIntentOptions {
 }
 
 /**
- * Watches a cluster's declaration, pause and resource definitions for changes. If an endpoint of the management etcd fails, the watch
- * moves to the next endpoint. Resolves when `signal` is aborted.
+ * Watches for changes to a cluster's declaration, pause state and resource definitions. If an endpoint of the management etcd fails, the
+ * watch moves to the next endpoint. Resolves when `signal` is aborted.
  */
 export async function watchIntent(
   connection: StoreConnection,
@@ -68,9 +68,9 @@ async function followWatchStream(
   watcher.on('connected', onConnected);
   watcher.on('put', ({ key }) => onKey(key.toString()));
   watcher.on('delete', ({ key }) => onKey(key.toString()));
-  const why = await ended;
+  const endReason = await ended;
   finished.abort();
-  if (why === 'broken') connection.reportFailure(endpoint);
+  if (endReason === 'broken') connection.reportFailure(endpoint);
   // The watcher is cancelled first, because otherwise the library would keep trying to reconnect the closed client.
   await Promise.race([watcher.cancel().catch(() => undefined), sleep(1_000)]);
   client.close();

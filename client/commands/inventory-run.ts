@@ -18,8 +18,8 @@ import { requestTicket } from './reconcile.ts';
 type Options = ClusterOptions & OutputOptions;
 
 /**
- * `cke-client inventory run`: updates the declaration from the inventory without waiting for the schedule. This can also create the
- * cluster. The exit code is 3 if a person has to act, otherwise 0.
+ * `cke-client inventory run`: updates the declaration from the inventory without waiting for the schedule. If the cluster has no
+ * declaration yet, this creates the first one. The exit code is 3 if a person has to act, otherwise 0.
  */
 export async function runInventory(session: Session, options: Options & { approve?: string }): Promise<ExitCode> {
   const { cluster } = await inventoryCluster(session, options);

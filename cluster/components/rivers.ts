@@ -6,8 +6,8 @@ import { ports, readyPath } from './endpoint.ts';
 import { authorityFile, textFile } from './files.ts';
 import { proxyConfiguration, proxyContainer } from './haproxy.ts';
 
-const authority = '/etc/rivers/rivers/ca.crt';
-const configuration = '/etc/rivers/rivers/haproxy.cfg';
+const caFile = '/etc/rivers/rivers/ca.crt';
+const configFile = '/etc/rivers/rivers/haproxy.cfg';
 
 /** rivers proxies 127.0.0.1:16443 on each node to an API server that is ready. */
 export const rivers: ComponentDefinition = {
@@ -23,15 +23,15 @@ export const rivers: ComponentDefinition = {
         path: readyPath,
         status: expectedStatus(declaration),
         interval: '1s',
-        authority,
+        authority: caFile,
         host: 'kubernetes',
       },
       params: declaration.options.rivers,
     });
     return {
-      container: proxyContainer(configuration),
+      container: proxyContainer(configFile),
       root: '/etc/rivers',
-      files: [authorityFile(authority, 'kubernetes', declaration), textFile(configuration, text)],
+      files: [authorityFile(caFile, 'kubernetes', declaration), textFile(configFile, text)],
     };
   },
 };

@@ -4,7 +4,10 @@ import type { Facts } from './facts.ts';
 import { resized, switchedOff } from './testing/membership.ts';
 import { summarizeSteps, unhealthy, unreachable, type Change } from './testing/situations.ts';
 
-/** A cluster whose `worker-2` is no longer declared. `change` sets the pods left on the node and the state of its drain. */
+/**
+ * A cluster whose `worker-2` is no longer declared. `pods` are still on the node, and `refused` are the pods whose eviction was refused.
+ * The drain began at `since`, and last requested evictions at `at`. With `drained: 'no'`, the drain has not begun.
+ */
 function departingWorker(
   change: { pods?: string[]; refused?: string[]; since?: string; at?: string; drained?: 'no' } = {},
 ): Facts {
@@ -124,7 +127,7 @@ describe('a node that was removed from the declaration', () => {
     ]);
   });
 
-  test('a removed machine that stays off is only noted, and the cluster converges', () => {
+  test('a removed machine that stays off only adds a note to the plan, and the cluster converges', () => {
     const plan = decide(switchedOff('worker-2')(nodeObjectDeleted(departingWorker())));
     expect({ blockers: plan.blockers, waits: plan.waits, phase: plan.phase }).toEqual({
       blockers: [],

@@ -18,12 +18,12 @@ import {
 export function bootstrapEtcd(facts: Facts): Contribution {
   const nodes = controlPlanes(facts.declaration);
   const { etcd } = facts.observation.records;
-  const refusal = initialMembersChanged(facts, etcd) ?? unrecordedEtcd(facts, etcd);
+  const refusal = changedMembersBlocker(facts, etcd) ?? unrecordedEtcdBlocker(facts, etcd);
   if (refusal) return { ...nothing, blockers: [refusal] };
   const unusable = missingControlPlanes(facts);
   if (unusable.length > 0) return { ...nothing, blockers: [missingControlPlanesBlocker(unusable, etcd)] };
   const waiting = nodes.filter(({ name }) => !isUsableAndPrepared(facts, name)).map(({ name }) => name);
-  if (waiting.length > 0) return { ...nothing, held: waiting.map(notPrepared) };
+  if (waiting.length > 0) return { ...nothing, held: waiting.map(heldUntilPrepared) };
   if (facts.setAside.some(({ step }) => step === 'bootstrap-etcd')) return nothing;
   const restore = etcd.state === 'never' ? undefined : etcd.restore;
   const targets = nodes.map(({ name }) => ({ node: name, because: bootstrapReason(etcd) }));
@@ -43,7 +43,7 @@ function isUsableAndPrepared(facts: Facts, name: string): boolean {
   return seen !== undefined && isPrepared(seen);
 }
 
-const notPrepared = (node: string): HeldWork => ({
+const heldUntilPrepared = (node: string): HeldWork => ({
   gate: 'etcd-bootstrap',
   node,
   component: 'etcd',
@@ -63,7 +63,7 @@ function missingControlPlanesBlocker(unusable: string[], record: EtcdRecord): Bl
 }
 
 /** Refuses to bootstrap if etcd already exists although no bootstrap is recorded: that etcd may hold somebody's data. */
-function unrecordedEtcd(facts: Facts, record: EtcdRecord): Blocker | undefined {
+function unrecordedEtcdBlocker(facts: Facts, record: EtcdRecord): Blocker | undefined {
   if (record.state !== 'never') return undefined;
   const found = controlPlanes(facts.declaration).filter(({ name }) => {
     const seen = usableNode(facts, name);
@@ -81,9 +81,9 @@ function unrecordedEtcd(facts: Facts, record: EtcdRecord): Blocker | undefined {
 }
 
 /** The initial members can't change once the bootstrap has begun: each member was started with the full member list. */
-function initialMembersChanged(facts: Facts, record: EtcdRecord): Blocker | undefined {
+function changedMembersBlocker(facts: Facts, record: EtcdRecord): Blocker | undefined {
   if (record.state === 'never') return undefined;
-  // Removed members don't block a restore: their leftover data directories are moved into the trash later.
+  // During a restore, the record may still list removed members. Ignore them: their data directories are moved into the trash later.
   const initialMembers = Object.keys(record.memberships).filter(
     (name) => record.memberships[name]?.state !== 'removed',
   );

@@ -31,9 +31,9 @@ export function removeSurplus(input: MembershipContext): Contribution | undefine
     });
   const [next] = surplus.toSorted((a, b) => Number(a.leader === 'leader') - Number(b.leader === 'leader'));
   if (next?.node === undefined || hasFailedMembershipStep(facts, next.node)) return undefined;
-  const notWithdrawn = whyNotWithdrawn(facts, next.node);
-  if (notWithdrawn !== undefined) return held(next.node, notWithdrawn);
-  // The member is checked as if it were a follower: the step moves leadership away first, and checks again.
+  const waitReason = whyNotWithdrawn(facts, next.node);
+  if (waitReason !== undefined) return held(next.node, waitReason);
+  // Check the removal as if the member were a follower: the step first moves leadership away, and then repeats the check.
   const asFollower = { ...etcd, members: etcd.members.map((one) => (one === next ? withoutLeadership(next) : one)) };
   const declaredNames = controlPlaneNames(facts.declaration);
   const verdict = mayRemoveHealthyVoter({

@@ -22,7 +22,7 @@ export function declareHostKeys(text: string, hostKeys: ReadonlyMap<string, stri
   return addsOnlyHostKeys({ text, changed, hostKeys }) ? changed : undefined;
 }
 
-/** Returns the position and the text that add an entry to a mapping. The new entry follows the last entry with a scalar value. */
+/** Returns the text to insert for a new entry of a mapping, and its position: after the last entry that has a scalar value. */
 function additionTo(map: YAMLMap, { entry, text }: { entry: string; text: string }): { at: number; added: string } {
   const last = map.items.findLast(({ value }) => isScalar(value));
   const [keyRange, valueRange] = [last?.key, last?.value].map((part) => (isNode(part) ? part.range : undefined));

@@ -34,7 +34,7 @@ export const kubeletSchema = strict({
   config: kubeletConfig.exactOptional().describe('Partial KubeletConfiguration, merged over our defaults.'),
   /** A path or a `unix://` URL, as declared. */
   cri_endpoint: criEndpoint.default('/run/containerd/containerd.sock'),
-  /** CKE's default was false. */
+  /** In the original CKE, the default is false. */
   in_place_update: inPlaceUpdate.default(true),
 });
 

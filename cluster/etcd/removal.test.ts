@@ -30,9 +30,9 @@ describe('may a healthy voter be removed', () => {
     ['5 → 4 while two others are down?', { etcd: etcdWith({ synced: 3, down: 2 }) }, 'refused I-02'],
     ['4 → 3 while another is down?', { etcd: etcdWith({ synced: 3, down: 1 }) }, 'refused I-03'],
     ['from three voters when three are wanted?', { etcd: etcdWith({ synced: 3 }) }, 'refused I-18'],
-    ['3 → 2 on the way to one?', { etcd: etcdWith({ synced: 3 }), wantedSize: 1 }, 'allowed'],
+    ['3 → 2 when one voter is wanted?', { etcd: etcdWith({ synced: 3 }), wantedSize: 1 }, 'allowed'],
     [
-      '3 → 2 on the way to one, while another is down?',
+      '3 → 2 when one voter is wanted, while another is down?',
       { etcd: etcdWith({ synced: 2, down: 1 }), wantedSize: 1 },
       'refused I-02',
     ],

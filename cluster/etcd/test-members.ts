@@ -2,8 +2,8 @@ import type { EtcdMember } from '../observation.ts';
 import type { ObservedEtcd } from './quorum.ts';
 
 /**
- * Members for table-driven tests: first the members in sync, then those that are down, then those that can't be observed. The first member
- * is the leader.
+ * Builds an observed etcd cluster for tests. The voters in sync come first, then those that are down, then those that can't be observed.
+ * The first member is the leader.
  */
 export function etcdWith(counts: {
   synced: number;

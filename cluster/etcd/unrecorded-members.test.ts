@@ -23,7 +23,7 @@ const withMembershipFromBackup =
     return facts;
   };
 const oldMembership: Membership = { directory: 'm-0', memberId: '999', state: 'settled' };
-const completedEtcdRecord = ({ observation }: Facts) => withUnrecordedMembers(observation).records.etcd;
+const updatedEtcdRecord = ({ observation }: Facts) => withUnrecordedMembers(observation).records.etcd;
 const plannedSteps = (facts: Facts) => {
   const withRecords = { ...facts, observation: withUnrecordedMembers(facts.observation) };
   return summarizeSteps(decide(withRecords), withRecords);
@@ -36,7 +36,7 @@ describe('the management etcd was restored from a backup taken before a member j
   ])('%s: the running member is recorded, and no step is planned', (_, change) => {
     const intact = resized({ from: 3, to: 3 });
     const facts = change(resized({ from: 3, to: 3 }));
-    expect(completedEtcdRecord(facts)).toEqual(completedEtcdRecord(intact));
+    expect(updatedEtcdRecord(facts)).toEqual(updatedEtcdRecord(intact));
     expect(plannedSteps(facts)).toEqual([]);
   });
 
@@ -47,7 +47,7 @@ describe('the management etcd was restored from a backup taken before a member j
     ['does not run in one of our containers', missingContainer('etcd', 'cp-2')],
   ])('a member that %s is not recorded, and its process is left alone', (_, change) => {
     const facts = all(withMembershipFromBackup('cp-2', oldMembership), change)(resized({ from: 3, to: 3 }));
-    expect(completedEtcdRecord(facts)).toBe(facts.observation.records.etcd);
+    expect(updatedEtcdRecord(facts)).toBe(facts.observation.records.etcd);
     expect(plannedSteps(facts).filter((line) => line.includes('retire'))).toEqual([]);
   });
 });

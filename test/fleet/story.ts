@@ -1,5 +1,5 @@
 /**
- * The whole program builds a cluster of simulated nodes, and keeps maintaining the healthy nodes while others fail.
+ * End-to-end scenario: builds a cluster of simulated nodes, and checks that healthy nodes are still repaired while other nodes fail.
  * Run by test/integration/whole-fleet.test.ts.
  */
 import assert from 'node:assert/strict';
@@ -19,7 +19,7 @@ import { openFleetSite } from './site.ts';
 const nodeCount = 100;
 const site = await openFleetSite({ nodes: nodeCount, latency: 20, seed: 1 });
 
-/** Milliseconds until a killed kube-proxy runs again. */
+/** Kills kube-proxy on a node, and returns the milliseconds until it runs again. */
 async function measureRecovery(node: string): Promise<number> {
   const { milliseconds = Number.NaN } = await site.sendOrder({ order: 'kill', node, component: 'kube-proxy' });
   process.stdout.write(`kube-proxy on ${node} runs again after ${milliseconds.toFixed(0)} ms\n`);
@@ -27,8 +27,8 @@ async function measureRecovery(node: string): Promise<number> {
 }
 
 /**
- * Checks that a full observation is split into two shares (groups of nodes), and that the next steps are planned by the worker
- * that watches the cluster. Retries, because on a busy machine another worker sometimes plans them instead.
+ * Checks that a full observation is split into two shares (groups of nodes), and that the next steps are planned by the Temporal
+ * worker that watches the cluster. Retries, because on a busy machine another Temporal worker sometimes plans the steps instead.
  */
 async function requireObservationSplitInTwo(): Promise<void> {
   const settings = loadSettings(site.settings);

@@ -18,7 +18,7 @@ let registry: Registry | undefined;
 
 describe('a cluster runs its pods on CRI-O', () => {
   beforeAll(async () => {
-    // The nodes must run bookworm, because conmon's library comes from bookworm and overwrites the node's own copy.
+    // The nodes must run Debian bookworm: installing conmon overwrites each node's GLib with bookworm's version.
     await freshLab({ systems: ['bookworm'] });
     registry = await startRegistry();
     const images = imageRecipes.flatMap(({ name, forPods }) => (forPods === 'yes' ? [name] : []));

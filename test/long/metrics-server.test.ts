@@ -16,7 +16,7 @@ const source = join(import.meta.dirname, 'metrics-server.yaml');
 const image = 'registry.k8s.io/metrics-server/metrics-server:v0.8.0';
 const waitOptions = { seconds: 180, everyMilliseconds: 2000 };
 
-/** Writes the shared test cluster's declaration plus the add-on, overriding the image that the add-on's manifests name. */
+/** Writes the shared test cluster's declaration plus the add-on. The declaration overrides the image in the add-on's manifests. */
 const writeDeclarationWithAddon = (): string =>
   writeDeclaration((document) =>
     document.set(
@@ -34,17 +34,17 @@ const writeDeclarationWithAddon = (): string =>
 
 /** Waits until `kubectl top` reports metrics for every node. */
 async function untilAllNodesHaveMetrics(): Promise<void> {
-  const everyNode = async () => {
+  const allNodesHaveMetrics = async () => {
     const lines = (await kubectl('top', 'nodes', '--no-headers')).trim().split('\n');
     const nodesWithMetrics = lines
       .filter((line) => /^\S+\s+\d+m\s+\d+%\s+\d+Mi/.test(line))
       .map((line) => line.split(/\s+/)[0]);
     return declaredNames.every((name) => nodesWithMetrics.includes(name)) || undefined;
   };
-  await until('kubectl top nodes', everyNode, waitOptions);
+  await until('kubectl top nodes', allNodesHaveMetrics, waitOptions);
 }
 
-async function untilGone(): Promise<void> {
+async function untilDeploymentIsGone(): Promise<void> {
   const getDeployment = () => kubectl('get', 'deployment', 'metrics-server', '-n', 'kube-system', '--ignore-not-found');
   await until('no metrics-server', async () => (await getDeployment()) === '' || undefined, waitOptions);
 }
@@ -78,7 +78,7 @@ describe('metrics-server is an add-on', () => {
 
   test('the add-on’s objects are deleted when it is removed from the declaration', async () => {
     expect(await apply(writeDeclaration())).toMatchObject({ outcome: 'converged' });
-    await untilGone();
+    await untilDeploymentIsGone();
     expect((await cke('resource', 'list', '--cluster', cluster)).stdout).not.toContain('metrics-server');
   });
 });
@@ -109,6 +109,6 @@ describe('the Helm chart of metrics-server is applied as a set of resources', ()
   test('the chart’s objects are deleted by resource delete --file', async () => {
     const { code, stderr } = await resource('delete', '--file', file());
     expect(code, stderr).toBe(0);
-    await untilGone();
+    await untilDeploymentIsGone();
   });
 });

@@ -18,7 +18,7 @@ export interface Registry {
   readonly host: string;
   /** `USERNAME:PASSWORD`. */
   readonly login: string;
-  /** Pushes an image from a node to the registry, and returns its new name. The node does not keep the new tag. */
+  /** Pushes cp-1's image `image` to the registry as `name`, and returns `host/name`. cp-1 does not keep the new tag. */
   push(image: string, name: string): Promise<string>;
   stop(): void;
 }

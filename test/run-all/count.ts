@@ -11,7 +11,7 @@ export interface SuiteOutcome {
   readonly failures: readonly string[];
 }
 
-/** How a runner's process ended. */
+/** How the test runner's process ended. */
 export interface RunnerExit {
   readonly kind: 'exited' | 'out of time' | 'cancelled';
   readonly code: number;
@@ -40,7 +40,7 @@ export interface CountInput {
 }
 
 /**
- * Counts a project's tests. Anything that could hide failures counts as a failure itself: a file that could not be loaded, a failed
+ * Counts the tests of one suite. Anything that could hide failures counts as a failure itself: a file that could not be loaded, a failed
  * hook, a run with no tests, and a runner that ended with an error but named no failed test.
  */
 export function countTestResults({ suite, ending, json }: CountInput): SuiteOutcome {

@@ -90,10 +90,10 @@ export function kubernetesActivities(
   };
 }
 
-type KubernetesOfDepartures = Parameters<typeof departureActivities>[0]['kubernetes'];
+type NodeRemovalCalls = Parameters<typeof departureActivities>[0]['kubernetes'];
 
 /** The Kubernetes calls needed to remove a node. The model has no pods, so a cordoned node counts as drained. */
-export function modelKubernetes(simulation: Simulation, run: Run): KubernetesOfDepartures {
+export function modelKubernetes(simulation: Simulation, run: Run): NodeRemovalCalls {
   const { nodes } = simulation.world.kubernetes;
   const actionContext = () => ({ world: simulation.world, decision: run.decision });
   const write = apiServerWriter(simulation, run);

@@ -12,7 +12,7 @@ const usage = `npm run simulate -- [--schedules 200000] [--from 1] [--length 120
 npm run simulate -- [--about rotations] --replay 7,2318,…
     plays one schedule and prints its events`;
 
-/** Stop once this many schedules have broken a rule: by then it is clear that something is wrong. */
+/** Stop once this many schedules have broken a rule. */
 const maxViolatingSchedules = 5;
 const progressIntervalSeconds = 10;
 

@@ -15,7 +15,7 @@ const files = readdirSync(directory).filter((name) => name.endsWith('.yaml'));
 
 const read = (name: string): string => readFileSync(new URL(name, directory), 'utf8');
 
-/** Default images that a later release replaced. The running release sets the defaults, even for an older declaration. */
+/** Default images that changed after 0.1.0, as [old, new]. The new defaults also apply to a declaration that 0.1.0 accepted. */
 const replacedImages = [
   ['ghcr.io/cybozu/unbound:1.25.1.1', 'ghcr.io/cybozu/unbound:1.25.2.1'],
   ['haproxy:3.0.10', 'haproxy:3.0.25'],

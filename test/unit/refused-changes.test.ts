@@ -12,12 +12,13 @@ import { changedSince } from '../../cluster/saved-plan.ts';
 import type { EtcdView } from '../../cluster/view.ts';
 
 const rolling = { update_strategy: 'update_strategy: {rolling_replace: true}' };
-const controlPlanesAt = (...last: number[]) =>
-  nodes(...last.map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`));
+const controlPlanesAt = (...lastOctets: number[]) =>
+  nodes(...lastOctets.map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`));
 const version = (text: string) => document({ x: `kubernetes_version: ${text}` });
 const domain = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, clusterDomain: b.org';
 
 const change = (from: string, to: string) => validateChange(accepted(from), accepted(to));
+/** Three etcd members. `synced` has one digit per member that is in sync: '13' means members 1 and 3. */
 const etcdView = (synced: string): EtcdView => ({
   state: 'observed',
   members: [1, 2, 3].map((n) => ({
@@ -28,7 +29,7 @@ const etcdView = (synced: string): EtcdView => ({
     leader: 'follower',
   })),
 });
-const observedChange = (to: string, synced: string) =>
+const changeWithEtcdState = (to: string, synced: string) =>
   controlPlaneRemovalProblems({
     accepted: accepted(document(controlPlanesAt(1, 2, 3))),
     wished: accepted(to),
@@ -37,40 +38,39 @@ const observedChange = (to: string, synced: string) =>
 const otherClusters = [{ cluster: 'other', nodes: [{ name: 'w-7', address: '10.0.0.2' }] }];
 
 interface Row {
-  /** Describes the change; used as the test title. */
-  question: string;
+  title: string;
   validate: () => Problem[];
   /** The code and JSON pointer of the expected problem. Omitted if the change is accepted. */
-  at?: string;
-  /** Must match the problem's `got`, `want` and `hint`, which give the numbers and say what would make the change acceptable. */
+  expectedProblem?: string;
+  /** Must match the problem's `got`, `want` and `hint`, joined by semicolons. */
   messagePattern?: RegExp;
 }
 
 // prettier-ignore
 const rows: Row[] = [
-  { question: 'the name is already used by another cluster', validate: () => change(document(controlPlanesAt(1)), document(controlPlanesAt(9))), at: 'name-in-use /name', messagePattern: /runs on 10\.0\.0\.1.*name of its own/ },
-  { question: 'the service subnet changed', validate: () => change(document(), document({ service_subnet: 'service_subnet: 10.97.0.0/16' })), at: 'immutable-field /service_subnet', messagePattern: /10\.96\.0\.0\/16 → 10\.97\.0\.0\/16/ },
-  { question: 'the cluster domain changed', validate: () => change(document(), document(options('kubelet', `config: {${domain}}`))), at: 'immutable-field /options/kubelet/config/clusterDomain', messagePattern: /cluster\.local → b\.org/ },
-  { question: 'a minor version skipped', validate: () => change(version('1.33.5'), version('1.35.0')), at: 'minor-skipped /kubernetes_version', messagePattern: /a version of 1\.34 first/ },
-  { question: 'a downgrade', validate: () => change(version('1.34.4'), version('1.33.9')), at: 'downgrade /kubernetes_version', messagePattern: /1\.34\.4 or later/ },
-  { question: 'etcd below the minimum version', validate: () => refused(document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' })), at: 'etcd-version /images/etcd', messagePattern: /3\.6\.14.*older versions are insecure/ },
-  { question: 'removes 2 of 3 control planes', validate: () => change(document(controlPlanesAt(1, 2, 3)), document(controlPlanesAt(1))), at: 'control-plane-majority /nodes', messagePattern: /1 of 3.*1 < quorum 2.*rolling_replace/ },
-  { question: 'replaces all 3 at once', validate: () => change(document(controlPlanesAt(1, 2, 3)), document(controlPlanesAt(4, 5, 6))), at: 'control-plane-majority /nodes', messagePattern: /0 of 3.*majority overlap.*rolling_replace: true/ },
-  { question: 'replaces all 3 with rolling_replace', validate: () => change(document(controlPlanesAt(1, 2, 3)), document({ ...controlPlanesAt(4, 5, 6), ...rolling })) },
-  { question: 'replaces the control plane that is down', validate: () => observedChange(document(controlPlanesAt(1, 3, 4)), '13'), },
-  { question: 'removes a healthy control plane and keeps the one that is down', validate: () => observedChange(document(controlPlanesAt(1, 3, 4)), '12'), at: 'control-plane-margin /nodes', messagePattern: /10\.0\.0\.3 is unsynced.*margin -1.*bring back or replace 10\.0\.0\.3 first/ },
-  { question: 'shrinks 3 → 1 with rolling_replace while all members are in sync', validate: () => observedChange(document({ ...controlPlanesAt(1), ...rolling }), '123') },
-  { question: 'shrinks 3 → 1 with rolling_replace while one member is down', validate: () => observedChange(document({ ...controlPlanesAt(1), ...rolling }), '12'), at: 'control-plane-margin /nodes', messagePattern: /2 of 3 members in sync.*all 3 in sync.*bring 10\.0\.0\.3 back/ },
-  { question: 'demotes the only control plane that is in sync', validate: () => observedChange(document({ ...nodes('address: 10.0.0.1, user: cke', ...[2, 3, 4].map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`)) }), '1'), at: 'control-plane-margin /nodes', messagePattern: /10\.0\.0\.1 in sync would leave.*0 of the 2 that stay are in sync/ },
-  { question: 'a machine of another cluster', validate: () => validateEnrolment(accepted(document(fleet(1, 1))), otherClusters), at: 'enrolled-elsewhere /nodes/1/address', messagePattern: /w-7 of cluster other.*take it out/ },
-  { question: 'encryption of Secrets disabled', validate: () => refused(document(options('kube-api', 'extra_args: ["--encryption-provider-config="]'))), at: 'managed-flag /options/kube-api/extra_args/0', messagePattern: /./ },
+  { title: 'the name is already used by another cluster', validate: () => change(document(controlPlanesAt(1)), document(controlPlanesAt(9))), expectedProblem: 'name-in-use /name', messagePattern: /runs on 10\.0\.0\.1.*name of its own/ },
+  { title: 'the service subnet changed', validate: () => change(document(), document({ service_subnet: 'service_subnet: 10.97.0.0/16' })), expectedProblem: 'immutable-field /service_subnet', messagePattern: /10\.96\.0\.0\/16 → 10\.97\.0\.0\/16/ },
+  { title: 'the cluster domain changed', validate: () => change(document(), document(options('kubelet', `config: {${domain}}`))), expectedProblem: 'immutable-field /options/kubelet/config/clusterDomain', messagePattern: /cluster\.local → b\.org/ },
+  { title: 'a minor version skipped', validate: () => change(version('1.33.5'), version('1.35.0')), expectedProblem: 'minor-skipped /kubernetes_version', messagePattern: /a version of 1\.34 first/ },
+  { title: 'a downgrade', validate: () => change(version('1.34.4'), version('1.33.9')), expectedProblem: 'downgrade /kubernetes_version', messagePattern: /1\.34\.4 or later/ },
+  { title: 'etcd below the minimum version', validate: () => refused(document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' })), expectedProblem: 'etcd-version /images/etcd', messagePattern: /3\.6\.14.*older versions are insecure/ },
+  { title: 'removes 2 of 3 control planes', validate: () => change(document(controlPlanesAt(1, 2, 3)), document(controlPlanesAt(1))), expectedProblem: 'control-plane-majority /nodes', messagePattern: /1 of 3.*1 < quorum 2.*rolling_replace/ },
+  { title: 'replaces all 3 control planes at once', validate: () => change(document(controlPlanesAt(1, 2, 3)), document(controlPlanesAt(4, 5, 6))), expectedProblem: 'control-plane-majority /nodes', messagePattern: /0 of 3.*majority overlap.*rolling_replace: true/ },
+  { title: 'replaces all 3 control planes with rolling_replace', validate: () => change(document(controlPlanesAt(1, 2, 3)), document({ ...controlPlanesAt(4, 5, 6), ...rolling })) },
+  { title: 'replaces the control plane that is down', validate: () => changeWithEtcdState(document(controlPlanesAt(1, 3, 4)), '13'), },
+  { title: 'removes a healthy control plane and keeps the one that is down', validate: () => changeWithEtcdState(document(controlPlanesAt(1, 3, 4)), '12'), expectedProblem: 'control-plane-margin /nodes', messagePattern: /10\.0\.0\.3 is unsynced.*margin -1.*bring back or replace 10\.0\.0\.3 first/ },
+  { title: 'shrinks 3 → 1 with rolling_replace while all members are in sync', validate: () => changeWithEtcdState(document({ ...controlPlanesAt(1), ...rolling }), '123') },
+  { title: 'shrinks 3 → 1 with rolling_replace while one member is down', validate: () => changeWithEtcdState(document({ ...controlPlanesAt(1), ...rolling }), '12'), expectedProblem: 'control-plane-margin /nodes', messagePattern: /2 of 3 members in sync.*all 3 in sync.*bring 10\.0\.0\.3 back/ },
+  { title: 'demotes the only control plane that is in sync', validate: () => changeWithEtcdState(document({ ...nodes('address: 10.0.0.1, user: cke', ...[2, 3, 4].map((n) => `address: 10.0.0.${n}, user: cke, control_plane: true`)) }), '1'), expectedProblem: 'control-plane-margin /nodes', messagePattern: /10\.0\.0\.1 in sync would leave.*0 of the 2 that stay are in sync/ },
+  { title: 'adds a machine that belongs to another cluster', validate: () => validateEnrolment(accepted(document(fleet(1, 1))), otherClusters), expectedProblem: 'enrolled-elsewhere /nodes/1/address', messagePattern: /w-7 of cluster other.*take it out/ },
+  { title: 'encryption of Secrets disabled', validate: () => refused(document(options('kube-api', 'extra_args: ["--encryption-provider-config="]'))), expectedProblem: 'managed-flag /options/kube-api/extra_args/0', messagePattern: /./ },
 ];
 
 describe('a safe change is accepted; an unsafe change is refused with the field, the actual and required values, and a fix', () => {
-  test.each(rows)('$question', ({ validate, at, messagePattern = /./ }) => {
+  test.each(rows)('$title', ({ validate, expectedProblem, messagePattern = /./ }) => {
     const problems = validate();
-    if (at === undefined) return expect(problems).toEqual([]);
-    const problem = problems.find(({ code, path }) => `${code} ${path}` === at);
+    if (expectedProblem === undefined) return expect(problems).toEqual([]);
+    const problem = problems.find(({ code, path }) => `${code} ${path}` === expectedProblem);
     expect(problem, JSON.stringify(problems)).toBeDefined();
     expect(`${problem?.got}; ${problem?.want}; ${problem?.hint}`).toMatch(messagePattern);
   });
@@ -145,7 +145,7 @@ const request: ApprovalRecord = {
 };
 const aliceApproval = { answer: 'approved', by: 'alice', at: '2026-01-01T01:00:00Z' } as const;
 test.each<[string, ApprovalRecord | undefined, RegExp | undefined]>([
-  ['not for another fingerprint', undefined, /no approval was requested/],
+  ['not if no request has this fingerprint', undefined, /no approval was requested/],
   ['not if the request has expired', { ...request, expiresAt: '2026-01-01T02:00:00Z' }, /expired at 2026-01-01T02/],
   ['not from the same approver twice', { ...request, answer: aliceApproval }, /you have approved it already/],
   [
@@ -159,7 +159,7 @@ test.each<[string, ApprovalRecord | undefined, RegExp | undefined]>([
     /used at .* can be used only once/,
   ],
   ['yes if the request is still open', request, undefined],
-])('does an answer to an approval request count? %s', (_, value, messagePattern) => {
+])('is an answer to an approval request accepted? %s', (_, value, messagePattern) => {
   const given = { fingerprint: 'f', answer: 'approved', by: 'alice' } as const;
   const refusal = whyNotAnswerable(value && { value }, given, new Date('2026-01-01T12:00:00Z'));
   if (messagePattern === undefined) expect(refusal).toBeUndefined();
