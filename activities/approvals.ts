@@ -125,8 +125,9 @@ async function requireOtherApprover(
 }
 
 /**
- * Returns the people who requested the change that awaits approval. A requester either ran the command, or was the last to edit the
- * affected part of the declaration. Edits of other parts don't count. The list is empty if no requester is on record.
+ * Returns the people who requested the change that awaits approval. A requester either ran the cke-client command that asked for the
+ * change, or was the last to edit the affected part of the declaration. Edits of other parts don't count. The list is empty if no requester
+ * is on record.
  */
 async function requestersOf(store: AnswerStore, cluster: string, request: ApprovalRecord): Promise<string[]> {
   if (request.askedBy !== undefined) return [request.askedBy];
@@ -140,7 +141,7 @@ async function requestersOf(store: AnswerStore, cluster: string, request: Approv
     const before = await store.declarations.get(cluster, revision);
     if (before === undefined) return [...requesters, ...authors];
     const earlierAuthors = await authorsOf(store, cluster, before);
-    // Revisions by the same authors need no comparison. Skipping them saves parsing, which takes seconds for a thousand nodes.
+    // Consecutive revisions by the same authors need no comparison. This saves parsing, which takes seconds for a thousand nodes.
     if (isDeepStrictEqual(earlierAuthors, authors)) continue;
     const current = (parsedLatest ??= declarationOf(cluster, latest));
     const earlier = declarationOf(cluster, before);

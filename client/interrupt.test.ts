@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 
 const module = new URL('interrupt.ts', import.meta.url).href;
 
-/** Runs `program` in a child process, sends the next signal each time it prints, and returns its exit code and signal. */
+/** Runs `program` in a child process, and sends the next of `signals` each time the child prints. Returns its exit code and signal. */
 async function exitStatusOf(program: string, signals: NodeJS.Signals[]) {
   const script = `import { exitOnSignals, abortOnCtrlC } from '${module}'; exitOnSignals(); ${program}`;
   const argv = ['--input-type=module', '--eval', `${script}; console.log('ready'); setInterval(() => {}, 1000);`];
@@ -32,11 +32,11 @@ test.each<[NodeJS.Signals, number]>([
   },
 );
 
-test('the first Ctrl-C stops watching, and the second exits the program', async () => {
+test('the first Ctrl-C aborts the AbortSignal, and the second exits the program', async () => {
   const watching = `abortOnCtrlC().addEventListener('abort', () => console.log('detached'))`;
   expect(await exitStatusOf(watching, ['SIGINT', 'SIGINT'])).toEqual([130, null]);
 });
 
-test('after Ctrl-C, a watcher that waits for an unresponsive server does not keep the program running', async () => {
+test('the program exits after one Ctrl-C, even if the command hangs on an unresponsive server', async () => {
   expect(await exitStatusOf('abortOnCtrlC()', ['SIGINT'])).toEqual([130, null]);
 });

@@ -7,28 +7,29 @@ export type ProgressSample =
   | { seen: 'progress'; progress: OperationProgress; retries?: Retry[] }
   /** The operation was requested, but an earlier operation has to finish first. */
   | { seen: 'queued' }
-  /** Temporal or the worker does not answer. */
+  /** Temporal or the Temporal worker does not answer. */
   | { seen: 'silence'; because: string };
 
+/** The client's state while it follows an operation: the current phase, and what was already printed. */
 export interface PhaseTrack {
   /** When the current phase began, in milliseconds since the client started following the operation. */
   since: number;
   phase: Phase | 'queued';
-  /** Whether steps of the phase were seen. A phase without steps is not printed. */
-  atWork: 'not yet' | 'seen';
+  /** Whether a running step of the current phase was seen. A phase without steps is not printed. */
+  runningStep: 'not yet' | 'seen';
   /** Number of steps that the operation had finished when the current phase began. */
   stepsDoneBefore: number;
   stepsDone: number;
   /** When each running step was first seen, for the estimate of the remaining time. */
-  stepSince: Record<string, number>;
+  stepFirstSeenAt: Record<string, number>;
   running: OperationProgress['running'];
   waits: OperationProgress['waits'];
   /** When Temporal or the worker stopped answering; absent while both answer. */
   silentSince?: number;
   /** Identities of the blockers that were already printed. */
-  blockersSaid: string[];
+  printedBlockers: string[];
   /** Retry reasons that were already printed. */
-  retriesSaid: string[];
+  printedRetries: string[];
 }
 
 /** An event to print, for example: a phase ended, a blocker appeared, or Temporal stopped answering. */
@@ -44,35 +45,38 @@ export type ProgressEvent =
 export const initialPhaseTrack: PhaseTrack = {
   since: 0,
   phase: 'queued',
-  atWork: 'not yet',
+  runningStep: 'not yet',
   stepsDoneBefore: 0,
   stepsDone: 0,
-  stepSince: {},
+  stepFirstSeenAt: {},
   running: [],
   waits: [],
-  blockersSaid: [],
-  retriesSaid: [],
+  printedBlockers: [],
+  printedRetries: [],
 };
 
-/** Applies a sample to the tracked state. Returns the new state and the events to print. `at` is in milliseconds since the start. Pure. */
+/**
+ * Applies a sample to the tracked state. Returns the new state and the events to print. `at` is in milliseconds since the client started
+ * following the operation. Pure.
+ */
 export function applySample(
   track: PhaseTrack,
   sample: ProgressSample,
   at: number,
 ): { track: PhaseTrack; events: ProgressEvent[] } {
   if (sample.seen === 'silence') return noteConnectionLost(track, sample.because, at);
-  const { track: heard, events } = noteConnectionRestored(track, at);
-  if (sample.seen === 'queued') return { track: heard, events };
-  const next = applyProgress(heard, sample.progress, at);
+  const { track: connectedTrack, events } = noteConnectionRestored(track, at);
+  if (sample.seen === 'queued') return { track: connectedTrack, events };
+  const next = applyProgress(connectedTrack, sample.progress, at);
   const withRetries = noteRetries(next.track, sample.retries ?? []);
   return { track: withRetries.track, events: [...events, ...next.events, ...withRetries.events] };
 }
 
 /** Emits one event for each distinct retry reason, however often the reason appears. */
 function noteRetries(track: PhaseTrack, retries: Retry[]): { track: PhaseTrack; events: ProgressEvent[] } {
-  const newRetries = retries.filter(({ because }) => !track.retriesSaid.includes(because));
-  const retriesSaid = [...track.retriesSaid, ...newRetries.map(({ because }) => because)];
-  return { track: { ...track, retriesSaid }, events: newRetries.map((retry) => ({ kind: 'retrying', retry })) };
+  const newRetries = retries.filter(({ because }) => !track.printedRetries.includes(because));
+  const printedRetries = [...track.printedRetries, ...newRetries.map(({ because }) => because)];
+  return { track: { ...track, printedRetries }, events: newRetries.map((retry) => ({ kind: 'retrying', retry })) };
 }
 
 function noteConnectionLost(track: PhaseTrack, because: string, at: number) {
@@ -92,9 +96,11 @@ function applyProgress(
   at: number,
 ): { track: PhaseTrack; events: ProgressEvent[] } {
   const { track, events } = switchPhase(before, progress, at);
-  const newBlockers = progress.blockers.filter((blocker) => !track.blockersSaid.includes(blockerIdentity(blocker)));
-  const stepSince = Object.fromEntries(progress.running.map(({ step }) => [step, track.stepSince[step] ?? at]));
-  const phaseBegins = track.atWork === 'not yet' && progress.running.length > 0;
+  const newBlockers = progress.blockers.filter((blocker) => !track.printedBlockers.includes(blockerIdentity(blocker)));
+  const stepFirstSeenAt = Object.fromEntries(
+    progress.running.map(({ step }) => [step, track.stepFirstSeenAt[step] ?? at]),
+  );
+  const phaseBegins = track.runningStep === 'not yet' && progress.running.length > 0;
   const steps = progress.running.map(({ step }) => step);
   return {
     events: [
@@ -104,12 +110,12 @@ function applyProgress(
     ],
     track: {
       ...track,
-      ...(phaseBegins && { atWork: 'seen' as const }),
+      ...(phaseBegins && { runningStep: 'seen' as const }),
       stepsDone: progress.doneCount ?? progress.done.length,
-      stepSince,
+      stepFirstSeenAt,
       running: progress.running,
       waits: progress.waits,
-      blockersSaid: [...track.blockersSaid, ...newBlockers.map(blockerIdentity)],
+      printedBlockers: [...track.printedBlockers, ...newBlockers.map(blockerIdentity)],
     },
   };
 }
@@ -125,14 +131,14 @@ function switchPhase(
   const stepsDoneBefore = isNewOperation ? 0 : doneCount;
   return {
     events: phaseEndedEvents(track, isNewOperation ? track.stepsDone : doneCount, at),
-    track: { ...track, phase, since: at, atWork: 'not yet', stepsDoneBefore },
+    track: { ...track, phase, since: at, runningStep: 'not yet', stepsDoneBefore },
   };
 }
 
 /** Returns the `phase-ended` event for the current phase, or no event if the phase had no steps. */
 export function phaseEndedEvents(track: PhaseTrack, stepsDone: number, at: number): ProgressEvent[] {
   const steps = stepsDone - track.stepsDoneBefore;
-  if (track.phase === 'queued' || (steps === 0 && track.atWork === 'not yet')) return [];
+  if (track.phase === 'queued' || (steps === 0 && track.runningStep === 'not yet')) return [];
   return [{ kind: 'phase-ended', phase: track.phase, took: at - track.since, steps }];
 }
 
@@ -140,10 +146,13 @@ function blockerIdentity({ gate, node, component }: Blocker): string {
   return [gate, node ?? '', component ?? ''].join(' ');
 }
 
-/** Estimates the milliseconds until the running steps end, from their finished nodes. Undefined until each step has finished a node. */
-export function timeLeft({ running, stepSince }: PhaseTrack, at: number): number | undefined {
+/**
+ * Estimates the milliseconds until the running steps end, from the number of nodes that each has finished. Undefined until every
+ * running step has finished at least one node.
+ */
+export function timeLeft({ running, stepFirstSeenAt }: PhaseTrack, at: number): number | undefined {
   const estimates = running.map(({ step, done, of }) => {
-    const elapsed = at - (stepSince[step] ?? at);
+    const elapsed = at - (stepFirstSeenAt[step] ?? at);
     return done === 0 || elapsed === 0 ? undefined : (elapsed / done) * (of - done);
   });
   if (estimates.length === 0 || estimates.some((one) => one === undefined)) return undefined;

@@ -55,7 +55,7 @@ const healthyView: ClusterView = {
 };
 const member = { node: 'cp-1', id: '1', role: 'voter', sync: 'synced', leader: 'leader' };
 
-/** A healthy node whose only component is modified by `change`. */
+/** A healthy node with one component, to which `change` is applied. */
 const nodeWith = (change: Partial<ComponentView>): NodeView => ({
   name: 'cp-1',
   address: '10.0.0.11',
@@ -65,7 +65,7 @@ const nodeWith = (change: Partial<ComponentView>): NodeView => ({
   components: [{ component: 'kube-scheduler', state: 'running', upSeconds: 9, health: 'healthy', ...change }],
 });
 
-const rebootEntry = { node: 'w-1', by: 'alice', at: '2026-01-01T00:00:00Z', because: 'as it says' };
+const rebootEntry = { node: 'w-1', by: 'alice', at: '2026-01-01T00:00:00Z', because: 'some reason' };
 const repairEntry = { ...rebootEntry, machine: 'w-1', address: '10.0.0.21', machineType: 'a', operation: 'reset' };
 
 const idleSituation: ClusterSituation = {
@@ -123,7 +123,7 @@ test('anything that can’t be observed is listed as not known, and the exit cod
   expect(statusExitCode(situation)).toBe(3);
 });
 
-test.each<[question: string, change: Partial<ClusterView>, code: number]>([
+test.each<[condition: string, change: Partial<ClusterView>, code: number]>([
   ['everything is healthy', {}, 0],
   ['a node has since lost power', { nodes: view.nodes }, 3],
   ['etcd does not answer', { etcd: { state: 'unobservable', because: 'no member answers' } }, 3],
@@ -310,7 +310,7 @@ test('paused reboot and repair queues are shown even when empty, and need no att
 test.each([
   [0, true],
   [1, false],
-])('after %i rounds of a new operation, status shows the previous operation’s blockers: %s', (round, isShown) => {
+])('after %i rounds of a new operation, are the previous operation’s blockers still shown? %s', (round, isShown) => {
   const blockers = [{ gate: 'node-unreachable', code: 'NodeUnreachable' as const, because: 'w-9 is off', fix: '' }];
   const tickets = { requestedTicket: 1, completedTicket: 1, intervalSeconds: 60 };
   const running: ClusterSituation = {

@@ -11,14 +11,14 @@ export interface Tunnel {
 }
 
 /**
- * Maps each forwarded local port to its remote address and its SSH destination (`machine`). Entries are never removed, because errors are
- * printed after the tunnel closes.
+ * Maps each forwarded local port to its remote address and its SSH destination. Entries are never removed, because errors are printed
+ * after the tunnel closes.
  */
-const forwardedPorts = new Map<string, { address: string; machine: string }>();
+const forwardedPorts = new Map<string, { address: string; sshDestination: string }>();
 
 /** Replaces forwarded local ports in `text` with the manager's addresses, e.g. `127.0.0.1:7233 (through alice@manager)`. */
 export function withManagersAddresses(text: string): string {
-  return withRemoteAddresses(text, (rewritten, machine) => `${rewritten} (through ${machine})`);
+  return withRemoteAddresses(text, (rewritten, sshDestination) => `${rewritten} (through ${sshDestination})`);
 }
 
 /**
@@ -30,16 +30,18 @@ export function complaintWithManagersAddresses({ message, got, fix, ...rest }: C
     ...rest,
     message: withManagersAddresses(message),
     ...(got !== undefined && { got: withManagersAddresses(got) }),
-    ...(fix !== undefined && { fix: withRemoteAddresses(fix, (rewritten, machine) => `on ${machine}: ${rewritten}`) }),
+    ...(fix !== undefined && {
+      fix: withRemoteAddresses(fix, (rewritten, sshDestination) => `on ${sshDestination}: ${rewritten}`),
+    }),
   };
 }
 
-function withRemoteAddresses(text: string, format: (rewritten: string, machine: string) => string): string {
+function withRemoteAddresses(text: string, format: (rewritten: string, sshDestination: string) => string): string {
   const found = [...forwardedPorts].filter(([local]) => text.includes(local));
   const [, first] = found[0] ?? [];
   if (first === undefined) return text;
   const rewritten = found.reduce((result, [local, { address }]) => result.replaceAll(local, address), text);
-  return format(rewritten, first.machine);
+  return format(rewritten, first.sshDestination);
 }
 
 /**
@@ -54,7 +56,7 @@ export async function openTunnel(settings: Settings, { loginSeconds = 120 } = {}
   const localPorts = new Map(
     await Promise.all([...new Set(remote)].map(async (one) => [one, await freePort()] as const)),
   );
-  for (const [address, port] of localPorts) forwardedPorts.set(`127.0.0.1:${port}`, { address, machine: ssh });
+  for (const [address, port] of localPorts) forwardedPorts.set(`127.0.0.1:${port}`, { address, sshDestination: ssh });
   const localAddress = (address: string) => `127.0.0.1:${localPorts.get(address)}`;
   const forwards = [...localPorts].flatMap(([address]) => ['-L', `${localAddress(address)}:${address}`]);
   const close = await startSsh(ssh, { forwards, loginSeconds });
@@ -75,11 +77,11 @@ export async function openTunnel(settings: Settings, { loginSeconds = 120 } = {}
  * ssh is made to ignore Ctrl-C, because this program may still need the tunnel afterwards.
  */
 async function startSsh(
-  machine: string,
+  sshDestination: string,
   { forwards, loginSeconds }: { forwards: string[]; loginSeconds: number },
 ): Promise<() => void> {
   const options = ['-T', '-o', 'ExitOnForwardFailure=yes', '-o', 'ConnectTimeout=10', '-o', 'ServerAliveInterval=15'];
-  const args = [...options, ...forwards, machine, 'echo ready; exec cat'];
+  const args = [...options, ...forwards, sshDestination, 'echo ready; exec cat'];
   const child = spawn('sh', ['-c', 'trap "" INT; exec ssh "$@"', 'ssh', ...args], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
@@ -93,10 +95,10 @@ async function startSsh(
   child.kill();
   throw new CkeError({
     code: 'ManagerUnreachable',
-    message: `the manager cannot be reached through ${machine}`,
+    message: `the manager cannot be reached through ${sshDestination}`,
     got: outcome,
     want: 'an SSH login that is allowed to forward ports',
-    fix: `make sure that this command works: ssh ${machine} true`,
+    fix: `make sure that this command works: ssh ${sshDestination} true`,
     remedy: 'retry',
   });
 }

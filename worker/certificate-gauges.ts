@@ -16,8 +16,8 @@ interface ClusterCertificates {
 }
 
 /**
- * Registers gauges for the certificates on nodes, and returns a function that records this worker's latest observation of a cluster. Times
- * are Unix seconds. The values are computed at each scrape, because scrapes are less frequent than observations.
+ * Registers gauges for the certificates on nodes, and returns a function that records this Temporal worker's latest observation of a
+ * cluster. Times are Unix seconds. The values are computed at each scrape, because scrapes are less frequent than observations.
  */
 export function registerCertificateGauges(registry: Registry) {
   const latest = new Map<string, ClusterCertificates>();
@@ -71,7 +71,7 @@ const hour = 3_600_000;
 
 /**
  * Registers a gauge for the certificates of the manager, which is the installation that manages the clusters. The gauge covers this
- * worker's certificates and the certificates that the manager's servers present. The certificates are read once an hour.
+ * Temporal worker's certificates and those that the manager's servers present. The certificates are read once an hour.
  */
 export function registerManagerCertificateGauge(registry: Registry, settings: Settings): void {
   let lastReadAt = 0;

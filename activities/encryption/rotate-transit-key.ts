@@ -9,8 +9,9 @@ interface TransitRotationPorts {
 
 /**
  * Rotates the transit key a second time during a key change, to repair a race. Vault may wrap an API server's data key with the old
- * transit key version just before the first rotation. The API server then stores that data key under the new version's key id. Only
- * another rotation repairs this, because the API server replaces its data key only when the key id changes.
+ * transit key version just before the first rotation. The API server then labels that data key with the new version's key id, although
+ * the old version is needed to unwrap it. Only another rotation repairs this, because the API server replaces its data key only when the
+ * key id changes.
  * @throws CkeError StoreConflict, or an error from Vault
  */
 export async function rotateTransitKeyAgain({ store, vault }: TransitRotationPorts, cluster: string): Promise<void> {
@@ -19,7 +20,7 @@ export async function rotateTransitKeyAgain({ store, vault }: TransitRotationPor
   const version = change && kmsVersion(change.to);
   if (stored === undefined || change === undefined || version === undefined) return;
   const next = await vault.ensureTransitVersionAfter({ cluster, than: version });
-  const { progress: _counted, ...rest } = change;
+  const { progress: _progress, ...rest } = change;
   const restartedChange = { ...rest, to: kmsCipher(next), stage: 'leading' as const };
   await store.encryption.put(cluster, { ...stored.value, change: restartedChange }, { version: stored.version });
 }

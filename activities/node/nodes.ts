@@ -26,19 +26,19 @@ export interface Nodes {
   authorizedKeys(declaration: Declaration, target: NodeTarget): AuthorizedKeys;
   /** Returns one sentence for each requirement that the node does not meet. Changes none of the node's own files or settings. */
   preflight(declaration: Declaration, node: NodeDeclaration, pull: (image: string) => Promise<void>): Promise<string[]>;
-  /** Resolves when any login at this node succeeds, or when the signal aborts the wait. */
+  /** Resolves when the next SSH login to this node succeeds, or when the signal aborts the wait. */
   nextLogin(target: NodeTarget, signal: AbortSignal): Promise<void>;
-  /** Shortens the pause after refused logins on this cluster's nodes, because an operator may have fixed the cause. */
+  /** Shortens the backoff that follows refused SSH logins to this cluster's nodes. Called when an operator may have fixed the cause. */
   shortenLoginBackoff(cluster: string): void;
   close(): void;
 }
 
 /** A connection is closed after this many milliseconds without a call: its node was probably removed from the declaration. */
-const unusedMilliseconds = 60 * 60_000;
+const maxIdleMilliseconds = 60 * 60_000;
 
 /**
- * Minimum time between two searches for unused connections. Without this limit, a newly started worker would search once for each of the
- * thousands of connections that it opens.
+ * Minimum time between two searches for unused connections. Without this limit, a newly started Temporal worker would search once for
+ * each of the thousands of connections that it opens.
  */
 const sweepMilliseconds = 60_000;
 
@@ -50,7 +50,7 @@ interface CachedConnection {
   engine: Engine;
   docker: NodeDocker;
   /** Serialises the calls that access the node's files. */
-  turns: CallQueue;
+  fileCallQueue: CallQueue;
 }
 
 export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }): Nodes {
@@ -74,7 +74,14 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
     const bastion = bastionOf(target);
     const connection = createConnection({ ...common, target, ...(bastion && { bastion }) });
     const engine = createEngine(connection, deadlines);
-    return { key, usedAt: Date.now(), connection, engine, docker: createNodeDocker(engine), turns: createCallQueue() };
+    return {
+      key,
+      usedAt: Date.now(),
+      connection,
+      engine,
+      docker: createNodeDocker(engine),
+      fileCallQueue: createCallQueue(),
+    };
   };
 
   const entryOf = (target: NodeTarget): CachedConnection => {
@@ -98,13 +105,13 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
   return {
     docker: (target) => entryOf(target).docker,
     files(declaration, node) {
-      const { engine, turns } = entryOf(nodeTarget(declaration, node));
+      const { engine, fileCallQueue } = entryOf(nodeTarget(declaration, node));
       const options = {
         image: declaration.images.rivers,
         cluster: declaration.name,
         directories: [etcdVolume(declaration)],
       };
-      return createNodeFiles(engine, options, turns);
+      return createNodeFiles(engine, options, fileCallQueue);
     },
     machine(declaration, node) {
       const { connection, engine } = entryOf(nodeTarget(declaration, node));
@@ -138,7 +145,7 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
  */
 function closeUnused(entries: Map<string, CachedConnection>): void {
   for (const [name, entry] of entries) {
-    if (Date.now() - entry.usedAt < unusedMilliseconds) continue;
+    if (Date.now() - entry.usedAt < maxIdleMilliseconds) continue;
     closeEntry(entry);
     entries.delete(name);
   }

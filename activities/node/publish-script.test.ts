@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-/** Runs the script on a node whose kubelet was installed with this configuration. */
+/** Runs the script in a temporary directory that imitates a node with this /etc/resolv.conf and this kubelet configuration. */
 async function runScript(node: { resolvConf: string; configuration: string }) {
   writeFileSync(join(root, 'resolv.conf'), node.resolvConf);
   const set = join(root, 'host/etc/kubernetes/.sets/kubelet');

@@ -14,7 +14,7 @@ interface RunningMember {
 /**
  * Checks a member's data version right before the member is stopped for a downgrade. etcd does not start on data that a newer minor
  * version has changed (S-04). `apply` runs the same check, but that is not enough: the declaration may come from an old backup, or
- * somebody may have cancelled the downgrade in etcd since then.
+ * somebody may have run `etcdctl downgrade cancel` after `apply`.
  * @throws CkeError QuorumAtRisk
  */
 export async function requireReadableData(

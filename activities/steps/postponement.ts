@@ -15,8 +15,8 @@ export function nextPostponement(previous: Postponement | undefined, because: st
 }
 
 /**
- * Whether the reboot or repair is already postponed. This happens if an earlier attempt of the activity postponed it, and the worker
- * crashed before reporting the result.
+ * Whether the reboot or repair is already postponed. This happens if an earlier attempt of the activity postponed it, and the Temporal
+ * worker crashed before reporting the result.
  */
 export const isPostponed = ({ postponed }: { postponed?: Postponement }): boolean =>
   postponed !== undefined && Date.parse(postponed.until) > Date.now();

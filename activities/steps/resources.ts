@@ -32,8 +32,8 @@ const maxConcurrentRequests = 16;
 
 /**
  * Activities that apply and delete user-defined objects. Temporal payloads carry only the objects' keys; the definitions are read from the
- * store. Each object is recorded before the first attempt to apply it, so an applied object is never forgotten. If an object can't be
- * applied or deleted, the reason is recorded as a refusal, and the other objects are not affected.
+ * store. Each object is recorded in the store before the first attempt to apply it, so no applied object goes untracked. If an object
+ * can't be applied or deleted, the reason is recorded as a refusal, and the other objects are not affected.
  */
 export function resourceActivities(ports: ResourcePorts): ResourceActivities {
   const { declarations, fence, store, kubernetes } = ports;

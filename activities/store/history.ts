@@ -87,8 +87,8 @@ export function createHistoryStore(connection: StoreConnection): History {
 }
 
 /**
- * Removes `until` from each wait unless its value is `approval`, because older workers can't parse other values. An older worker may run
- * alongside this worker, or after a rollback.
+ * Removes `until` from each wait unless its value is `approval`, because older versions of this program can't parse other values. An older
+ * version may run alongside this one, or after a rollback.
  */
 function storedForm(entry: HistoryEntry): HistoryEntry {
   const waits = entry.report.waits.map(({ until, ...wait }) => (until === 'approval' ? { ...wait, until } : wait));

@@ -20,7 +20,7 @@ function requireValidClusterName(cluster: string): void {
   });
 }
 
-/** The PKI mount of an authority. Throws CkeError InvalidRequest for an invalid cluster name. */
+/** The PKI mount of a certificate authority. Throws CkeError InvalidRequest for an invalid cluster name. */
 export function authorityMount(cluster: string, authority: Authority): string {
   return `${clusterMount(cluster)}/ca-${authority}`;
 }
@@ -82,7 +82,7 @@ export function transitKeyPath(cluster: string, action?: 'rotate' | 'config'): s
   return [`${transitMount(cluster)}/keys/${transitKeyName}`, ...(action === undefined ? [] : [action])].join('/');
 }
 
-/** Mount of the KMS plugin's login, below `auth/`. */
+/** Mount of the auth method with which the KMS plugin logs in, below `auth/`. */
 export function kmsLoginMount(cluster: string): string {
   requireValidClusterName(cluster);
   return kmsLoginMountOf(cluster);
@@ -93,15 +93,15 @@ export function kmsLoginRolePath(cluster: string): string {
   return `auth/${kmsLoginMount(cluster)}/certs/${kmsRoleName}`;
 }
 
-/** Name of the KMS plugin's policy. Cluster names have no dot, so this name can't collide with the policy of a cluster's worker. */
+/** Name of the KMS plugin's policy. Cluster names have no dot, so this name can't collide with another cluster's `identityName`. */
 export function kmsPolicyName(cluster: string): string {
   return `${identityName(cluster)}.vault-kms`;
 }
 
-/** Mount at which workers and cke-client log in by client certificate, below `auth/`. */
+/** Mount of the `cert` auth method with which Temporal workers and cke-client log in, below `auth/`. */
 export const certificateLoginMount = 'cke-manager';
 
-/** The name of a cluster's policy, of its AppRole, and of its login by certificate. */
+/** The name of a cluster's policy, of its AppRole, and of its role in the `cert` auth method. */
 export function identityName(cluster: string): string {
   return clusterMount(cluster).replace('/', '-');
 }
@@ -109,5 +109,5 @@ export function identityName(cluster: string): string {
 /** Prefix of the PKI roles for CertificateSigningRequests. */
 export const signingRolePrefix = 'csr-';
 
-/** Prefix of the PKI roles that the worker writes for kubeconfigs. */
+/** Prefix of the PKI roles that the Temporal worker writes for kubeconfigs. */
 export const kubeconfigRolePrefix = 'admin-groups-';

@@ -5,7 +5,7 @@ const values: [placeholder: RegExp, value: string][] = [
   [/\$\{here\}|\bPLACE\b/gu, 'bastion:/x.db'],
   [/\$\{presentedKey\}|SHA256:(?:Jd0yQ)?…|\bKEY\b/gu, `SHA256:${'A'.repeat(43)}`],
   [/"…"/gu, 'TEXT'],
-  // A `${…}` directly after a letter only appends a flag or another sentence, so a space replaces it.
+  // A `${…}` directly after a letter stands for an optional flag or sentence, so replace it with a space.
   [/(?<=[a-z])\$\{[^}]*\}/gu, ' '],
   [/\$\{[^}]*\}/gu, 'abcdef12'],
   [/\b(?:ADDRESS|NEW)\b|(?<=--with )…/gu, '10.0.0.17'],

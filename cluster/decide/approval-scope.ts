@@ -32,7 +32,8 @@ export function declarationPartsBehind({ kind, target, from }: ApprovalSubject):
       return onNode((_, { address, control_plane }) => [address, control_plane]);
     case 'upgrade':
       return [({ images }) => Object.entries(images).filter(([image]) => productOf(image) === target)];
-    // The next two kinds need approval only if they cause an outage: restarting the only API server, or a member that etcd's quorum needs.
+    // The next two kinds need approval only if they cause an outage, by restarting the only API server or a member that etcd needs
+    // for its quorum.
     case 'run-component':
       return specOf('kube-apiserver');
     case 'restart-etcd-member':

@@ -7,7 +7,7 @@ import { upgradeContainerd } from './packages.ts';
 const containerdConfigPath = '/etc/containerd/config.toml';
 const restartContainerdCommand = 'systemctl restart containerd';
 
-/** Where network add-ons and this program install CNI programs. */
+/** The directory into which network add-ons and this program install CNI plug-ins. */
 const cniDirectory = '/opt/cni/bin';
 
 /** Unmet requirements for the container runtime, such as a missing CRI socket, or containerd running without its CRI plugin. */
@@ -54,11 +54,11 @@ function containerdLacks({ containerd }: NodeFacts, { cni }: NodeRequirements): 
 /** Names of the CRI plugin: the short name, and the full names in containerd 1 and 2. */
 const criPlugins = /^(cri|io\.containerd\.grpc\.v1\.cri|io\.containerd\.cri\.v1\.(images|runtime))$/;
 
-function pluginLacks(disabled: string): Lack[] {
-  const names = [...disabled.matchAll(/["']([^"']+)["']/g)].map(([, name = '']) => name);
+function pluginLacks(disabledPluginsToml: string): Lack[] {
+  const names = [...disabledPluginsToml.matchAll(/["']([^"']+)["']/g)].map(([, name = '']) => name);
   const cri = names.filter((name) => criPlugins.test(name));
   if (cri.length === 0) return [];
-  const edit = disabled === '["cri"]' ? sedForDefaultConfig : sedForPluginList(cri);
+  const edit = disabledPluginsToml === '["cri"]' ? sedForDefaultConfig : sedForPluginList(cri);
   return [
     {
       what: 'containerd runs without its CRI plugin',

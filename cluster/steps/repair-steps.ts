@@ -13,7 +13,7 @@ export interface CheckRepair extends StepBase {
 /** Runs the command of the repair's next step. */
 export interface RepairMachine extends StepBase {
   kind: 'repair-machine';
-  /** `runs` is set if the machine runs an etcd member; leadership is then moved away first. */
+  /** `runs` is set if the machine runs an etcd member. If that member is the leader, leadership is transferred before the command. */
   targets: (Target & { runs?: 'etcd' })[];
 }
 

@@ -5,17 +5,22 @@ import { secondsText, type Figure } from './figures.ts';
 import { countRequests } from './requests.ts';
 import type { BenchLab } from './site.ts';
 
-/** How many certificates are issued in total, and how many at a time. 10 matches the file sets that a round installs at a time. */
+/** How many certificates are issued in total, and how many at a time. A round also installs 10 file sets at a time. */
 const [certificateCount, concurrency] = [200, 10];
 
 /**
  * First measures how fast Vault issues certificates to this process. Then times `cke-client certificates rotate` for the whole cluster.
  */
-export async function certificates(site: BenchLab): Promise<Figure[]> {
-  await site.waitUntilConverged();
-  const { milliseconds, requests } = await measureIssuing(site);
+export async function certificates(benchLab: BenchLab): Promise<Figure[]> {
+  await benchLab.waitUntilConverged();
+  const { milliseconds, requests } = await measureIssuing(benchLab);
   const began = performance.now();
-  const { code, stderr } = await site.lab.run('cke-client', ['certificates', 'rotate', '--cluster', site.cluster]);
+  const { code, stderr } = await benchLab.lab.run('cke-client', [
+    'certificates',
+    'rotate',
+    '--cluster',
+    benchLab.cluster,
+  ]);
   if (code !== 0) throw new Error(`certificates rotate ended with ${code}: ${stderr.slice(-1000)}`);
   return [
     { what: 'certificates issued per second', ours: ((certificateCount * 1000) / milliseconds).toFixed(0) },

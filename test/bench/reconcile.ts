@@ -30,8 +30,8 @@ interface ReconcileCostInput {
 
 /**
  * Reconciles a cluster once and returns the milliseconds of CPU time that each process used for it. Polls rarely, because each status
- * query uses CPU time in the worker and in Temporal. Then measures the idle processes for the same duration, and subtracts their idle
- * CPU time.
+ * query uses CPU time in Temporal and its worker. Afterwards, measures the CPU time that the same processes use while idle for the same
+ * duration, and subtracts it.
  */
 export async function costOfReconcile({ client, cluster, onNoWorker, pids }: ReconcileCostInput): Promise<number[]> {
   const [began, readBusyCpu] = [performance.now(), startCpuMeter(pids)];

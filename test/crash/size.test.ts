@@ -27,7 +27,7 @@ const runs = Array.from({ length: Math.max(growing.length, shrinking.length) }, 
   return { grow, shrink, at: [...grow, ...shrink].map(boundaryText).join(', ') };
 });
 
-describe('3 → 5 → 3 control planes, and the worker dies', () => {
+describe('3 → 5 → 3 control planes, and the Temporal worker dies', () => {
   test('at every activity boundary while control planes are added', () =>
     expectSurvivesEachDeath('3 → 5', boundariesOf.additions, resizeScenario(five, [])));
   test('at every activity boundary while control planes are removed', () =>
@@ -39,8 +39,8 @@ describe('3 → 5 → 3 control planes, and the worker dies', () => {
 });
 
 /**
- * Returns a scenario that resizes the control plane to `names`. `apply` may fail while workers keep dying, so it is retried only until
- * the declaration is accepted. The workers then finish the resize without the client.
+ * Returns a scenario that resizes the control plane to `names`. `apply` may fail because the Temporal worker keeps dying. It is retried
+ * only until the declaration is accepted; the restarted worker then finishes the resize without the client.
  */
 function resizeScenario(names: readonly string[], removed: readonly string[]): () => Promise<void> {
   return async () => {

@@ -10,7 +10,7 @@ import { apply, printMeasurement, kubectl, lab, planOf, reconcile, seconds } fro
 interface Edit {
   readonly what: string;
   readonly change: (document: Document) => void;
-  /** The kind of every planned step, followed by its component if it has one, e.g. `run-component kubelet`. */
+  /** The kind that all planned steps must have, followed by their component if they have one, e.g. `run-component kubelet`. */
   readonly planned: string;
   /** The `node/container` of each container that must be recreated. No other container may be recreated. */
   readonly recreated: readonly string[];
@@ -54,7 +54,7 @@ describe('an edit of the declaration changes only what is necessary, as plan pre
     const before = await containerIds();
     const file = writeDeclaration(change);
     const plan = await planOf(file);
-    expect(plan.steps.map(nameOf), 'plan').toEqual(plan.steps.map(() => planned));
+    expect(plan.steps.map(kindAndComponentOf), 'plan').toEqual(plan.steps.map(() => planned));
     expect(plan.steps.length).toBeGreaterThan(0);
     expect(changedContainers(before, await containerIds()), 'plan recreates no container').toEqual([]);
     const begun = performance.now();
@@ -129,6 +129,6 @@ async function rackLabel(): Promise<string | undefined> {
   return node?.metadata.labels['example.com/rack'];
 }
 
-function nameOf(step: Step): string {
+function kindAndComponentOf(step: Step): string {
   return 'component' in step ? `${step.kind} ${step.component}` : step.kind;
 }

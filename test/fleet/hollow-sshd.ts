@@ -12,13 +12,16 @@ export interface HollowSshd {
   counts: { logins: number; loginsAtOnce: number };
 }
 
-/** One sshd that serves all simulated nodes, and tells them apart by address. It accepts every login and forwards to `docker`. */
-export function createHollowSshd(names: ReadonlyMap<string, string>, docker: HttpServer): HollowSshd {
+/**
+ * One sshd that serves all simulated nodes, and tells them apart by address. It accepts every login, and forwards connections for the
+ * Docker socket to `docker`.
+ */
+export function createHollowSshd(nameByAddress: ReadonlyMap<string, string>, docker: HttpServer): HollowSshd {
   const counts = { logins: 0, loginsAtOnce: 0 };
   let loginsInFlight = 0;
   const nodeOfChannel = new WeakMap<object, string>();
   const server = new ssh2.Server({ hostKeys: [newSshKey('fleet')] }, (client) => {
-    const name = names.get(addressOf(client)) ?? '';
+    const name = nameByAddress.get(addressOf(client)) ?? '';
     loginsInFlight += 1;
     counts.loginsAtOnce = Math.max(counts.loginsAtOnce, loginsInFlight);
     client.on('authentication', (attempt) => attempt.accept());

@@ -15,6 +15,10 @@ import { pick } from './schedules.ts';
 import type { Simulation } from './simulation.ts';
 import { pickEtcdUpgrade, pickKubernetesUpgrade } from './upgrade-edits.ts';
 
+/**
+ * `good again` removes all bad flags. `another worker` adds a worker node, and `no worker` removes one. `swap` replaces one control plane,
+ * and `swap all` replaces all. `grow` adds two control planes, and `shrink` removes two. `role` changes the roles of two nodes.
+ */
 export type EditKind =
   | 'args'
   | 'bad flag'
@@ -41,12 +45,12 @@ export interface EditContext {
 }
 
 /** Simulates a person who edits the declaration. `choice` is a number from the schedule that selects the edit. */
-export function edit(editing: EditContext, choice: number): void {
-  const { world, safety } = editing.simulation;
+export function edit(context: EditContext, choice: number): void {
+  const { world, safety } = context.simulation;
   const before = newestDeclaration(world);
-  const change = changeOf(editing, before, choice);
+  const change = changeOf(context, before, choice);
   const after = change === undefined ? before : change.apply(before);
-  if (change === undefined || after === before || !editing.isAccepted(world, after)) return;
+  if (change === undefined || after === before || !context.isAccepted(world, after)) return;
   world.declarations.push(after);
   safety.badSpecHosts.clear();
   logTrace(world, `the declaration changes: ${change.name}, now revision ${world.declarations.length}`);

@@ -8,7 +8,7 @@ import {
   rebootWorkflowId,
   repairProgress,
   repairWorkflowId,
-  taskQueue as queueOfClients,
+  taskQueue as clientTaskQueue,
 } from '../../workflows/contracts.ts';
 import type { repairNode } from '../../workflows/index.ts';
 import { scriptActivities } from './script.ts';
@@ -61,7 +61,7 @@ test('a person who cancels the workflow cancels the repair', async () => {
   });
 });
 
-test('a reboot or repair that is requested again while its previous workflow still runs is recorded again', async () => {
+test('a repeated reboot or repair request is recorded even while the first request’s workflow is still running', async () => {
   const requested: string[] = [];
   const queued = { stage: 'queued', because: 'its turn has not come', isNext: false } as const;
   const scripted = scriptActivities({
@@ -73,7 +73,7 @@ test('a reboot or repair that is requested again while its previous workflow sti
       cancelReboot: async () => undefined,
     },
   });
-  await withTestCluster(queueOfClients, scripted, async ({ client, cluster, ...testCluster }) => {
+  await withTestCluster(clientTaskQueue, scripted, async ({ client, cluster, ...testCluster }) => {
     await testCluster.waitForTicket(await testCluster.request());
     const workflowId = rebootWorkflowId(cluster, 'w-1');
     expect(await stateOfCampaign(client, workflowId), 'before any reboot is requested').toBe('over');

@@ -1,6 +1,6 @@
 /** One sample of the etcd cluster's state, taken from outside. */
 export interface MemberSample {
-  /** Milliseconds on any clock, as long as all samples use the same clock. */
+  /** When the sample was taken, in milliseconds. Any clock will do, as long as all samples use the same one. */
   readonly at: number;
   /** The member list according to a quorum. Absent if no member could return the list. */
   readonly members?: readonly { readonly id: string; readonly address: string; readonly role: 'voter' | 'learner' }[];
@@ -19,8 +19,8 @@ export interface MemberSample {
 const maxSilentSamples = 8;
 
 /**
- * Checks that the manager never takes more than one voter out of service or causes a loss of quorum, and that no machine has two
- * members. A voter is out of service from the exit of its process until its first answer after the restart.
+ * Checks that the manager never has more than one voter out of service, that it never causes a loss of quorum, and that no machine has two
+ * members. Returns the violations. A voter is out of service from the exit of its process until its first answer after the restart.
  */
 export function checkMembers(samples: readonly MemberSample[]): string[] {
   const startTimeAtLastAnswer = new Map(Object.entries(samples[0]?.runningSince ?? {}));
@@ -40,14 +40,14 @@ export function checkMembers(samples: readonly MemberSample[]): string[] {
       );
     };
     const voters = members.filter(({ role }) => role === 'voter').map(({ address }) => address);
-    const takenOutByCke = voters.filter((address) => !isInService(address) && !excused.includes(address));
+    const takenOutByManager = voters.filter((address) => !isInService(address) && !excused.includes(address));
     const inService = voters.filter(isInService).length;
     const quorum = Math.floor(voters.length / 2) + 1;
     const when = `${Math.round(at / 1000)} s`;
     return [
-      ...(takenOutByCke.length > 1 ? [`${when}: ${takenOutByCke.join(' and ')} are out at the same time`] : []),
-      ...(takenOutByCke.length > 0 && inService < quorum
-        ? [`${when}: ${takenOutByCke.join(', ')} is out, and ${inService} of ${voters.length} voters are left`]
+      ...(takenOutByManager.length > 1 ? [`${when}: ${takenOutByManager.join(' and ')} are out at the same time`] : []),
+      ...(takenOutByManager.length > 0 && inService < quorum
+        ? [`${when}: ${takenOutByManager.join(', ')} is out, and ${inService} of ${voters.length} voters are left`]
         : []),
       ...(new Set(members.map(({ address }) => address)).size < members.length
         ? [`${when}: two members at one address: ${members.map(({ address }) => address).join(', ')}`]

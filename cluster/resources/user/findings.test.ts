@@ -47,7 +47,7 @@ test.each<[string, Situation, string | undefined]>([
     'kubectl-edit changed fields that are ours',
   ],
   [
-    'somebody changed it again, a moment after we reverted it',
+    'somebody changed it again, 6 s after we reverted the previous change',
     {
       defined: '7',
       record: { ...applied, contested: lastAttempt(6, 2) },
@@ -56,7 +56,7 @@ test.each<[string, Situation, string | undefined]>([
     undefined,
   ],
   [
-    'somebody changed it a while after we reverted it',
+    'somebody changed it again, 11 s after we reverted the previous change',
     {
       defined: '7',
       record: { ...applied, contested: lastAttempt(11, 2) },

@@ -61,8 +61,8 @@ function createWidget(ns: CheckNamespace, path: string, name: string, spec: obje
 }
 
 /**
- * Waits until kubectl's output matches `wanted`. kubectl needs discovery and OpenAPI, which list a new kind only some time after the API
- * server starts serving it.
+ * Waits until kubectl's output matches `wanted`. kubectl relies on discovery and OpenAPI, and a new kind appears there only some time
+ * after the API server starts serving the kind.
  */
 async function untilKubectl(ns: CheckNamespace, args: string[], wanted: RegExp): Promise<void> {
   const outputMatches = async () => {
