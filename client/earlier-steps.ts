@@ -45,7 +45,7 @@ export async function waitForStepsBeforePause(
 /**
  * Whether steps planned before the pause may still run. `first` is the first snapshot taken after the pause was recorded. The round
  * counter increases only after a round is planned, so both `first.round` and the next round may have been planned before the pause. All
- * later rounds and operations were planned after the pause. Pure.
+ * later rounds and operations were planned after the pause.
  */
 export function mayEarlierStepsRun(first: OperationSnapshot, current: OperationSnapshot): boolean {
   if (first === undefined || current === undefined || current.since !== first.since) return false;

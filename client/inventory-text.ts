@@ -2,7 +2,7 @@ import { needsNoAction, type InventoryRun } from '../cluster/inventory/inventory
 import { exitCodes, type ExitCode } from './exit-codes.ts';
 import { count } from './output.ts';
 
-/** Maximum number of printed reasons; `--output json` lists all of them. */
+/** Maximum number of changes (`reasons`) to print; `--output json` lists all of them. */
 const maxReasonsShown = 30;
 
 export function inventoryExitCode(run: InventoryRun): ExitCode {
@@ -26,7 +26,7 @@ export function inventoryRunText(run: InventoryRun, cluster: string): string {
       ? []
       : [`Accepted as revision ${revision}. Next: cke-client status --watch --cluster ${cluster}`]),
     ...(repairs === undefined ? [] : repairTexts(repairs)),
-    ...(withheld === undefined ? [] : [withheldText(withheld, cluster)]),
+    ...(withheld === undefined ? [] : [withheldRemovalsText(withheld, cluster)]),
   ].join('\n');
 }
 
@@ -37,7 +37,7 @@ function repairTexts({ added, tooMany }: { added: string[]; tooMany: number }): 
   ];
 }
 
-function withheldText(
+function withheldRemovalsText(
   { nodes, because, fingerprint }: NonNullable<Extract<InventoryRun, { machines: number }>['withheld']>,
   cluster: string,
 ): string {

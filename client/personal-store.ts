@@ -5,7 +5,7 @@ import type { WriteForPersonInput } from '../workflows/contracts.ts';
 import { askToWrite } from './look.ts';
 import { operatorName } from './operator.ts';
 
-interface User {
+interface Caller {
   /** The logged-in user; undefined if the command runs on the manager itself. */
   person: Person | undefined;
   temporal: () => Promise<Client>;
@@ -14,10 +14,10 @@ interface User {
 /**
  * Wraps the store (the management etcd) to record who requests each change that may need an approval. The approval policy may require
  * that somebody other than the requester approves the change.
- * For a user with a login, the worker writes the change under the name in the user's certificate. On the manager itself, the client
- * writes directly.
+ * For a logged-in user, the worker writes the change and records the name in the user's certificate as the requester. On the manager
+ * itself, the client writes directly.
  */
-export function personalStore(store: Store, { person, temporal }: User): Store {
+export function personalStore(store: Store, { person, temporal }: Caller): Store {
   const by = operatorName({ person });
   const { declarations, inventory, reboots, repairs, resources } = store;
   if (person === undefined)

@@ -41,7 +41,8 @@ const APPROVAL_TIMEOUT_MS = 20_000;
 const WORKER_WAIT_MS = 60_000;
 /** Milliseconds between two attempts. */
 const RETRY_MS = 500;
-const QUERY_MS = 5000;
+/** Timeout of a query or signal, in milliseconds. */
+const QUERY_TIMEOUT_MS = 5000;
 
 /** Signature of the cluster's long-running workflow. Update-with-start needs it to start the workflow if the workflow is not running. */
 type ClusterWorkflow = (input: { cluster: string }) => Promise<void>;
@@ -121,7 +122,7 @@ export async function askProgress(client: Client, cluster: string): Promise<Oper
   return queryIfRunning(client, () => client.workflow.getHandle(operationWorkflowId(cluster)).query(progress));
 }
 
-/** Queries the progress of the rotation of the CA or key `of`. Returns undefined if no such rotation is running. */
+/** Queries the progress of a rotation; `of` names the CA or key. Returns undefined if no such rotation is running. */
 export async function askRotationProgress(
   client: Client,
   { cluster, of }: { cluster: string; of: string },
@@ -133,7 +134,7 @@ export async function askRotationProgress(
 
 async function queryIfRunning<T>(client: Client, query: () => Promise<T>): Promise<T | undefined> {
   try {
-    return await client.connection.withDeadline(Date.now() + QUERY_MS, query);
+    return await client.connection.withDeadline(Date.now() + QUERY_TIMEOUT_MS, query);
   } catch (error) {
     if (error instanceof WorkflowNotFoundError || error instanceof QueryRejectedError) return undefined;
     throw error;
@@ -142,7 +143,7 @@ async function queryIfRunning<T>(client: Client, query: () => Promise<T>): Promi
 
 /**
  * Sends a user's approval or rejection to the cluster's workflow.
- * @throws WorkflowUpdateFailedError that wraps ApprovalRefused with the reason
+ * @throws WorkflowUpdateFailedError if the answer is refused; its cause is an ApprovalRefused error that gives the reason
  */
 export async function sendApprovalAnswer(
   client: Client,
@@ -161,7 +162,7 @@ export async function sendApprovalAnswer(
 /** Notifies the cluster's workflow that a stored record has changed. Returns `not running` if the workflow is not running. */
 export async function wakeCluster(client: Client, cluster: string, because: string): Promise<'woken' | 'not running'> {
   try {
-    await client.connection.withDeadline(Date.now() + QUERY_MS, () =>
+    await client.connection.withDeadline(Date.now() + QUERY_TIMEOUT_MS, () =>
       client.workflow.getHandle(clusterWorkflowId(cluster)).signal(wake, { because }),
     );
     return 'woken';

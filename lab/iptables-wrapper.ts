@@ -4,9 +4,9 @@ export const iptablesWrapper = '/usr/sbin/iptables-wrapper';
 const commands = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]);
 
 /**
- * Behaves like the wrapper of the published images. Its first call chooses nft or legacy: the variant that the kubelet uses, or else the
- * variant with more rules. The wrapper then points all iptables commands to that variant, and calls it. If the links can't be replaced,
- * the call fails.
+ * Behaves like the iptables-wrapper in the upstream images. On its first call, it chooses nft or legacy: the variant that the kubelet
+ * uses, or else the variant with more rules. The wrapper then points the symlinks of all iptables commands to that variant, and runs the
+ * requested command. If the symlinks can't be replaced, the call fails.
  */
 export const wrapperScript = `#!/bin/sh
 saved() { for family in ip ip6; do "\${family}tables-$1-save" 2>/dev/null; done; }

@@ -1,4 +1,4 @@
-/** Debian releases that a node can run, from the oldest Docker, containerd and OpenSSH to the newest. */
+/** Debian releases that a node can run, oldest first. They differ in their versions of Docker, containerd and OpenSSH. */
 export const systems = ['bookworm', 'trixie', 'forky'] as const;
 
 export type System = (typeof systems)[number];

@@ -1,12 +1,12 @@
-/** The versions that a new cluster runs. Every lab has them. */
+/** The versions that a new cluster runs. They are built for every lab. */
 export const presentVersions = { kubernetes: '1.37.3', etcd: '3.7.4' } as const;
 
 /** The previous minor versions, from which an upgrade starts. */
 export const previousVersions = { kubernetes: '1.36.8', etcd: '3.6.16' } as const;
 
 /**
- * All older Kubernetes minor versions, oldest first. They all use the same etcd version. Each takes ten minutes to build, so they are
- * built only for labs that request them.
+ * One release of each older Kubernetes minor version, oldest first. They all use the same etcd version. Each takes ten minutes to build,
+ * so they are built only for labs that request them.
  */
 export const olderKubernetes = ['1.33.13', '1.34.4', '1.35.12', previousVersions.kubernetes] as const;
 
@@ -59,7 +59,7 @@ const currentModules = {
   'vault-kms': { version: '1.4.0', tags: '', stamp: [] },
 } as const satisfies Record<string, Module>;
 
-/** A module is named after its directory in lab/toolchain. */
+/** A Go module is named after its directory in lab/toolchain. */
 export type ModuleName = keyof typeof currentModules | `kubernetes-${OlderKubernetes}` | `etcd-${OlderEtcd}`;
 
 /** The pinned versions of everything that the lab runs; each module's go.mod and go.sum pin the exact sources. */
@@ -74,8 +74,8 @@ interface Tool {
   readonly package: string;
   /** Arguments that make the program print its version. */
   readonly askVersion: readonly string[];
-  /** Text that identifies the pinned version in the output of `askVersion`. Defaults to the module's version number. */
-  readonly knownBy?: string;
+  /** Text that identifies the pinned version in the program's version output. Defaults to the module's version number. */
+  readonly versionText?: string;
 }
 
 const kubernetesTool = (name: string, askVersion: readonly string[] = ['--version']): Tool => ({
@@ -106,7 +106,7 @@ const currentTools = {
     module: 'temporal',
     package: 'github.com/temporalio/cli/cmd/temporal',
     askVersion: ['--version'],
-    knownBy: 'Server 1.29.1, UI 2.42.1',
+    versionText: 'Server 1.29.1, UI 2.42.1',
   },
   // The programs that docker-compose.yml runs, at the newest patch releases that Go 1.26.8 compiles.
   'temporal-server': {
@@ -123,7 +123,7 @@ const currentTools = {
     module: 'temporal-server',
     package: 'github.com/temporalio/ui-server/v2/cmd/server',
     askVersion: ['--version'],
-    knownBy: '2.55.0',
+    versionText: '2.55.0',
   },
   vault: { module: 'vault', package: 'github.com/hashicorp/vault', askVersion: ['version'] },
   ...etcdPrograms,
@@ -142,7 +142,7 @@ const currentTools = {
     module: 'vault-kms',
     package: 'cke.lab/vault-kms',
     askVersion: ['-version'],
-    knownBy: '1.4.0 with metrics',
+    versionText: '1.4.0 with metrics',
   },
   'cke-lab-pause': { module: 'pods', package: './pause', askVersion: ['-version'] },
   'cke-lab-unbound-exporter': { module: 'pods', package: './unbound-exporter', askVersion: ['-version'] },
@@ -169,6 +169,6 @@ export const tools = Object.fromEntries<Tool>([
 
 /** Whether `versionOutput`, the program's output when run with `askVersion`, shows the pinned version. */
 export function showsPinnedVersion(name: ToolName, versionOutput: string): boolean {
-  const { module, knownBy = modules[module].version } = tools[name];
-  return versionOutput.includes(knownBy);
+  const { module, versionText = modules[module].version } = tools[name];
+  return versionOutput.includes(versionText);
 }

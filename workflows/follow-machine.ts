@@ -6,8 +6,8 @@ import { wakeEntity } from './wake.ts';
 /** Number of checks before the workflow continues as new, which keeps its history short. */
 const checksPerRun = 200;
 
-/** Seconds between two checks. Waiting machines are checked less often, because there may be many of them. */
-const pauseSeconds = { working: 5, waiting: 60 };
+/** Seconds between two checks. Queued and postponed requests are checked less often, because there may be many of them. */
+const pollSeconds = { working: 5, waiting: 60 };
 
 interface Progress {
   stage: string;
@@ -28,14 +28,14 @@ interface MachineRequest<P extends Progress> {
 }
 
 /**
- * Records a request for a machine, such as a reboot, and polls until the reconcile workflow has carried it out. Writes the progress to
- * `state`.
- * @returns `look on` if the workflow's history has become long; the caller must then continue as new
+ * Records a request for a machine, such as a reboot, and polls until the cluster's operations have carried it out. Writes the progress
+ * to `state`.
+ * @returns `history too long` if the caller must continue as new
  */
 export async function trackMachineRequest<P extends Progress>(
   state: P,
   request: MachineRequest<P>,
-): Promise<'over' | 'look on'> {
+): Promise<'over' | 'history too long'> {
   const { cluster, what, ask } = request;
   try {
     if (state.stage === 'asking') {
@@ -49,7 +49,7 @@ export async function trackMachineRequest<P extends Progress>(
       if (request.isOver(state.stage)) return 'over';
       if (isNext) await wakeEntity(cluster, `${what} is next`);
       const isWaiting = state.stage === 'queued' || state.stage === 'postponed';
-      await wf.sleep((isWaiting ? pauseSeconds.waiting : pauseSeconds.working) * 1000, {
+      await wf.sleep((isWaiting ? pollSeconds.waiting : pollSeconds.working) * 1000, {
         summary: 'waiting for reconciliation',
       });
     }
@@ -61,5 +61,5 @@ export async function trackMachineRequest<P extends Progress>(
       });
     throw error;
   }
-  return 'look on';
+  return 'history too long';
 }

@@ -16,7 +16,7 @@ export function headersWithSender(headers: Headers, person: string): Headers {
 
 /**
  * Attributes each input to its sender: sets `by`, and overwrites any `nameFields` in the input and in the objects one level down.
- * Drops the `carried` field, because only a workflow that continues as new may set it.
+ * Drops the `carried` field: it holds the state that a workflow passes on when it continues as new, so a client must not set it.
  * Returns the inputs unchanged if the sender header is missing, which is the case if Temporal has no gateway.
  */
 export function argsAttributedToSender(headers: Headers, args: unknown[]): unknown[] {

@@ -34,7 +34,7 @@ export interface SshLoginOptions extends ConnectionPorts {
   deadlines: Deadlines;
   /** Refused logins, shared by all connections of this worker. */
   refused: RefusedLogins;
-  /** The login's priority in the login queue. By default the login goes ahead of logins for event streams. */
+  /** The login's priority in the login queue. By default the login goes ahead of logins for Docker event streams. */
   ticket?: LoginTicket;
 }
 
@@ -43,7 +43,7 @@ export interface Login {
   client: Client;
   /** SHA-256 of the private key that was used to log in. */
   keyDigest: string;
-  /** When the private key was last checked, in milliseconds since 1970. */
+  /** When the private key was last checked for a replacement, in milliseconds since 1970. */
   checkedAt: number;
 }
 

@@ -31,7 +31,7 @@ const kubeletConfiguration = kubeletPaths.configuration.replace('/etc/kubernetes
 /** Exit code of the script when it succeeded, but installed files are damaged. */
 export const damagedExitCode = 3;
 
-/** File inside the container that lists operations, as lines of `verb<TAB>path<TAB>path`. The script executes them once. */
+/** File inside the container that lists file operations, as lines of `verb<TAB>path<TAB>path`. The script executes them once. */
 export const operationsFile = '/cke/operations';
 
 /**
@@ -44,15 +44,15 @@ export const operationsFile = '/cke/operations';
  * at which programs read the file, and the target of the symlink at that path.
  *
  * Once a generation is on disk, one rename of the symlink `..data` publishes it. The current and the previous generation are kept; older
- * generations are deleted. The script then touches the previous generation's files, so that programs reload their certificates: a file
- * watcher has followed the symlinks to those old files, and would otherwise see no change.
+ * generations are deleted. The script also touches the previous generation's files, so that programs reload their certificates. (A
+ * program's file watcher follows the symlinks, so it watches those old files and would otherwise see no change.)
  *
  * `.epoch` holds the cluster name and the epoch (sequence number) of the operation that published a generation. An older operation of the
  * same cluster can neither replace nor remove that generation.
  *
  * When a check is requested, the script only checks, and publishes nothing. Other runs end with a check only if the last check is over ten
- * minutes old. A check verifies the checksums, modes and owners (`.modes`) and symlinks of the published files. It also verifies that
- * `resolvConf` in the kubelet's configuration points to the file that lists the node's DNS servers.
+ * minutes old. A check verifies the published files: their checksums, their symlinks, and the modes and owners listed in `.modes`. It also
+ * verifies that `resolvConf` in the kubelet's configuration points to the file that lists the node's DNS servers.
  */
 export const publishScript = `set -u
 failed=0

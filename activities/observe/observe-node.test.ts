@@ -48,13 +48,13 @@ test.each([
   ['ours', 'passed'],
   ['another', 'unknown'],
 ])(
-  'if the cluster label of a node’s file container is "%s", its preflight result for our cluster is %s',
+  'if the cluster label of a node’s file container is "%s", the node’s preflight result for our cluster is %s',
   async (cluster, wanted) => {
     expect(await preflightWithClusterLabel(cluster)).toBe(wanted);
   },
 );
 
-/** Returns how many of 200 nodes have their files checked, `endedSeconds` seconds after the previous check. */
+/** Returns how many of 200 nodes have their files checked if the previous check ended `endedSeconds` seconds ago. */
 async function countCheckedAfter(endedSeconds: number): Promise<number> {
   const { declaration, node } = parseFixture();
   const listed = { id: 'f1', name: 'cke-files', image: 'x', labels: {}, state: 'exited' as const, upSeconds: 0 };

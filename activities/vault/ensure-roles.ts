@@ -11,27 +11,27 @@ const roleLimitsSchema = z.object({
 
 /** Creates or updates PKI roles, with an operator's token. Returns what was done. */
 export async function ensureRoles(call: OperatorCall): Promise<string[]> {
-  const present = await presentMounts(call);
+  const mounts = await presentMounts(call);
   const written: string[] = [];
   for (const { authority, name, parameters: body } of rolesWrittenByInit) {
     const mount = authorityMount(call.cluster, authority);
-    if (!present.has(`${mount}/`)) continue;
+    if (!mounts.has(`${mount}/`)) continue;
     written.push(...(await ensureWritten(call, { path: `${mount}/roles/${name}`, body, what: name })));
   }
   return written.length === 0 ? [] : [`wrote the PKI roles ${written.join(', ')}`];
 }
 
 /**
- * Deletes PKI roles that are not in `rolesWrittenByInit`, except those that the worker may write. The deleted roles were written by an
- * older release, or by somebody with a copy of the worker's login. Returns what was done.
+ * Deletes PKI roles that are not in `rolesWrittenByInit`, except those that the worker may write. The deleted roles come from an
+ * older release, or from somebody who had a copy of the worker's Vault credentials. Returns what was done.
  */
 export async function dropOtherRoles({ client, token, cluster }: OperatorCall): Promise<string[]> {
   let dropped = 0;
   for (const authority of new Set(rolesWrittenByInit.map((role) => role.authority))) {
     const mount = authorityMount(cluster, authority);
-    const prepared = rolesWrittenByInit.filter((role) => role.authority === authority).map(({ name }) => name);
+    const expectedNames = rolesWrittenByInit.filter((role) => role.authority === authority).map(({ name }) => name);
     const found = (await client.list({ path: `${mount}/roles`, token, shape: roleListSchema }))?.data.keys ?? [];
-    for (const name of found.filter((one) => !prepared.includes(one))) {
+    for (const name of found.filter((one) => !expectedNames.includes(one))) {
       const path = `${mount}/roles/${name}`;
       const role = authority === 'kubernetes' ? await client.read({ path, token, shape: roleLimitsSchema }) : undefined;
       if (role !== undefined && workerMayWrite(name, role.data)) continue;

@@ -7,7 +7,7 @@ test.each(['', '../x', 'a/b', 'A', 'a.b', 'x'.repeat(64)])('the cluster name %j 
   expect(() => authorityMount(cluster, 'server')).toThrow(CkeError);
 });
 
-test('the worker may not encrypt or decrypt, and may set only one parameter on the transit key and one on the KMS plugin’s login', () => {
+test('the worker may not encrypt or decrypt, and may set only one parameter each on the transit key and the KMS plugin’s auth role', () => {
   const policy = clusterPolicy('demo', 'default');
   expect(policy).not.toMatch(/encrypt\/|decrypt\/|rewrap|export|datakey/);
   expect(policy).toContain('allowed_parameters = {\n    "min_decryption_version" = []\n  }');

@@ -27,7 +27,8 @@ export const serviceAccountSecret = pair.extend({ others: z.record(z.string(), p
 export const firstTokenKey = 'key-1';
 
 /**
- * The cluster's initial encryption keys for Secrets. The first key in the list encrypts. Keys added later are stored at separate paths.
+ * The cluster's initial encryption keys for Secrets. The first key in the list is used to encrypt. Keys added later have their own Vault
+ * paths.
  */
 export const encryptionSecret = z.object({
   provider: z.enum(['secretbox', 'aescbc']),
@@ -39,7 +40,7 @@ function is32Bytes(text: string): boolean {
   return Buffer.from(text, 'base64').length === 32;
 }
 
-/** Holds `signing_key`, which all webhooks share, and the secret URLs of webhooks by entry name. */
+/** Holds `signing_key`, which all notification webhooks share, and the secret URLs of those webhooks by entry name. */
 export const notificationSecret = z.record(z.string(), z.string());
 
 /** Logins for private registries as `USERNAME:PASSWORD`, by entry name. */

@@ -27,7 +27,7 @@ function stageOf(keys: Keys): SshKeyStage {
   return keys[previous] === undefined ? (keys[next] === undefined ? 'settled' : 'authorising') : 'withdrawing';
 }
 
-/** Creates the next key (Ed25519), unless it exists. */
+/** Creates the `next` key (Ed25519), unless a rotation is already in progress. */
 export async function makeNextSshKey(call: SecretCall): Promise<void> {
   await update(call, (keys) =>
     stageOf(keys) === 'settled' ? { ...keys, [next]: newSshKey(`cke-${call.cluster}`) } : keys,

@@ -53,7 +53,7 @@ describe('cke-client validate', () => {
     expect(printed).toContain(`then: cke-client validate '${file}'\n`);
   });
 
-  test('a file without a version is valid if it suits a new cluster or a cluster with an older Kubernetes', async () => {
+  test('a file without kubernetes_version is accepted if it is valid for the default version or for an older one', async () => {
     await validate(writeDeclaration(document()));
     expect(printed).toContain(`Kubernetes ${defaultKubernetesVersion} (an existing cluster keeps its version)`);
     const pinned = document({ images: 'images: {kubelet: "ghcr.io/siderolabs/kubelet:v1.34.7"}' });

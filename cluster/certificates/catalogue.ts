@@ -7,7 +7,7 @@ import { signingIssuerFields } from './trust.ts';
 
 /**
  * The user name with which API servers authenticate to kubelets. The user must be bound to the ClusterRole `system:kubelet-api-admin` or
- * to our own ClusterRole. (CKE authenticated with the API server's serving certificate, as the user `kubernetes`.)
+ * to our own ClusterRole. (Cybozu's CKE uses the API server's serving certificate, with the user name `kubernetes`.)
  */
 export const kubeletClientUser = 'kube-apiserver-kubelet-client';
 
@@ -63,7 +63,8 @@ function identityRequest(entry: CatalogueEntry): CertificateRequest {
       });
     case 'apiserver':
       return nodeCertificate(entry, { authority: 'kubernetes', commonName: 'kubernetes', usages: ['server'] });
-    // These components are API clients, and also serve their own health and metrics port. (CKE gave them the API server's key.)
+    // These components are API clients, and also serve their own health and metrics port.
+    // (Cybozu's CKE gives them the API server's key.)
     case 'controller-manager':
       return nodeCertificate(entry, { ...systemUser('system:kube-controller-manager'), usages: ['client', 'server'] });
     case 'scheduler':

@@ -39,7 +39,11 @@ describe('a signing request is checked against the rules of its signer', () => {
       { ...alice, usages: ['client auth', 'server auth'] },
       'usage "server auth"',
     ],
-    ['a person who requests cert sign', { ...alice, usages: ['client auth', 'cert sign'] }, 'usage "cert sign"'],
+    [
+      'a person who requests the usage "cert sign"',
+      { ...alice, usages: ['client auth', 'cert sign'] },
+      'usage "cert sign"',
+    ],
     ['a client without client auth', { ...alice, usages: ['digital signature'] }, '"client auth" is missing'],
     ['an administrator', { ...alice, organizations: ['dev', 'system:masters'] }, 'system:masters'],
 

@@ -38,9 +38,9 @@ export const cniConfigurations: PhaseRule = (facts) => {
 };
 
 /**
- * Reports a blocker for each node that is not Ready although its kubelet has run for `readySeconds`. Until then, the plan only lists a
- * wait. If this program installed no CNI configuration on the node, the operation waits only briefly, because the node may stay not Ready
- * until a person installs a network add-on.
+ * Reports a blocker for each node that is not Ready although its kubelet has run for `readySeconds`. Before that time is up, the plan
+ * only reports that it waits for the node. If this program installed no CNI configuration on the node, the operation waits only briefly,
+ * because the node may stay not Ready until a person installs a network add-on.
  */
 export const readiness: PhaseRule = (facts) => {
   const blockers: Blocker[] = [];

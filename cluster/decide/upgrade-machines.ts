@@ -24,7 +24,7 @@ export function machineUpgradeProblems(upgrade: Upgrade): Problem[] {
   return [...runtimeProblems(upgrade), ...cgroupProblems(upgrade)];
 }
 
-/** Refuses container runtimes that are too old for the new kubelet, which would start no pods on those nodes. */
+/** Refuses the upgrade if a node's container runtime is too old for the new kubelet. The kubelet would start no pods there. */
 function runtimeProblems({ accepted, wished, view }: Upgrade): Problem[] {
   const refusesOldRuntimes = ({ kubernetes_version: version }: Declaration) =>
     kubernetesMinorFacts(version).oldRuntime === 'refused';
@@ -54,7 +54,7 @@ function hasKubelet(components: NodeView['components']): boolean {
 
 /**
  * Refuses the upgrade if a node has cgroup version 1 and its new kubelet needs version 2. This check finds nothing if the
- * running Kubernetes release already refuses version 1 by default, because `cgroupVersion` is then no longer observed.
+ * running Kubernetes release already refuses cgroup version 1 by default, because `cgroupVersion` is then no longer observed.
  */
 function cgroupProblems({ wished, view }: Upgrade): Problem[] {
   const refused = view.nodes.filter(({ name, cgroupVersion }) => {

@@ -1,7 +1,10 @@
 import { addressOf } from './etcd-nodes.ts';
 import type { Facts } from './facts.ts';
 
-/** Why an API server must not be stopped or removed yet (A-01). Undefined once the observed ready endpoints lack its address. */
+/**
+ * Why the API server on `node` must not be stopped or removed yet (A-01). Undefined once the node's address is no longer among the ready
+ * API endpoints.
+ */
 export function whyNotWithdrawn({ declaration, observation }: Facts, node: string): string | undefined {
   const { kubernetes, records } = observation;
   const address = addressOf(declaration, records, node);

@@ -40,7 +40,7 @@ test('a required string must not be empty', () => {
   expect(refused(document(options('kubelet', 'cni_conf_file: {name: "", content: "{}"}')))).not.toEqual([]);
 });
 
-test('an unquoted label value such as yes, which CKE read as a boolean, gets one warning that suggests "true" or "yes"', () => {
+test('an unquoted label value such as yes, which Cybozu’s CKE reads as a boolean, gets one warning that suggests "true" or "yes"', () => {
   const fields = 'address: 10.0.0.2, user: cke, labels: {ssd: yes, gpu: Off, quoted: "yes", word: yesterday}';
   const text = document(worker(`${fields}}\n  - {address: 10.0.0.3, user: cke, labels: {ssd: yes}`));
   expect(warningsOf(text)).toMatchObject([

@@ -33,7 +33,7 @@ const MAX_NORMALISED_BYTES = 3 * 1024 * 1024;
 
 /** The cluster's current versions and generation of defaults. Each applies where cluster.yaml does not specify one. */
 export interface VersionsAndDefaults extends VersionsInForce {
-  /** Generation (numbered set) of defaults. Absent if an older release stored none; the first generation then applies. */
+  /** Generation (numbered set) of defaults. If absent, because an older release did not store it, the first generation applies. */
   defaults?: number;
 }
 

@@ -17,8 +17,8 @@ async function pin(): Promise<void> {
   const downloaded = await run('go', ['mod', 'download', '-json', `k8s.io/kubernetes@v${version}`]);
   const { GoMod: file } = z.object({ GoMod: z.string() }).parse(JSON.parse(downloaded));
   const upstream = readFileSync(file, 'utf8');
-  // Go honours `go`, `godebug` and `replace` lines only in the main module, so they are repeated here. The modules that upstream takes
-  // from its staging folder are also published, as v0.MINOR.PATCH.
+  // Go honours `go`, `godebug` and `replace` lines only in the main module, so the generated go.mod repeats those of Kubernetes.
+  // Modules that Kubernetes takes from its staging folder are replaced with their published versions, v0.MINOR.PATCH.
   const goDirectives = upstream.match(/^(go|godebug) .*$/gm) ?? [];
   const stagingReplacements = [...upstream.matchAll(/^\t(\S+) => \.\/staging/gm)].map(
     ([, path]) => `\t${path} => ${path} v${version.replace(/^1/, '0')}\n`,

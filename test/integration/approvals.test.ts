@@ -28,8 +28,8 @@ const pendingApproval = (fingerprint: string): PendingApproval => ({
 const advanceHours = (hours: number) => (now = new Date(now.getTime() + hours * 3_600_000));
 const requestApprovals = (...fingerprints: string[]) =>
   store.approvals.request(cluster, fingerprints.map(pendingApproval), { by: 'alice', expireAfterHours: 24, epoch });
-const answer = (fingerprint: string, by = 'bob', given: 'approved' | 'rejected' = 'approved') =>
-  store.approvals.answer(cluster, { fingerprint, answer: given, by });
+const answer = (fingerprint: string, by = 'bob', verdict: 'approved' | 'rejected' = 'approved') =>
+  store.approvals.answer(cluster, { fingerprint, answer: verdict, by });
 const errorOf = (call: Promise<unknown>) =>
   call.then(
     () => 'no error',
@@ -122,7 +122,7 @@ describe('an answer to an approval request', () => {
     expect(facts.stateOf('q-5')).toEqual({ state: 'rejected', by: 'bob', reason: 'not today' });
   });
 
-  test('that lets an encryption key change skip a lost machine stays valid even after the cluster has converged', async () => {
+  test('stays valid after the cluster has converged if it allows changing the encryption key without a lost machine', async () => {
     const keyChange = {
       ...pendingApproval('q-7'),
       kind: 'change-encryption-key-without',
@@ -205,7 +205,7 @@ describe('a policy that requires approval by another person', () => {
       expect(await approve('bob')).toBe('no error');
     });
 
-    test('whoever set the inventory template behind the first change still can’t approve it, and everybody else can', async () => {
+    test('if the first change came from an inventory, everybody except the template’s author can approve it', async () => {
       const putFromInventory = (text: string, templateBy: string) =>
         store.declarations.put(cluster, text, { ...versions, by: 'inventory', templateBy });
       await putFromInventory(document({ approvals: strict }), 'carol');

@@ -27,8 +27,8 @@ interface FrontProxyConfig {
   readonly names: readonly string[];
 }
 
-/** The users named in the headers of forwarded requests. `by` is the common name in the front proxy's certificate. */
-const forwardedUsers: { user: string; groups: string; by: string }[] = [];
+/** The users named in the headers of forwarded requests. `proxyName` is the common name in the front proxy's certificate. */
+const forwardedUsers: { user: string; groups: string; proxyName: string }[] = [];
 
 const header = (request: IncomingMessage, name: string): string => String(request.headers[name] ?? '');
 
@@ -36,12 +36,14 @@ const header = (request: IncomingMessage, name: string): string => String(reques
 function createHandler({ names }: FrontProxyConfig) {
   return (request: IncomingMessage) => {
     const { socket, url = '' } = request;
-    const by = socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate().subject?.CN : undefined;
-    if (typeof by !== 'string' || !names.includes(by)) return { status: 401, body: { message: 'who are you?' } };
+    const proxyName =
+      socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate().subject?.CN : undefined;
+    if (typeof proxyName !== 'string' || !names.includes(proxyName))
+      return { status: 401, body: { message: 'who are you?' } };
     const [path = ''] = url.split('?');
     if (path.endsWith('/reports')) {
       const user = header(request, 'x-remote-user');
-      forwardedUsers.push({ user, groups: header(request, 'x-remote-group'), by });
+      forwardedUsers.push({ user, groups: header(request, 'x-remote-group'), proxyName });
       const metadata = { name: 'today', namespace: 'default' };
       return {
         status: 200,
@@ -79,7 +81,7 @@ async function frontProxyConfig(): Promise<FrontProxyConfig> {
   };
 }
 
-/** cke writes the Service's certificate into the Secret, and injects the CA into the APIService. No pod backs the Service. */
+/** This program writes the Service's certificate into the Secret, and injects the CA into the APIService. No pod backs the Service. */
 const aggregationObjects = (port: number): KubernetesObject[] => [
   {
     apiVersion: 'v1',
@@ -117,7 +119,7 @@ async function setResources(wanted: readonly KubernetesObject[]): Promise<Operat
   return fromJson<OperationReport>(result.stdout);
 }
 
-/** The certificate and key that cke has issued, PEM. */
+/** The certificate and key that this program has issued for the Service, in PEM format. */
 async function issuedPair(): Promise<{ cert: string; key: string }> {
   const { data } = fromJson<{ data: Record<string, string> }>(
     await kubectl('get', 'secret', 'weather-tls', '--output', 'json'),
@@ -187,7 +189,7 @@ describe('an aggregated API server', () => {
     forwardedUsers.length = 0;
     await kubectl('get', `reports.${group}`, '--as', 'alice', '--as-group', 'system:masters');
     const [last] = forwardedUsers.slice(-1);
-    expect(last).toEqual({ user: 'alice', groups: expect.stringContaining('system:masters'), by: names[0] });
+    expect(last).toEqual({ user: 'alice', groups: expect.stringContaining('system:masters'), proxyName: names[0] });
     const refused = await lab.run('kubectl', ['get', `reports.${group}`, '--as', 'bob']);
     expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('cannot list resource "reports"')]);
     expect(

@@ -53,7 +53,7 @@ describe(
       expect(stderr).toContain('cp-2 has no data');
     });
 
-    test('etcd is recovered from the third member’s data, even after that member was restarted and serves no clients', async () => {
+    test('etcd is recovered from the third member’s data, even if that member was restarted and no longer serves clients', async () => {
       await lab.node('cp-1').exec(['docker', 'restart', 'etcd']);
       const dryRun = await recover('cp-1', '--dry-run');
       expect(dryRun.code, dryRun.stderr).toBe(0);

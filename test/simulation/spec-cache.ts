@@ -32,15 +32,15 @@ interface CachedSpec {
   drift: Map<string | undefined, string | undefined>;
 }
 
-/** One node's specs. `recorded` holds the specs that also depend on an etcd membership or on encryption keys. */
-type NodeSpecCache = Partial<Record<Component, CachedSpec>> & { recorded?: Map<string, CachedSpec> };
+/** One node's specs: by component, or in `byMembershipOrCiphers` if they also depend on an etcd membership or on encryption keys. */
+type NodeSpecCache = Partial<Record<Component, CachedSpec>> & { byMembershipOrCiphers?: Map<string, CachedSpec> };
 
 export function createSpecCache(): SpecCache {
   const specs = new Map<string, ComponentSpec>();
   const byText = new Map<string, CachedSpec>();
   const byContent = new Map<string, CachedSpec>();
   const byDeclaration = new WeakMap<Declaration, Map<NodeDeclaration, NodeSpecCache>>();
-  const shapes = new Map<string, Declaration>();
+  const declarationsByShape = new Map<string, Declaration>();
   const images = new Map<string | undefined, string | undefined>();
 
   const build = (wanted: WantedSpecInput): CachedSpec =>
@@ -57,7 +57,9 @@ export function createSpecCache(): SpecCache {
     const onNode = getOrAdd(byNode, node, (): NodeSpecCache => ({}));
     if (membership === undefined && ciphers === undefined) return (onNode[component] ??= build(wanted));
     const membershipOrCiphers = membership === undefined ? ciphers?.join() : membershipText(membership);
-    return getOrAdd((onNode.recorded ??= new Map()), `${component} ${membershipOrCiphers}`, () => build(wanted));
+    return getOrAdd((onNode.byMembershipOrCiphers ??= new Map()), `${component} ${membershipOrCiphers}`, () =>
+      build(wanted),
+    );
   };
 
   return {
@@ -71,17 +73,17 @@ export function createSpecCache(): SpecCache {
       return drift.get(label);
     },
     readImage: (label) => getOrAdd(images, label, () => imageFromSpecLabel(label)),
-    declare: (shape) => getOrAdd(shapes, JSON.stringify(shape), () => declare(shape)),
+    declare: (shape) => getOrAdd(declarationsByShape, JSON.stringify(shape), () => declare(shape)),
   };
 }
 
 /** The cache key: every input of a spec that the model's edits can change. Node labels are not an input. */
 function specCacheKey({ declaration, node, component, membership, ciphers }: WantedSpecInput): string {
-  const masters = controlPlaneNames(declaration);
+  const controlPlanes = controlPlaneNames(declaration);
   const args = declaration.options[componentInfo[component].options].extra_args;
   const image = declaration.images[componentInfo[component].image];
   const member = membership ? membershipText(membership) : '';
-  const parts = [component, node.name, image, masters.join(), args.join(' '), member];
+  const parts = [component, node.name, image, controlPlanes.join(), args.join(' '), member];
   if (ciphers || declaration.trust) parts.push(ciphers?.join() ?? '', JSON.stringify(declaration.trust));
   return parts.join('|');
 }

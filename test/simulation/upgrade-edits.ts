@@ -11,7 +11,7 @@ import { newestDeclaration, type World } from './model/world.ts';
 import { pick } from './schedules.ts';
 
 const kubernetesVersions = ['1.33.13', '1.33.14', '1.34.4', '1.34.5', '1.35.0', '1.35.1'];
-/** 3.8 is listed although the schema does not accept it yet, because the upgrade rules must still hold once the schema does. */
+/** The declaration's schema does not accept 3.8 yet. It is listed to test that the upgrade rules will hold for it too. */
 const etcdVersions = ['3.6.14', '3.6.15', '3.6.16', '3.7.0', '3.7.1', '3.8.0'];
 
 /** Picks another version, usually a later one. One pick in four may be a downgrade or skip a minor, which `apply` must refuse. */

@@ -27,7 +27,7 @@ export interface TestCluster {
   /** Requests a reconcile and returns its ticket (the request's number). Starts the cluster workflow if it is not running. */
   request(because?: string, options?: Pick<ReconcileRequest, 'planned'>): Promise<number>;
   status(): Promise<ClusterStatus>;
-  /** Waits until the ticket is completed, and returns the status at that time. */
+  /** Waits until the request with this ticket has completed, and returns the status at that time. */
   waitForTicket(ticket: number): Promise<ClusterStatus>;
 }
 

@@ -3,7 +3,7 @@ import { refused } from './minimal.ts';
 
 export interface BadInput {
   /** Describes the mistake as an operator would. The description becomes part of the test's name. */
-  words: string;
+  mistake: string;
   source: string | Uint8Array;
   code: string;
   path?: string;
@@ -11,8 +11,8 @@ export interface BadInput {
   says?: RegExp;
 }
 
-export function bad(words: string, rest: Omit<BadInput, 'words'>): BadInput {
-  return { words, ...rest };
+export function bad(mistake: string, rest: Omit<BadInput, 'mistake'>): BadInput {
+  return { mistake, ...rest };
 }
 
 /**
@@ -20,7 +20,7 @@ export function bad(words: string, rest: Omit<BadInput, 'words'>): BadInput {
  * no problem has an overlong `got`, or an empty `want` or `hint`.
  */
 export function testBadInputs(cases: BadInput[]): void {
-  test.each(cases)('$words', ({ source, code, path, says }) => {
+  test.each(cases)('$mistake', ({ source, code, path, says }) => {
     const problems = refused(source);
     const found = problems.find((problem) => problem.code === code && (path === undefined || problem.path === path));
     expect(found, JSON.stringify(problems)).toBeDefined();

@@ -41,7 +41,7 @@ const serverSideApply = (ns: CheckNamespace, manager: string, data: Record<strin
 
 export const apiMachineryChecks: Check[] = [
   {
-    what: 'server-side apply: changing another manager’s field conflicts unless forced, and omitting a field removes it',
+    what: 'server-side apply: changing another field manager’s field conflicts unless forced, and omitting a field removes it',
     run: async (ns) => {
       expect((await serverSideApply(ns, 'one', { a: '1', b: '1' })).status).toBe(201);
       const conflict = await serverSideApply(ns, 'two', { a: '2' });
