@@ -8,8 +8,8 @@ import { describeFileError } from '../cluster/file-errors.ts';
 import { unwrapValidateOutput } from './printed-declaration.ts';
 
 /**
- * Validates a declaration without a server. The Kubernetes version of an existing cluster is unknown here. So a declaration without a
- * version is accepted if it is valid for a new cluster, or for at least one supported minor version.
+ * Validates a declaration without a server. Offline, the Kubernetes version that an existing cluster runs is unknown. So a
+ * declaration that names no version is accepted if it is valid for a new cluster, or for at least one supported minor version.
  */
 export function parseDeclarationOffline(source: string | Uint8Array): DeclarationParseResult {
   const asNewCluster = parseDeclaration(source);

@@ -9,8 +9,8 @@ const commands = allCommands(program()).map((command): [string, string] => [full
 
 describe('what --help says', () => {
   test.each(commands)('%s: all examples parse, and at least one uses this command', async (path, help) => {
-    const typed = examplesIn(help).flatMap((line) => argumentsOfCalls(line));
-    const parsed = await Promise.all(typed.map(parsedLine));
+    const argumentLists = examplesIn(help).flatMap((line) => argumentsOfCalls(line));
+    const parsed = await Promise.all(argumentLists.map(parsedLine));
     expect(parsed.some(({ command }) => `${command} `.startsWith(`${path} `))).toBe(true);
   });
 
@@ -25,7 +25,7 @@ test.each([
   ["VAULT_TOKEN=$(cat t) cke-client init a --x='b c'  # why", [['init', 'a', '--x=b c']]],
   ['cke-client a && cke-client b | jq', [['a'], ['b']]],
   ['ssh-keygen -t ed25519', []],
-])('the cke-client commands are extracted from %s', (line, words) => {
+])('the arguments of each cke-client call are extracted from %s', (line, words) => {
   expect(argumentsOfCalls(line)).toEqual(words);
 });
 

@@ -23,11 +23,11 @@ export function escapeJsonControls(json: string): string {
   return json.replace(unsafeCharacters, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-const longestLine = 200;
+const maxLineLength = 200;
 
 /** For the Web UI's timeline, which does not render Markdown: returns one escaped line of at most 200 characters. */
 export function escapedLine(text: string): string {
-  return escapeControlCharacters(text.replaceAll(/\s+/gu, ' ')).slice(0, longestLine);
+  return escapeControlCharacters(text.replaceAll(/\s+/gu, ' ')).slice(0, maxLineLength);
 }
 
 /** Markdown that we built, with all foreign text in it escaped. */

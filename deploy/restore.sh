@@ -10,7 +10,7 @@ trap 'rm -r "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 : >"$work/log"
 
-stop() {
+fail() {
   cat "$work/log" >&2
   echo "restore.sh: nothing was restored: $1" >&2
   exit 1
@@ -18,7 +18,7 @@ stop() {
 
 mode=restore
 if [ "${1-}" = --check ]; then mode=check && shift; fi
-[ $# = 1 ] || stop 'specify the backup file: deploy/restore.sh [--check] FILE'
+[ $# = 1 ] || fail 'specify the backup file: deploy/restore.sh [--check] FILE'
 backup=$(realpath "$1")
 cd "$(dirname "$0")/.."
 settings=.env
@@ -31,19 +31,19 @@ if [ $mode = check ] && [ ! -e .env ]; then
 fi
 project=$(docker compose config | sed -n 's/^name: //p')
 
-# Lists the project's volumes except cke_snapshots. An earlier manager may have left cke_snapshots behind, and it must be kept because
-# no backup contains the clusters' snapshots. With --check, the temporary copy's snapshot volume has another name, so it is listed.
+# Lists the Compose project's volumes, except cke_snapshots. That volume may be left from an earlier manager and must be kept, because no
+# backup contains the clusters' etcd snapshots. With --check, the temporary copy's snapshot volume has another name, so it is listed.
 volumes() {
   docker volume ls --quiet --filter "label=com.docker.compose.project=$project" | grep -vx cke_snapshots || true
 }
-[ -z "$(volumes)" ] || [ $mode = check ] || stop 'this machine has a manager already. Restore on a new machine'
+[ -z "$(volumes)" ] || [ $mode = check ] || fail 'this machine has a manager already. Restore on a new machine'
 
 mkdir "$work/backup"
 . deploy/backup-file.sh
 decrypt $settings "$backup" "$work/backup" 2>"$work/log" ||
-  stop "$backup is damaged, or was not encrypted with the BACKUP_PASSWORD in $settings"
+  fail "$backup is damaged, or was not encrypted with the BACKUP_PASSWORD in $settings"
 
-# Removes the temporary containers. Also removes the other containers and the volumes, unless the restore has completed.
+# Removes the temporary containers. Unless the restore has completed, also removes the Compose project's containers and volumes.
 clean() {
   docker rm --force "$project-restored-etcd" "$project-restored-vault" >/dev/null 2>&1 || true
   [ $mode = complete ] || { docker compose down --remove-orphans && docker volume rm $(volumes); } >/dev/null 2>&1 || true
@@ -53,21 +53,21 @@ trap 'clean; rm -r "$work"' EXIT
 [ $mode = restore ] || clean
 
 compose() {
-  docker compose "$@" </dev/null >"$work/log" 2>&1 || stop "docker compose $1 failed"
+  docker compose "$@" </dev/null >"$work/log" 2>&1 || fail "docker compose $1 failed"
 }
 
-# Runs a program in a one-off container of a service, with the backup mounted at /backup: once PROGRAM SERVICE ARGUMENT...
-once() {
+# Runs a program in a one-off container of a service, with the backup mounted at /backup: run_once PROGRAM SERVICE ARGUMENT...
+run_once() {
   compose run --rm -T --no-deps --volume "$work/backup:/backup:ro" --entrypoint "$@"
 }
 
-# Starts a service without publishing its ports, which a running manager may be using.
-serve() {
+# Starts a service in a temporary container, without publishing its ports, which a running manager may be using.
+start_temporary() {
   compose run --detach --no-deps --name "$project-restored-$1" "$1"
 }
 
-# Runs a command in the temporary container of a service: ask SERVICE COMMAND...
-ask() {
+# Runs a command in the temporary container of a service: exec_in SERVICE COMMAND...
+exec_in() {
   service=$1 && shift
   docker exec "$project-restored-$service" "$@"
 }
@@ -77,17 +77,17 @@ wait_until() {
     "$@" >"$work/log" 2>&1 && return
     sleep 1
   done
-  stop "waited 60 s for: $*"
+  fail "waited 60 s for: $*"
 }
 
 is_sealed() {
   code=0
-  ask vault vault status || code=$?
+  exec_in vault vault status || code=$?
   [ $code = 2 ]
 }
 
 # Only an unsealed Vault can restore a snapshot, so initialise Vault with a temporary key and root token. The restore invalidates
-# both. After the restore, the keys of the old Vault unseal the new Vault.
+# both. From then on, the new Vault is unsealed with the unseal keys of the old Vault.
 restore_vault='
   vault operator init -key-shares=1 -key-threshold=1 >/tmp/new
   vault operator unseal "$(sed -n "s/^Unseal Key 1: //p" /tmp/new)" >/dev/null
@@ -98,29 +98,29 @@ restore_vault='
   vault operator raft snapshot restore -force /tmp/vault.snapshot'
 
 compose run --rm -T prepare
-once sh prepare -euc 'cp -R /backup/credentials /out/ && chown -R "$CKE_UID" /out/credentials'
-once etcdutl etcd snapshot restore /backup/etcd.snapshot --data-dir /var/lib/etcd
-serve etcd
-serve vault
+run_once sh prepare -euc 'cp -R /backup/credentials /out/ && chown -R "$CKE_UID" /out/credentials'
+run_once etcdutl etcd snapshot restore /backup/etcd.snapshot --data-dir /var/lib/etcd
+start_temporary etcd
+start_temporary vault
 wait_until is_sealed
 docker exec --interactive "$project-restored-vault" sh -euc "$restore_vault" \
-  <"$work/backup/vault.snapshot" >"$work/log" 2>&1 || stop 'Vault could not restore the snapshot'
+  <"$work/backup/vault.snapshot" >"$work/log" 2>&1 || fail 'Vault could not restore the snapshot'
 wait_until is_sealed
 # Restore the backup token, so that unattended backups keep working. Backups of earlier releases don't contain this token.
 [ ! -e "$work/backup/backup-token" ] ||
   docker cp "$work/backup/backup-token" "$project-restored-vault:/vault/file/" >"$work/log" 2>&1 ||
-  stop 'the backup token could not be copied'
+  fail 'the backup token could not be copied'
 # Until it restarts, Vault may still expect a single unseal key, as it did before the restore.
 docker restart "$project-restored-vault" >/dev/null
 wait_until is_sealed
-wait_until ask etcd etcdctl endpoint health
-clusters=$(ask etcd etcdctl get cke/ --prefix --keys-only | cut -d / -f 2 | sort -u | xargs)
+wait_until exec_in etcd etcdctl endpoint health
+clusters=$(exec_in etcd etcdctl get cke/ --prefix --keys-only | cut -d / -f 2 | sort -u | xargs)
 echo "Backup of $(date -r "$work/backup/etcd.snapshot" '+%F %R'), clusters: $clusters"
 
 if [ $mode = check ]; then
   [ -t 0 ] || exit 0
   echo 'Enter the unseal keys to check that they unseal the restored Vault, or press Ctrl-C.'
-  until ask vault vault status >/dev/null; do
+  until exec_in vault vault status >/dev/null; do
     code=0
     docker exec --interactive --tty "$project-restored-vault" vault operator unseal || code=$?
     # A wrong key gives exit code 2, and the loop prompts again. Ctrl-C gives exit code 1.

@@ -28,7 +28,7 @@ export function runShowingStderr(lab: Lab, command: string, ...args: readonly st
   });
 }
 
-/** Builds an error that points to the worker's log and to the commands to try next. */
+/** Builds an error that points to the Temporal worker's log and to the commands to try next. */
 export function demoCommandError(lab: Lab, commandLine: string, why: string): LabError {
   const cure = [
     `see ${lab.paths.log('worker-1')}, and:`,

@@ -16,7 +16,7 @@ import type { NodeContext } from './state.ts';
 export interface LabNode {
   readonly name: string;
   readonly address: string;
-  /** Name of the node's network interface on the host. */
+  /** Name of the host's network interface that leads to the node. */
   readonly link: string;
   /** Host path of the node's /var/lib. */
   readonly disk: string;

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { addressesOf } from './addresses.ts';
 import { machineKindOf, readRecord } from './state.ts';
 
-test('a node in an old lab record without system and setup defaults to bookworm and prepared', () => {
+test('if an old lab record lacks a node’s `system` and `setup`, they default to `bookworm` and `prepared`', () => {
   const directory = mkdtempSync(join(tmpdir(), 'lab-'));
   try {
     const nodes = [{ name: 'cp-1', address: '10.88.7.11', link: 'ckvabc' }];

@@ -25,7 +25,7 @@ import { watch } from './watch.workflow.ts';
 import { showDetails } from './show-details.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';
 
-/** Seconds between operations, used until the first operation has read the declared interval. */
+/** Seconds between operations. Applies only until an operation has read the interval from the declaration. */
 const firstIntervalSeconds = 60;
 
 /**
@@ -45,7 +45,7 @@ interface ClusterState extends ClusterStatus {
   requestedBy: string;
   /** Number of successive operations that did not converge. */
   setbacks: number;
-  /** The latest wake event. Cleared once an operation has observed the cluster after the event, or if the operation throws. */
+  /** The latest wake event. It is cleared when an operation has observed the cluster after the event, or when an operation throws. */
   woken?: WakeEvent;
   /** The saved plan that the next operation is to carry out. */
   planned?: PlannedChange;
@@ -53,14 +53,14 @@ interface ClusterState extends ClusterStatus {
   webhooks?: ReconcileResult['webhooks'];
   /** Keys of the notifications that were already sent. */
   told?: SentNotificationKeys;
-  /** Number of groups into which the nodes of a large cluster are split for the next full observation. Each operation updates it. */
+  /** A large cluster's nodes are observed in groups. This is the number of groups for the next operation, as set by the last one. */
   shares?: ReconcileResult['shares'];
 }
 
 /**
  * The long-running workflow of a cluster, also called the cluster's entity. It decides when to reconcile: on request, on an event, or
  * after an interval. It runs one operation at a time as a child workflow, and never contacts a host itself. cke-client starts it with the
- * id `cluster/<name>`. It continues as new when its history grows long.
+ * id `cluster/<name>`. When its history grows long, it calls continue-as-new.
  */
 export async function clusterWorkflow({ cluster, carried }: ClusterInput): Promise<void> {
   const state = carried ?? newState(cluster);

@@ -78,14 +78,14 @@ async function advanceKeyChange(
   ports: KeyChangePorts,
   { cluster, secrets }: { cluster: string; secrets: 'clean' | 'unknown' },
 ): Promise<KeyChangeCheckResult> {
-  const { store, declarations, look, vault } = ports;
+  const { store, declarations, look: observe, vault } = ports;
   const stored = await store.encryption.get(cluster);
   const change = stored?.value.change;
   if (stored === undefined || change === undefined)
     return { state: 'done', servers: 'complete', because: `Secrets are written ${describeWritingKey(stored?.value)}` };
   const { declaration, revision } = await declarations.get(cluster, 'latest');
   const [observation, paused, approvalRecords] = await Promise.all([
-    look(declaration),
+    observe(declaration),
     store.pauses.get(cluster),
     store.approvals.list(cluster),
   ]);
@@ -111,7 +111,7 @@ async function advanceKeyChange(
   });
   if (value.change === undefined)
     return { state: 'done', servers, because: `Secrets are written ${describeWritingKey(value)}` };
-  // `servers` is `open` (incomplete): the API servers either lack the next stage's keys, or have not been checked for that stage yet.
+  // `open` means incomplete: the API servers either lack the new stage's keys, or have not been checked for that stage yet.
   return { state: 'moved', stage: value.change.stage, servers: 'open', because: stageText[value.change.stage] };
 }
 

@@ -1,7 +1,7 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import type { Payload } from '@temporalio/common';
 
-/** An encryption key for payloads. Each encrypted payload carries the key's id in its metadata. */
+/** An encryption key for Temporal payloads. Each encrypted payload carries the key's id in its metadata. */
 export interface PayloadKey {
   id: string;
   /** 32 bytes. */

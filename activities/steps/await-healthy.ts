@@ -33,15 +33,15 @@ export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, '
   const { patienceMilliseconds = 45_000 } = ports;
   return {
     async awaitHealthy(mandate) {
-      const place = await ports.places.at(mandate);
+      const nodeAccess = await ports.places.at(mandate);
       const signal = Context.current().cancellationSignal;
       const began = Date.now();
       for (let inspections = 1; ; inspections += 1) {
-        const container = await place.docker.inspect(mandate.component);
-        const health = await healthOf({ ports, place, mandate, container, looks: inspections });
+        const container = await nodeAccess.docker.inspect(mandate.component);
+        const health = await healthOf({ ports, nodeAccess, mandate, container, inspections });
         if (health.state === 'healthy') return;
         const startup = startupOf(container);
-        const errorContext = { docker: place.docker, node: mandate.node, component: mandate.component, container };
+        const errorContext = { docker: nodeAccess.docker, node: mandate.node, component: mandate.component, container };
         if (startup === 'keeps crashing') throw await crashLoopError(errorContext);
         const waited = Date.now() - began;
         if (waited > patienceMilliseconds) {
@@ -56,22 +56,22 @@ export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, '
 
 interface HealthInput {
   ports: HealthPorts;
-  place: NodePlace;
+  nodeAccess: NodePlace;
   mandate: ComponentMandate;
   container: InspectedContainer | undefined;
   /** How many times the container has been inspected. */
-  looks: number;
+  inspections: number;
 }
 
-async function healthOf({ ports, place, mandate, container, looks }: HealthInput): Promise<Health> {
+async function healthOf({ ports, nodeAccess, mandate, container, inspections }: HealthInput): Promise<Health> {
   if (container === undefined) return { state: 'unhealthy', because: 'it is not there' };
   if (container.state !== 'running')
     return { state: 'unhealthy', because: container.startFailure ?? `it is ${container.state}` };
-  const { declaration, node, openLocalPort } = place;
+  const { declaration, node, openLocalPort } = nodeAccess;
   const credentials = await ports.credentials.kubernetes(declaration);
   if (mandate.component === 'kube-apiserver')
     return ports.kubernetes.probe({ cluster: declaration.name, address: node.address, credentials });
-  if (mandate.component === 'etcd' || mandate.component.endsWith('rivers')) return healthByInspectionCount(looks);
+  if (mandate.component === 'etcd' || mandate.component.endsWith('rivers')) return healthByInspectionCount(inspections);
   return probeComponent({ declaration, node, component: mandate.component, ca: credentials.ca, openLocalPort });
 }
 

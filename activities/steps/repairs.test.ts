@@ -79,7 +79,7 @@ test.each([
   expect(repair.record().over).toBeUndefined();
 });
 
-test('a health check that the worker can’t run does not mark the machine as unhealthy', async () => {
+test('if the Temporal worker can’t run the health check, the machine is not marked as unhealthy', async () => {
   const repair = repairOf({ check: join(directory, 'missing') });
   await expect(repair.checkRepair(mandate)).rejects.toThrow('health_check_command failed');
   expect(repair.record().unhealthyAt).toBeUndefined();
@@ -101,7 +101,7 @@ test('if the health check can’t be run after a repair command, the problem is 
   expect(repair.view()).not.toHaveProperty('needs');
 });
 
-test('a command is recorded before it runs, and is not run again after a crash of the worker', async () => {
+test('a command is recorded before it runs, and is not run again after a crash of the Temporal worker', async () => {
   const repair = repairOf({ check: writeScript('check'), command: writeScript('reset') });
   await repair.repairMachine(mandate);
   expect(repair.record().command).toMatchObject({

@@ -10,7 +10,7 @@ import { readValue } from './value.ts';
 /** The reboot queue. Steps only update existing entries, so that a cancelled reboot stays cancelled. */
 export interface Reboots {
   get(cluster: string, node: string): Promise<RebootRecord | undefined>;
-  /** Queues a reboot, and returns the stored entry. If the node's reboot is already queued, only ends any postponement. */
+  /** Queues a reboot, and returns the stored entry. If the node is already queued, keeps its entry and ends any postponement. */
   ask(cluster: string, node: string, by: string): Promise<RebootRecord>;
   /** Removes an entry, and returns it; undefined if there was none. */
   cancel(cluster: string, node: string): Promise<RebootRecord | undefined>;
@@ -26,7 +26,7 @@ export interface Reboots {
   ): Promise<'written' | 'taken back'>;
   /** Removes the entry of a finished reboot. @throws CkeError Fenced when the epoch is not the current one */
   conclude(cluster: string, node: string, guard: { epoch: number }): Promise<void>;
-  /** Records a pause, unless one exists. Returns the pause that is in force. */
+  /** Pauses the reboot queue, unless it is already paused. Returns the pause that is in force. */
   pause(cluster: string, pause: { by: string; because: string }): Promise<Pause>;
   resume(cluster: string): Promise<void>;
 }

@@ -12,8 +12,8 @@ import { administratorsGroup } from '../../cluster/declaration/defaults.ts';
 import type { VaultClient } from './client.ts';
 import { kubeconfigRolePrefix } from './paths.ts';
 
-// A PKI role defines which certificates Vault may issue. `cke-client init` writes the roles with an operator's token, and the worker uses
-// them to issue certificates. The worker itself may write only two kinds of roles (see policy.ts): roles for kubeconfigs, whose
+// A PKI role defines which certificates Vault may issue. `cke-client init` writes the roles with an operator's token, and the Temporal
+// worker uses them to issue certificates. The worker itself may write only two kinds of roles (see policy.ts): roles for kubeconfigs, whose
 // certificates expire after 48 hours, and roles for CertificateSigningRequests.
 
 /** Vault does not store certificates with a lifetime of at most this many hours: they expire before anybody could revoke them. */
@@ -25,7 +25,7 @@ export const backdatingSeconds = 300;
 /** Groups with all rights in Kubernetes: `system:masters`, and the group of our ClusterRoleBinding. */
 export const administratorGroups: readonly string[] = ['system:masters', administratorsGroup];
 
-/** Whether a group's name equals or contains the name of an administrator group. Vault's policies can't distinguish the two cases. */
+/** Whether a group's name contains the name of an administrator group. Vault's policies can't tell such a name from an exact match. */
 export function containsAdminGroupName(group: string): boolean {
   return administratorGroups.some((name) => group.includes(name));
 }
@@ -41,7 +41,7 @@ interface RoleLimits {
   organizations?: readonly string[];
   usages: readonly ('client' | 'server')[];
   /** Longest lifetime in hours. If absent, the mount's limit applies (mounts.ts). */
-  longestHours?: number;
+  maxLifetimeHours?: number;
 }
 
 const server = ['server'] as const;
@@ -53,7 +53,7 @@ const roleLimitsByKind: Readonly<Record<Exclude<CertificateKind, 'admin'>, RoleL
   'etcd-peer': { authority: 'etcd-peer', usages: clientAndServer },
   'apiserver-etcd-client': { authority: 'etcd-client', commonName: 'kube-apiserver', usages: client },
   'etcd-rivers': { authority: 'etcd-client', commonName: 'etcd-rivers', usages: client },
-  'etcd-root': { authority: 'etcd-client', commonName: 'root', usages: client, longestHours: 2 },
+  'etcd-root': { authority: 'etcd-client', commonName: 'root', usages: client, maxLifetimeHours: 2 },
   'etcd-user': { authority: 'etcd-client', usages: client },
   apiserver: { authority: 'kubernetes', usages: server },
   'apiserver-kubelet-client': { authority: 'kubernetes', commonName: kubeletClientUser, usages: client },
@@ -84,17 +84,17 @@ const kubeconfigLimits = (organizations: readonly string[]): RoleLimits => ({
   authority: 'kubernetes',
   organizations,
   usages: client,
-  longestHours: adminDefaults.maximumTtlHours,
+  maxLifetimeHours: adminDefaults.maximumTtlHours,
 });
 
-/** The roles that `cke-client init` writes: one per kind, and one per group of administrators. */
+/** The roles that `cke-client init` writes: one per certificate kind, and one per group of administrators. */
 export const rolesWrittenByInit = [
   ...Object.entries(roleLimitsByKind).map(([kind, allowed]) => ({
-    name: nameOfKind(kind),
+    name: roleNameForKind(kind),
     ...roleDefinition(allowed),
   })),
   ...administratorGroups.map((group) => ({
-    name: nameForGroups([group]),
+    name: roleNameForGroups([group]),
     ...roleDefinition(kubeconfigLimits([group])),
   })),
 ];
@@ -105,18 +105,18 @@ function roleDefinition(allowed: RoleLimits) {
 
 /** Name of the role for a request. */
 export function roleName({ kind, organizations }: Pick<CertificateRequest, 'kind' | 'organizations'>): string {
-  return kind === 'admin' ? nameForGroups(organizations) : nameOfKind(kind);
+  return kind === 'admin' ? roleNameForGroups(organizations) : roleNameForKind(kind);
 }
 
 /**
- * A role is named after its certificate kind. The exception is `etcd-user`, whose role is `etcd-user-any`: personal logins that an older
- * release created may use only roles that match `etcd-user-*` or `admin-*`.
+ * A role is named after its certificate kind. The exception is `etcd-user`, whose role is `etcd-user-any`: if an older release created a
+ * person's Vault login, its policy allows only roles that match `etcd-user-*` or `admin-*`.
  */
-function nameOfKind(kind: string): string {
+function roleNameForKind(kind: string): string {
   return kind === 'etcd-user' ? 'etcd-user-any' : kind;
 }
 
-function nameForGroups(groups: readonly string[]): string {
+function roleNameForGroups(groups: readonly string[]): string {
   const [only = '', ...others] = groups;
   if (others.length === 0 && administratorGroups.includes(only)) return `admin-${only.replace(':', '-')}`;
   const digest = createHash('sha256').update(canonicalJson(groups.toSorted())).digest('hex');
@@ -124,7 +124,7 @@ function nameForGroups(groups: readonly string[]): string {
 }
 
 /** A role's parameters. Sets every parameter that could make the role more permissive, so that a comparison detects tampering. */
-function parametersOf({ commonName, organizations = [], usages, longestHours }: RoleLimits) {
+function parametersOf({ commonName, organizations = [], usages, maxLifetimeHours }: RoleLimits) {
   return {
     allowed_domains: commonName === undefined ? [] : [commonName],
     allow_any_name: commonName === undefined,
@@ -150,9 +150,9 @@ function parametersOf({ commonName, organizations = [], usages, longestHours }: 
     key_bits: 256,
     require_cn: true,
     basic_constraints_valid_for_non_ca: false,
-    max_ttl: (longestHours ?? 0) * 3600,
+    max_ttl: (maxLifetimeHours ?? 0) * 3600,
     not_before_duration: backdatingSeconds,
-    no_store: longestHours !== undefined && longestHours <= noStoreMaxHours,
+    no_store: maxLifetimeHours !== undefined && maxLifetimeHours <= noStoreMaxHours,
     generate_lease: false,
     issuer_ref: 'default',
   };
@@ -166,7 +166,7 @@ export interface RoleCall {
 }
 
 /**
- * Writes the PKI role for a request, using the token of the worker or of a personal login. The current policy allows this only for
+ * Writes the PKI role for a request, using the Vault token of the Temporal worker or of a person. The current policy allows this only for
  * kubeconfig roles. A policy written by an older release allows it for all roles.
  * @throws CkeError VaultDenied when only `cke-client init` may write the role, other Vault… codes
  */

@@ -63,7 +63,7 @@ async function pullImages(
     summary: `pull images on ${count(input.nodes.length, 'node')}`,
   });
   const detached = abortOnCtrlC();
-  for (let printedDone = -1; !detached.aborted;) {
+  for (let lastPrintedCount = -1; !detached.aborted;) {
     const { status } = await handle.describe();
     if (status.name !== 'RUNNING') {
       const result = await handle.result();
@@ -71,9 +71,9 @@ async function pullImages(
       return result.failed.length === 0 ? exitCodes.ok : exitCodes.failed;
     }
     const progress = await progressOf(handle);
-    if (progress !== undefined && progress.done !== printedDone)
+    if (progress !== undefined && progress.done !== lastPrintedCount)
       stderr.write(`images: ${progress.done} of ${count(progress.of, 'node')}\n`);
-    printedDone = progress?.done ?? printedDone;
+    lastPrintedCount = progress?.done ?? lastPrintedCount;
     if (!options.wait && progress !== undefined) {
       const { cluster } = input;
       print({
@@ -111,7 +111,7 @@ function hashOfImageList({ images }: PullImages): string {
 
 /**
  * Builds the workflow's input. The images come from the file, if one is given. The nodes always come from the accepted declaration,
- * because the worker uses that declaration to connect to them.
+ * because the Temporal worker uses that declaration to connect to them.
  */
 async function pullInput(
   session: Session,

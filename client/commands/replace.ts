@@ -62,7 +62,7 @@ export async function replace(session: Session, old: string, options: ReplaceOpt
   });
 }
 
-/** Returns `{}` while a worker or Temporal is briefly down, so that the caller polls again. The replacement workflow is not affected. */
+/** Returns `{}` while Temporal or its worker is briefly down, so that the caller polls again. The replacement workflow survives this. */
 async function emptyIfUnavailable<T>(response: Promise<T>): Promise<Partial<T>> {
   try {
     return await response;

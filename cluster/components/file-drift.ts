@@ -48,8 +48,8 @@ function valueText(value: unknown): string {
 }
 
 /**
- * Describes the lines that differ. An old and a new `key: value` line with the same key are shown as one change. Comparing lines is
- * enough, because our files are block-style YAML or HAProxy configurations.
+ * Describes the lines that differ. An old and a new `key: value` line with the same key are shown as one change. A line-by-line
+ * comparison is enough, because our files are block-style YAML or HAProxy configurations.
  */
 function textDrift(current: string, wanted: string): string {
   const [change = ''] = listDrift('', contentLines(current), contentLines(wanted), keyOfLine);

@@ -21,8 +21,8 @@ export function isControlPlaneHeld(facts: Facts): boolean {
 }
 
 /**
- * Removes steps on paused nodes from the plan, and reports the pause. A paused control plane counts as down: no step may disrupt the other
- * control planes (E-07).
+ * Removes steps on paused nodes from the plan, and reports each pause. A pause is recorded as a lease on the node. A paused control plane
+ * counts as down: no step may disrupt the other control planes (E-07).
  */
 export function withoutStepsOnPausedNodes(facts: Facts, steps: Step[]): FilteredSteps {
   const leases = Object.entries(facts.observation.records.leases ?? {});
@@ -30,11 +30,11 @@ export function withoutStepsOnPausedNodes(facts: Facts, steps: Step[]): Filtered
   if (leases.length === 0 && !mustNotDisruptControlPlanes) return { steps, waits: [], notes: [] };
   const pausedNodes = new Set(leases.map(([node]) => node));
   const remaining = steps.flatMap((step): Step[] => {
-    // Repairs are exempt. The repair rule checks the other control planes itself, and a repair may be needed to recover a machine that
-    // failed to reboot.
+    // Repairs are exempt. The code that plans a repair checks the other control planes itself, and a repair may be needed to recover a
+    // machine that failed to reboot.
     if (mustNotDisruptControlPlanes && step.kind !== 'repair-machine' && disruptsControlPlane(facts, step)) return [];
     if (!nodesOf(step).some((node) => pausedNodes.has(node))) return [step];
-    // A bootstrap needs all its members, so it is dropped entirely.
+    // An etcd bootstrap needs all its members, so the whole step is dropped if one of them is paused.
     if (!('targets' in step) || step.kind === 'bootstrap-etcd') return [];
     const targets = (step.targets as Target[]).filter(({ node }) => !pausedNodes.has(node));
     return targets.length === 0 ? [] : [{ ...step, targets }];

@@ -97,7 +97,7 @@ describe('may a learner become a voter', () => {
     ['when it has only just caught up?', promote({}, { caughtUpSeconds: 0 }), 'refused'],
     ['when it is 501 of 50000 entries behind?', promote({ appliedIndex: '49499' }), 'refused'],
     ['when it is 500 of 50000 entries behind?', promote({ appliedIndex: '49500' }), 'allowed'],
-    ['when it has the newer version already?', promote({ version: '3.6.17' }), 'allowed'],
+    ['when it runs a newer etcd version than the voters?', promote({ version: '3.6.17' }), 'allowed'],
     ['when it votes already?', promote({ role: 'voter' }), 'refused'],
     ['when it is no longer a member?', promote({}, { memberId: '9' }), 'refused'],
     [

@@ -20,7 +20,7 @@ export interface Machine {
   hostname?: string;
   /** Role, such as `compute`. It selects the machine's node template. */
   role?: string;
-  /** Machine type, such as `r640`. It selects the repair procedure in the declaration's `repair`. In sabakan, this is the BMC type. */
+  /** Machine type, such as `r640`. It selects a procedure in the declaration's `repair` section. In sabakan, this is the BMC type. */
   type?: string;
   state: MachineState;
   /** Seconds since the machine entered this state. */

@@ -24,8 +24,8 @@ const machinesWith = (...changed: ReturnType<typeof machine>[]) =>
 
 describe('a new cluster', () => {
   test('uses every healthy machine, and puts each control plane in a different rack', () => {
-    const inPairs = machines(10).map((_, number) => machine(number, { rack: Math.floor(number / 2) }));
-    const listed = [...inPairs, machine(10, { state: 'unhealthy' })];
+    const twoPerRack = machines(10).map((_, number) => machine(number, { rack: Math.floor(number / 2) }));
+    const listed = [...twoPerRack, machine(10, { state: 'unhealthy' })];
     const next = generated({ machines: listed });
     expect(next.nodes).toHaveLength(10);
     expect(controlPlanes(next)).toEqual(addresses([0, 2, 4]));
@@ -63,7 +63,7 @@ describe('an inventory that still lists the same machines', () => {
   test.each([
     ['unreachable', 'NoSchedule'],
     ['retiring', 'NoExecute'],
-  ] as const)('a machine that is %s gets its taint, and keeps its role', (state, effect) => {
+  ] as const)('a machine that is %s gets the taint for that state, and keeps its role', (state, effect) => {
     const next = generated({
       machines: machinesWith(machine(0, { state }), machine(5, { state })),
       nodes: currentNodes,
@@ -76,7 +76,7 @@ describe('an inventory that still lists the same machines', () => {
 });
 
 describe('control planes', () => {
-  test('a control plane that the inventory no longer lists is replaced by a worker if no machine is free', () => {
+  test('a control plane that the inventory no longer lists is replaced by a worker node if there is no unused machine', () => {
     const next = generated({ machines: machinesWithout(1), nodes: currentNodes });
     expect(controlPlanes(next)).toEqual(addresses([0, 2, 3]));
     expect(next.reasons).toEqual([
@@ -85,7 +85,7 @@ describe('control planes', () => {
     ]);
   });
 
-  test('an unused machine is preferred to a worker', () => {
+  test('an unused machine is preferred to a worker node', () => {
     const next = generated({ machines: [...machinesWithout(1), machine(20)], nodes: currentNodes });
     expect(controlPlanes(next)).toEqual(addresses([0, 2, 20]));
   });
@@ -103,7 +103,7 @@ describe('control planes', () => {
     });
   });
 
-  test('3 → 5 → 3: the unhealthy control plane is demoted first, and stays as a worker', () => {
+  test('3 → 5 → 3: the unhealthy control plane is demoted first, and stays as a worker node', () => {
     const five = generated({ nodes: currentNodes, controlPlaneCount: 5 });
     expect(controlPlanes(five)).toHaveLength(5);
     const shrunk = generated({ machines: machinesWith(machine(1, { state: 'unhealthy' })), nodes: five.nodes });
@@ -113,7 +113,7 @@ describe('control planes', () => {
     expect(refusal({ nodes: five.nodes, controlPlaneCount: 1 }).got).toBe('1 of 5 control planes would stay');
   });
 
-  test('a foreign taint disqualifies a machine unless the taint is tolerated; a machine with the spare taint is preferred', () => {
+  test('a user’s taint disqualifies a machine unless it is tolerated; a machine with the taint for spares is preferred', () => {
     const nodeTaints = {
       [machine(3).address]: ['team.example/reserved'],
       [machine(4).address]: ['node.kubernetes.io/unschedulable', 'team.example/tolerated'],
@@ -135,14 +135,14 @@ describe('control planes', () => {
   });
 });
 
-test("CKE's own taints do not disqualify a machine", () => {
+test('the cke.cybozu.com state and master taints do not keep a machine from becoming a control plane', () => {
   const keys = ['cke.cybozu.com/state', 'cke.cybozu.com/master'];
   const nodeTaints = Object.fromEntries(machines(10).map(({ address }) => [address, keys]));
   expect(controlPlanes(generated({ machines: machinesWithout(1), nodes: currentNodes, nodeTaints }))).toHaveLength(3);
 });
 
-describe('workers that leave', () => {
-  test('a worker that the inventory no longer lists is removed', () => {
+describe('worker nodes that leave', () => {
+  test('a worker node that the inventory no longer lists is removed', () => {
     const next = generated({ machines: machinesWithout(7), nodes: currentNodes });
     expect(next.reasons).toEqual(['remove worker 10.0.0.8: the inventory no longer lists it']);
     expect(next.nodes).toHaveLength(9);
@@ -192,7 +192,7 @@ test.each([
   });
 });
 
-test("a node has CKE's labels, annotations and taints", () => {
+test('a node gets labels and annotations from its machine’s inventory entry', () => {
   const full = machine(0, {
     rack: 7,
     indexInRack: 12,

@@ -14,8 +14,8 @@ export interface AddEtcdMember extends StepBase {
 }
 
 /**
- * Restarts a learner with its settled spec once the learner is in sync. The settled spec is the container spec for every start after the
- * member's first; it makes etcd exit if the data directory is empty (W-06).
+ * Restarts an in-sync learner with its settled spec: the container spec that a member uses after its first start. With that spec, the
+ * container exits if the data directory is empty (W-06).
  */
 export interface SettleEtcdMember extends StepBase {
   kind: 'settle-etcd-member';

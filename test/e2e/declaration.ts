@@ -5,7 +5,7 @@ import { exampleDeclaration } from '../../lab/demo-declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import { cluster, lab } from './story.ts';
 
-/** So long that no periodic reconciliation runs during a test. Every repair is therefore triggered by an event. */
+/** The reconcile interval. It outlasts a test, so every fix that a test sees was triggered by an event and not by the timer. */
 const intervalSeconds = 900;
 
 interface NodeEntry {

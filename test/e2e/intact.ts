@@ -12,8 +12,8 @@ import { printMeasurement, lab, status } from './story.ts';
 interface IntactClusterInput {
   readonly declaration: string;
   /**
-   * How many file sets were being installed when a worker died or Vault became unavailable. The certificates issued for those sets may
-   * be unused.
+   * How many file sets (one component's files on one node) were being installed when the Temporal worker died or Vault became
+   * unavailable. The certificates issued for those sets may be unused.
    */
   readonly interruptedFileSets: number;
 }
@@ -54,7 +54,7 @@ export async function expectMembers(names: readonly string[]): Promise<void> {
     if (etcd?.state !== 'observed') return 'etcd cannot be observed';
     return etcd.members.map(({ node, role, sync }) => `${node}: ${role}, ${sync}`).sort();
   };
-  // On a busy machine a member may not respond to an observation in time.
+  // On a busy machine a member may respond too late for one observation, so poll.
   const pollOptions = { timeout: 60_000, interval: 1_000, message: 'etcd members' };
   await expect.poll(members, pollOptions).toEqual(names.map((name) => `${name}: voter, synced`).sort());
 }

@@ -11,7 +11,7 @@ export function acceptedDeclaration(): Promise<Declaration> {
   return withPorts(({ store }) => latest(store));
 }
 
-/** The same kind of client certificates that the worker uses for the cluster's etcd and API servers. */
+/** The same kind of client certificates that the Temporal worker uses for the cluster's etcd and API servers. */
 export function clientCredentials(): Promise<{ etcd: ClientCredentials; kubernetes: ClientCredentials }> {
   return withPorts(async ({ store, vault }) => {
     const declaration = await latest(store);

@@ -12,19 +12,19 @@ import { lab } from './story.ts';
 interface TlsClient {
   readonly component: string;
   readonly node: string;
-  /** Either a kubeconfig, or a CA file and the path of a certificate and key without the .crt or .key extension. */
+  /** Either a kubeconfig, or a CA file and a key pair. `pair` is the path of the certificate and key, without .crt or .key. */
   readonly files: { kubeconfig: string } | { ca: string; pair: string };
   readonly endpoints: readonly TlsEndpoint[];
 }
 
 /**
- * An endpoint and how to test it. If `how` is `'shake'`, the test is only a TLS handshake, which verifies the client certificate.
- * If `how` has a path, the test is an HTTP request, and the server must authenticate the sender.
+ * An endpoint and how to test it. If `how` is `'handshake'`, the test is only a TLS handshake, in which the server verifies the
+ * client certificate. If `how` has a path, the test is an HTTP request, and the server must authenticate the sender.
  */
 interface TlsEndpoint {
   readonly node: string;
   readonly port: number;
-  readonly how: 'shake' | { path: string; headers?: Record<string, string> };
+  readonly how: 'handshake' | { path: string; headers?: Record<string, string> };
 }
 
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
@@ -50,7 +50,7 @@ export function tlsClientsOf(authority: Rotatable): TlsClient[] {
         component: 'etcd',
         node,
         files: { ca: '/etc/etcd/pki/ca-peer.crt', pair: '/etc/etcd/pki/peer' },
-        endpoints: tlsEndpointsOf(otherControlPlanes(node), ports.etcdPeer, 'shake'),
+        endpoints: tlsEndpointsOf(otherControlPlanes(node), ports.etcdPeer, 'handshake'),
       }));
     case 'server':
     case 'etcd-client':
@@ -58,7 +58,7 @@ export function tlsClientsOf(authority: Rotatable): TlsClient[] {
         component: 'kube-apiserver',
         node,
         files: { ca: `${pki}/etcd-ca.crt`, pair: `${pki}/apiserver-etcd-client` },
-        endpoints: tlsEndpointsOf(controlPlanes, ports.etcdClient, 'shake'),
+        endpoints: tlsEndpointsOf(controlPlanes, ports.etcdClient, 'handshake'),
       }));
     case 'kubernetes':
       return [
@@ -112,7 +112,7 @@ function pemsInKubeconfig(kubeconfig: string): string[] {
 export async function probeTlsEndpoint({ node, port, how }: TlsEndpoint, identity: Identity): Promise<string> {
   // Use TLS 1.2: unlike in TLS 1.3, the handshake completes only after the server has verified the client certificate.
   const target = { host: lab.node(node).address, port, ...identity, maxVersion: 'TLSv1.2', timeout: 3_000 } as const;
-  const answer = await (how === 'shake' ? tryTlsHandshake(target) : send({ ...target, ...how }));
+  const answer = await (how === 'handshake' ? tryTlsHandshake(target) : tryHttpRequest({ ...target, ...how }));
   return /ECONNREFUSED|ECONNRESET|EPIPE|ETIMEDOUT|socket hang up|no answer/u.test(answer) ? 'away' : answer;
 }
 
@@ -128,7 +128,7 @@ function tryTlsHandshake(target: ConnectionOptions): Promise<string> {
   });
 }
 
-function send(target: RequestOptions): Promise<string> {
+function tryHttpRequest(target: RequestOptions): Promise<string> {
   return new Promise((resolve) => {
     const req = request({ ...target, agent: false }, (response) => {
       let text = '';

@@ -93,11 +93,11 @@ test(
     expect(revokeOutput).toContain('management etcd and Temporal: deleted the user alice');
     expect(await laptop('cke-client status 2>&1 || true')).toContain('does not know alice');
 
-    const vera = await makeLogin(
+    const viewerLogin = await makeLogin(
       { guide: 'login-file alice', here: 'login-file vera' },
       { guide: 'operator', here: 'viewer' },
     );
-    await laptop('cat >login.cke && cke-client login login.cke', vera);
+    await laptop('cat >login.cke && cke-client login login.cke', viewerLogin);
     expect(await laptop('cke-client history')).toContain('converged');
     expect(await laptop('cke-client pause --reason "a test" 2>&1 || true')).toContain('does not let vera change this');
     expect(await laptop('cke-client reconcile 2>&1 || true')).toContain('which does not allow this');
@@ -125,7 +125,7 @@ test('renewed certificates take effect without a restart of etcd, Vault or Postg
 });
 
 interface FailoverPair {
-  /** The machine that leads etcd, Vault and PostgreSQL. */
+  /** The machine with the etcd leader, the active Vault and the PostgreSQL leader. */
   readonly victim: LabNode;
   /** Another manager machine, on which the user runs cke-client. */
   readonly other: LabNode;
@@ -152,7 +152,7 @@ exit 1`,
 }
 
 test.each(['etcd', 'vault', 'postgres', 'proxy', 'temporal', 'worker'])(
-  '%s dies in the middle of a node replacement, and the replacement still converges',
+  'the manager’s %s container dies in the middle of a node replacement, and the replacement still converges',
   { retry: 0 },
   async (service) => {
     const { victim, other } = await moveLeadersToOneMachine();
@@ -187,7 +187,7 @@ test(
     const [first, second, lost] = managers();
     const vaultStartedAt = async () => (await containerOn(first, 'cke-three-vault-1'))?.startedAt;
     const startBefore = await vaultStartedAt();
-    // Add the new machine first. Otherwise it would reuse the lost machine's address, for which ssh knows a different host key.
+    // Add the new machine first. Otherwise it would get the lost machine's address, and ssh would refuse the changed host key.
     const replacement = await addMachine('manager-4', first);
     await lab.removeNode(lost.name);
     await installDocker(replacement);
@@ -236,7 +236,7 @@ test(
       (await last.tryExec(['docker', 'image', 'inspect', `cke-temporal:${next}`])).code === 0 || undefined;
     const waitOptions = { seconds: 900, everyMilliseconds: 1000 };
     await Promise.race([upgrading, until('the images of the next release', hasImage, waitOptions)]);
-    // As the page warns, cke-client may stop following the operation during the upgrade.
+    // As docs/three-managers.md warns, cke-client may stop following the operation during the upgrade.
     const output = await replaceWorkerDuring(second, () => upgrading).catch((error: unknown) => {
       expect(String(error)).toContain('ended with 4');
       return runWithCkeClient(second, 'cke-client reconcile --wait');
@@ -253,7 +253,7 @@ test(
 );
 
 test(
-  'a backup of three managers is verified and restored as a single manager, which changes nothing on the cluster',
+  'a backup of a three-machine manager is verified and restored on a single machine, and the cluster does not change',
   testOptions,
   async () => {
     const [first] = managers();

@@ -36,7 +36,7 @@ export function injectFault(world: World, choice: number): void {
       if (!world.kubernetes.nodes.delete(host.name)) return;
       return logTrace(world, `kubectl delete node ${host.name}`);
     default:
-      return wipe(world, host);
+      return emptyEtcdDirectory(world, host);
   }
 }
 
@@ -44,7 +44,7 @@ export function injectFault(world: World, choice: number): void {
  * Empties an etcd directory without the manager's knowledge. Only a minority of the voters may be affected, because nothing can save a
  * cluster that has lost a majority of its disks.
  */
-function wipe(world: World, host: Host): void {
+function emptyEtcdDirectory(world: World, host: Host): void {
   const disk = diskOf(world, host);
   if (disk === undefined || disk.content === 'empty' || world.records.etcd.state !== 'done') return;
   const alreadyLost = [...world.hosts.values()].filter(
@@ -77,9 +77,9 @@ export function lostMembers(world: World): string[] {
 
 /** Whether etcd has no quorum, and a voter that is no longer declared as a control plane has lost its data. */
 export function lacksLeavingVoter(world: World): boolean {
-  const gone = voters(world).filter(
+  const leavingWithoutData = voters(world).filter(
     ({ node }) =>
       !isControlPlane(newestDeclaration(world), node) && directoryState(world, hostOf(world, node)) !== 'intact',
   );
-  return gone.length > 0 && !hasQuorum(world);
+  return leavingWithoutData.length > 0 && !hasQuorum(world);
 }

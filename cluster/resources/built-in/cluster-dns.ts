@@ -8,8 +8,8 @@ const namespace = 'kube-system';
 const rbac = 'rbac.authorization.k8s.io';
 
 /**
- * The objects of CoreDNS, which resolves in-cluster names behind the Service `cluster-dns`. CoreDNS has two replicas, or one in a
- * single-node cluster.
+ * The Kubernetes objects of CoreDNS. CoreDNS runs behind the Service `cluster-dns` and resolves in-cluster names. It has two replicas, or
+ * one in a single-node cluster.
  */
 export function clusterDns(input: BuiltInInput): KubernetesObject[] {
   return [

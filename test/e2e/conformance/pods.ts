@@ -39,7 +39,7 @@ export function template(app: string, containers: Container[], extra: Partial<Po
 export const appSelector = (app: string) => ({ matchLabels: { app } });
 
 export const isReady = ({ status }: V1Pod): boolean =>
-  status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') ?? false;
+  status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') ?? false;
 
 /** Creates a pod and waits until it is Ready. */
 export async function startPod(
@@ -81,7 +81,7 @@ export async function logOf(ns: CheckNamespace, name: string, query = 'container
   return text;
 }
 
-/** Waits until the log of a running container is exactly `wanted`: the container may be Ready before it prints. */
+/** Waits until the log of a running container is exactly `wanted`. A container may be Ready before it has printed anything. */
 export async function untilLog(ns: CheckNamespace, name: string, wanted: string): Promise<void> {
   const logMatches = async () => {
     const text = await logOf(ns, name);
@@ -125,7 +125,7 @@ export const containerWaitingReason = (current: V1Pod, container = 'main'): stri
 
 /** Why a pod is unschedulable; empty if it is scheduled, or if the scheduler has not tried yet. */
 const whyPending = ({ status }: V1Pod): string =>
-  status?.conditions?.find(({ type, status: is }) => type === 'PodScheduled' && is === 'False')?.message ?? '';
+  status?.conditions?.find(({ type, status: value }) => type === 'PodScheduled' && value === 'False')?.message ?? '';
 
 /** Creates a pod, and waits until it is unschedulable with a message that contains `words`. */
 export const createUnschedulablePod = (
@@ -157,7 +157,7 @@ interface PodExpectation {
 
 /**
  * Creates a pod and waits until `isExpected` accepts it. Recreates the pod whenever `needsRecreation` is true: the scheduler places a pod
- * only once, the kubelet admits or rejects it only once, and either may do so before it has seen the latest change to the Node.
+ * only once, the kubelet admits or rejects it only once, and either may decide before it has seen the latest change to the Node.
  */
 function recreatePodUntil(
   ns: CheckNamespace,

@@ -3,12 +3,12 @@ import type { Authority } from '../../../cluster/certificates/certificate.ts';
 import { kmsPluginAuthority } from '../../../cluster/certificates/certificate.ts';
 import { rotatables, type Rotatable } from '../../../cluster/certificates/trust.ts';
 
-/** The extra model state that schedules of certificate and key rotations need, in addition to hosts and containers. */
+/** The state that the simulation needs for certificate and key rotations, in addition to its hosts and containers. */
 export interface RotationState {
   vault: ModelVaultState;
-  /** How each Secret in etcd is encrypted, by its key below /registry/secrets/. */
+  /** How each Secret is encrypted. The map key is the Secret's etcd path below /registry/secrets/. */
   secrets: Map<string, StoredValue>;
-  /** Service account tokens in use. `until` is in simulated seconds. */
+  /** Service account tokens in use. `key` names the signing key, and `until` is when the use ends, in simulated seconds. */
   tokens: { key: string; until: number }[];
   /** The data keys that API servers use with the KMS plugin, by container id and start time. */
   dataKeys: Map<string, DataKey>;
@@ -22,7 +22,7 @@ export interface RotationState {
 }
 
 export interface ModelVaultState {
-  /** The issuer names of each CA, and the key pair names of the token signer. In each list, the default signer comes first. */
+  /** For each CA, its issuer names; for the service account token signer, its key pair names. The default comes first in each list. */
   issuers: Map<Rotatable | Authority, string[]>;
   /** The issuers that Vault trusts when a KMS plugin logs in with its certificate. */
   login: string[];
@@ -50,11 +50,11 @@ export const firstKey = 'key-1';
 /** A cluster whose Secrets are encrypted, and in which nothing has been rotated yet. */
 export function freshRotationState(now: number): RotationState {
   const names: (Rotatable | Authority)[] = [...rotatables, kmsPluginAuthority];
-  const firstIssuer = (of: Rotatable | Authority) => (of === 'service-account-signer' ? firstKey : 'root-1');
+  const firstIssuer = (name: Rotatable | Authority) => (name === 'service-account-signer' ? firstKey : 'root-1');
   const stored: StoredValue = { provider: 'secretbox', key: firstKey };
   return {
     vault: {
-      issuers: new Map(names.map((of) => [of, [firstIssuer(of)]])),
+      issuers: new Map(names.map((name) => [name, [firstIssuer(name)]])),
       login: [firstIssuer(kmsPluginAuthority)],
       keys: new Set([firstKey]),
       transit: { latest: 1, oldest: 1, since: 0 },
