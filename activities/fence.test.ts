@@ -7,9 +7,9 @@ const startToCloseTimeoutMs = 60_000;
 const mandate = { cluster: 'demo', epoch: 7 };
 
 interface Attempt {
-  /** The age of the activity attempt, in seconds. */
+  /** The age of the activity attempt when it calls the fence, in seconds. */
   seconds: number;
-  /** The age of the attempt, in seconds, at the moment when the read of the epoch returns. */
+  /** The age of the attempt, in seconds, after the fence has read the current epoch. */
   secondsAfterRead?: number;
   cancelled?: 'yes';
   /** The fencing epoch in the store. */

@@ -29,14 +29,14 @@ export async function checkManagerCertificates({ settings, person }: Session): P
 
 /** Warns if any certificate expires within 30 days. `now` is in milliseconds since 1970. Pure. */
 export function certificateExpiryCheck(certificates: readonly ManagerCertificate[], now: number): CheckResult {
-  const [first] = certificates.toSorted((a, b) => a.notAfter.getTime() - b.notAfter.getTime());
-  if (first === undefined)
+  const [earliest] = certificates.toSorted((a, b) => a.notAfter.getTime() - b.notAfter.getTime());
+  if (earliest === undefined)
     return { check, state: 'skipped', because: 'none of the manager’s servers presents a certificate' };
-  const remainingMs = first.notAfter.getTime() - now;
-  const end = `${remainingMs < 0 ? 'ended' : 'ends'} on ${first.notAfter.toISOString().slice(0, 10)}`;
-  const detail = `the manager's own certificates are valid; the earliest ${end}`;
+  const remainingMs = earliest.notAfter.getTime() - now;
+  const expiry = `${remainingMs < 0 ? 'ended' : 'ends'} on ${earliest.notAfter.toISOString().slice(0, 10)}`;
+  const detail = `the manager's own certificates are valid; the earliest ${expiry}`;
   if (remainingMs > renewalWindowMs) return { check, state: 'ok', detail };
-  const because = `the certificate of ${withManagersAddresses(first.owner)} ${end}`;
+  const because = `the certificate of ${withManagersAddresses(earliest.owner)} ${expiry}`;
   const fix = 'renew it on the manager: docs/manager-care.md, "Certificates of the manager"';
   return { check, state: 'ok', detail: because, warning: { because, fix } };
 }

@@ -7,10 +7,10 @@ import { nodePid, runInside } from './node/machine.ts';
 import { writeAtomically } from './state.ts';
 import type { LabPaths, LabRecord, NodeContext } from './state.ts';
 
-const podCidrsByNode = z.record(z.string(), z.string());
+const podCidrsSchema = z.record(z.string(), z.string());
 
 /** Pod CIDR by the node's name. */
-export type PodCidrs = Readonly<z.infer<typeof podCidrsByNode>>;
+export type PodCidrs = Readonly<z.infer<typeof podCidrsSchema>>;
 
 export interface SetRoutesOptions {
   readonly lab: LabRecord;
@@ -21,11 +21,12 @@ export interface SetRoutesOptions {
 }
 
 /**
- * Sets the routes that a data centre's network would provide: the host and every node reach each node's pod CIDR through that node, even
- * after a power cycle. Returns the routes that were set. Throws LabError when Kubernetes cannot be queried.
+ * Sets the routes that a data centre's network would provide: on the host and on every node, each pod CIDR is routed via the node that
+ * owns it. The routes are saved, so that they survive a power cycle. Returns the pod CIDRs that were routed. Throws LabError when
+ * Kubernetes cannot be queried.
  */
 export async function setRoutes({ lab, paths, environment, podCidrs }: SetRoutesOptions): Promise<PodCidrs> {
-  const wanted = podCidrs ?? (await podCidrsOf(environment));
+  const wanted = podCidrs ?? (await queryPodCidrs(environment));
   const cidrsByNode = Object.fromEntries(
     lab.nodes.flatMap(({ name, address }) => {
       const cidr = wanted[name] ?? wanted[address];
@@ -58,7 +59,7 @@ export async function applyNodeRoutes({ lab, paths, node }: NodeContext, podCidr
 /** Returns the routes that `setRoutes` last saved. */
 export function readRoutes(paths: LabPaths): PodCidrs {
   try {
-    return podCidrsByNode.parse(JSON.parse(readFileSync(routesFile(paths), 'utf8')));
+    return podCidrsSchema.parse(JSON.parse(readFileSync(routesFile(paths), 'utf8')));
   } catch {
     return {};
   }
@@ -68,7 +69,7 @@ function routesFile(paths: LabPaths): string {
   return join(paths.directory, 'routes.json');
 }
 
-async function podCidrsOf(environment: Readonly<Record<string, string>>): Promise<PodCidrs> {
+async function queryPodCidrs(environment: Readonly<Record<string, string>>): Promise<PodCidrs> {
   const template = '{range .items[*]}{.metadata.name} {.spec.podCIDR}{"\\n"}{end}';
   try {
     const env = { ...process.env, ...environment };

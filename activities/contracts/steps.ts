@@ -14,7 +14,7 @@ export interface NodeActivities {
   checkNode(input: NodeMandate): Promise<void>;
   pullImages(input: NodeMandate): Promise<void>;
   createFileContainer(input: NodeMandate): Promise<void>;
-  /** Issues the component's certificates, and installs a new generation of the component's files on the node. */
+  /** Issues the component's certificates, and installs a new version ("generation") of the component's files on the node. */
   installFiles(input: ComponentMandate): Promise<void>;
   /** Pulls the image, removes the container `containerId` if it still exists, and starts a new container with the desired spec. */
   replaceContainer(input: ComponentMandate & { containerId?: string }): Promise<void>;
@@ -27,13 +27,13 @@ export interface NodeActivities {
    * with the container's last log lines, or NotHealthy if the container is not running.
    */
   awaitHealthy(input: ComponentMandate): Promise<void>;
-  /** Waits until the container presents the installed certificates, then records them as loaded. Throws NotHealthy. */
+  /** Waits until the component serves the newly installed certificates, then records them as loaded. Throws NotHealthy. */
   awaitCertificates(input: ComponentMandate & { containerId: string }): Promise<void>;
   installCniConfiguration(input: NodeMandate & { podCidr?: string }): Promise<void>;
 }
 
 export interface EtcdActivities {
-  /** Records the cluster token and the memberships of a new etcd. After an interrupted bootstrap, keeps the recorded values. */
+  /** Records a new etcd's cluster token and initial memberships. If an interrupted bootstrap has recorded them already, keeps them. */
   recordBootstrap(input: Mandate): Promise<void>;
   createDataDirectory(input: NodeMandate): Promise<void>;
   /** Stops and removes the node's API server and old etcd member, to prepare for a restore. */
@@ -50,7 +50,7 @@ export interface EtcdActivities {
   startMember(input: NodeMandate & { containerId: string }): Promise<void>;
   awaitMemberSynced(input: NodeMandate): Promise<void>;
   enableEtcdAuthentication(input: Mandate): Promise<void>;
-  /** Streams a snapshot to the worker's machine and verifies it (W-10). Runs before every membership change. */
+  /** Streams a snapshot to the Temporal worker's machine and verifies it (W-10). Runs before every membership change. */
   takeEtcdSnapshot(input: Mandate): Promise<void>;
   /** Records a new etcd membership for the node, with a new data directory. Reuses the membership of an interrupted attempt. */
   recordMembership(input: NodeMandate): Promise<void>;
@@ -58,7 +58,7 @@ export interface EtcdActivities {
   addLearner(input: NodeMandate): Promise<void>;
   /** Starts a learner for the first time, on its empty directory (W-04). */
   startLearner(input: NodeMandate): Promise<void>;
-  /** Records that the learner has data. From now on the member starts with the `settled` spec, which fails on an empty data directory. */
+  /** Records that the learner has data. From now on it uses the settled spec, with which etcd exits if its data directory is empty. */
   recordSettled(input: NodeMandate): Promise<void>;
   promoteLearner(input: NodeMandate & { memberId: string }): Promise<void>;
   /** Takes a member out of the member list, by its id. */
@@ -73,7 +73,7 @@ export interface EtcdActivities {
   dropMembership(input: NodeMandate): Promise<void>;
 }
 
-/** Activities on nodes that were removed from the declaration. Only `evictPods` may also act on a declared node; the others refuse. */
+/** Activities on nodes that were removed from the declaration. All except `evictPods` refuse to act on a node that is still declared. */
 export interface DepartureActivities {
   /**
    * Cordons the node and tries once to evict each of its pods through the Eviction API. Refused evictions are recorded with their reasons.
@@ -92,17 +92,17 @@ export interface DepartureActivities {
 }
 
 export interface BootActivities {
-  /** Reapplies `boot_taints` to a node whose machine has rebooted since its kubelet last reported. */
+  /** Reapplies `boot_taints` to a node whose machine has rebooted since its kubelet last reported the node's status. */
   taintBootedNode(input: NodeMandate): Promise<void>;
 }
 
-/** Activities for a requested reboot; each does nothing when the reboot was cancelled. */
+/** Activities for a requested reboot; each does nothing if the reboot has been cancelled. */
 export interface RebootActivities {
   /** Records the machine's boot id, then reboots the machine. On failure, postpones the reboot and throws NotHealthy or DockerFailed. */
   rebootMachine(input: NodeMandate): Promise<void>;
   /** Marks the reboot as finished if the machine has booted since the reboot command ran. */
   checkBoot(input: NodeMandate): Promise<void>;
-  /** Records that a drain was abandoned, and the earliest time for the next drain. The delay grows with each attempt. */
+  /** Records that the drain was abandoned, and when it may be tried again. The delay grows with each attempt. */
   postponeReboot(input: NodeMandate & { because: string }): Promise<void>;
 }
 
@@ -112,12 +112,13 @@ export interface RebootActivities {
  */
 export interface RepairActivities {
   /**
-   * Runs the health check. If the machine is healthy, runs `success_command` and ends the repair. Otherwise records the next repair step.
+   * Runs the health check. If the machine is healthy, runs `success_command` and ends the repair. Otherwise the repair keeps waiting for
+   * the machine, moves on to its next step, or fails.
    */
   checkRepair(input: NodeMandate): Promise<void>;
-  /** Records the start of the next repair command, then runs the command. If the command fails, fails the repair and throws NotHealthy. */
+  /** Records the start of the next repair command, then runs it. If the command fails, marks the repair as failed and throws NotHealthy. */
   repairMachine(input: NodeMandate): Promise<void>;
-  /** Records that a drain was abandoned, and the earliest time for the next drain. The delay grows with each attempt. */
+  /** Records that the drain was abandoned, and when it may be tried again. The delay grows with each attempt. */
   postponeRepair(input: NodeMandate & { because: string }): Promise<void>;
 }
 
@@ -138,7 +139,7 @@ export interface KubernetesActivities {
 export interface ResourceActivities {
   /** Applies the objects, ordered by kind (see `rankOf`). If the API server refuses an object, the refusal is recorded. */
   applyResources(input: Mandate & { keys: ResourceKey[] }): Promise<void>;
-  /** Deletes objects that are no longer defined. If an object should stay in the cluster, only its record is deleted. */
+  /** Deletes objects that are no longer defined. If an object is marked to stay in the cluster, only our record of it is deleted. */
   deleteResources(input: Mandate & { keys: ResourceKey[] }): Promise<void>;
 }
 

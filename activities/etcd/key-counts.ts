@@ -7,23 +7,24 @@ export type KeyCounts = Record<string, number>;
 const maxPrefixes = 200;
 const otherKeysLabel = 'all others';
 
-const everyKey = Buffer.from([0]);
+/** In an etcd range request, `\0` as the key means "from the first key", and as the range end means "to the last key". */
+const unbounded = Buffer.from([0]);
 
 /** Counts an etcd member's keys by prefix at `revision`, a decimal string. Reads only the first key of each prefix, and no values. */
 export async function countKeys({ kv }: Pick<Etcd3, 'kv'>, revision: string): Promise<KeyCounts> {
   const counts: KeyCounts = {};
-  let key = everyKey;
-  let previous: { prefix: string; left: number } | undefined;
+  let key = unbounded;
+  let previous: { prefix: string; remaining: number } | undefined;
   for (;;) {
-    const request = { key, range_end: everyKey, revision, limit: 1, keys_only: true, serializable: true };
+    const request = { key, range_end: unbounded, revision, limit: 1, keys_only: true, serializable: true };
     const { kvs, count } = await kv.range(request);
     const [first] = kvs;
-    const left = Number(count);
-    if (previous !== undefined) counts[previous.prefix] = previous.left - left;
+    const remaining = Number(count);
+    if (previous !== undefined) counts[previous.prefix] = previous.remaining - remaining;
     if (first === undefined) return counts;
-    if (Object.keys(counts).length === maxPrefixes) return { ...counts, [otherKeysLabel]: left };
+    if (Object.keys(counts).length === maxPrefixes) return { ...counts, [otherKeysLabel]: remaining };
     const prefix = prefixOf(first.key.toString('latin1'));
-    previous = { prefix, left };
+    previous = { prefix, remaining };
     key = Buffer.from(firstAfter(prefix), 'latin1');
   }
 }

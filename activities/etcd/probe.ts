@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { EtcdCallError } from './gateway.ts';
 import type { EtcdGateway, MemberList, MemberStatus } from './gateway.ts';
 
-/** The answers of one member. */
+/** The result of probing one etcd member. */
 export type Probe =
   | {
       state: 'answered';
@@ -51,7 +51,7 @@ function answersTcp(endpoint: string): Promise<boolean> {
       socket.destroy();
       resolve(answer);
     };
-    // If this process was busy, a reply may be waiting unread. setImmediate lets the reply be handled before the timeout counts.
+    // If this process was busy, a reply may have arrived but not been read yet. setImmediate lets that reply win over the timeout.
     socket.setTimeout(connectTimeoutMs, () => setImmediate(() => end(false)));
     socket.on('connect', () => end(true)).on('error', () => end(true));
   });

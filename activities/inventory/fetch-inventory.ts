@@ -6,7 +6,7 @@ const deadlineSeconds = 30;
 export const maxInventoryBytes = 16 * 1024 * 1024;
 
 /**
- * Fetches the body of an inventory's response. Allows 30 s and 16 MiB at most, and follows no redirects.
+ * Requests an inventory and returns the response body. Fails after 30 s or 16 MiB, and follows no redirects.
  * @throws CkeError InventoryFailed
  */
 export async function fetchInventory(url: string, request: { query?: object } = {}): Promise<string> {

@@ -26,7 +26,7 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
   try {
     const resolved = await resolveObjectPath(server.locate, object);
     if (resolved === undefined) return unknownKind;
-    const { path, ...within } = resolved;
+    const { path, ...namespaceField } = resolved;
     const { metadata: live } = objectMetadataSchema.parse(
       await server.send({
         method: 'PATCH',
@@ -38,7 +38,7 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
       }),
     );
     if (kind === 'CustomResourceDefinition') await untilEstablished(server, object);
-    return { outcome: 'applied', fields: ownershipOf(live).fields, ...within };
+    return { outcome: 'applied', fields: ownershipOf(live).fields, ...namespaceField };
   } catch (error) {
     return isPathNotServed(error) ? unknownKind : refusalOf(error);
   }
@@ -63,7 +63,7 @@ const crdSchema = z.object({
   status: z.object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })).optional() }).optional(),
 });
 
-/** Waits until the API server serves a CRD. A timeout is not an error here; applying the custom resources fails later instead. */
+/** Waits until the API server serves a CRD. A timeout does not throw; applying the CRD's custom resources will fail instead. */
 async function untilEstablished(
   { send, discover }: ApiServer,
   { apiVersion, metadata }: KubernetesObject,
@@ -89,7 +89,7 @@ export async function deleteResourceAt(
   const { kind, name } = nameOf(key);
   const deleted: ResourceOutcome = { outcome: 'applied', fields: '' };
   try {
-    // If no apply was ever confirmed, the object has no recorded namespace, so use the namespace in its key.
+    // The namespace is recorded only after a successful apply. Without that record, use the namespace in the object's key.
     const objectNamespace = namespace ?? nameOf(key).namespace;
     const object = {
       apiVersion,

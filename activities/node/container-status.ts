@@ -21,7 +21,7 @@ const unitSeconds: Record<string, number> = {
 
 /**
  * Parses the uptime in seconds from the status text of Docker's container list, e.g. `Up 3 minutes (healthy)`. Returns 0 if the container
- * is not running. The value is only as precise as that text, because the exact time would cost one more request per container.
+ * is not running. The value is only as precise as that text. Reading the exact start time would cost one more request per container.
  */
 export function upSeconds(status: string): number {
   const duration = /^Up (.*?)(?: \(.*\))?$/.exec(status)?.[1];

@@ -23,11 +23,14 @@ test.each([
     '1.7.24',
   ],
   ['no components', undefined, undefined],
-])('Docker reports %s: the containerd version is read only if it is listed', async (_what, Components, containerd) => {
-  const docker = {
-    version: async () => ({ Version: '26.1.5', ApiVersion: '1.45', Components }),
-    info: async () => dockerInfo,
-  };
-  const engine = { call: ({ use }: { use: (of: typeof docker) => unknown }) => use(docker) };
-  expect((await dockerFacts(engine as unknown as Engine)).containerd).toBe(containerd);
-});
+])(
+  'the containerd version is taken from Docker’s components, if listed there (Docker lists %s)',
+  async (_what, Components, containerd) => {
+    const docker = {
+      version: async () => ({ Version: '26.1.5', ApiVersion: '1.45', Components }),
+      info: async () => dockerInfo,
+    };
+    const engine = { call: ({ use }: { use: (of: typeof docker) => unknown }) => use(docker) };
+    expect((await dockerFacts(engine as unknown as Engine)).containerd).toBe(containerd);
+  },
+);

@@ -15,8 +15,8 @@ const mandate = { cluster: 'demo', revision: 1, epoch: 7, node: 'a' };
 const rebootRequest: RebootRecord = { by: 'alice', at: '2026-01-01T00:00:00.000Z' };
 
 /**
- * Runs `rebootMachine`, by default with a command that fails, and collects the records that it writes.
- * The boot id `down` simulates a machine that does not answer.
+ * Runs `rebootMachine`, by default with a command that fails, and collects the reboot records that the activity writes.
+ * The `updateResult` `taken back` simulates a cancelled reboot. The boot id `down` simulates a machine that does not answer.
  */
 function runReboot(
   updateResult: 'written' | 'taken back',
@@ -60,7 +60,7 @@ test('if a reboot is cancelled right before its command, the command is not run'
   await expect(runReboot('taken back').call).resolves.toBeUndefined();
 });
 
-test('a reboot_command that hangs is killed after the declared limit, and the message names the node, command and limit', async () => {
+test('a reboot_command that hangs is killed after the declared time limit, and the message names the node, command and limit', async () => {
   const hanging = 'reboot_command: [/bin/sh, -c, "sleep 60; true"], command_timeout_seconds: 1';
   const { call, written } = runReboot('written', hanging);
   const fix = 'make the command faster, or raise reboot.command_timeout_seconds';
@@ -68,7 +68,7 @@ test('a reboot_command that hangs is killed after the declared limit, and the me
   expect(written.at(-1)?.postponed?.because).toMatch(/^\S+: reboot\.reboot_command took longer than 1 s: .*raise/u);
 });
 
-test('without a declared limit a reboot_command may take half an hour', async () => {
+test('without a declared time limit, a reboot_command may take half an hour', async () => {
   await expect(runReboot('written').call).rejects.toThrow('reboot.reboot_command failed');
   expect(vi.mocked(runCommand).mock.lastCall?.[1].timeoutSeconds).toBe(1800);
 });
@@ -78,10 +78,10 @@ test.each([
   ['is down', 'down'],
 ])(
   'if reboot_command fails but the machine %s, the command counts as successful and is not repeated',
-  async (_case, next) => {
-    const callLog = join(mkdtempSync(join(tmpdir(), 'cke-reboots-')), 'marks');
+  async (_case, nextBootId) => {
+    const callLog = join(mkdtempSync(join(tmpdir(), 'cke-reboots-')), 'calls');
     const reboot = `reboot_command: [/bin/sh, -c, "echo >>${callLog}; false"], command_retries: 3`;
-    const { call, written } = runReboot('written', reboot, { bootIds: ['b-1', next] });
+    const { call, written } = runReboot('written', reboot, { bootIds: ['b-1', nextBootId] });
     await expect(call).resolves.toBeUndefined();
     expect(written).toMatchObject([{ begun: { bootId: 'b-1' } }]);
     expect(readFileSync(callLog, 'utf8')).toBe('\n');
@@ -105,10 +105,10 @@ test.each([
   ['/missing/power-cycle', 'the worker has no such program'],
   ['missing-power-cycle', 'the worker has no such program'],
   ['/etc/passwd', 'the worker may not run this file'],
-])('the node is not drained if the worker can’t run the reboot_command %s', async (program, got) => {
+])('the node is not drained if the Temporal worker can’t run the reboot_command %s', async (program, got) => {
   const declaration = accepted(document({ x: `reboot: {reboot_command: [${program}]}` }));
   const update = vi.fn<(...written: unknown[]) => Promise<string>>(async () => 'written');
-  // The ports for draining are left out, so an attempted drain would fail with a different error.
+  // The dependencies for draining are left out, so an attempted drain would fail with a different error.
   const ports = {
     places: { at: async () => ({ declaration }) },
     fence: { mayAct: async () => undefined },

@@ -19,7 +19,7 @@ export interface StoreOptions {
   timeoutMs?: number;
 }
 
-/** Connection to the management etcd. Reads are retried with the next endpoint, writes are sent once. */
+/** Connection to the management etcd. A failed read is retried on the next endpoint; a write is sent only once. */
 export interface StoreConnection {
   /**
    * Runs a call that is safe to repeat, and tries each endpoint until one answers.
@@ -36,7 +36,7 @@ export interface StoreConnection {
   commit(transaction: (client: Etcd3) => ComparatorBuilder): Promise<boolean>;
   /** Opens a separate client for a long-lived stream, on the endpoint that answered last. The caller must close the client. */
   openStreamClient(): { client: Etcd3; endpoint: string };
-  /** Reports that a stream on an endpoint has failed, so that the next endpoint is tried. */
+  /** Reports that a stream on an endpoint has failed, so that later calls use the next endpoint. */
   reportFailure(endpoint: string): void;
   close(): void;
 }
@@ -64,7 +64,7 @@ export function connectStore(options: StoreOptions): StoreConnection {
     try {
       return await call(client(endpoint));
     } catch (error) {
-      if (error instanceof EtcdPermissionDeniedError) throw person ? writeDenied(person) : managerRefused();
+      if (error instanceof EtcdPermissionDeniedError) throw person ? writeDenied(person) : managerCertificateRefused();
       reportFailure(endpoint);
       return throwUnavailable(classifyEtcdError(error).because);
     }
@@ -79,7 +79,8 @@ export function connectStore(options: StoreOptions): StoreConnection {
           return await call(client(endpoint));
         } catch (error) {
           if (error instanceof CkeError) throw error;
-          if (error instanceof EtcdPermissionDeniedError) throw person ? unknownUser(person) : managerRefused();
+          if (error instanceof EtcdPermissionDeniedError)
+            throw person ? unknownUser(person) : managerCertificateRefused();
           because = classifyEtcdError(error).because;
           reportFailure(endpoint);
         }
@@ -155,7 +156,7 @@ function adviceForRole(name: string, role: string): { want: string; fix: string 
   }
 }
 
-function managerRefused(): CkeError {
+function managerCertificateRefused(): CkeError {
   return new CkeError({
     code: 'StoreUnavailable',
     message: "the management etcd refuses the manager's own certificate",

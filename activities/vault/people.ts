@@ -19,7 +19,7 @@ import { type PersonRole, personRoles } from './person-roles.ts';
 import { revokeAppRoleLogins, type RevokedLogins } from './revoke-access.ts';
 import { reservedEtcdUsers } from './roles.ts';
 
-/** Name of a person's AppRole. Cluster names have no dot, so this name can't collide with the AppRole of another cluster's worker. */
+/** Name of a person's AppRole. Cluster names have no dot, so this name can't collide with the Temporal worker's AppRole for any cluster. */
 const appRoleOf = (cluster: string, person: string): string => `${identityName(cluster)}.${person}`;
 
 /** The commands `status`, `plan`, `history` and `doctor` need to read public certificates and the keys for Temporal payloads. */
@@ -74,14 +74,14 @@ export interface PersonLogin {
 
 const policyNameOf = (cluster: string, role: PersonRole): string => `${identityName(cluster)}.${role}`;
 
-/** Creates or updates the policy of a role. Returns what was done. */
+/** Creates or updates the Vault policy of a role. Returns a description of each change. */
 function ensurePolicy(call: OperatorCall, role: PersonRole, namespace: string): Promise<string[]> {
   const name = policyNameOf(call.cluster, role);
   const body = { policy: rulesOf(role, { cluster: call.cluster, namespace }).map(ruleText).join('') };
   return ensureWritten(call, { path: `sys/policies/acl/${name}`, body, what: `wrote the policy ${name}` });
 }
 
-/** Updates the policies that already exist for people's logins. Returns what was done. */
+/** Updates the policies that already exist for people's logins. Returns a description of each change. */
 export async function updatePolicies(call: OperatorCall, { namespace }: { namespace: string }): Promise<string[]> {
   const { client, token, cluster } = call;
   const changes: string[] = [];
@@ -93,12 +93,12 @@ export async function updatePolicies(call: OperatorCall, { namespace }: { namesp
   return changes;
 }
 
-const newSecretId = z.object({ data: z.object({ secret_id: z.string() }) });
+const secretIdAnswer = z.object({ data: z.object({ secret_id: z.string() }) });
 const roleIdAnswer = z.object({ data: z.object({ role_id: z.string() }) });
 
 /**
- * Uses an operator's token to create a Vault login for one person. A person has one role per cluster: the new role also applies to the
- * person's earlier logins.
+ * Creates a Vault login for one person, using the privileged Vault token in `call`. A person has only one role per cluster, so the role
+ * given here also applies to the person's earlier logins.
  */
 export async function makePersonLogin(call: OperatorCall, login: PersonLogin): Promise<AppRoleCredentials> {
   const { client, token, cluster } = call;
@@ -112,7 +112,7 @@ export async function makePersonLogin(call: OperatorCall, login: PersonLogin): P
   };
   await ensureWritten(call, { path, body: role, what: path });
   const id = await client.read({ path: `${path}/role-id`, token, shape: roleIdAnswer });
-  const { data } = await client.write({ path: `${path}/secret-id`, token, body: {}, shape: newSecretId });
+  const { data } = await client.write({ path: `${path}/secret-id`, token, body: {}, shape: secretIdAnswer });
   return { roleId: id?.data.role_id ?? '', secretId: data.secret_id };
 }
 

@@ -5,7 +5,7 @@ import type { ClusterOptions } from '../options.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 
-/** `cke-client etcd root-cert`: issues a certificate for etcd's user root, for troubleshooting. It is valid for two hours. */
+/** `cke-client etcd root-cert`: issues a certificate for the etcd user `root`, for troubleshooting. It is valid for two hours. */
 export async function issueEtcdRootCertificate(session: Session, options: ClusterOptions): Promise<void> {
   const declaration = await acceptedDeclaration(session, await chosenCluster(session, options));
   const request = certificateRequest({ kind: 'etcd-root', declaration });

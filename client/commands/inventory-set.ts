@@ -6,7 +6,7 @@ import { print } from '../output.ts';
 import { ensureInventorySchedule } from '../schedules.ts';
 import type { Session } from '../session.ts';
 
-/** `cke-client inventory set FILE`: stores a template. From now on, the cluster's nodes come from the template and the inventory. */
+/** `cke-client inventory set FILE`: stores a template. From then on, the cluster's nodes are generated from it and the inventory. */
 export async function setTemplate(session: Session, file: string, { output }: OutputOptions): Promise<void> {
   const { text, template, latest } = await validateTemplateFile(session, file);
   const { declaration, inventory } = template;

@@ -3,7 +3,7 @@ import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { Session } from '../session.ts';
 import { secretNamespaceAndName, type Definitions } from './given-resources.ts';
 
-/** Filters `keys` down to Secrets, whose data are in Vault. */
+/** Returns the keys that refer to Secrets. The data of Secrets are kept in Vault. */
 export function secretsAmong(defined: Definitions, keys: readonly ResourceKey[]): ResourceKey[] {
   return keys.filter((key) => {
     const object = defined.get(key)?.resource.object;

@@ -15,8 +15,8 @@ interface ComponentInfo {
 
 /**
  * The containers that we run on nodes, in start order, and their field names in cluster.yaml. The containers have the same names as in
- * CKE, so that CKE's runbooks still work. `componentDefinitions` (component-spec.ts) describes each container, and `decide()`
- * determines when to start it.
+ * Cybozu's original CKE, so that runbooks written for CKE still work. `componentDefinitions` (component-spec.ts) describes each container,
+ * and `decide()` determines when to start it.
  */
 export const componentInfo = {
   rivers: { runsOn: 'every node', options: 'rivers', image: 'rivers', ports: [16443] },

@@ -10,8 +10,7 @@ const kubeconfig = `${directory}/kubeconfig`;
 const keyPairBasePath = `${directory}/controller-manager`;
 
 /**
- * The kube-controller-manager of a control plane. One certificate is both its client certificate and the serving certificate of its health
- * port.
+ * The kube-controller-manager of a control plane. It uses the same certificate as a client and for serving its health port.
  */
 export const kubeControllerManager: ComponentDefinition = {
   runs: 'always',

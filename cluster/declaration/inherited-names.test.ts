@@ -3,7 +3,7 @@ import { addonSource } from './addons.ts';
 import { changesBetween } from './differences.ts';
 import { accepted, document, options, refused, worker } from './testing/minimal.ts';
 
-test('a flag named after a property of every JavaScript object is treated like any other flag', () => {
+test('a flag named `constructor` (a built-in JavaScript property) is treated like any other flag', () => {
   const { options: declared } = accepted(document(options('kubelet', 'extra_args: [--constructor=x]')));
   expect(declared.kubelet.extra_args).toContain('--constructor=x');
 });

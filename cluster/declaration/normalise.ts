@@ -6,7 +6,7 @@ import { resolveImages } from './resolved-images.ts';
 import type { DeclarationInput } from './schema.ts';
 import { nthAddress } from './subnet.ts';
 
-const DNS_OFFSET = 10;
+const DNS_ADDRESS_OFFSET = 10;
 const RENEW_BEFORE_HOURS = 720;
 
 /** Completes a valid document with the fields that are derived from other fields. */
@@ -16,7 +16,7 @@ export function normalise(input: DeclarationInput): Declaration {
     ...input,
     nodes: nodes.map((node) => normalisedNode(input, node)),
     node_cidr_mask_size: nodeCidrMaskSize(pod_subnet, node_cidr_mask_size),
-    cluster_dns_address: input.cluster_dns_address ?? nthAddress(input.service_subnet, DNS_OFFSET),
+    cluster_dns_address: input.cluster_dns_address ?? nthAddress(input.service_subnet, DNS_ADDRESS_OFFSET),
     images: resolveImages(kubernetes_version, images),
     addons: input.addons.map((addon) => ({ ...addon, source: addonSource(addon) ?? '' })),
     certificates: {

@@ -17,7 +17,7 @@ const knownSecretPatterns: { name: string; pattern: RegExp }[] = [
   { name: 'a password in an address', pattern: /:\/\/[^\s/:@]{0,100}:[^\s/@]{1,200}@/ },
 ];
 
-const secretName =
+const secretNamePattern =
   /(^|[_.-])(password|passwd|passphrase|secret|secrets|token|credential|credentials|encryption[_.-]?key|private[_.-]?key|api[_.-]?key|access[_.-]?key|ssh[_.-]?key)$/i;
 
 /** Fields whose values look random but are public, such as fingerprints and references. */
@@ -31,14 +31,14 @@ const publicNames = new Set([
 ]);
 
 /** Certificates look random, but are public. */
-const certificates = /-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]*-----END CERTIFICATE-----/g;
+const pemCertificatePattern = /-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]*-----END CERTIFICATE-----/g;
 
 /** Matches the beginning of a file path. A whole path can look random, so its segments are checked one by one. */
 const filePathStart = /^\/[a-z][a-z_-]+\//;
 
 /** Whether a field's name suggests that it holds a secret. */
 export function isSecretName(name: string): boolean {
-  return secretName.test(name) && !publicNames.has(name);
+  return secretNamePattern.test(name) && !publicNames.has(name);
 }
 
 /**
@@ -48,7 +48,7 @@ export function secretIn(text: string, fieldPath: readonly PathStep[] = []): str
   const known = knownSecretPatterns.find(({ pattern }) => pattern.test(text));
   if (known !== undefined) return known.name;
   if (fieldPath.some((step) => typeof step === 'string' && publicNames.has(step))) return undefined;
-  const withoutCertificates = text.replaceAll(certificates, '');
+  const withoutCertificates = text.replaceAll(pemCertificatePattern, '');
   const words = withoutCertificates
     .split(/[\s"'`=:,;(){}[\]]+/)
     .flatMap((word) => (filePathStart.test(word) ? word.split('/') : word));

@@ -18,8 +18,8 @@ const stateTaints: Partial<Record<MachineState, Taint[]>> = {
 };
 
 /**
- * Builds the node entry for a machine. The entry has the same labels, annotations and taints as in CKE, because users' schedulers and
- * scripts rely on them.
+ * Builds the node entry for a machine. The entry has the same labels, annotations and taints as in Cybozu's original CKE, because
+ * users' schedulers and scripts rely on them.
  */
 export function nodeOfMachine(machine: Machine, template: NodeTemplate, role: 'control plane' | 'worker'): NodeEntry {
   const { address, hostname, state } = machine;
@@ -66,6 +66,6 @@ function annotationsOf({ serial, registeredAt, retiresAt }: Machine): Record<str
   };
 }
 
-/** Formats a time as CKE does, without fractions of a second: `2026-01-31T00:00:00Z`. */
+/** Formats a time as the original CKE does, without fractions of a second: `2026-01-31T00:00:00Z`. */
 const utc = (time: string | undefined): string | undefined =>
   time === undefined ? undefined : `${new Date(time).toISOString().slice(0, -5)}Z`;

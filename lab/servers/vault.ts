@@ -8,8 +8,8 @@ import { writeAtomically } from '../state.ts';
 import type { LabPaths, LabRecord } from '../state.ts';
 import type { Server } from './server.ts';
 
-const vaultKeys = z.object({ unsealKey: z.string(), rootToken: z.string() });
-type VaultKeys = Readonly<z.infer<typeof vaultKeys>>;
+const vaultKeysSchema = z.object({ unsealKey: z.string(), rootToken: z.string() });
+type VaultKeys = Readonly<z.infer<typeof vaultKeysSchema>>;
 
 const initResponseSchema = z.object({ keys_base64: z.tuple([z.string()]), root_token: z.string() });
 
@@ -39,7 +39,7 @@ export const vault: Server = {
   },
 };
 
-/** Vault's configuration. If the lab's nodes run the KMS plugin, Vault also listens on the bridge, so that the plugin can reach it. */
+/** Vault's configuration. If the lab's nodes run the KMS plugin, Vault also listens on the lab's network bridge, for the plugin. */
 function configurationText({ ports, gateway, images }: LabRecord, paths: LabPaths): string {
   const hosts = images === 'kms too' ? ['127.0.0.1', gateway] : ['127.0.0.1'];
   return `ui = false
@@ -97,7 +97,7 @@ export async function seal(lab: LabRecord, paths: LabPaths): Promise<void> {
 /** The root token and the unseal key of the lab's Vault. Throws LabError if Vault has never run. */
 export function readVaultKeys(paths: LabPaths): VaultKeys {
   try {
-    return vaultKeys.parse(JSON.parse(readFileSync(paths.vaultKeys, 'utf8')));
+    return vaultKeysSchema.parse(JSON.parse(readFileSync(paths.vaultKeys, 'utf8')));
   } catch {
     throw new LabError({
       what: 'this lab’s Vault has no keys yet',

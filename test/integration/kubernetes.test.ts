@@ -115,7 +115,7 @@ describe('built-in objects', () => {
     expect(dns?.nodes, 'no node is Ready').not.toHaveProperty('idle');
   });
 
-  test('a role whose rule lists too few resources, as from an older release, is outdated until it is applied again', async () => {
+  test('a role that lists too few resources, e.g. from an older release, is reported as outdated until it is applied again', async () => {
     const [role] = wanted;
     if (role === undefined) throw new Error('no role');
     const rules = [{ apiGroups: [''], resources: ['nodes/log'], verbs: ['get'] }];
@@ -167,7 +167,7 @@ describe('built-in objects', () => {
   });
 });
 
-describe('endpoints of the API', () => {
+describe('endpoints of the API servers', () => {
   test('are observed as they were set', async () => {
     await kubernetes.setApiEndpoints({ ...servers(), ready: ['10.0.0.12', '10.0.0.11'], notReady: ['10.0.0.13'] });
     expect((await observed()).apiEndpoints).toEqual({ ready: ['10.0.0.11', '10.0.0.12'], notReady: ['10.0.0.13'] });

@@ -24,8 +24,8 @@ import { expectLabAsDeclared } from '../e2e/intact.ts';
 import { startBucket } from './bucket.ts';
 
 const oldControlPlanes = ['cp-1', 'cp-2', 'cp-3'];
-const added = [otherSpare, 'spare-3'];
-const newControlPlanes = [spare, ...added];
+const addedMachines = [otherSpare, 'spare-3'];
+const newControlPlanes = [spare, ...addedMachines];
 
 describe(
   'all control planes are gone, and etcd is restored from a bucket onto machines with other names and addresses',
@@ -45,7 +45,7 @@ describe(
       await run('vault', 'kv', 'put', `-mount=cke/${cluster}/secrets`, 'backups/bucket', ...login);
       const etcd_backup = { schedule: '0 0 1 1 *', s3: { ...target, credentials_secret: 'bucket' } };
       await apply(writeDeclaration((document) => document.set('etcd_backup', etcd_backup)));
-      for (const name of added) await lab.addNode(name);
+      for (const name of addedMachines) await lab.addNode(name);
       await kubectl('create', 'configmap', 'kept', '--from-literal=a=1');
       const json = await run('cke-client', 'etcd', 'backup', '--cluster', cluster, '--output', 'json');
       const outcome = fromJson<BackupOutcome>(json);

@@ -57,7 +57,10 @@ function nodeRecords(world: World) {
 const without = <T>(entries: Record<string, T> = {}, name: string): Record<string, T> =>
   Object.fromEntries(Object.entries(entries).filter(([key]) => key !== name));
 
-/** The ports that the real etcd activities need, except `places` and `fence`. Only the methods they call are implemented. */
+/**
+ * Simulated dependencies ("ports") of the real etcd activities, except `places` (node access) and `fence`. Only the methods that the
+ * activities call are implemented.
+ */
 export function modelEtcdPorts(simulation: Simulation, run: Run): Omit<EtcdPorts, 'places' | 'fence'> {
   const { world, calls } = simulation;
   const ports = {

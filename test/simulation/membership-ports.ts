@@ -9,10 +9,10 @@ import type { Run } from './calls.ts';
 import { recordViolation } from './model/world.ts';
 import type { Simulation } from './simulation.ts';
 
-/** The real code that changes etcd's membership, including its safety rules, with fake gateways that edit the model's member list. */
+/** The real membership client, including its safety rules. Its calls to etcd go to a fake that edits the model's member list. */
 export function createModelMembershipClient(simulation: Simulation, run: Run): MembershipClient {
   const { world, calls, safety } = simulation;
-  /** The change takes effect immediately, so nothing can happen between the check of the rules and the call. */
+  /** The change takes effect immediately, so nothing can happen between the client's safety check and the change. */
   const change = <T>(what: string, act: () => T) => {
     if (!hasQuorum(world)) recordViolation(world, 'I-01', `"${what}" was requested while etcd had no quorum`);
     return calls.effect({ what, run, act, delay: 'none' });
@@ -50,7 +50,7 @@ export async function takeModelSnapshot({ world, safety }: Simulation): Promise<
   safety.snapshot = 'taken';
 }
 
-/** Observes etcd and adds how long each member has been in sync or out of sync. Those durations reset when the manager dies. */
+/** Observes etcd and adds how long each member has been in sync or out of sync. Those durations reset when the manager crashes. */
 export function lookAtEtcd({ world, syncTracker }: Simulation): EtcdObservation {
   return syncTracker.note('model', observeEtcd(world));
 }

@@ -32,17 +32,17 @@ export function waitingActivities(
   return {
     awaitHealthy: async ({ node, component }) => {
       const host = hostOf(world, node);
-      const containerOf = () => host.containers.get(component);
+      const currentContainer = () => host.containers.get(component);
       const because = await poll(() =>
         calls.read(host, () => {
-          const container = containerOf();
+          const container = currentContainer();
           const health = healthOf(world, host, component);
           if (container !== undefined && (container.restarts >= 3 || container.state === 'exited'))
             throw failure('CrashLoop', `${component} on ${node} keeps dying; it says: ${container.log.at(-1)}`);
           return health.state === 'healthy' ? undefined : health.because;
         }),
       );
-      if (because !== undefined && !['running', 'restarting'].includes(containerOf()?.state ?? 'gone'))
+      if (because !== undefined && !['running', 'restarting'].includes(currentContainer()?.state ?? 'gone'))
         throw failure('NotHealthy', `${component} on ${node} is not healthy: ${because}`);
     },
 

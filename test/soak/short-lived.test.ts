@@ -56,7 +56,7 @@ describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minut
     expect(etcd.failed, 'etcd requests that failed despite retries').toEqual([]);
     const rarelyRenewed = [...seen.serials].filter(([, { size }]) => size <= minutes / lifetimeMinutes);
     expect(
-      rarelyRenewed.map(([place]) => place),
+      rarelyRenewed.map(([certificate]) => certificate),
       'certificates that were renewed too rarely',
     ).toEqual([]);
     await untilConverged(300);

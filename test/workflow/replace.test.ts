@@ -7,7 +7,7 @@ import { record } from './record.ts';
 import { scriptActivities } from './script.ts';
 import { withTestCluster, until, type TestCluster } from './test-cluster.ts';
 
-const stillInProgress = async () => ({ state: 'going on' as const, because: 'cp-2 is a member yet' });
+const stillInProgress = async () => ({ state: 'going on' as const, because: 'cp-2 is still a member' });
 
 /** Starts the workflow the way `cke-client replace cp-2 --with …` does. */
 async function replace({ client, cluster, taskQueue }: TestCluster) {
@@ -26,12 +26,12 @@ async function cancelAndExpectCancelled(handle: WorkflowHandle): Promise<void> {
   expect((failure as WorkflowFailedError).cause).toBeInstanceOf(CancelledFailure);
 }
 
-describe('a replacement that a person cancels', () => {
+describe('a person cancels a node replacement', () => {
   test('before the declaration is accepted: nothing is accepted afterwards, and no reconcile is triggered', async () => {
     let acceptCalls = 0;
     const acceptDeclaration = async () => {
       acceptCalls += 1;
-      throw new CkeError({ code: 'StoreUnavailable', message: 'the management etcd is away', remedy: 'retry' });
+      throw new CkeError({ code: 'StoreUnavailable', message: 'the management etcd is unavailable', remedy: 'retry' });
     };
     const scripted = scriptActivities({ overrides: { acceptDeclaration, lookAtReplacement: stillInProgress } });
     await withTestCluster('cancelled-early', scripted, async (testCluster) => {

@@ -16,7 +16,7 @@ const savedPlanFor = (cluster: string): PlannedChange => ({
 });
 
 describe('a saved plan', () => {
-  test('applies to the first observation of the next operation; a second plan is refused while the first is queued', async () => {
+  test('is used only in the first round of the next operation; a second plan is refused while the first is queued', async () => {
     const stepGate = gate();
     const scripted = scriptActivities({
       look: (look) => (look === 1 || look === 3 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),

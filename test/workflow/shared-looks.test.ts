@@ -7,7 +7,7 @@ import { record } from './record.ts';
 import { scriptActivities } from './script.ts';
 import { withTestCluster, until } from './test-cluster.ts';
 
-/** A cluster whose nodes are split into three shares for observation. Observing the second share fails. */
+/** A cluster whose nodes are observed in three groups, called shares. Observing the second share fails. */
 function largeCluster() {
   const queues: string[] = [];
   const scripted = scriptActivities({
@@ -19,16 +19,16 @@ function largeCluster() {
       lookAtShare: async ({ share }) => (share === 1 ? Promise.reject(new Error('it broke')) : [`digest-${share}`]),
     },
   });
-  return { performance: scripted, queues };
+  return { scripted, queues };
 }
 
 test('Temporal workers share the observation of a large cluster; the worker that runs the watch computes the plan', async () => {
-  const { performance, queues } = largeCluster();
-  await withTestCluster('shared', performance, async (testCluster) => {
+  const { scripted, queues } = largeCluster();
+  await withTestCluster('shared', scripted, async (testCluster) => {
     const connection = await NativeConnection.connect({ address: inject('temporalAddress') });
     const watch = new AbortController();
     const taskQueue = watchQueue('shared');
-    const { activities, looks } = performance;
+    const { activities, looks } = scripted;
     const serving = serveQueue({ connection, namespace: 'default', taskQueue, activities }, watch.signal);
     try {
       // On a busy machine, the worker may start polling the watch's task queue late, so repeat the request.
@@ -52,8 +52,8 @@ test('Temporal workers share the observation of a large cluster; the worker that
 });
 
 test('if a large cluster has no watch, any Temporal worker may compute its plan', async () => {
-  const { performance, queues } = largeCluster();
-  await withTestCluster('unwatched', performance, async (testCluster) => {
+  const { scripted, queues } = largeCluster();
+  await withTestCluster('unwatched', scripted, async (testCluster) => {
     await testCluster.waitForTicket(await testCluster.request());
     const { lastReport } = await testCluster.waitForTicket(await testCluster.request());
     expect(lastReport?.outcome).toBe('converged');

@@ -25,8 +25,8 @@ export async function recordRemoval(ports: EtcdPorts, mandate: NodeMandate): Pro
 }
 
 /**
- * Checks that etcd lists neither the recorded member nor any other member on the node. The id alone is not enough, because the record may
- * hold the id of a former member.
+ * Checks that etcd lists neither the recorded member nor any other member on the node. Checking the id alone is not enough, because the
+ * record may hold the id of an earlier member on that node.
  */
 function checkMemberRemoved(etcd: ObservedEtcd, node: string, { memberId }: Membership): Verdict {
   const member = etcd.members.find(({ id, node: on }) => on === node || id === memberId);
@@ -49,8 +49,8 @@ export async function stopRemovedMember(ports: EtcdPorts, mandate: NodeMandate):
 }
 
 /**
- * Moves a removed member's data directory to the trash. The record says which member owns the directory, so the member id need not be
- * read from the data.
+ * Moves a removed member's data directory to the trash. The membership record says which member owns the directory, so the member id
+ * need not be read from the data.
  */
 export async function trashDirectory(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const place = await ports.places.anywhere(mandate);

@@ -24,8 +24,8 @@ import { countReads } from './reads.ts';
 export interface ProgramOptions {
   nodes: number;
   /**
-   * The Temporal worker counts to compare. The first count gets all measurements. Each other count repeats the reconciles, the kills
-   * and a rollout.
+   * The numbers of Temporal workers to compare. All measurements run with the first number. For each further number, only the worker
+   * restart, the reconciles, the container kills and a rollout are measured again.
    */
   workers: number[];
   /** The maximum response time of a node, in milliseconds. */
@@ -53,7 +53,7 @@ const log = (line: string): void => void process.stderr.write(`${line}\n`);
 interface Cpu {
   workers: number[];
   temporal: number;
-  /** The process of the hollow nodes, without the real etcd and API server. */
+  /** The process that simulates the nodes. Excludes the real etcd and API server. */
   fleet: number;
 }
 
@@ -82,7 +82,7 @@ async function apply({ site, nodes }: Pick<Bench, 'site' | 'nodes'>, extraYaml =
 
 const reconcile = ({ client }: Bench): Promise<number> => reconcileOnce(client, cluster, log);
 
-/** CPU time is the mean of ten reconciles, because the nodes are divided among the workers differently each time. */
+/** CPU time is the mean of ten reconciles, because the nodes are divided among the Temporal workers differently each time. */
 async function measureNoOpReconcile(bench: Bench): Promise<Row[]> {
   const { site, client } = bench;
   // Wait, so that health probes are not measured: an observation probes each container until it has run for `assumeHealthySeconds`.
@@ -100,10 +100,10 @@ async function measureNoOpReconcile(bench: Bench): Promise<Row[]> {
 }
 
 /** Kills containers on healthy nodes, one at a time. Returns the p50 and p95 of the time until a container runs again. */
-async function measureKillRecovery({ site, nodes, rounds }: Bench, healthy = nodes - 1): Promise<string> {
+async function measureKillRecovery({ site, nodes, rounds }: Bench, healthyCount = nodes - 1): Promise<string> {
   const times: number[] = [];
   for (let kill = 0; kill < rounds; kill++) {
-    const node = `worker-${1 + Math.floor((kill * healthy) / rounds)}`;
+    const node = `worker-${1 + Math.floor((kill * healthyCount) / rounds)}`;
     const { milliseconds = Number.NaN } = await site.sendOrder({ order: 'kill', node, component: 'kube-proxy' });
     times.push(milliseconds);
     // Let the operation that restarted the container finish.
@@ -112,7 +112,7 @@ async function measureKillRecovery({ site, nodes, rounds }: Bench, healthy = nod
   return p50AndP95Text(times);
 }
 
-/** Replaces the workers. Measures how long until they watch all nodes, and whether any node was reported unreachable meanwhile. */
+/** Restarts the Temporal workers. Measures the time until they watch all nodes, and counts reports of unreachable nodes meanwhile. */
 async function measureWorkerRestart({ site, client, nodes }: Bench, workers: number): Promise<Row[]> {
   await site.endWorkers();
   const begun = performance.now();
@@ -142,12 +142,12 @@ async function measureKillsAndRollout(bench: Bench, verbosity: number): Promise<
 
 async function measureMemory(bench: Bench): Promise<Row[]> {
   const reconciles = bench.rounds * 5;
-  const resident = () => Math.max(...bench.site.workerPids().map((pid) => memoryOf(pid, 'VmRSS'))) / 1024;
+  const residentMegabytes = () => Math.max(...bench.site.workerPids().map((pid) => memoryOf(pid, 'VmRSS'))) / 1024;
   for (let index = 0; index < reconciles / 10; index++) await reconcile(bench);
-  const before = resident();
+  const before = residentMegabytes();
   for (let index = reconciles / 10; index < reconciles; index++) await reconcile(bench);
   const what = `memory of a worker after ${reconciles / 10} reconciles, and after ${reconciles}`;
-  return [[what, `${roundedText(before, 'MB')}, ${roundedText(resident(), 'MB')}`, '< 400 MB, flat']];
+  return [[what, `${roundedText(before, 'MB')}, ${roundedText(residentMegabytes(), 'MB')}`, '< 400 MB, flat']];
 }
 
 /** 30 % of the nodes never respond, 5 % respond after 30 s, and one node sends an endless list. */
@@ -170,7 +170,7 @@ async function measureFaultyFleet(bench: Bench): Promise<Row[]> {
   const extraReadsPerSecond = (reads.vault + reads.etcd - baseline.vault - baseline.etcd) / readCountSeconds;
   const faultyNodes = names.slice(healthy);
   await site.sendOrder({ order: 'break', nodes: faultyNodes, fault: 'none' });
-  // Wait for convergence, so that later measurements do not start with a report about these nodes.
+  // Wait for convergence, so that later measurements do not see an old report that lists these nodes as faulty.
   do await reconcile(bench);
   while ((await askStatus(bench.client, cluster))?.lastReport?.outcome !== 'converged');
   return [

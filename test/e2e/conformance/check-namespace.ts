@@ -17,7 +17,7 @@ interface KubectlResult {
   readonly stderr: string;
 }
 
-/** The namespace of one check, plus the cluster-scoped objects that the check creates. Names do not collide with other checks. */
+/** The namespace of one conformance check, plus the cluster-scoped objects that it creates. No two checks use the same names. */
 export interface CheckNamespace {
   readonly api: Api;
   readonly namespace: string;

@@ -70,14 +70,14 @@ function launchProcess(world: World, host: Host, container: ModelContainer): Mem
   return container.component === 'etcd' ? startMember(world, host, spec) : { state: 'up' };
 }
 
-/** The process exits with an error. */
+/** Simulates the container's process exiting with an error. */
 export function crashContainer(world: World, host: Host, container: ModelContainer, message: string): void {
   const restart = specOf(world, container).container.restart === 'always';
   Object.assign(container, { state: restart ? 'restarting' : 'exited', exitCode: 1, log: [message] });
   if (container.component === 'etcd') endMember(world, host);
 }
 
-/** The process is stopped from outside, so Docker does not restart it. */
+/** Simulates `docker stop`. Docker does not restart a container that was stopped this way. */
 export function stop(world: World, host: Host, container: ModelContainer, by: 'us' | 'a person'): void {
   Object.assign(container, { state: 'exited', exitCode: 137, stoppedBy: by });
   if (container.component === 'etcd') endMember(world, host);
