@@ -15,6 +15,7 @@ const key = (apiVersion: string, kind: string) => resourceKey(definitionOf(objec
 test('in which order are objects applied?', () => {
   const kinds: [string, string][] = [
     ['admissionregistration.k8s.io/v1', 'ValidatingWebhookConfiguration'],
+    ['admissionregistration.k8s.io/v1', 'MutatingAdmissionPolicy'],
     ['example.com/v1', 'Widget'],
     ['apps/v1', 'Deployment'],
     ['v1', 'Service'],

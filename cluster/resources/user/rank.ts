@@ -27,7 +27,12 @@ const workloads = [
   'CronJob',
 ];
 const kindsAppliedLast = ['APIService', 'ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'];
-const policies = ['ValidatingAdmissionPolicy', 'ValidatingAdmissionPolicyBinding'];
+const policies = [
+  'ValidatingAdmissionPolicy',
+  'ValidatingAdmissionPolicyBinding',
+  'MutatingAdmissionPolicy',
+  'MutatingAdmissionPolicyBinding',
+];
 
 const [workloadRank, otherRank, lastRank] = [
   kindsAppliedFirst.length,
