@@ -27,8 +27,9 @@ export async function startBucket(address: string, directory: string) {
   const endpoint = `http://${address}:8333`;
   // Pass a copy of the credentials, because the client adds a field to that object.
   const client = new S3Client({ endpoint, region: 'us-east-1', credentials: { ...credentials }, forcePathStyle: true });
+  const isServerRunning = () => server.pid !== undefined && (server.exitCode ?? server.signalCode) === null;
   const createBucket = async () => {
-    for (let lastErrorText = ''; server.pid !== undefined && server.exitCode === null; await sleep(1000)) {
+    for (let lastErrorText = ''; isServerRunning(); await sleep(1000)) {
       try {
         await client.send(new CreateBucketCommand({ Bucket: bucket }));
         return undefined;
