@@ -137,6 +137,18 @@ function commitWrite(world: World, leader: string): void {
   etcd.acknowledged = Math.max(etcd.acknowledged, index);
 }
 
+/**
+ * A membership change is an entry in the Raft log, so a majority of the voters has all earlier entries once it is committed. The voters
+ * that are furthest behind stay behind.
+ */
+export function replicateToMajority(world: World): void {
+  const disks = liveVoters(world)
+    .flatMap((name) => memberDisk(world, name) ?? [])
+    .toSorted((a, b) => b.index - a.index);
+  const latest = disks[0]?.index ?? 0;
+  for (const disk of disks.slice(0, Math.floor(voters(world).length / 2) + 1)) disk.index = latest;
+}
+
 function shuffled<T>(world: World, items: T[]): T[] {
   return items
     .map((item) => ({ item, at: world.random() }))

@@ -2,7 +2,7 @@ import { controlPlanes } from '../../../cluster/declaration/nodes.ts';
 import { quorum } from '../../../cluster/etcd/quorum.ts';
 import { CkeError } from '../../../cluster/errors.ts';
 import { crashContainer } from './engine.ts';
-import { hasQuorum, isSynced, memberDisk, voters } from './etcd.ts';
+import { hasQuorum, isSynced, memberDisk, replicateToMajority, voters } from './etcd.ts';
 import { newMember } from './etcd-process.ts';
 import {
   hostOf,
@@ -64,6 +64,7 @@ export function remove(world: World, memberId: string, declaration = newestDecla
   const member = world.etcd.members.find((one) => one.memberId === memberId);
   if (member === undefined) return;
   if (member.role === 'voter') checkVoterRemoval(world, member, controlPlanes(declaration).length);
+  replicateToMajority(world);
   world.etcd.members = world.etcd.members.filter((one) => one !== member);
   if (world.etcd.leader === member.node) world.etcd.leader = undefined;
   const host = hostOf(world, member.node);
