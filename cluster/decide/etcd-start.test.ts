@@ -78,6 +78,19 @@ describe('a stopped voter whose node is leaving', () => {
     expect(memberSteps(removalIs({ state: 'approved' }))).toEqual(['remove-etcd-member cp-5']);
   });
 
+  test('is started while a paused control plane delays its approved removal', () => {
+    const facts = removalIs({ state: 'approved' });
+    facts.observation.records.leases = { 'cp-1': { holder: 'bob', because: 'new disk', at: facts.observation.at } };
+    expect(memberSteps(facts)).toEqual(['restart-etcd-member cp-5']);
+  });
+
+  test('is not recreated, because the declared etcd version may not be approved', () => {
+    const facts = removalIs({ state: 'open' });
+    const seen = facts.observation.departing?.['cp-5']?.seen;
+    if (seen?.state === 'observed') delete seen.containers.etcd;
+    expect(memberSteps(facts)).toEqual([]);
+  });
+
   test('stays down if its data are corrupt', () => {
     expect(memberSteps(patchMembers(['cp-5'], { alarms: ['CORRUPT'] })(removalIs({ state: 'open' })))).toEqual([]);
   });

@@ -4,6 +4,7 @@ import { bootstrapEtcd } from './etcd-bootstrap.ts';
 import { maintainEtcd } from './etcd-maintenance.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 import { changeMembership } from './membership.ts';
+import { startVotersAwaitingRemoval } from './membership-failed.ts';
 import { startUndeclaredMembers, startStoppedMembers } from './etcd-start.ts';
 import { alarmBlockers, isComingUp, reportUnsyncedVoters } from './etcd-voters.ts';
 import type { EtcdRecord } from '../observation.ts';
@@ -24,22 +25,26 @@ export function decideEtcd(facts: Facts): EtcdDecision {
   const members = placements(facts, 'etcd', controlPlanes(facts.declaration));
   const settled = members.filter(({ node }) => records.etcd.state === 'done' && isSettled(records.etcd, node.name));
   const start = startStoppedMembers(facts, settled);
-  const restoreQuorum = (): Contribution => ({ ...nothing, steps: startUndeclaredMembers(facts) });
   if (etcd.state === 'unobservable')
     return {
-      ...combine([start, restoreQuorum(), reportUnobservableEtcd(etcd.because, members, start)]),
+      ...combine([
+        start,
+        { ...nothing, steps: startUndeclaredMembers(facts) },
+        reportUnobservableEtcd(etcd.because, members, start),
+      ]),
       serves: 'no',
     };
   const voters = etcd.members.filter(({ role }) => role === 'voter');
   const serves = voters.filter(({ sync }) => sync === 'synced').length > voters.length / 2 ? 'yes' : 'no';
   const maintenance = start.steps.length > 0 || serves === 'no' ? nothing : maintainEtcd(facts, settled);
   const membership = start.steps.length > 0 || serves === 'no' ? nothing : changeMembership(facts, etcd, members);
+  const undeclaredStarts = serves === 'no' ? startUndeclaredMembers(facts) : startVotersAwaitingRemoval(facts, etcd);
   const declaredVoters = voters.filter((member) => !isUndeclaredMember(facts, member));
   // Unsynced voters that are no longer declared are reported only while etcd has no quorum, because then their votes are needed.
   const unsynced = reportUnsyncedVoters(serves === 'yes' ? declaredVoters : voters, members);
   const alreadyBlocked = new Set(start.blockers.map(({ node }) => node));
   return {
-    ...combine([start, serves === 'no' ? restoreQuorum() : nothing, maintenance, membership, unsynced]),
+    ...combine([start, { ...nothing, steps: undeclaredStarts }, maintenance, membership, unsynced]),
     blockers: [
       ...start.blockers,
       ...unsynced.blockers.filter(({ node }) => !alreadyBlocked.has(node)),

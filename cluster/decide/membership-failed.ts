@@ -1,9 +1,10 @@
-import { memberLabel, votersOf } from '../etcd/quorum.ts';
+import { memberLabel, votersOf, type ObservedEtcd } from '../etcd/quorum.ts';
 import { failureCause, mayRemoveFailedVoter } from '../etcd/removal.ts';
 import type { Step } from '../steps/step.ts';
 import { lacksApproval } from './approvals.ts';
 import { startUndeclaredMembers } from './etcd-start.ts';
-import { usableNode, type Contribution } from './facts.ts';
+import { usableNode, type Contribution, type Facts } from './facts.ts';
+import { isControlPlaneHeld } from './leases.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 import {
   hasFailedMembershipStep,
@@ -43,25 +44,25 @@ export function removeFailedUndeclaredVoter(input: MembershipContext): Contribut
 }
 
 /**
- * Starts a stopped, undeclared voter while its removal awaits approval or was rejected. It may keep its vote for days, and while it is
- * down etcd tolerates one failure less. A voter with a CORRUPT alarm stays down.
+ * Starts a stopped, undeclared voter while its removal is not approved, or waits for a paused control plane. It may keep its vote for
+ * days, and while it is down etcd tolerates one failure less. It stays down if it has a CORRUPT alarm. It also stays down if its container
+ * would have to be recreated, because the declared etcd version may not be approved.
  */
-export function startVotersAwaitingApproval({ facts, etcd }: MembershipContext): Step[] {
+export function startVotersAwaitingRemoval(facts: Facts, etcd: ObservedEtcd): Step[] {
   const down = votersOf(etcd).filter(
     (member) => member.sync !== 'synced' && isUndeclaredMember(facts, member) && !member.alarms.includes('CORRUPT'),
   );
   return down.flatMap(({ id: memberId, node }) =>
-    startUndeclaredMembers(facts).filter(
-      ({ target }) =>
-        target.node === node &&
-        lacksApproval(facts, {
-          kind: 'remove-etcd-member',
-          manner: 'failed-voter',
-          memberId,
-          target,
-          disruption: 'none',
-        }),
-    ),
+    startUndeclaredMembers(facts).filter(({ target, manner }) => {
+      const removal: Step = {
+        kind: 'remove-etcd-member',
+        manner: 'failed-voter',
+        memberId,
+        target,
+        disruption: 'none',
+      };
+      return target.node === node && manner === 'start' && (isControlPlaneHeld(facts) || lacksApproval(facts, removal));
+    }),
   );
 }
 

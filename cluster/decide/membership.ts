@@ -1,11 +1,7 @@
 import { learnersOf, type ObservedEtcd } from '../etcd/quorum.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
 import { addMissingMember } from './membership-add.ts';
-import {
-  removeVoterWithLostData,
-  removeFailedUndeclaredVoter,
-  startVotersAwaitingApproval,
-} from './membership-failed.ts';
+import { removeVoterWithLostData, removeFailedUndeclaredVoter } from './membership-failed.ts';
 import type { MembershipContext } from './membership-change.ts';
 import { advanceLearner } from './membership-learner.ts';
 import { cleanUpRemovedMembers } from './membership-retire.ts';
@@ -28,7 +24,7 @@ export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Plac
     learner && !removesFailed
       ? withLostVoterFallback(input, advanceLearner(input, learner))
       : (failed ?? removeVoterWithLostData(input) ?? addMissingMember(input) ?? removeSurplus(input) ?? nothing);
-  return { ...change, steps: [...cleanupSteps, ...startVotersAwaitingApproval(input), ...change.steps] };
+  return { ...change, steps: [...cleanupSteps, ...change.steps] };
 }
 
 /**

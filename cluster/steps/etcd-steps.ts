@@ -23,7 +23,7 @@ export interface RestartEtcdMember extends StepBase {
   kind: 'restart-etcd-member';
   target: ContainerTarget;
   /**
-   * Set when the step must work without a quorum. The step then neither moves leadership nor waits for the member to be in sync.
+   * If set, the step neither moves leadership nor waits for the member to be in sync, so it also works without a quorum.
    * - `start` starts the stopped container as it is, whatever its spec.
    * - `settle` recreates the container with the settled spec. Used for a voter that is no longer declared but whose vote is still needed.
    */
