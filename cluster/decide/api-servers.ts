@@ -118,13 +118,16 @@ export const untilKubernetesIsObserved: Block = (facts) => () =>
     : undefined;
 
 /**
- * S-01, S-02: blocks the first API server of a minor version that would leave a component too many minor versions behind. Once that
- * minor version runs anywhere, waiting can't prevent the skew, and the old component is upgraded only after the API servers.
+ * S-01, S-02: blocks the first API server of a minor version that would leave a component too many minor versions behind. Once the
+ * cluster has that minor version, waiting can't prevent the skew: the old component is upgraded only after the API servers.
  */
 export const whileComponentsAreTooOld: Block = ({ declaration, observation, readImage }) => {
   const to = versionOfImage(declaration.images['kube-apiserver']);
   const existing = componentVersionsIn(observation, readImage);
-  if (to === undefined || existing.some(({ version }) => hasMinorOf(to, version))) return () => undefined;
+  const servers = existing.filter(({ component }) => component === 'kube-apiserver');
+  // If every API server's container is gone, the other components show which version the cluster has.
+  const witnesses = servers.length > 0 ? servers : existing;
+  if (to === undefined || witnesses.some(({ version }) => hasMinorOf(to, version))) return () => undefined;
   const because = whySkewTooLarge(to, existing);
   return () => because && `${because}; declare a version of ${minorOf({ ...to, minor: to.minor - 1 })} first`;
 };

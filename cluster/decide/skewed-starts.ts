@@ -1,14 +1,15 @@
 import { versionOfImage } from '../declaration/image-reference.ts';
-import { parseVersion } from '../declaration/versions.ts';
+import { minorOf, parseVersion } from '../declaration/versions.ts';
 import type { Step } from '../steps/step.ts';
 import { apiServerPlacements } from './api-servers.ts';
 import { combine, imageOf, nothing, placements, type Contribution, type Facts, type Placement } from './facts.ts';
+import { isRunning } from './placement.ts';
 import { heldBy } from './rollout.ts';
 import { componentVersionsIn, isOlderMinor, upgradedAfterApiServers } from './version-skew.ts';
 
 /**
- * A stopped container is started with its old spec while its replacement has to wait. This function holds such a start back if the old
- * spec's version would leave an API server older than another component (S-02).
+ * A stopped container is started with its old spec while its replacement has to wait. This function holds such a start back if it would
+ * make a component newer than an API server (S-02).
  */
 export function withoutSkewedStarts(facts: Facts, steps: Step[]): Contribution {
   return combine(
@@ -16,27 +17,41 @@ export function withoutSkewedStarts(facts: Facts, steps: Step[]): Contribution {
       if (step.kind !== 'start-component') return { ...nothing, steps: [step] };
       const names = new Set(step.targets.map(({ node }) => node));
       const nodes = facts.declaration.nodes.filter(({ name }) => names.has(name));
-      const held = placements(facts, step.component, nodes)
-        .filter(({ drift }) => drift !== undefined)
-        .flatMap((one) => heldBy(one, whySkewed(facts, one)));
-      const targets = step.targets.filter(({ node }) => !held.some((one) => one.node === node));
+      const whySkewed = step.component === 'kube-apiserver' ? whyApiServerIsTooOld(facts) : whyComponentIsTooNew(facts);
+      const held = placements(facts, step.component, nodes).flatMap((one) => heldBy(one, one.drift && whySkewed(one)));
+      for (const { node } of held) names.delete(node);
+      const targets = step.targets.filter(({ node }) => names.has(node));
       return { ...nothing, steps: targets.length === 0 ? [] : [{ ...step, targets }], held };
     }),
   );
 }
 
-function whySkewed(facts: Facts, { component, container }: Placement): string | undefined {
-  const version = versionOfImage(imageOf(facts, container));
-  if (component === 'kube-apiserver') {
-    const newer = componentVersionsIn(facts.observation, facts.readImage).find(
-      (one) =>
-        upgradedAfterApiServers.includes(one.component) && isOlderMinor(version, parseVersion(one.version ?? '')),
-    );
-    return newer && `its stopped container is older than ${newer.component} on ${newer.node}, and has to be recreated`;
-  }
-  if (!upgradedAfterApiServers.includes(component)) return undefined;
-  const older = apiServerPlacements(facts).find((one) =>
-    isOlderMinor(versionOfImage(imageOf(facts, one.container)), version),
+const versionOf = (facts: Facts, { container }: Placement) => versionOfImage(imageOf(facts, container));
+
+/** An old API server stays stopped only while a newer one runs: an outage of the API is worse than the skew. */
+const whyApiServerIsTooOld = (facts: Facts) => (server: Placement) => {
+  const version = versionOf(facts, server);
+  const hasNewerPeer = apiServerPlacements(facts).some(
+    (one) => isRunning(one.condition) && isOlderMinor(version, versionOf(facts, one)),
   );
-  return older && `${component} must not be newer than the API server on ${older.node.name}`;
+  if (version === undefined || !hasNewerPeer) return undefined;
+  const newer = componentVersionsIn(facts.observation, facts.readImage).find(
+    (one) => upgradedAfterApiServers.includes(one.component) && isOlderMinor(version, parseVersion(one.version ?? '')),
+  );
+  return (
+    newer &&
+    `its version ${minorOf(version)} is older than ${newer.component} ${newer.version} on ${newer.node}, so it stays stopped until it is upgraded`
+  );
+};
+
+function whyComponentIsTooNew(facts: Facts): (one: Placement) => string | undefined {
+  const servers = apiServerPlacements(facts)
+    .filter((one) => one.condition !== 'stopped' || whyApiServerIsTooOld(facts)(one) === undefined)
+    .map((one) => ({ node: one.node.name, version: versionOf(facts, one) }));
+  return (one) => {
+    if (!upgradedAfterApiServers.includes(one.component)) return undefined;
+    const version = versionOf(facts, one);
+    const older = servers.find((server) => isOlderMinor(server.version, version));
+    return older && `${one.component} must not be newer than the API server on ${older.node}`;
+  };
 }

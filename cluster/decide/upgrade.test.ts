@@ -45,6 +45,12 @@ pod_subnet: 10.244.0.0/16
 const factsForUpgrade = (from = declareVersion(older), to = declareVersion(newer)): Facts =>
   declareInstead(converged(from), to);
 
+/** Makes version upgrades need an approval, which nobody has given. */
+const awaitingApproval: Change = ({ declaration, ...facts }) => ({
+  ...facts,
+  declaration: { ...declaration, approvals: { ...declaration.approvals, required_for: ['version-upgrade'] } },
+});
+
 /** Gives a container the image of another Kubernetes version. */
 const runsVersion =
   (component: Component, name: string, version: string): Change =>
@@ -171,11 +177,42 @@ describe('a minor version upgrade of Kubernetes', () => {
       stopped('kube-apiserver', 'cp-3'),
       runsVersion('kube-apiserver', 'cp-3', older),
     )(converged(declareVersion(newer)));
-    const { declaration } = facts;
-    const approvals = { ...declaration.approvals, required_for: ['version-upgrade' as const] };
-    const awaitingApproval = declareInstead(facts, { ...declaration, approvals });
-    expect(rounds(awaitingApproval).flat().join()).not.toContain('kube-apiserver');
-    expect(planReasons(awaitingApproval)).toContain('its stopped container is older than');
+    expect(rounds(awaitingApproval(facts)).flat().join()).not.toContain('kube-apiserver');
+    expect(planReasons(awaitingApproval(facts))).toContain('its version 1.33 is older than');
+  });
+
+  test('the only old API server stays stopped: stopped kubelets of the new minor are started all the same', () => {
+    const facts = all(
+      stopped('kube-apiserver', 'cp-3'),
+      runsVersion('kube-apiserver', 'cp-3', older),
+      stopped('kubelet', 'worker-1'),
+    )(factsForUpgrade(declareVersion('1.34.1')));
+    expect(rounds(awaitingApproval(facts)).flat()).toContain('start kubelet on worker-1');
+  });
+
+  test('all API servers have stopped: they are started with their old version, even if a kubelet is newer', () => {
+    const facts = all(
+      stopped('kube-apiserver', 'cp-1', 'cp-2', 'cp-3'),
+      runsVersion('kubelet', 'worker-1', newer),
+    )(factsForUpgrade());
+    expect(rounds(awaitingApproval(facts))[0]).toContain('start kube-apiserver on cp-1 cp-2 cp-3');
+  });
+
+  test('a kube-proxy of the declared version does not let the API servers skip a minor (S-01)', () => {
+    const facts = runsVersion(
+      'kube-proxy',
+      'worker-1',
+      '1.35.0',
+    )(factsForUpgrade(declareVersion(older), declareVersion('1.35.0')));
+    expect(rounds(facts).flat().join()).not.toContain('run kube-apiserver');
+  });
+
+  test('every API server is missing: a kubelet four minors behind does not keep them from being recreated', () => {
+    const facts = all(
+      missingContainer('kube-apiserver', 'cp-1', 'cp-2', 'cp-3'),
+      runsVersion('kubelet', 'worker-1', '1.30.0'),
+    )(converged(declareVersion(newer)));
+    expect(rounds(facts)[0]).toContain('run kube-apiserver on cp-1 cp-2 cp-3');
   });
 
   test('a missing API server is not created two minors ahead of the others (S-01)', () => {
