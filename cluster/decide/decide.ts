@@ -30,7 +30,13 @@ import { kubernetesObservability } from './observability.ts';
 import { cniConfigurations, kubernetesObjects, nodeAttributes, readiness } from './node-attributes.ts';
 import { planOf } from './plan-of.ts';
 import { prepare } from './prepare.ts';
-import { rollOutEtcdRivers, rollOutRivers, untilOtherApiServersServe, whileEtcdRiversMayRecover } from './proxies.ts';
+import {
+  rollOutEtcdRivers,
+  rollOutRivers,
+  untilOtherApiServersServe,
+  whileEtcdRiversMayRecover,
+  whileOnlyFormerApiServersServe,
+} from './proxies.ts';
 import { reachability } from './reachability.ts';
 import { pendingDeletionApprovals, userResources } from './resources.ts';
 import { reboots } from './reboots.ts';
@@ -62,7 +68,7 @@ const beforeEtcd: Rules<BeforeEtcd> = {
   // 2. Check new nodes, pull their images, and create the helper container that writes files. Other steps on a node wait for this.
   prepare,
   // 3. Run rivers: all other components reach the API servers through it.
-  rivers: rollOutRivers,
+  rivers: rollOutRivers({ newSpec: [], replacement: [whileOnlyFormerApiServersServe] }),
   // 4. Run etcd-rivers, on one control plane at a time: during the restart, the local API server cannot reach etcd.
   'etcd-rivers': rollOutEtcdRivers({ newSpec: [whileEtcdRiversMayRecover], replacement: [untilOtherApiServersServe] }),
   // 5. Run the KMS plugin, on one node at a time. It comes before the API servers, which need it to encrypt and decrypt Secrets.

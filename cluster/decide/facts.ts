@@ -6,7 +6,7 @@ import { heldCertificates } from '../certificates/held.ts';
 import type { Component } from '../components/component.ts';
 import { imageFromSpecLabel } from '../components/image-from-label.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
-import { controlPlanes } from '../declaration/nodes.ts';
+import { controlPlanes, workers } from '../declaration/nodes.ts';
 import { memoByIdentity } from '../memo.ts';
 import type { ContainerObservation, Observation, ObservedNode } from '../observation.ts';
 import type { Blocker, Wait } from '../plan.ts';
@@ -216,4 +216,11 @@ export function missingControlPlanes(facts: Facts): string[] {
   return controlPlanes(facts.declaration)
     .filter((node) => usableNode(facts, node.name) === undefined)
     .map(({ name }) => name);
+}
+
+/** The observed nodes that still have an etcd member or an API server, but are now worker nodes or have left the declaration. */
+export function formerControlPlanes({ declaration, observation: { nodes, departing = {} } }: Facts): ObservedNode[] {
+  return [...workers(declaration).map(({ name }) => nodes[name]), ...Object.values(departing).map(({ seen }) => seen)]
+    .filter((seen) => seen?.state === 'observed')
+    .filter(({ containers }) => containers.etcd !== undefined || containers['kube-apiserver'] !== undefined);
 }

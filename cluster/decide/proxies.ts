@@ -1,15 +1,37 @@
 import { componentsOf } from '../components/component-spec.ts';
 import { controlPlanes, workers } from '../declaration/nodes.ts';
-import { apiServerPlacements } from './api-servers.ts';
+import { apiServerPlacements, someApiServerServes } from './api-servers.ts';
 import { limitsOf, type Block, type Blocks } from './blocks.ts';
-import { combine, missingControlPlanes, placements, type Facts, type PhaseRule, type Placement } from './facts.ts';
-import { isRunning, mayRecover } from './placement.ts';
+import {
+  combine,
+  formerControlPlanes,
+  missingControlPlanes,
+  placements,
+  type Facts,
+  type PhaseRule,
+  type Placement,
+} from './facts.ts';
+import { conditionOf, isRunning, mayRecover } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
 /** Rolls out rivers to every node. */
-export const rollOutRivers: PhaseRule = (facts) => {
-  const { nodes, update_strategy } = facts.declaration;
-  return rollOut(placements(facts, 'rivers', nodes), { atOnce: update_strategy.max_concurrent_updates });
+export const rollOutRivers =
+  (blocks: Blocks): PhaseRule =>
+  (facts) => {
+    const { nodes, update_strategy } = facts.declaration;
+    const atOnce = update_strategy.max_concurrent_updates;
+    return rollOut(placements(facts, 'rivers', nodes), { atOnce, ...limitsOf(facts, blocks) });
+  };
+
+/**
+ * The new rivers lists only the declared control planes. While the only healthy API server runs on a former control plane, replacing
+ * rivers would cut the node off from the API (A-01).
+ */
+export const whileOnlyFormerApiServersServe: Block = (facts) => {
+  const isCutOff =
+    !someApiServerServes(facts) &&
+    formerControlPlanes(facts).some(({ containers }) => conditionOf(containers['kube-apiserver']) === 'healthy');
+  return () => (isCutOff ? 'waiting for a healthy API server on a declared control plane' : undefined);
 };
 
 /** Rolls out etcd-rivers to control planes, whose API servers need it, and to worker nodes if `on_workers` is set. */

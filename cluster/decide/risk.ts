@@ -3,11 +3,11 @@ import { componentInfo, type Component } from '../components/component.ts';
 import { parseImageReference } from '../declaration/image-reference.ts';
 import type { ApprovalReason } from '../declaration/maintenance.ts';
 import { controlPlanes, nodeNamed } from '../declaration/nodes.ts';
-import type { Observation } from '../observation.ts';
+import type { Observation, ObservedNode } from '../observation.ts';
 import { machineAddress } from '../repair.ts';
 import type { ContainerTarget, Target } from '../steps/base.ts';
 import type { Step } from '../steps/step.ts';
-import { imageOf, usableNode, type Facts } from './facts.ts';
+import { formerControlPlanes, imageOf, usableNode, type Facts } from './facts.ts';
 
 /** A risk that a step carries. The approval policy may require an approval for the risk. */
 export interface Risk {
@@ -129,10 +129,12 @@ function upgradeRisks(step: Step, { node }: Target, facts: Facts): Risk[] {
   return [{ risk: 'version-upgrade', subject, because: `${target} goes from ${from} to ${to}` }];
 }
 
+/** Former control planes count only if no declared control plane has the component, as when the only control plane is replaced. */
 function otherVersionOnControlPlanes(facts: Facts, component: Component, to: string | undefined): string | undefined {
-  return controlPlanes(facts.declaration)
-    .map(({ name }) => versionOf(imageOf(facts, usableNode(facts, name)?.containers[component])))
-    .find((version) => version !== undefined && version !== to);
+  const versionsOn = (nodes: (ObservedNode | undefined)[]) =>
+    nodes.flatMap((seen) => versionOf(imageOf(facts, seen?.containers[component])) ?? []);
+  const declared = versionsOn(controlPlanes(facts.declaration).map(({ name }) => usableNode(facts, name)));
+  return (declared.length > 0 ? declared : versionsOn(formerControlPlanes(facts))).find((version) => version !== to);
 }
 
 function replacedComponent(step: Step): Component | undefined {

@@ -2,6 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 import { converged, declare, declareInstead, requireObservedNode } from './testing/fleet.ts';
+import { risksOf } from './risk.ts';
+import { resized } from './testing/membership.ts';
 import { steps } from './testing/decided.ts';
 import {
   all,
@@ -20,6 +22,15 @@ import {
 
 const allNodes = ['cp-1', 'cp-2', 'cp-3', 'worker-1', 'worker-2', 'worker-3'];
 const controlPlanes = allNodes.slice(0, 3);
+
+/** Replaces the flag that makes the node's kubelet outdated with another flag. */
+const withFlag =
+  (name: string, flag: string): Change =>
+  (facts) => {
+    const { kubelet } = requireObservedNode(facts, name).containers;
+    if (kubelet?.spec !== undefined) kubelet.spec = kubelet.spec.replace('--old=true', flag);
+    return facts;
+  };
 
 describe('kubelets', () => {
   test.each<[question: string, change: Change, expected: string[]]>([
@@ -57,6 +68,11 @@ describe('kubelets', () => {
       'a worker’s kubelet was already crashing: a healthy node is the canary, and the broken node does not delay the rollout',
       all(outdated('kubelet', ...allNodes), crashLooping('kubelet', 'worker-1')),
       ['run kubelet on cp-1 (restart)'],
+    ],
+    [
+      'the declaration is corrected after a canary has failed: the same node is the canary again',
+      all(outdated('kubelet', ...allNodes), crashLooping('kubelet', 'cp-2'), withFlag('cp-2', '--mistake')),
+      ['run kubelet on cp-2'],
     ],
     [
       'once the new spec is healthy on one node, a crashing kubelet is updated together with the others',
@@ -238,10 +254,30 @@ describe('the only control plane becomes a worker, and another node takes its pl
     expect(stops(afterSwap())).toEqual([]);
   });
 
+  test('rivers keeps pointing to the old API server until the new one is healthy', () => {
+    expect(steps(afterSwap()).join()).not.toContain('run rivers');
+  });
+
+  test('the new control plane gets no other etcd version without an approval', () => {
+    const facts = afterSwap();
+    const { declaration } = facts;
+    const images = { ...declaration.images, etcd: 'quay.io/coreos/etcd:v3.6.99' };
+    const step = { kind: 'add-etcd-member', target: { node: 'worker-1', because: '' }, disruption: 'none' } as const;
+    expect(risksOf(step, step.target, { ...facts, declaration: { ...declaration, images } })).toMatchObject([
+      { risk: 'version-upgrade' },
+    ]);
+  });
+
   test('its scheduler is stopped once the new one is healthy', () => {
     const facts = afterSwap();
     const scheduler = requireObservedNode(facts, 'cp-1').containers['kube-scheduler'];
     Object.assign(requireObservedNode(facts, 'worker-1').containers, { 'kube-scheduler': scheduler });
     expect(stops(facts)).toEqual(['stop kube-scheduler on cp-1 (restart)']);
   });
+});
+
+test('the schedulers of departing control planes keep running while the remaining ones keep crashing (A-04)', () => {
+  const planned = steps(crashLooping('kube-scheduler', ...controlPlanes)(resized({ from: 5, to: 3 }))).join();
+  expect(planned).not.toContain('stop kube-scheduler');
+  expect(steps(resized({ from: 5, to: 3 })).join()).toContain('stop kube-scheduler');
 });

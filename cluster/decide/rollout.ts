@@ -44,7 +44,13 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
   const missing = eligible.filter((one) => isMissing(one) && !blocked.has(one));
   const downWithOldSpec = eligible.filter(isDownWithOldSpec);
   const unproven = whyUnproven(placements);
-  const replacements = selectReplacements({ placements, missing, unproven, ...limits });
+  const failedCanaries = downWithOldSpec.filter((one) => !blocked.has(one) && isFailedCanary(one, placements));
+  const replacements = selectReplacements({
+    placements,
+    missing: [...missing, ...failedCanaries],
+    unproven,
+    ...limits,
+  });
   const waitsForCanary =
     unproven !== undefined || (replacements.now.length > 0 && !placements.some(isHealthyWithWantedSpec));
   const toCreate = waitsForCanary ? missing : [...missing, ...downWithOldSpec.filter((one) => !blocked.has(one))];
@@ -86,6 +92,13 @@ const stepIfAnyTargets = (one: RunComponent | StartComponent): Step[] => (one.ta
 const isDownWithOldSpec = (one: Placement): boolean =>
   one.drift !== undefined && !isRunning(one.condition) && one.condition !== 'dead';
 
+/**
+ * Whether the container keeps crashing with an old spec that is healthy nowhere. It tries the next spec first, so that a second mistake in
+ * the declaration does not break a second node. A container that crashes with the same spec as healthy ones has a fault of its own.
+ */
+const isFailedCanary = (one: Placement, all: Placement[]): boolean =>
+  isCrashLoop(one) && !all.some(({ condition, drift }) => condition === 'healthy' && drift === one.drift);
+
 const isMissing = ({ condition }: Placement): boolean => condition === 'absent' || condition === 'dead';
 
 /** Whether the component is down on this node and its next start would use the wanted spec. */
@@ -121,6 +134,7 @@ const isHealthyWithWantedSpec = (one: Placement): boolean => hasWantedSpec(one) 
 
 interface ReplacementInput extends RolloutLimits {
   placements: Placement[];
+  /** Containers that are recreated before any running one, because they don't work anyway. */
   missing: Placement[];
   unproven: string | undefined;
 }

@@ -45,6 +45,7 @@ function stopOnDepartingNodes(facts: Facts): Step[] {
       : [],
   );
   return controlPlaneComponents.flatMap((component): Step[] => {
+    if (leaving.length === 0 || (component !== 'kube-apiserver' && !hasSuccessor(facts, component))) return [];
     const targets = leaving.flatMap(({ node, containers }) => {
       const container = containers[component];
       if (container?.spec === undefined) return [];

@@ -125,7 +125,9 @@ export function whyNotConverged(world: World, specCache: SpecCache): string | un
  */
 export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): string | undefined {
   const declaration = newestDeclaration(world);
-  // If no declared control plane has joined etcd yet, there is no declared API server, and all work depends on the rejected change.
+  const down = voters(world).find(({ node }) => isNeedlesslyDown(world, hostOf(world, node), 'etcd'));
+  if (down) return `the voter on ${down.node} does not serve`;
+  // Until a declared control plane has joined etcd, there is no declared API server, which rivers, kubelets and labels wait for.
   if (!voters(world).some(({ node }) => isControlPlane(declaration, node))) return undefined;
   for (const node of declaration.nodes) {
     const host = hostOf(world, node.name);
@@ -137,8 +139,7 @@ export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): str
     if (labels && Object.entries(node.labels).some(([key, value]) => labels[key] !== value))
       return `${node.name} lacks a label`;
   }
-  const down = voters(world).find(({ node }) => isNeedlesslyDown(world, hostOf(world, node), 'etcd'));
-  return down && `the voter on ${down.node} does not serve`;
+  return undefined;
 }
 
 /**

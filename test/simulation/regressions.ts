@@ -47,6 +47,7 @@ export const regressions = [
   [1_000_011_973, 'a stopped API server was started with its old spec, although newer components were running'],
   [1_000_012_753, 'the API server of a new control plane was created two minors ahead of the others'],
   [1_000_023_064, 'a stopped controller manager was started with its old spec, which was newer than an API server'],
+  [1_000_043_423, 'a second crashing spec was tried on a healthy node, although the first canary was still crashing'],
   [1_000_020_021, 'the only remaining API server was replaced while it was unknown where clients were sent'],
   [
     1_000_010_110,
