@@ -30,19 +30,19 @@ export interface Alarms {
 }
 
 /**
- * Collects alarms and wakes the cluster's workflow. The first alarms with a given key wake the workflow at once. Further alarms with that
- * key are delayed more and more, so that a crash loop does not cause endless reconciliation.
+ * Collects alarms and wakes the cluster's workflow. The first four alarms with a given key wake the workflow at once. Further alarms with
+ * that key are delayed more and more, so that a crash loop does not cause endless reconciliation.
  */
 export function createAlarms(wake: (because: string) => void, now: () => number = Date.now): Alarms {
   const histories = new Map<string, AlarmHistory>();
   const startedAt = new Map<string, number>();
   const pendingReasons = new Map<string, string>();
   let timer: NodeJS.Timeout | undefined;
-  let due = Infinity;
+  let timerDueAt = Infinity;
 
   const fire = () => {
     timer = undefined;
-    due = Infinity;
+    timerDueAt = Infinity;
     const reasons = [...new Set(pendingReasons.values())];
     pendingReasons.clear();
     const suffix = reasons.length > 3 ? ` and ${reasons.length - 3} more` : '';
@@ -60,9 +60,9 @@ export function createAlarms(wake: (because: string) => void, now: () => number 
       histories.set(key, { raised: history.raised + 1, lastAt: now() });
       pendingReasons.set(key, because);
       const fireAt = now() + delayAfter(history.raised);
-      if (fireAt >= due) return;
+      if (fireAt >= timerDueAt) return;
       clearTimeout(timer);
-      due = fireAt;
+      timerDueAt = fireAt;
       timer = setTimeout(fire, Math.max(0, fireAt - now()));
       timer.unref();
     },

@@ -27,8 +27,8 @@ export interface RestorePorts extends DownloadPorts {
 type ExistingEtcdRecord = Exclude<EtcdRecord, { state: 'never' }>;
 
 /**
- * Creates the activity that requests a restore. The activity only writes the request into the cluster's etcd record in the store. The next
- * operation carries out the restore, and a later operation can resume it.
+ * Creates the activity that requests a restore. The activity only writes the request into the cluster's `EtcdRecord`, in the management
+ * etcd. The next operation carries out the restore, and a later operation can resume it.
  */
 export function restoreActivities(ports: RestorePorts): RestoreActivities {
   return {
@@ -40,7 +40,7 @@ export function restoreActivities(ports: RestorePorts): RestoreActivities {
   };
 }
 
-/** Begins a restore from the bucket. The downloaded snapshot is kept until the restore is done or refused. */
+/** Begins a restore from a snapshot in the S3 bucket. The downloaded snapshot is kept until the restore is done or refused. */
 async function beginFromBucket(ports: RestorePorts, declaration: Declaration, order: RestoreOrder): Promise<void> {
   const { cluster } = order;
   const place = locationOfLocalPath(pathOfDownload(ports, declaration, order.place));
@@ -82,7 +82,7 @@ async function recordRestoreRequest(
   // Acquiring a new fencing epoch locks out running operations, whose changes would be lost in the restore.
   const epoch = await store.epochs.acquire(cluster);
   const { token, memberships } = newBootstrapRecord(declaration);
-  const restored: EtcdRecord = {
+  const requested: EtcdRecord = {
     state: 'started',
     token,
     memberships: { ...formerMemberships(declaration, etcdRecord), ...memberships },
@@ -94,7 +94,7 @@ async function recordRestoreRequest(
       before: preRestoreDirectories(etcdRecord),
     },
   };
-  await store.records.putEtcdRecord(cluster, restored, { version, epoch });
+  await store.records.putEtcdRecord(cluster, requested, { version, epoch });
 }
 
 /** Marks the members on former control planes as removed. They are cleaned up once their nodes are reachable. */
@@ -115,7 +115,7 @@ function preRestoreDirectories({ state, memberships, restore }: ExistingEtcdReco
 
 interface QuorumCheck {
   order: Omit<RestoreOrder, 'place' | 'by'>;
-  /** The cluster's etcd record, as read from the store. */
+  /** The cluster's `EtcdRecord`, as read from the management etcd. */
   known: ExistingEtcdRecord;
 }
 
@@ -142,11 +142,11 @@ async function observeRestoreFacts(
 ): Promise<RestoreFacts> {
   const { loss, lost = [] } = order;
   const commonFacts = { snapshotRevision: undefined, currentRevision: undefined, loss };
-  const { running, silent } = await runningMembers(ports, declaration, lost);
+  const { running, silent: unreachable } = await runningMembers(ports, declaration, lost);
   const etcd = await ports.etcd.observe(await etcdAccessOf(ports, declaration));
   const voters = etcd.state === 'observed' ? countLiveVoters(etcd.members, running) : undefined;
-  if (silent.length > 0 && (voters === undefined || voters.synced < quorum(voters.total)))
-    throw unreachableControlPlanesError(declaration.name, silent, lost);
+  if (unreachable.length > 0 && (voters === undefined || voters.synced < quorum(voters.total)))
+    throw unreachableControlPlanesError(declaration.name, unreachable, lost);
   if (voters !== undefined) return { ...commonFacts, voters };
   const total = Object.values(known.memberships).filter(({ state }) => state !== 'removed').length;
   // If a majority of the members is running but can't be queried, etcd may still have a quorum, so a person has to check first. The

@@ -54,8 +54,8 @@ export interface ObservedNode {
   /** Our containers, by component. A missing key means that the component has no container. */
   containers: Partial<Record<Component, ContainerObservation>>;
   /**
-   * Result of the preflight check: `passed`, a list of unmet requirements, or `unknown` while the node has no file container. That
-   * helper container, through which we access the node's files, is created only after the check has passed.
+   * Result of the preflight check: `passed`, a list of unmet requirements, or `unknown`. An observation does not run the check. It
+   * reports `passed` if the node has this cluster's file container, which is created only after the check has passed.
    */
   preflight: 'unknown' | 'passed' | string[];
   /** State of the node's etcd data directory. Only read if the node's etcd member is not in sync. */
@@ -117,8 +117,8 @@ export interface EtcdMember {
   /** Applied raft index of the member. */
   appliedIndex?: string;
   /**
-   * Seconds for which the member has been continuously in sync, or continuously out of sync. The count restarts when an interruption is
-   * observed or the set of voters changes.
+   * Seconds for which the member has been continuously in sync, or continuously out of sync. For a member in sync, the count also
+   * restarts when the member list changes, or after a long gap between two observations.
    */
   sinceSeconds?: number;
   alarms: string[];
@@ -213,9 +213,7 @@ export interface NodeLease {
   at: string;
 }
 
-/**
- * Record of abandoned attempts at a reboot or repair.
- */
+/** Why and until when a reboot or repair is postponed, after an attempt was abandoned. */
 export interface Postponement {
   /** Number of abandoned attempts. */
   times: number;

@@ -6,7 +6,7 @@ import { addressesOf } from './addresses.ts';
 import { pathsOf } from './state.ts';
 import { linkPrograms, withNode } from './up.ts';
 
-test('an added node is recorded with the requested system and setup', () => {
+test('an added node is recorded with the requested operating system and setup', () => {
   const labBase = { ...addressesOf({ slot: 7 }), name: 'mixed', slot: 7, bridge: 'ckbabc', cgroup: 'cke-lab-abc' };
   const lab = withNode({ ...labBase, nodes: [] }, 'cp-1');
   const updatedLab = withNode(lab, 'cp-2', { system: 'forky', setup: 'as-installed' });
@@ -16,7 +16,7 @@ test('an added node is recorded with the requested system and setup', () => {
   ]);
 });
 
-test('the lab’s program links stay valid when up runs again with those links on PATH', () => {
+test('the lab’s program links stay valid when `lab up` runs again with those links on PATH', () => {
   const directory = mkdtempSync(join(tmpdir(), 'lab-'));
   try {
     const paths = pathsOf(directory);

@@ -8,7 +8,7 @@ interface KmsVersionCheck {
   declaration: Declaration;
   /** Version of the transit key; vault-kms reports it as the key id. */
   version: number;
-  /** Control planes that need not know this version, because a person has excluded them. */
+  /** Control planes that are not checked, because a person has excluded them from the key change. */
   without: readonly string[];
   kubernetes: Pick<Kubernetes, 'kmsKeyId'>;
   credentials: OwnCredentials;

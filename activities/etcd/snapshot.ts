@@ -93,7 +93,7 @@ export async function takeSnapshot(input: TakeSnapshotInput): Promise<Snapshot> 
   }
 }
 
-/** Deletes the oldest snapshots beyond `keep`, and returns their paths. Also deletes files that crashed workers left behind. */
+/** Deletes the oldest snapshots beyond `keep`, and returns their paths. Also deletes files left behind by a crashed worker. */
 async function pruneLocalSnapshots(clusterDirectory: string, keep: number): Promise<string[]> {
   const names = (await readdir(clusterDirectory)).toSorted();
   const snapshotNames = names.filter((name) => name.endsWith('.db'));

@@ -59,14 +59,14 @@ export async function dial(options: DialOptions): Promise<DialResult> {
       handshake(options, { algorithms, stream, releaseSlot }),
     );
     if ('client' in result) return result;
-    if (result.other !== undefined) presentedKeys.push(result.other);
+    if (result.unexpectedKey !== undefined) presentedKeys.push(result.unexpectedKey);
   }
   const want = describePolicy(policy);
   throw hostKeyChanged(target, { got: presentedKeys.join(', ') || 'no host key of the known type', want });
 }
 
-/** A successful login, or a host key mismatch. `other` is the fingerprint of the unexpected key, if the server presented one. */
-type Handshake = DialResult | { other: string | undefined };
+/** A successful login, or a host key mismatch. `unexpectedKey` is the fingerprint of the server's key, if it presented one. */
+type Handshake = DialResult | { unexpectedKey: string | undefined };
 
 /** A login releases its queue slot if the server sends nothing for this long, so that other logins are not delayed. */
 const releaseSlotAfterMs = 500;
@@ -92,8 +92,8 @@ function handshake(
     const fail = (error: Error & { level?: string }) => {
       client.destroy();
       sock.destroy();
-      if (hostKey !== undefined && !acceptsHostKey(policy, hostKey)) resolve({ other: fingerprintOf(hostKey) });
-      else if (/no matching host key/.test(error.message)) resolve({ other: undefined });
+      if (hostKey !== undefined && !acceptsHostKey(policy, hostKey)) resolve({ unexpectedKey: fingerprintOf(hostKey) });
+      else if (/no matching host key/.test(error.message)) resolve({ unexpectedKey: undefined });
       else if (isClosedBeforeBanner(greeting, error))
         reject(lastRefusal ?? closedBeforeBannerError(target, greeting || error.message));
       else reject(loginError(target, error));

@@ -8,15 +8,15 @@ const bridge = `  kubelet:
 const cilium = `  kubelet:
     cni_conf_file: {name: 10-a.conf, content: '{"name": "a", "type": "cilium-cni"}'}`;
 
-interface Node {
+interface NodeSetup {
   options?: string;
   /** The programs that already exist in /opt/cni/bin. */
   programs: string[];
-  registry?: 'out of reach';
+  registry?: 'unreachable';
 }
 
 /** The actions taken on a node before its kubelet starts. */
-async function actionsOn({ options = '', programs, registry }: Node): Promise<string[]> {
+async function actionsOn({ options = '', programs, registry }: NodeSetup): Promise<string[]> {
   const declaration = declare({ workers: 1, options });
   const actions: string[] = [];
   const place = {
@@ -24,7 +24,7 @@ async function actionsOn({ options = '', programs, registry }: Node): Promise<st
     node: declaration.nodes[0]!,
     docker: { hasImage: async () => false },
     pull: async (image: string) => {
-      if (registry === 'out of reach')
+      if (registry === 'unreachable')
         throw new CkeError({ code: 'ImageMissing', message: `there is no ${image}`, remedy: 'retry' });
       actions.push('pull');
     },
@@ -41,17 +41,17 @@ async function actionsOn({ options = '', programs, registry }: Node): Promise<st
   return actions;
 }
 
-const installed = ['pull', declare().images['cni-plugins']];
+const pullAndInstall = ['pull', declare().images['cni-plugins']];
 const bridgePrograms = ['loopback', 'bridge', 'host-local'];
 
 describe('installing CNI programs on a node', () => {
-  test.each<[string, Node, unknown[]]>([
-    ['installed on a fresh node', { programs: [] }, installed],
+  test.each<[string, NodeSetup, unknown[]]>([
+    ['installed on a fresh node', { programs: [] }, pullAndInstall],
     ['not installed on a node that has loopback, the program that the runtime needs', { programs: ['loopback'] }, []],
     [
       'installed on a node that lacks a declared program',
       { options: bridge, programs: ['loopback', 'bridge'] },
-      installed,
+      pullAndInstall,
     ],
     ['not installed on a node that has all declared programs', { options: bridge, programs: bridgePrograms }, []],
     [
@@ -61,12 +61,12 @@ describe('installing CNI programs on a node', () => {
     ],
     [
       'an unreachable registry is ignored if no program is declared, because a network plug-in brings its own',
-      { programs: [], registry: 'out of reach' },
+      { programs: [], registry: 'unreachable' },
       [],
     ],
     [
       'an unreachable registry is no error if all programs exist',
-      { options: bridge, programs: bridgePrograms, registry: 'out of reach' },
+      { options: bridge, programs: bridgePrograms, registry: 'unreachable' },
       [],
     ],
   ])('%s', async (_, node, expected) => {
@@ -74,7 +74,7 @@ describe('installing CNI programs on a node', () => {
   });
 
   test('if the registry is unreachable and a declared program is missing, the error names the program and the fix', async () => {
-    const refusal = await actionsOn({ options: bridge, programs: ['loopback'], registry: 'out of reach' }).catch(
+    const refusal = await actionsOn({ options: bridge, programs: ['loopback'], registry: 'unreachable' }).catch(
       (error: unknown) => error,
     );
     expect(refusal).toMatchObject({

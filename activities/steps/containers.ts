@@ -67,18 +67,19 @@ export async function replaceContainer({ place, fence, mandate }: Replacement): 
   }
   await pullImageIfMissing({ place, fence, mandate });
   if (mandate.component === 'kubelet') await ensureCniPrograms({ place, fence, mandate });
-  const readManifest = async () => {
+  // The manifest lists the digest and the certificates of the component's files on the node.
+  const readAndCheckManifest = async () => {
     const manifest = await place.files.readManifest(spec);
     if (spec.component === 'kube-apiserver' && manifest?.digest !== filesDigest(spec)) throw staleFilesError(mandate);
     return manifest;
   };
   if (existing !== undefined) {
-    // Checked before the stop as well, so that stale files don't leave the node without an API server.
-    if (spec.component === 'kube-apiserver') await readManifest();
+    // Check the files before the old container is stopped, too, so that stale files don't leave the node without an API server.
+    if (spec.component === 'kube-apiserver') await readAndCheckManifest();
     await removeOldContainer({ place, fence, mandate, spec, existing });
   }
   await fence.mayAct(mandate);
-  const manifest = await readManifest();
+  const manifest = await readAndCheckManifest();
   const labels = containerLabels({
     mandate,
     spec,

@@ -18,7 +18,7 @@ interface CertificateLogin extends LoginNetworks {
  */
 export async function ensureManagerLogin(
   call: OperatorCall,
-  { caFile, certFile, ...bound }: CertificateLogin,
+  { caFile, certFile, ...networks }: CertificateLogin,
 ): Promise<string[]> {
   const name = identityName(call.cluster);
   return [
@@ -29,7 +29,7 @@ export async function ensureManagerLogin(
         certificate: readFileSync(caFile, 'utf8').trim(),
         allowed_common_names: allowedCommonNames(certFile),
         ...workerTokenSettings,
-        ...tokenCidrSettings(bound),
+        ...tokenCidrSettings(networks),
         token_policies: [name],
       },
       what: `let the manager log in for ${call.cluster} with its certificate`,
@@ -39,8 +39,8 @@ export async function ensureManagerLogin(
 
 /**
  * Returns the common names that may log in; an empty list allows any name. deploy/three/certificates.sh issues one certificate per program
- * and names the worker's certificate `manager`, so only that name is allowed. Certificates from other sources have a different name on
- * each machine, so any name is allowed for them.
+ * and gives the worker the common name `manager`. If `certFile` comes from that script, only `manager` is allowed. Certificates from other
+ * sources have a different name on each machine, so any name is allowed for them.
  */
 function allowedCommonNames(certFile: string): string[] {
   const { subject, issuer } = new X509Certificate(readFileSync(certFile));

@@ -76,7 +76,7 @@ const rows: [string, Component, Record<string, string>, Record<string, string>, 
     'mounts: /data rw created added',
   ],
   [
-    'an upstream',
+    'the control planes (the upstreams of rivers)',
     'rivers',
     nodes(cp(1)),
     nodes(cp(1), cp(2), cp(3)),
@@ -96,7 +96,7 @@ test.each(rows)('the drift explanation, if any, for a change of %s', (_, compone
   expect(explainDrift(specOf(component, after), label)).toBe(expected);
 });
 
-test('kube-proxy of an earlier release is recreated because its root filesystem was read-only', () => {
+test('a kube-proxy container from an earlier release of this program is recreated because its root filesystem is read-only', () => {
   const wanted = specOf('kube-proxy', {});
   const { root_filesystem: _, ...container } = wanted.container;
   expect(explainDrift(wanted, canonicalJson({ ...wanted, container }))).toBe('root_filesystem: read-only → writable');

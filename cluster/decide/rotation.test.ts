@@ -51,10 +51,10 @@ function componentsToChange(of: Rotatable, before: Declaration, stage: RotationS
   const declaration = inStage(of, stage);
   const { observation } = redeclared(before, declaration);
   const obstacles = rotationStageObstacles({ declaration, observation, of, rotation: { ...startedRotation, stage } });
-  return [...new Set(obstacles.map(({ component = 'time' }) => component))].sort();
+  return [...new Set(obstacles.map(({ component = 'no component' }) => component))].sort();
 }
 
-const api: Component[] = ['kube-apiserver'];
+const apiServer: Component[] = ['kube-apiserver'];
 const kubernetesCaUsers: Component[] = [
   'kube-apiserver',
   'kube-controller-manager',
@@ -66,9 +66,12 @@ const kubernetesCaUsers: Component[] = [
 
 describe('which components does a stage change?', () => {
   test.each<[Rotatable, Record<'trust-both' | 'reissue' | 'drop-old', Component[]>]>([
-    ['server', { 'trust-both': ['etcd-rivers', ...api], reissue: ['etcd'], 'drop-old': ['etcd-rivers', ...api] }],
+    [
+      'server',
+      { 'trust-both': ['etcd-rivers', ...apiServer], reissue: ['etcd'], 'drop-old': ['etcd-rivers', ...apiServer] },
+    ],
     ['etcd-peer', { 'trust-both': ['etcd'], reissue: ['etcd'], 'drop-old': ['etcd'] }],
-    ['etcd-client', { 'trust-both': ['etcd'], reissue: ['etcd-rivers', ...api], 'drop-old': ['etcd'] }],
+    ['etcd-client', { 'trust-both': ['etcd'], reissue: ['etcd-rivers', ...apiServer], 'drop-old': ['etcd'] }],
     [
       'kubernetes',
       {
@@ -77,9 +80,12 @@ describe('which components does a stage change?', () => {
         'drop-old': kubernetesCaUsers,
       },
     ],
-    ['kubernetes-aggregation', { 'trust-both': api, reissue: api, 'drop-old': api }],
+    ['kubernetes-aggregation', { 'trust-both': apiServer, reissue: apiServer, 'drop-old': apiServer }],
     ['kubernetes-webhook', { 'trust-both': [], reissue: [], 'drop-old': [] }],
-    [tokenSigner, { 'trust-both': api, reissue: [...api, 'kube-controller-manager'], 'drop-old': api }],
+    [
+      tokenSigner,
+      { 'trust-both': apiServer, reissue: [...apiServer, 'kube-controller-manager'], 'drop-old': apiServer },
+    ],
     // Only Vault trusts this CA, so no component's trust changes: see activities/rotation-holders.ts.
     [kmsPluginAuthority, { 'trust-both': [], reissue: ['vault-kms'], 'drop-old': [] }],
   ])('%s', (of, wanted) => {
@@ -89,7 +95,7 @@ describe('which components does a stage change?', () => {
     expect(componentsToChange(of, inStage(of, 'reissue'), 'drop-old')).toEqual(wanted['drop-old']);
   });
 
-  test('the first rotation also changes components that hold a certificate, because their spec now names the old CA as issuer', () => {
+  test('a CA’s first rotation also changes the holders of its certificates, because it adds the old issuer to their spec', () => {
     expect(componentsToChange('server', declare(), 'trust-both')).toEqual(['etcd', 'etcd-rivers', 'kube-apiserver']);
   });
 
@@ -114,7 +120,7 @@ describe('ordinary reconcile rounds carry out a stage', () => {
 });
 
 test.each(rotatables.filter((of) => of !== 'kubernetes-webhook'))(
-  'rolling back %s: a component with the previous stage’s spec blocks the stage, because it may already hold the new files',
+  'rolling back %s from reissue: a component with the trust-both spec is an obstacle, because it may already hold the new files',
   (of) => {
     const before = inStage(of, 'trust-both');
     const rolledBack =

@@ -123,7 +123,7 @@ describe('the CA of the KMS plugins is rotated with the worker’s own AppRole',
     await Promise.all([old, fresh].map((one) => one.remove()));
   });
 
-  test('an init during the rotation changes nothing', async () => {
+  test('running init during the rotation changes nothing', async () => {
     expect((await initialise('alpha')).changes).toEqual([]);
     expect(await driftReasons()).toEqual([]);
   });
@@ -151,7 +151,7 @@ describe('the CA of the KMS plugins is rotated with the worker’s own AppRole',
     expect([await driftReasons(), await loginStatuses('root-1', 'root-2')]).toEqual([[], [400, 200]]);
   });
 
-  test('at the end Vault has the new CA only, and init finds everything in place', async () => {
+  test('at the end Vault has the new CA only, and running init changes nothing', async () => {
     const { from, to } = rotation();
     await vault.retireIssuer({ cluster: 'alpha', of, name: from, successor: to });
     expect(await caBundleOf('alpha')).toBe(
@@ -163,7 +163,7 @@ describe('the CA of the KMS plugins is rotated with the worker’s own AppRole',
   });
 });
 
-describe('the CA rotation is reversed', () => {
+describe('the CA rotation is rolled back', () => {
   const { begin, driftReasons, syncTrust, advance, rollBack, loginStatuses, rotation } = rotationDriver('beta');
 
   test('during reissue: both CAs are accepted until all certificates are from the old CA again, then the new CA is refused', async () => {

@@ -44,7 +44,7 @@ describe('names outside of the cluster', () => {
   afterAll(() => stopUpstream());
 
   test('changed dns_servers take effect on every node without a restart of any DNS pod', async () => {
-    const restarts = async () =>
+    const podUidsAndRestarts = async () =>
       (await runningPods('cke.cybozu.com/appname=node-dns', 'kube-system'))
         .map(({ metadata: { uid }, status: { containerStatuses } }) =>
           [uid, ...containerStatuses.map(({ restartCount }) => restartCount)].join(' '),
@@ -53,7 +53,7 @@ describe('names outside of the cluster', () => {
     await apply(writeDeclaration());
     // Use a new name for each run, because the caches remember the names of earlier runs.
     const externalName = `www-${Date.now()}.example.org`;
-    const before = await restarts();
+    const before = await podUidsAndRestarts();
     expect(
       await lookUp(await firstDnsClientPod(), externalName),
       'no upstream DNS server is declared yet',
@@ -74,7 +74,7 @@ describe('names outside of the cluster', () => {
       expect(found.addresses).toEqual([externalAddress]);
     }
     printMeasurement('new dns_servers in effect on all nodes', `${seconds(performance.now() - begun)} after apply`);
-    expect(await restarts()).toEqual(before);
+    expect(await podUidsAndRestarts()).toEqual(before);
   });
 });
 
@@ -99,7 +99,7 @@ describe('the DNS caches export Prometheus metrics', () => {
 describe('CoreDNS is scaled to zero and then restored', () => {
   const coreDnsDeployment = ['--namespace', 'kube-system', 'deployment/cluster-dns'];
 
-  test('names that were queried before still resolve; reconcile reverts the edited field and nothing else', async () => {
+  test('names that were queried before still resolve; reconcile restores the replicas and keeps a label that a user added', async () => {
     const pod = await firstDnsClientPod();
     await untilResolved(pod, serviceDnsName('kubernetes'));
     await run('cke-client', 'pause', '--cluster', cluster, '--reason', 'a test without CoreDNS');
@@ -115,7 +115,7 @@ describe('CoreDNS is scaled to zero and then restored', () => {
       '--for=delete',
       '--timeout=120s',
     );
-    // Wait until short-lived cache entries have expired; CoreDNS's TTL is 5 seconds.
+    // Wait until the cached answer has expired (CoreDNS's TTL is 5 seconds). The node's DNS cache must still serve the expired answer.
     await new Promise((resolve) => setTimeout(resolve, 8_000));
     expect((await untilResolved(pod, serviceDnsName('kubernetes'))).addresses).toEqual(['10.96.0.1']);
     const neverAsked = 'cluster-dns.kube-system.svc.cluster.local';

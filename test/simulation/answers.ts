@@ -6,19 +6,19 @@ import { pick } from './schedules.ts';
 const person = 'somebody';
 
 /**
- * Plays one of three events: a person answers a pending approval request, an open request expires, or an approval is replayed for any
- * request, even for a closed request.
+ * Plays one of three events: a person answers an unanswered approval request, an open request (answered or not) expires, or an approval
+ * is sent for any request, even for a closed request.
  */
 export function playApprovalEvent(world: World, choice: number): void {
   const open = world.approvals.filter((record) => isApprovalLive(world, record));
-  const waiting = open.filter((record) => record.answer === undefined);
+  const unanswered = open.filter((record) => record.answer === undefined);
   const event = pick(
     ['approved', 'approved', 'approved', 'approved', 'rejected', 'expired', 'replayed'] as const,
     choice,
   );
-  const pool = event === 'expired' ? open : event === 'replayed' ? world.approvals : waiting;
-  if (pool.length === 0) return;
-  const record = pick(pool, choice >> 3);
+  const candidates = event === 'expired' ? open : event === 'replayed' ? world.approvals : unanswered;
+  if (candidates.length === 0) return;
+  const record = pick(candidates, choice >> 3);
   if (event === 'expired') expire(world, record);
   else answer(world, record, { answer: event === 'rejected' ? 'rejected' : 'approved', by: person });
 }

@@ -19,8 +19,8 @@ const fleets: Fleet[] = [
 ];
 
 /**
- * The first seed that uses an "upkeep" fleet, whose versions and roles change. Smaller seeds never use these fleets, so that they still
- * reproduce the bugs they once found.
+ * Seeds from this number up simulate version upgrades and changes of node roles. Smaller seeds don't, so that the regression seeds still
+ * reproduce their bugs.
  */
 export const firstUpkeepSeed = 1_000_000_000;
 
@@ -35,7 +35,7 @@ const allApprovalReasons: ApprovalReason[] = [
   'version-upgrade',
 ];
 
-const upkeepFleets: Fleet[] = [
+const upgradeFleets: Fleet[] = [
   { shape: { controlPlanes: 3, workers: 2, spares: 1, spareMasters: 1, ...olderVersions }, from: 'converged' },
   { shape: { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 3, ...olderVersions }, from: 'converged' },
   {
@@ -69,4 +69,4 @@ const upkeepFleets: Fleet[] = [
   },
 ];
 
-export const fleetOf = (seed: number): Fleet => pick(isUpkeepSeed(seed) ? upkeepFleets : fleets, seed);
+export const fleetOf = (seed: number): Fleet => pick(isUpkeepSeed(seed) ? upgradeFleets : fleets, seed);

@@ -8,8 +8,9 @@ import type { LabNode } from '../../lab/lab-node.ts';
 /** One request by a client that retries if its connection breaks. */
 export interface RiversRequest {
   readonly kind: 'write' | 'read';
-  /** Milliseconds since 1970. */
+  /** When the request began, in milliseconds since 1970. */
   readonly at: number;
+  /** Duration of the request, including all attempts. */
   readonly milliseconds: number;
   /** `failed` means that no attempt got the expected answer. */
   readonly outcome: 'ok' | 'failed';

@@ -20,12 +20,12 @@ export function nodes(...entries: string[]): { nodes: string } {
   return { nodes: `nodes:\n${entries.map((entry) => `  - {${entry}}`).join('\n')}` };
 }
 
-/** Builds a `nodes` field with one control plane, and one worker that has exactly the given fields. */
+/** Builds a `nodes` field with one control plane, and one worker node that has exactly the given fields. */
 export function worker(fields: string): { nodes: string } {
   return nodes('address: 10.0.0.11, hostname: cp-1, user: cke, control_plane: true', fields);
 }
 
-/** Builds a `nodes` field with the given numbers of control planes and workers. */
+/** Builds a `nodes` field with the given numbers of control planes and worker nodes. */
 export function fleet(controlPlanes: number, workers = 0): { nodes: string } {
   const line = (index: number) =>
     `address: 10.0.0.${index + 1}, user: cke${index < controlPlanes ? ', control_plane: true' : ''}`;

@@ -52,7 +52,7 @@ test('changing the upstream DNS server changes both DNS ConfigMaps, but no pod s
   expect(changed.map(objectKey)).toEqual(['ConfigMap/kube-system/cluster-dns', 'ConfigMap/kube-system/node-dns']);
 });
 
-test('dns_exporter adds a container that declares no port, so that an old and a new pod fit on one node', () => {
+test('dns_exporter adds a container that declares no port, so that an old and a new pod can share a node during a rollout', () => {
   const withExporter = accepted(document({ ...fleet(3, 2), dns: 'dns_exporter: true' }));
   const exporterObjects = builtInObjects({ declaration: withExporter, upstreams: [] });
   const daemonSetJson = (all: typeof objects) => JSON.stringify(all.find(({ kind }) => kind === 'DaemonSet'));

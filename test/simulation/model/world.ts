@@ -21,6 +21,7 @@ export interface World {
   kubernetes: ModelKubernetesState;
   /** The content of the management etcd. Records are replaced instead of mutated, so values that were already read do not change. */
   records: ClusterRecords;
+  /** The version of `records.etcd`. Each write increments it. */
   recordVersion: number;
   /** Approval requests and their answers, which are also stored in the management etcd. */
   approvals: ApprovalRecord[];
@@ -59,7 +60,7 @@ export interface Host {
   /** etcd data directories by name. */
   directories: Map<string, EtcdDisk>;
   cniConfiguration?: string;
-  /** The published file sets. Used only when `World.files` is 'looked into'. */
+  /** The files that are installed for each component. Used only when `World.files` is 'looked into'. */
   fileSets: Map<Component, InstalledSet>;
 }
 
@@ -97,7 +98,7 @@ export interface EtcdDisk {
 
 /** The true state of the etcd cluster, modelled as log indices only. Messages between members are not simulated. */
 export interface ModelEtcdState {
-  /** Undefined until the first member came up. */
+  /** etcd's initial cluster token. Undefined until the first member has started. */
   token: string | undefined;
   members: ModelMember[];
   leader: string | undefined;
@@ -105,8 +106,8 @@ export interface ModelEtcdState {
   acknowledged: number;
   authentication: 'enabled' | 'disabled';
   /**
-   * etcd's cluster version: the oldest member version at the last time when all members were up. An etcd of an older minor version
-   * can't read the data.
+   * etcd's cluster version: the lowest version among the members. It is updated only while all members are up. An etcd of an older minor
+   * version can't read the data.
    */
   agreedVersion?: Version;
 }

@@ -27,7 +27,7 @@ const convergenceSeconds = 900;
 
 /**
  * A schedule's entries are integers below this limit. `entry % 48` selects the kind of event, and `entry / 48` is the event's parameter.
- * For a `fleet` event, that parameter is itself an entry of a schedule without rotations.
+ * For an ordinary cluster event (the kind `fleet`), the parameter is decoded like an entry of a schedule without rotations.
  */
 const entryLimit = 48 * 24 * 4096;
 
@@ -43,13 +43,13 @@ interface RotationScheduleInput {
 
 /** Plays one schedule of faults and operator actions during CA and key rotations, then ends the faults and waits for convergence. */
 export async function runRotationSchedule({ schedule, specCache }: RotationScheduleInput): Promise<ScheduleResult> {
-  const [first = 0, ...rest] = schedule;
-  const shape = pick(shapes, first);
-  const scene = await createScene({ shape, seed: first, specCache });
+  const [seed = 0, ...entries] = schedule;
+  const shape = pick(shapes, seed);
+  const scene = await createScene({ shape, seed, specCache });
   const { world } = scene.simulation;
   await new Promise((resolve) => setImmediate(resolve));
-  scene.campaigns.start(pick([...rotatables, 'secrets', 'secrets', 'secrets'], first));
-  for (const entry of rest) {
+  scene.campaigns.start(pick([...rotatables, 'secrets', 'secrets', 'secrets'], seed));
+  for (const entry of entries) {
     await playRotationEvent(scene, shape, entry);
     await settle(scene.simulation);
     if (world.violations.length > 0) break;
@@ -89,7 +89,7 @@ async function converge(scene: RotationScene): Promise<void> {
   if (leftover !== undefined) recordViolation(world, 'C-01', `all campaigns have ended, but ${leftover}`);
 }
 
-/** Declares the KMS plugin again if it was removed while API servers still need it. The blocker tells operators to do the same. */
+/** Declares the KMS plugin again if it was removed while API servers still need it. A real operator is told to do this by a blocker. */
 function redeclareKmsPluginIfNeeded(world: World): void {
   const { encryption } = world.records;
   if (newestDeclaration(world).secrets_encryption?.provider === 'kms') return;
