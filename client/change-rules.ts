@@ -6,7 +6,7 @@ import type { Session } from './session.ts';
 
 /**
  * Returns the reasons to refuse a change of the declaration, or an empty list if the change is acceptable. If a rule depends on the live
- * state of the cluster, a worker is asked to observe the cluster.
+ * state of the cluster, a Temporal worker is asked to observe the cluster.
  */
 export function changeProblems(session: Session, change: DeclarationChange): Promise<Problem[]> {
   const cluster = change.wished.name;

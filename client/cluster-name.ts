@@ -47,7 +47,7 @@ export function requireSameClusterName({ name }: Declaration, options: ClusterOp
   });
 }
 
-/** Pure part of `chosenCluster`. */
+/** Returns `named` if it is a known cluster. If no cluster is named, returns the only known cluster. Throws otherwise. */
 export function selectCluster(named: string | undefined, known: readonly string[]): string {
   if (known.length === 0) throw noDeclaredClusterError(named);
   if (named !== undefined) return known.includes(named) ? named : unknownCluster(named, known);

@@ -1,9 +1,9 @@
 import { type Command, Help } from 'commander';
 
-/** Minimum width of the description column, in characters. With less room, descriptions are printed below their terms. */
+/** Minimum width of the description column, in characters. With less room, a description goes below its command or option. */
 const minDescriptionWidth = 34;
 
-/** Formats help for terminals that are at least 60 columns wide. */
+/** Keeps help readable in narrow terminals, down to 60 columns. */
 export function withReadableHelp(command: Command): Command {
   return command.configureHelp({
     minWidthToWrap: 20,

@@ -7,7 +7,7 @@ import { stderr } from './terminal.ts';
 
 const pollMilliseconds = 1000;
 
-/** Prints retries until the workflow has ended. Ctrl-C stops watching and prints the hint `detachHint`; the workflow keeps running. */
+/** Prints activity retries until the workflow has ended. Ctrl-C stops watching and prints `detachHint`; the workflow keeps running. */
 export async function watchRun(
   client: Client,
   handle: WorkflowHandle,

@@ -41,7 +41,7 @@ test.each([
   expect(supportOf(versionOf(version), timeOnDay('2026-12-18')).newer).toEqual(newer);
 });
 
-test('scripts get supportedUntil and daysLeft; daysLeft is absent if the end of support is unknown', () => {
+test('the result has supportedUntil and daysLeft; daysLeft is absent if the end of support is unknown', () => {
   expect(supportOf(versionOf('1.36.8'), timeOnDay('2026-12-18'))).toEqual({
     version: '1.36.8',
     supportedUntil: '2027-06-28',
@@ -76,7 +76,7 @@ test.each([
   expect(runningVersion({ nodes })).toEqual(version && versionOf(version));
 });
 
-test('if the API server’s image has no tag, the version comes from the control plane’s kubelet, not from a worker’s', () => {
+test('if the API server’s image has no tag, the version comes from the control plane’s kubelet, not from a worker node’s', () => {
   const nodes = [
     node({ kubeletVersion: 'v1.34.4', components: [apiServer({})] }),
     node({ kubeletVersion: 'v1.33.13', role: 'worker' }),

@@ -7,7 +7,7 @@ import program from '../package.json' with { type: 'json' };
 import { importsOf, loadedFrom } from './imports.ts';
 
 // Compiles the program to `build/`, from which two packages are made. The package cke-temporal uses the checkout's package.json.
-// The package cke-client uses a generated `build/package.json`, which leaves out the worker.
+// The package cke-client uses a generated `build/package.json`, which leaves out the Temporal worker.
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const build = join(root, 'build');

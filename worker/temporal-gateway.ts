@@ -50,7 +50,7 @@ export async function serveTemporalGateway({ address, shown, temporal, roleOf }:
             const decoded = decode(call.request);
             if (!roleAllowsRequest(role, decoded))
               return callback(refused(`${person} has the role ${role}, which does not allow this`));
-            // The manager's own certificate names no person, so the request keeps the name that the client took from CKE_OPERATOR.
+            // The manager's own certificate names no person, so the request keeps the name that cke-client sent (see CKE_OPERATOR).
             forward(
               { upstream, call, request: user === managerName ? call.request : encodeWithSender(person, decoded) },
               callback,

@@ -9,7 +9,7 @@ import type { Engine } from './engine.ts';
 import { logLines } from './log-frames.ts';
 import { imageMissing } from './node-errors.ts';
 
-/** Lists the containers that have one of our names. Every function in this file throws the CkeErrors listed at NodeDocker. */
+/** Lists the containers whose names this program uses. Every function in this file can throw the CkeErrors listed at `NodeDocker`. */
 export async function listContainers(engine: Engine): Promise<ListedContainer[]> {
   const found = await engine.call({
     doing: 'list containers',
@@ -59,8 +59,8 @@ export async function inspectContainer(engine: Engine, idOrName: string): Promis
 }
 
 /**
- * Overrides two defaults of the Docker daemon. With `userns-remap`, Docker would refuse the host's namespaces and map root to another
- * user. With another log driver, we could not read the logs.
+ * Overrides two defaults of the Docker daemon. With `userns-remap`, Docker would refuse to share the host's namespaces, and would map
+ * root to another user. With another log driver, we could not read the logs.
  */
 const daemonOverrides: Docker.HostConfig = { UsernsMode: 'host', LogConfig: rotatedLog };
 

@@ -54,8 +54,8 @@ export async function observeCluster(
   const podsOn = [...new Set([...departed.map(({ name }) => name), ...Object.keys(records.drains ?? {})])];
   const kubernetes = observeKubernetesOf({ ports, declaration, servers, podsOn, at });
   const health = createHealthChecker({ ports, declaration, etcd, servers });
-  // Read the cgroup version only if the declared Kubernetes version accepts cgroup v1 by default, because an upgrade may change that
-  // default. Later versions need no check: they refuse v1 by default, so a kubelet that runs on v1 is already configured to accept it.
+  // Newer Kubernetes versions refuse cgroup v1 by default, so read the cgroup version only if the declared version still accepts v1.
+  // With a newer version, any kubelet that runs on v1 is already configured to accept it, so an upgrade needs no check.
   const needsCgroupVersion =
     upgrades === 'judged' && kubernetesMinorFacts(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = needsCgroupVersion ? 'asked for' : 'not asked for';

@@ -101,7 +101,7 @@ function decodeEach(codec: PayloadCodec): PayloadCodec['decode'] {
     Promise.all(
       payloads.map((one) =>
         codec.decode([one]).then(
-          ([clear = one]) => clear,
+          ([decrypted = one]) => decrypted,
           () => one,
         ),
       ),

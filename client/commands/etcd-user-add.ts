@@ -8,6 +8,7 @@ import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 import { stderr } from '../terminal.ts';
 
+/** `ttl` is the certificate's lifetime in hours. */
 type AddOptions = ClusterOptions & { prefix: string; role?: string; ttl?: number };
 
 /** `cke-client etcd user add NAME --prefix P`: creates an application's etcd user, and prints its certificate. */

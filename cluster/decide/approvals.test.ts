@@ -151,7 +151,7 @@ describe('an upgrade that a person has to approve', () => {
     expect(kinds(plan.steps)).toContain('update-node-attributes');
   });
 
-  test('also needs approval to recreate a missing API server with a newer version than the other API servers run', () => {
+  test('also needs approval to recreate a missing API server, if it would run a newer version than the others', () => {
     const withoutApiServer = facts(desired, approvalsInState({ state: 'open' }));
     const seen = withoutApiServer.observation.nodes['n-2'];
     if (seen?.state === 'observed') delete seen.containers['kube-apiserver'];
@@ -187,7 +187,7 @@ describe('an upgrade that a person has to approve', () => {
     expect(result).toMatchObject({ steps: [], pending: [{ target: 'etcd', to: 'v3.6.17', nodes: ['n-2'] }] });
   });
 
-  test('begins once it is approved: the API server is withdrawn first', () => {
+  test('begins once it is approved: first, an API server is withdrawn from the endpoints', () => {
     const approved = decide(facts(desired, approvalsInState({ state: 'approved' })));
     expect(approved.pending).toBeUndefined();
     expect(kinds(approved.steps)).toContain('update-api-endpoints');

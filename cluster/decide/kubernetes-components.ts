@@ -78,7 +78,7 @@ export const kubeProxies = (blocks: Blocks): PhaseRule =>
     return rollOutByPool(declaration, placements(facts, 'kube-proxy', nodes), { atOnce, ...limitsOf(facts, blocks) });
   });
 
-/** Without `in_place_update`, a healthy kubelet is not updated to a new spec. CKE behaves the same way. */
+/** Without `in_place_update`, a healthy kubelet is not updated to a new spec. The original CKE behaves the same way. */
 function mayUpdate({ declaration }: Facts): (one: Placement) => boolean {
   return (one) =>
     optionsOf(declaration, one.node).kubelet.in_place_update || one.drift === undefined || one.condition !== 'healthy';

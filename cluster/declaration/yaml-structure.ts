@@ -4,7 +4,7 @@ import { pointer, printable } from './problem.ts';
 import type { PathStep, Problem } from './problem.ts';
 
 export const MAX_DEPTH = 20;
-const MAX_EXPANSION = 10;
+const MAX_EXPANSION_FACTOR = 10;
 /** Documents that expand to at most this many YAML nodes are never refused for their aliases. */
 const HARMLESS_NODES = 1000;
 const forbiddenKeys = new Set(['__proto__', 'constructor', 'prototype']);
@@ -53,8 +53,8 @@ function keyProblems(map: YAMLMap, { path, lines }: { path: () => PathStep[]; li
     const line = isNode(pair.key) ? lineOf(lines, pair.key) : 1;
     if (name === undefined) return [complexKey({ path: path(), line })];
     if (forbiddenKeys.has(name)) return [forbiddenKey({ path: [...path(), name], line })];
-    const first = seen.get(name);
-    if (first !== undefined) return [duplicateKey({ path: [...path(), name], line }, first)];
+    const firstLine = seen.get(name);
+    if (firstLine !== undefined) return [duplicateKey({ path: [...path(), name], line }, firstLine)];
     seen.set(name, line);
     return [];
   });
@@ -81,7 +81,7 @@ function expansionProblems(document: Document.Parsed): Problem[] {
     return size;
   };
   const expanded = measure(document.contents);
-  return expanded > HARMLESS_NODES && expanded > MAX_EXPANSION * writtenNodes
+  return expanded > HARMLESS_NODES && expanded > MAX_EXPANSION_FACTOR * writtenNodes
     ? [aliasBomb(writtenNodes, expanded)]
     : [];
 }
@@ -164,10 +164,10 @@ const forbiddenKey = ({ path, line }: Position): Problem => ({
   line,
 });
 
-const duplicateKey = ({ path, line }: Position, first: number): Problem => ({
+const duplicateKey = ({ path, line }: Position, firstLine: number): Problem => ({
   code: 'duplicate-key',
   path: pointer(path),
-  got: `a key at line ${first} and again at line ${line}`,
+  got: `a key at line ${firstLine} and again at line ${line}`,
   want: 'each key once',
   hint: 'join the two entries, or remove one of them',
   line,
@@ -179,6 +179,6 @@ const aliasBomb = (writtenNodes: number, expanded: number): Problem => ({
   got: Number.isFinite(expanded)
     ? `${writtenNodes} YAML nodes that expand to ${expanded}`
     : 'an alias that contains itself',
-  want: `aliases that expand the document to at most ${MAX_EXPANSION} times its size`,
+  want: `aliases that expand the document to at most ${MAX_EXPANSION_FACTOR} times its size`,
   hint: 'alias expansion limit exceeded: write out the repeated parts instead of using aliases',
 });

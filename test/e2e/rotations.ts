@@ -14,7 +14,7 @@ export async function rotate(authority: Rotatable): Promise<RotationProgress> {
   return fromJson<RotationProgress>(stdout);
 }
 
-/** The names of an authority's issuers in Vault. */
+/** The names of a CA's issuers in Vault. For the service account token signer, the name comes from the stored declaration. */
 export async function issuersOf(authority: Rotatable): Promise<(string | undefined)[]> {
   if (authority === tokenSigner) return (await recordedIssuers(authority)) ?? [];
   const path = `cke/${cluster}/ca-${authority}`;
@@ -43,8 +43,8 @@ export async function expectOnlyNewCaPublished(old: Identity): Promise<void> {
   expect(published.trim()).toBe(ca.trim());
   const deployment = await kubectl('get', 'deployment', 'ca-reader', '-o', 'json');
   expect(deployment).toContain('cke.cybozu.com/restarted-for');
-  const name = ['-n', 'kube-system', 'extension-apiserver-authentication'];
-  const clientCaBundle = await kubectl('get', 'configmap', ...name, '-o', 'jsonpath={.data.client-ca-file}');
+  const configMapArgs = ['-n', 'kube-system', 'extension-apiserver-authentication'];
+  const clientCaBundle = await kubectl('get', 'configmap', ...configMapArgs, '-o', 'jsonpath={.data.client-ca-file}');
   expect(clientCaBundle).not.toContain(old.ca.trim());
   expect(clientCaBundle.trim()).toBe(ca.trim());
 }

@@ -21,7 +21,7 @@ export function fakeObservePorts(nodes: Nodes, observation: Observation): Observ
   } as unknown as ObservePorts;
 }
 
-/** Nodes whose Docker answers from `observation`, without a connection. Shows the cost of observing, excluding SSH and HTTP. */
+/** Nodes whose Docker answers from `observation`, without a connection. Used to measure an observation without SSH and HTTP. */
 export function nodesFromMemory(observation: Observation): Nodes {
   const lists = new Map(Object.keys(observation.nodes).map((name) => [name, containerListJson(observation, name)]));
   return {

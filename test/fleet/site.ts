@@ -29,11 +29,11 @@ export interface FleetSite {
   sshKey: string;
   vaultToken: string;
   /** Runs cke-client. Throws with the end of its output unless the exit code is in `codes` (default: 0). */
-  cke: (words: string[], codes?: readonly number[]) => Promise<string>;
-  /** Starts workers until `count` are running. */
+  cke: (args: string[], codes?: readonly number[]) => Promise<string>;
+  /** Starts Temporal workers until `count` are running. */
   startWorkers: (count: number) => Promise<void>;
   endWorkers: () => Promise<void>;
-  /** PIDs of the running workers. */
+  /** PIDs of the running Temporal workers. */
   workerPids: () => number[];
   /** PID of Temporal's server. */
   temporalPid: () => number;
@@ -67,11 +67,11 @@ export async function openFleetSite(options: Omit<WholeFleetOptions, 'disk'>): P
     settings: paths.settings,
     sshKey: paths.sshKey,
     vaultToken,
-    async cke(words, codes = [0]) {
-      const argv = [join(repository, 'client', 'main.ts'), ...words];
+    async cke(args, codes = [0]) {
+      const argv = [join(repository, 'client', 'main.ts'), ...args];
       const { code, stdout, stderr } = await tryRun(execPath, argv, { env: { ...env, ...variables } });
       if (codes.includes(code)) return stdout;
-      throw new Error(`cke-client ${words.join(' ')} ended with ${code}: ${stderr.slice(-2000)}${stdout.slice(-2000)}`);
+      throw new Error(`cke-client ${args.join(' ')} ended with ${code}: ${stderr.slice(-2000)}${stdout.slice(-2000)}`);
     },
     async startWorkers(wanted) {
       count = wanted;

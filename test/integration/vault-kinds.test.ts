@@ -17,20 +17,20 @@ const cluster = 'prod';
 const anything = z.unknown();
 const newKey = () => ssh2.utils.generateKeyPairSync('ed25519').private;
 
-const serverProgramFinders = {
+const serverBinaryFinders = {
   Vault: async () => (await resolveTools(['vault'], silentProgress()))('vault'),
   OpenBao: findOpenBao,
 };
 
 describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
-  let program: string | undefined;
+  let serverBinary: string | undefined;
   let server: TestVault;
   let appRole: AppRoleCredentials;
 
   beforeAll(async () => {
-    program = await serverProgramFinders[kind]();
-    if (program === undefined) return;
-    server = await startVault(program);
+    serverBinary = await serverBinaryFinders[kind]();
+    if (serverBinary === undefined) return;
+    server = await startVault(serverBinary);
     appRole = (await init({ kmsFrom: ['10.0.0.0/24'], sshPrivateKey: newKey() })).credentials;
   });
   afterAll(() => server?.stop());
@@ -41,7 +41,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   const write = (path: string, body = {}) =>
     server.operator.write({ path, token: server.rootToken, body, shape: anything });
 
-  /** The Vault client of a separate worker, as if on another machine. */
+  /** The Vault client of a separate Temporal worker, as if on another machine. */
   const worker = (credentials = appRole): Vault =>
     createVault({
       ...connection(),
@@ -53,11 +53,11 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
 
   const testIfAvailable = (name: string, body: () => Promise<void>) =>
     test(name, async (context) => {
-      if (program === undefined) context.skip(`${kind} is not available here`);
+      if (serverBinary === undefined) context.skip(`${kind} is not available here`);
       await body();
     });
 
-  testIfAvailable('a worker can issue, sign, read and rotate with what init has created', async () => {
+  testIfAvailable('after init, a Temporal worker can issue certificates, read CAs and rotate keys', async () => {
     const vault = worker();
     expect((await vault.issue({ cluster, request: requestForKind('kubelet') })).issued.kind).toBe('kubelet');
     const drill = drillCertificateRequest(converged().declaration);
@@ -95,7 +95,8 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     'repeated login attempts by a worker with an old secret-id do not lock out other workers',
     async () => {
       const old = worker(staleCredentials());
-      for (let turn = 0; turn < 10; turn++) await expect(tryRead(old)).rejects.toThrow(/refused the AppRole login/);
+      for (let attempt = 0; attempt < 10; attempt++)
+        await expect(tryRead(old)).rejects.toThrow(/refused the AppRole login/);
       expect(await tryRead()).toEqual(['secretbox key-1']);
     },
   );

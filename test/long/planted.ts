@@ -15,7 +15,7 @@ export interface Secret {
   readonly needles: readonly string[];
 }
 
-/** Marker secrets that the test plants. No program would produce these strings by chance. */
+/** Fake secrets that the test plants, to see where they end up. No program would produce these strings by chance. */
 export const canaries = {
   signingKey: 'canary-signing-key-5b1f9c3e',
   webhookPath: 'canary-webhook-token-a7d24e60',
@@ -53,7 +53,7 @@ function writeCanaryFile(name: string, text: string): string {
   return canaryPath(name);
 }
 
-/** Applies a user's Secret that contains the marker password. */
+/** Applies a user's Secret that contains the canary password. */
 export async function setSecret(): Promise<void> {
   const manifest = stringify(secretNamed('canary', { stringData: { password: canaries.password } }));
   await run('cke-client', 'resource', 'set', writeCanaryFile('secret.yaml', manifest), '--wait', '--cluster', cluster);
@@ -99,7 +99,8 @@ export async function collectRefusalOutput(): Promise<string> {
 }
 
 /**
- * Returns the secrets that must not leak. `legitimateText` is the text of their sources: Vault values, key files and planted strings.
+ * Returns the secrets that must not leak. `legitimateText` is the text in which they belong: Vault values, key files and the canaries.
+ * The test searches that text to prove that it can find every secret.
  */
 export async function knownSecrets(): Promise<{ secrets: Secret[]; legitimateText: string }> {
   const [encryption, serviceAccount, ssh, notifications, payloads, keys] = await Promise.all([

@@ -60,7 +60,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
     expect(stderr).toContain('--accept-loss');
   });
 
-  test(`etcd restarts from the snapshot, although the worker is killed ${killPoints.map(boundaryText).join(', ')}`, async () => {
+  test(`etcd restarts from the snapshot, although the Temporal worker is killed ${killPoints.map(boundaryText).join(', ')}`, async () => {
     const begun = performance.now();
     await withDeaths(killPoints, async () => {
       await until('a recorded restore request', requestRestore, { seconds: 300, everyMilliseconds: 1000 });
@@ -90,7 +90,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
   const restore = (...options: string[]) =>
     cke('etcd', 'restore', setup.snapshotLocation, '--confirm', cluster, '--cluster', cluster, ...options);
 
-  /** Requests the restore. Called repeatedly, as an operator would while workers die: a repeated request starts no second restore. */
+  /** Requests the restore. The test retries this while Temporal workers are being killed; a repeated request starts no second restore. */
   async function requestRestore(): Promise<true | undefined> {
     const { stderr } = await restore('--accept-loss', '--no-wait');
     return /the restore is ordered|the cluster is healthy/u.test(stderr) || undefined;

@@ -1,7 +1,10 @@
 import { Worker } from 'node:worker_threads';
 import type { Finding, Seeds } from './play-seeds.ts';
 
-/** A message from a lane (a worker thread): it has run a schedule, found a violation, or finished its batch. */
+/**
+ * A message from a lane (a worker thread): the lane has run one seed's schedule, found a violation, or finished its batch of seeds.
+ * `seconds` is simulated time.
+ */
 export type LaneMessage =
   { kind: 'played'; seconds: number } | { kind: 'finding'; finding: Finding } | { kind: 'done' };
 

@@ -68,7 +68,7 @@ describe('transitive imports', () => {
   });
 });
 
-/** These commands run often, some at shell startup. So they must not load the client libraries of servers, which are slow to load. */
+/** These commands run often, some at shell startup. So they must not import slow-loading libraries, such as the Temporal client. */
 describe('the packages that cke-client loads at startup', () => {
   const staticImports = imports.filter(({ use }) => use !== 'later');
 

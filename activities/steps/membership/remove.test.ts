@@ -16,8 +16,8 @@ const withThirdMemberDown = {
 
 type Removal = Omit<Parameters<typeof removeMember>[1], keyof typeof mandate>;
 
-function remove(removal: Removal, scene: Partial<FakeEtcdState> = {}) {
-  const { ports, happened } = fakeEtcdPorts({ etcd: withUndeclaredMember, memberships, ...scene });
+function remove(removal: Removal, etcdState: Partial<FakeEtcdState> = {}) {
+  const { ports, happened } = fakeEtcdPorts({ etcd: withUndeclaredMember, memberships, ...etcdState });
   return { happened, done: removeMember(ports, { ...mandate, ...removal }) };
 }
 
@@ -29,8 +29,8 @@ describe('a member is removed right away', () => {
       { node: 'cp-3', memberId: '3', manner: 'lost-data' },
       { etcd: withThirdMemberDown, directory: 'empty' },
     ],
-  ])('%s', async (_, removal, scene) => {
-    const { happened, done } = remove(removal, scene);
+  ])('%s', async (_, removal, etcdState) => {
+    const { happened, done } = remove(removal, etcdState);
     await done;
     expect(happened).toEqual([expect.stringMatching(/^remove failed voter /u)]);
   });
@@ -56,8 +56,8 @@ describe('a member is not removed', () => {
       { etcd: withThirdMemberDown, directory: 'intact' },
       'its data directory is intact',
     ],
-  ])('%s', async (_, removal, scene, expectedError) => {
-    const { happened, done } = remove(removal, scene);
+  ])('%s', async (_, removal, etcdState, expectedError) => {
+    const { happened, done } = remove(removal, etcdState);
     await expect(done).rejects.toThrow(expectedError);
     expect(happened).toEqual([]);
   });

@@ -13,12 +13,12 @@ const stillListed = {
   members: [...threeSyncedMembers.members, memberOf(9, { sync: 'unsynced' })],
 };
 
-const scene = (change: Partial<FakeEtcdState> = {}) =>
+const fakePortsWith = (change: Partial<FakeEtcdState> = {}) =>
   fakeEtcdPorts({ etcd: threeSyncedMembers, memberships: { [node]: removed }, ...change });
 
 describe('cleaning up after a removed member', () => {
   test('its directory is renamed into the trash, and nothing is deleted (W-02)', async () => {
-    const { ports, happened } = scene();
+    const { ports, happened } = fakePortsWith();
     await trashDirectory(ports, nodeMandate);
     expect(happened).toEqual([expect.stringMatching(/^rename .*etcd-cke\/m-9.*etcd-cke\/trash\/9-7-\d+"/u)]);
   });
@@ -32,32 +32,35 @@ describe('cleaning up after a removed member', () => {
       { memberships: { [node]: { ...removed, state: 'settled' } } },
     ],
   ])('its directory stays %s', async (_, change) => {
-    const { ports, happened } = scene(change);
+    const { ports, happened } = fakePortsWith(change);
     await expect(trashDirectory(ports, nodeMandate)).rejects.toMatchObject({ complaint: { code: 'QuorumAtRisk' } });
     expect(happened).toEqual([]);
   });
 
   test('its process is not stopped while the member is listed (W-08)', async () => {
-    const { ports, happened } = scene({ etcd: stillListed, container: 'running' });
+    const { ports, happened } = fakePortsWith({ etcd: stillListed, container: 'running' });
     await expect(stopRemovedMember(ports, nodeMandate)).rejects.toThrow('member 9 is still in the member list');
     expect(happened).toEqual([]);
   });
 
   test('its process is not stopped while a newer, unrecorded member on the same node is listed (W-08)', async () => {
     const withNewerMember = { ...threeSyncedMembers, members: [...threeSyncedMembers.members, memberOf(10, { node })] };
-    const { ports, happened } = scene({ etcd: withNewerMember, container: 'running' });
+    const { ports, happened } = fakePortsWith({ etcd: withNewerMember, container: 'running' });
     await expect(stopRemovedMember(ports, nodeMandate)).rejects.toThrow('member 10 is still in the member list');
     expect(happened).toEqual([]);
   });
 
   test('it is not recorded as removed while the member is listed (W-08)', async () => {
-    const { ports, happened } = scene({ etcd: stillListed, memberships: { [node]: { ...removed, state: 'settled' } } });
+    const { ports, happened } = fakePortsWith({
+      etcd: stillListed,
+      memberships: { [node]: { ...removed, state: 'settled' } },
+    });
     await expect(recordRemoval(ports, nodeMandate)).rejects.toThrow('member 9 is still in the member list');
     expect(happened).toEqual([]);
   });
 
   test('its container is stopped and removed once the member is no longer listed', async () => {
-    const { ports, happened } = scene({ container: 'running' });
+    const { ports, happened } = fakePortsWith({ container: 'running' });
     await stopRemovedMember(ports, nodeMandate);
     expect(happened.map((line) => line.split(' ')[0])).toEqual(['stop', 'remove']);
   });

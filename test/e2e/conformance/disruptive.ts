@@ -12,7 +12,7 @@ const hostnameLabel = 'kubernetes.io/hostname';
 /** Checks that would disturb other checks. They run one at a time, after all other checks have ended. */
 export const disruptive: Check[] = [
   {
-    what: 'a NoExecute taint keeps away and evicts pods that do not tolerate it',
+    what: 'a NoExecute taint evicts pods that do not tolerate it, and keeps new ones from being scheduled',
     run: async (ns) => {
       const key = `check.example.com/${ns.namespace}`;
       const tolerations = [{ key, operator: 'Exists' }];
@@ -31,7 +31,7 @@ export const disruptive: Check[] = [
           await until(`${name} is gone`, () => ns.gone('Pod', name), waitOptions);
         expect(isReady(await ns.read('Pod', 'tolerant'))).toBe(true);
         await createUnschedulablePod(ns, 'waits', pendingSpec, 'untolerated taint');
-        await startPod(ns, 'comes', pod([sleepContainer()], { nodeSelector, tolerations }));
+        await startPod(ns, 'tolerant-after-taint', pod([sleepContainer()], { nodeSelector, tolerations }));
       } finally {
         await updateTaints(ns, node, (taints) => taints.filter((taint) => taint.key !== key));
       }

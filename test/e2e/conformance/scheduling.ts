@@ -8,7 +8,7 @@ import { isReady, pod, startPod, sleepContainer, createUnschedulablePod } from '
 import type { PodSpec } from './pods.ts';
 
 const [firstWorker = '', secondWorker = ''] = workerNames;
-const hostname = 'kubernetes.io/hostname';
+const hostnameLabel = 'kubernetes.io/hostname';
 
 const startPodAndGetNode = async (
   ns: CheckNamespace,
@@ -17,9 +17,9 @@ const startPodAndGetNode = async (
   app = name,
 ): Promise<string> => (await startPod(ns, name, pod([sleepContainer()], spec), { app })).spec?.nodeName ?? '';
 
-const podAffinityTerm = (app: string) => ({ labelSelector: { matchLabels: { app } }, topologyKey: hostname });
+const podAffinityTerm = (app: string) => ({ labelSelector: { matchLabels: { app } }, topologyKey: hostnameLabel });
 
-const onNode = (...values: string[]) => ({ matchExpressions: [{ key: hostname, operator: 'In', values }] });
+const onNode = (...values: string[]) => ({ matchExpressions: [{ key: hostnameLabel, operator: 'In', values }] });
 
 /** Gives a node two units of an extended resource that only this check uses. */
 async function addExtendedResource(ns: CheckNamespace, node: string, resourceName: string): Promise<void> {
@@ -76,7 +76,7 @@ export const scheduling: Check[] = [
         requiredDuringSchedulingIgnoredDuringExecution: required,
         preferredDuringSchedulingIgnoredDuringExecution: preferred,
       };
-      expect(await startPodAndGetNode(ns, 'fond', { affinity: { nodeAffinity } })).toBe(secondWorker);
+      expect(await startPodAndGetNode(ns, 'node-affinity', { affinity: { nodeAffinity } })).toBe(secondWorker);
     },
   },
   {
@@ -98,7 +98,7 @@ export const scheduling: Check[] = [
     run: async (ns) => {
       const spread = {
         maxSkew: 1,
-        topologyKey: hostname,
+        topologyKey: hostnameLabel,
         whenUnsatisfiable: 'DoNotSchedule',
         nodeTaintsPolicy: 'Ignore',
       };
@@ -145,9 +145,9 @@ export const scheduling: Check[] = [
     },
   },
   {
-    what: 'an unknown priority class is refused; a pod without tolerations tolerates a lost node for five minutes',
+    what: 'an unknown priority class is refused; by default, a pod tolerates a not-ready or unreachable node for five minutes',
     run: async (ns) => {
-      const refused = await ns.createExpectingRefusal('Pod', 'classy', {
+      const refused = await ns.createExpectingRefusal('Pod', 'unknown-class', {
         spec: pod([sleepContainer()], { priorityClassName: 'no-such' }),
       });
       expect(refused.message).toContain('no PriorityClass with name no-such');
