@@ -103,7 +103,7 @@ export async function unpublishOldClientCa(
 ): Promise<void> {
   if (of !== 'kubernetes' && of !== 'kubernetes-aggregation') return;
   const ca = { cluster: declaration.name, authority: of };
-  // The old issuer is deleted only after its CA was unpublished, so a missing issuer means that an earlier attempt has done the work.
+  // Vault's old issuer is deleted only after its CA was unpublished. So if the issuer is missing, an earlier attempt has done the work.
   if (!(await ports.vault.issuers(ca)).includes(rotation.from)) return;
   const certificate = await ports.vault.authorityBundle({ ...ca, issuers: [rotation.from] });
   const servers = await serversOf(ports.credentials, declaration);

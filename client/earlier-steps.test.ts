@@ -10,6 +10,6 @@ test.each<[string, OperationSnapshot, OperationSnapshot, boolean]>([
   ['two rounds later', snapshot('10:00', 3), snapshot('10:00', 5), false],
   ['the operation has ended', snapshot('10:00', 3), undefined, false],
   ['another operation', snapshot('10:00', 3), snapshot('10:01', 1), false],
-])('can steps planned before a pause still be running? %s', (_case, first, current, expected) => {
+])('can steps planned before the cluster was paused still be running? %s', (_case, first, current, expected) => {
   expect(mayEarlierStepsRun(first, current)).toBe(expected);
 });

@@ -11,14 +11,14 @@ export interface NoResponseTimer {
 }
 
 export function createNoResponseTimer(clock: () => number = () => performance.now()): NoResponseTimer {
-  let since: number | undefined;
+  let unansweredSince: number | undefined;
   return {
     onResponse() {
-      since = undefined;
+      unansweredSince = undefined;
     },
     onNoResponse() {
-      since ??= clock();
-      return clock() - since < giveUpAfterMilliseconds ? 'try again' : 'give up';
+      unansweredSince ??= clock();
+      return clock() - unansweredSince < giveUpAfterMilliseconds ? 'try again' : 'give up';
     },
   };
 }

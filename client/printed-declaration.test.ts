@@ -12,7 +12,7 @@ const files = folders.flatMap((folder) =>
 );
 
 test.each(files.map((file) => [file.pathname.split('/').at(-1), file]))(
-  'the output of validate for %s parses to the same declaration',
+  'the output of `cke-client validate` for %s parses to the same declaration',
   (_, file) => {
     const first = parseDeclaration(readFileSync(file));
     const second = parseDeclaration(unwrapValidateOutput(stringify(first, { lineWidth: 0 })));
@@ -22,7 +22,7 @@ test.each(files.map((file) => [file.pathname.split('/').at(-1), file]))(
   },
 );
 
-test('text that is not validate’s output for an accepted declaration is returned unchanged', () => {
+test('text is returned unchanged unless it is the output of `cke-client validate` for an accepted declaration', () => {
   for (const text of ['name: a\n', 'outcome: refused\nproblems: []\n', '[', ''])
     expect(unwrapValidateOutput(text)).toBe(text);
 });

@@ -3,12 +3,12 @@
  * that are never mutated, such as declarations, specs and the facts of one decision.
  */
 export function memoByIdentity<K extends object, V>(compute: (key: K) => V): (key: K) => V {
-  const cache = new WeakMap<K, { made: V }>();
+  const cache = new WeakMap<K, { result: V }>();
   return (key) => {
     const found = cache.get(key);
-    if (found !== undefined) return found.made;
-    const made = compute(key);
-    cache.set(key, { made });
-    return made;
+    if (found !== undefined) return found.result;
+    const result = compute(key);
+    cache.set(key, { result });
+    return result;
   };
 }

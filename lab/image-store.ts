@@ -35,7 +35,7 @@ export type ImageChoice = 'present' | keyof typeof moreImages;
 
 /**
  * Returns the path of the image store, building it if needed. A store is a /var/lib directory in which Docker and containerd already hold
- * every image. Each node gets a copy that shares the layers' files. Stores with additional images are built on a copy of the basic store.
+ * every image. Each node gets a copy that shares the layers' files. Stores with additional images are built on a copy of the default store.
  */
 export async function ensureImageStore(
   roots: Roots,
@@ -98,9 +98,9 @@ interface BuildOptions {
 
 /** Boots a machine without a network, builds the images with its Docker, and keeps its disk as the store. */
 async function build({ store, roots, toolchain, recipes, from, detail }: BuildOptions): Promise<void> {
-  const work = `${store}.partial`;
-  rmSync(work, { recursive: true, force: true });
-  const paths = pathsOf(work);
+  const workDirectory = `${store}.partial`;
+  rmSync(workDirectory, { recursive: true, force: true });
+  const paths = pathsOf(workDirectory);
   makeDirectories(paths);
   const directory = paths.node('builder');
   if (from !== undefined) await copyStore(from, join(directory, 'disk'));
@@ -123,8 +123,8 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
     const pid = await bootMachine(machine);
     await runInside(pid, ['ip', 'link', 'add', 'eth0', 'type', 'bridge']);
     await waitForServices(machine, undefined);
-    if (from === undefined) await importBaseImages({ pid, roots, detail, work });
-    await makeImages({ pid, roots, toolchain, recipes, detail, work });
+    if (from === undefined) await importBaseImages({ pid, roots, detail, workDirectory });
+    await makeImages({ pid, roots, toolchain, recipes, detail, workDirectory });
     await runInside(pid, ['sh', '-c', 'touch /run/lab/stopped/dockerd /run/lab/stopped/containerd']);
     await runInside(pid, [
       'sh',
@@ -143,27 +143,32 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
   }
   mkdirSync(join(store, '..'), { recursive: true });
   renameSync(join(directory, 'disk'), store);
-  rmSync(work, { recursive: true, force: true });
+  rmSync(workDirectory, { recursive: true, force: true });
 }
 
 type BuildStepOptions<Needed extends keyof BuildOptions> = Pick<BuildOptions, Needed> & {
   readonly pid: number;
   /** The build's temporary directory. */
-  readonly work: string;
+  readonly workDirectory: string;
 };
 
 /** Imports the plain Debian and BusyBox images, which are also the base of other images. */
-async function importBaseImages({ pid, roots, detail, work }: BuildStepOptions<'roots' | 'detail'>): Promise<void> {
+async function importBaseImages({
+  pid,
+  roots,
+  detail,
+  workDirectory,
+}: BuildStepOptions<'roots' | 'detail'>): Promise<void> {
   detail(debianImage);
   await runInside(pid, ['docker', 'import', '-', debianImage], spawnOutputStream('tar', ['-C', roots.base, '-c', '.']));
-  await makeBusybox(pid, roots, join(work, 'busybox'));
+  await makeBusybox(pid, roots, join(workDirectory, 'busybox'));
 }
 
 async function makeImages(options: BuildStepOptions<'roots' | 'toolchain' | 'recipes' | 'detail'>): Promise<void> {
-  const { pid, roots, toolchain, recipes, detail, work } = options;
+  const { pid, roots, toolchain, recipes, detail, workDirectory } = options;
   for (const recipe of recipes) {
     detail(recipe.name);
-    await makeImage({ pid, recipe, roots, toolchain, context: join(work, 'context') });
+    await makeImage({ pid, recipe, roots, toolchain, context: join(workDirectory, 'context') });
   }
   const podImages = recipes.flatMap((recipe) => (recipe.forPods === 'yes' ? [recipe.name] : []));
   if (podImages.length === 0) return;
@@ -239,7 +244,7 @@ function createTmpAndPasswd(root: string): void {
   writeAtomically(join(root, 'etc/passwd'), accounts.map((account) => `${account}:/sbin/nologin\n`).join(''));
 }
 
-/** Sets the capabilities on a copy, because the file may be a hard link into the cache of programs. */
+/** Replaces the file with a copy before setting its capabilities, because the file may be a hard link to a cached program. */
 async function setCapabilities(file: string, capabilities: string): Promise<void> {
   copyFileSync(file, `${file}.copy`);
   renameSync(`${file}.copy`, file);
@@ -255,8 +260,8 @@ function linkOrCopy(from: string, to: string): void {
 }
 
 /**
- * Gives a node its own disk from the store. Files that Docker and containerd may write to are copied. The files of image layers,
- * which overlayfs never writes to, are hard links where the file system allows.
+ * Copies the store to a node's disk. Files that Docker and containerd may write to are copied. The files of image layers, which
+ * overlayfs never writes to, are hard-linked instead if the file system allows it.
  */
 export async function copyStore(store: string, disk: string): Promise<void> {
   rmSync(disk, { recursive: true, force: true });

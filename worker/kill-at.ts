@@ -3,10 +3,10 @@ import process from 'node:process';
 
 /**
  * The point at which a worker kills or freezes itself in a test.
- * - `one`: the worker stops just before the nth call of an activity, or after the nth successful call but before Temporal gets the result.
- *   A worker that was frozen with SIGSTOP continues from that point on SIGCONT.
+ * - `one`: the worker dies or freezes just before the nth call of an activity, or after the nth successful call but before Temporal gets
+ *   the result. A worker that was frozen with SIGSTOP continues from that point on SIGCONT.
  * - `each`: the worker dies at the first activity boundary (before or after a call) that `file` does not list yet. The worker first adds
- *   the boundary to the file, so a series of workers is killed once at each boundary.
+ *   the boundary to the file, so the next worker gets past that boundary and dies at a later one.
  */
 export type KillAt =
   | { at: 'one'; activity: string; when: 'before' | 'after'; nth: number; signal: 'SIGKILL' | 'SIGSTOP' }

@@ -6,7 +6,7 @@ const approval: Wait = { on: 'cp-1', because: 'a person is asked', until: 'appro
 const starting: Wait = { on: 'kube-apiserver on cp-1', because: 'its post-start hooks run', until: 'started' };
 const eviction: Wait = { on: 'worker-1', because: 'pods are leaving' };
 
-test.each<[question: string, waits: Wait[], waited: number, pause: number | undefined]>([
+test.each<[situation: string, waits: Wait[], waitedSeconds: number, pauseSeconds: number | undefined]>([
   ['there is nothing to wait for', [], 0, undefined],
   ['only an approval is pending', [approval], 0, undefined],
   ['a wait for pods to leave has just begun', [eviction, approval], 3, 1],
@@ -14,8 +14,8 @@ test.each<[question: string, waits: Wait[], waited: number, pause: number | unde
   ['an API server has just started', [starting], 3, 1],
   ['an API server needs minutes on a busy machine', [eviction, starting], 120, 5],
   ['a component is still starting after 600 s', [starting], 600, undefined],
-])('the pause before an operation observes again: %s', (_, waits, waited, pause) => {
-  expect(secondsUntilNextRound(waits, waited)).toBe(pause);
+])('the pause before an operation observes again: %s', (_, waits, waitedSeconds, pauseSeconds) => {
+  expect(secondsUntilNextRound(waits, waitedSeconds)).toBe(pauseSeconds);
 });
 
 test('a long-running workflow checks its progress less often if a check is slow', () => {

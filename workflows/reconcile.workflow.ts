@@ -34,9 +34,9 @@ export interface ReconcileResult {
 }
 
 /**
- * Reconciles a cluster: observes it, plans a round, runs the round's steps, and repeats until no safe step is left. Only the cluster's
- * main workflow starts this workflow. The workflow id is fixed and acts as the cluster's lock, because Temporal refuses a second workflow
- * with the same id. The outcome is converged, waiting, blocked, failed or paused.
+ * Reconciles a cluster: observes it, plans a round, runs the round's steps, and repeats until no safe step is left. Only the entity (the
+ * cluster's long-lived workflow) starts this workflow. The workflow id is fixed and acts as the cluster's lock, because Temporal refuses a
+ * second workflow with the same id. The outcome is converged, waiting, blocked, failed or paused.
  */
 export async function reconcile(input: ReconcileInput): Promise<ReconcileResult> {
   const { cluster } = input;
@@ -105,8 +105,8 @@ const maxRepeats = 3;
 
 /**
  * Whether the workflow should continue as new. Histories grow fast: a step on 50 nodes adds 900 events. Even with a long history, a run
- * lasts more than `maxRepeats` rounds, so that it can detect a unit that repeats without effect. The next run might miss the
- * repetition, because it receives only the titles of the last 100 finished units.
+ * continues as new only after more than `maxRepeats` rounds, so that the run can detect a unit that repeats without effect. The next run
+ * might miss the repetition, because it receives only the titles of the last 100 finished units.
  */
 const shouldContinueAsNew = (rounds: number): boolean =>
   rounds >= roundsPerRun ||
@@ -159,7 +159,7 @@ async function concludeOperation({ input, decision, state }: Conclusion): Promis
     revision: decision.revision,
     epoch: decision.epoch,
   };
-  // Always record an operation triggered by an event, so that the history shows a crash even if Docker has restarted the container.
+  // Always record an operation triggered by an event, so that `cke-client history` shows a crash even if Docker restarted the container.
   const nothingHappened = report.outcome === 'converged' && report.done.length === 0 && input.requestedBy !== 'event';
   if (!nothingHappened) {
     wf.upsertSearchAttributes([{ key: searchAttributes.outcome, value: report.outcome }]);

@@ -31,6 +31,6 @@ test.each<[what: string, lines: string[], expected: string]>([
   ],
   ['a newer key id from another plugin', [metricLine('01', '1'), metricLine('02', '2', 'other')], 'sha256:01'],
   ['only unrelated lines', ['# HELP', 'x 1', 'y{z="1"} 2'], ''],
-])('the KMS plugin’s newest key id hash is read from metrics with %s', (_, lines, expected) => {
+])('the hash of the KMS plugin’s newest key id is read from metrics that contain %s', (_, lines, expected) => {
   expect(newestHash(lines)).toBe(expected);
 });

@@ -20,16 +20,19 @@ function fakeApiServer(mappings: (typeof mapping)[], servedPath?: string) {
     return { metadata: { name: 'web', uid: '1', managedFields: [{ manager: 'cke', operation: 'Apply' }] } };
   };
   const discover = discoveryOf(send);
-  return { requests, at: { send, discover, locate: withMappings(discover, mappings) } as unknown as ApiServer };
+  return { requests, server: { send, discover, locate: withMappings(discover, mappings) } as unknown as ApiServer };
 }
 
 const path = '/apis/monitoring.example/v1/namespaces/default/probes/web';
 const refused = { outcome: 'refused', because: 'the cluster does not know Probe of monitoring.example/v1' };
 
 test('a kind that is missing from API discovery is located through trusted_rest_mappings', async () => {
-  const { at, requests } = fakeApiServer([mapping], path);
-  expect(await applyResourceAt(at, customResource)).toMatchObject({ outcome: 'applied', namespace: 'default' });
-  await deleteResourceAt(at, { key: 'monitoring.example/Probe/default/web', apiVersion: customResource.apiVersion });
+  const { server, requests } = fakeApiServer([mapping], path);
+  expect(await applyResourceAt(server, customResource)).toMatchObject({ outcome: 'applied', namespace: 'default' });
+  await deleteResourceAt(server, {
+    key: 'monitoring.example/Probe/default/web',
+    apiVersion: customResource.apiVersion,
+  });
   expect(requests).toEqual([`PATCH ${path}`, `GET ${path}`, `DELETE ${path}`]);
 });
 
@@ -38,5 +41,5 @@ test.each([
   ['a mapping for another version', [{ ...mapping, version: 'v2' }]],
   ['a mapping, but no CRD in the cluster', [mapping]],
 ])('with %s, the kind is reported as unknown', async (_what, mappings) => {
-  expect(await applyResourceAt(fakeApiServer(mappings).at, customResource)).toEqual(refused);
+  expect(await applyResourceAt(fakeApiServer(mappings).server, customResource)).toEqual(refused);
 });

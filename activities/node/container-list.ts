@@ -11,7 +11,7 @@ const filters = JSON.stringify({ name: containerNames.map((name) => `^/?${name}$
 const path = `/containers/json?${new URLSearchParams({ all: 'true', filters }).toString()}`;
 
 /**
- * Lists the containers whose name is one that we use. Throws if the response exceeds 4 MB. If Docker refuses the request, throws an error
+ * Lists this program's containers, selected by name. Throws if the response exceeds 4 MB. If Docker refuses the request, throws an error
  * with `statusCode`.
  * Every observation calls this function for every node, so the function bypasses dockerode. dockerode would take a fifth of an
  * observation's CPU time, and it reads responses of any size into memory.

@@ -20,8 +20,7 @@ export async function ensureCniPrograms({ place, fence, mandate }: CniInstallInp
   const image = declaration.images['cni-plugins'];
   if (image === undefined) return;
   const declared = declaredCniPrograms({ declaration, node });
-  // Files on a node are accessed through a helper container. A helper container from an older release does not mount the CNI directory,
-  // and must be recreated.
+  // A file container from an older release does not mount the CNI directory, so `prepare` must recreate the container.
   if ((await files.stat(cniProgramDirectory)).state === 'absent') {
     await fence.mayAct(mandate);
     await files.prepare();

@@ -48,6 +48,7 @@ export interface Store {
   destructions: Destructions;
   epochs: Epochs;
   pauses: Pauses;
+  /** Pauses of single nodes. */
   leases: Leases;
   records: Records;
   reboots: Reboots;
@@ -58,11 +59,12 @@ export interface Store {
   backups: BackupRecords;
   inventory: InventoryRecords;
   history: History;
+  /** Records of issued client certificates. */
   issued: IssuedRecords;
   loginKeys: LoginKeys;
   approvals: ApprovalRecords;
   hostKeys: HostKeys;
-  /** Watches a cluster for changes that people request. Resolves when the signal is aborted. Never throws. */
+  /** Watches a cluster's declaration, pause state and resource definitions. Resolves when the signal is aborted. Never throws. */
   watch(watch: WatchIntentOptions): Promise<void>;
   close(): void;
 }

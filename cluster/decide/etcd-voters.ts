@@ -4,8 +4,7 @@ import { nothing, type Contribution, type Placement } from './facts.ts';
 import { isCrashLoop, isRunning, keepsCrashing, mayRecover, startUpSeconds } from './placement.ts';
 
 /**
- * Handles voters that are out of sync. A voter that has just started or did not respond in time causes a wait. Any other voter causes a
- * blocker.
+ * Reports each voter that is out of sync: as a wait if the voter has just started or did not respond in time, and otherwise as a blocker.
  */
 export function reportUnsyncedVoters(voters: EtcdMember[], placements: Placement[]): Contribution {
   const synced = voters.filter(({ sync }) => sync === 'synced').length;
@@ -16,9 +15,13 @@ export function reportUnsyncedVoters(voters: EtcdMember[], placements: Placement
     const who = member.node ?? member.id;
     const what = member.sync === 'unknown' ? 'not observable' : 'not in sync';
     const because = `the etcd member on ${who} is ${what} (${member.because ?? 'no reason given'}); ${synced} of ${voters.length} voters are in sync`;
-    const didNotRespondInTime = (one: Placement) =>
-      member.sync === 'unknown' && one.condition === 'silent' && !isCrashLoop(one);
-    if (placements.some((one) => one.node.name === member.node && (isComingUp(one) || didNotRespondInTime(one))))
+    const didNotRespondInTime = (placement: Placement) =>
+      member.sync === 'unknown' && placement.condition === 'silent' && !isCrashLoop(placement);
+    if (
+      placements.some(
+        (placement) => placement.node.name === member.node && (isComingUp(placement) || didNotRespondInTime(placement)),
+      )
+    )
       waits.push({ on: `etcd on ${who}`, because, until: 'started' });
     else blockers.push(unsyncedBlocker(member, because));
   }
@@ -26,14 +29,14 @@ export function reportUnsyncedVoters(voters: EtcdMember[], placements: Placement
 }
 
 /** Whether a member has just started, or Docker is restarting it. Such a member is not reported as unhealthy yet. */
-export function isComingUp(one: Placement): boolean {
-  const { container, condition } = one;
+export function isComingUp(placement: Placement): boolean {
+  const { container, condition } = placement;
   const hasJustStarted =
     container !== undefined &&
     isRunning(condition) &&
     container.upSeconds < startUpSeconds &&
     !keepsCrashing(container);
-  return hasJustStarted || mayRecover(one);
+  return hasJustStarted || mayRecover(placement);
 }
 
 function unsyncedBlocker({ id, node }: EtcdMember, because: string): Blocker {

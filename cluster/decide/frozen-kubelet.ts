@@ -57,8 +57,8 @@ export function changesFrozenFields(change: DeclarationChange): boolean {
 
 /**
  * Refuses a new value for a frozen field while the kubelet is running or might be running. A kubelet that is not running starts with the
- * new value, as in CKE. This covers a kubelet that was never started, is stopped, or is in a crash loop (which the old value may have
- * caused).
+ * new value, as in Cybozu CKE. A kubelet counts as not running if it was never started, is stopped, or is in a crash loop (which the old
+ * value may have caused).
  */
 export function judgeFrozenFields({
   view,
@@ -87,13 +87,13 @@ function frozenChanges({ accepted, wished }: DeclarationChange): FrozenChange[] 
     const old = before.get(node.name);
     if (old === undefined) return [];
     const [current, wanted] = [optionsOf(accepted, old).kubelet, optionsOf(wished, node).kubelet];
-    return frozenFields.flatMap((one) => {
-      const from = declaredValue(current, one) ?? one.kubeletDefault;
-      const to = declaredValue(wanted, one) ?? one.kubeletDefault;
+    return frozenFields.flatMap((frozenField) => {
+      const from = declaredValue(current, frozenField) ?? frozenField.kubeletDefault;
+      const to = declaredValue(wanted, frozenField) ?? frozenField.kubeletDefault;
       if (from === to) return [];
       const steps =
-        old.pool === node.pool ? declarationPathOf({ accepted, wished }, node, one) : ['nodes', index, 'pool'];
-      return [{ node: node.name, field: one.field, steps, from, to }];
+        old.pool === node.pool ? declarationPathOf({ accepted, wished }, node, frozenField) : ['nodes', index, 'pool'];
+      return [{ node: node.name, field: frozenField.field, steps, from, to }];
     });
   });
 }

@@ -12,11 +12,11 @@ export function addMissingMember({ facts, etcd, record }: MembershipContext): Co
   const withoutMember = controlPlaneNodes.filter(({ name }) => !etcd.members.some(({ node }) => node === name));
   if (withoutMember.length === 0) return undefined;
   const ready = withoutMember.filter(({ name }) => {
-    const seen = usableNode(facts, name);
+    const observedNode = usableNode(facts, name);
     const membership = record.memberships[name];
     return (
-      seen !== undefined &&
-      isPrepared(seen) &&
+      observedNode !== undefined &&
+      isPrepared(observedNode) &&
       !hasFailedMembershipStep(facts, name) &&
       (membership === undefined || !hasMembershipEnded({ facts, etcd }, name, membership))
     );

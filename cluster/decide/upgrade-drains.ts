@@ -8,19 +8,19 @@ import { combine, imageOf, nothing, type Contribution, type Facts, type Placemen
 import { isRunning } from './placement.ts';
 
 /** Returns a check that blocks the upgrade of a kubelet until its node is drained. The check returns the reason to wait, if any. */
-export function untilDrained(facts: Facts): (one: Placement) => string | undefined {
-  return (one) => {
-    if (!wantsDrain(facts, one)) return undefined;
-    return nextDrainStage(facts, one.node.name) === undefined
+export function untilDrained(facts: Facts): (kubelet: Placement) => string | undefined {
+  return (kubelet) => {
+    if (!wantsDrain(facts, kubelet)) return undefined;
+    return nextDrainStage(facts, kubelet.node.name) === undefined
       ? undefined
-      : `waiting for ${one.node.name} to be drained`;
+      : `waiting for ${kubelet.node.name} to be drained`;
   };
 }
 
 interface UpgradeDrainInput {
   kubelets: Placement[];
   /** Returns a reason, other than a pending drain, why a kubelet must not be replaced now. */
-  blockReplacement: (one: Placement) => string | undefined;
+  blockReplacement: (kubelet: Placement) => string | undefined;
 }
 
 /**
@@ -31,13 +31,17 @@ interface UpgradeDrainInput {
 export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: UpgradeDrainInput): Contribution {
   const { declaration, observation } = facts;
   const waiting = kubelets.filter(
-    (one) => wantsDrain(facts, one) && one.aside === undefined && blockReplacement(one) === undefined,
+    (kubelet) => wantsDrain(facts, kubelet) && kubelet.aside === undefined && blockReplacement(kubelet) === undefined,
   );
   const hasDrainBegun = ({ node }: Placement) => observation.records.drains?.[node.name] !== undefined;
   const begun = waiting.filter(hasDrainBegun);
-  const notBegun = waiting.filter((one) => !hasDrainBegun(one));
-  const unhealthyCount = kubelets.filter((one) => one.condition !== 'healthy' || one.aside !== undefined).length;
-  const hasHealthyUpgradedKubelet = kubelets.some((one) => one.drift === undefined && one.condition === 'healthy');
+  const notBegun = waiting.filter((kubelet) => !hasDrainBegun(kubelet));
+  const unhealthyCount = kubelets.filter(
+    (kubelet) => kubelet.condition !== 'healthy' || kubelet.aside !== undefined,
+  ).length;
+  const hasHealthyUpgradedKubelet = kubelets.some(
+    (kubelet) => kubelet.drift === undefined && kubelet.condition === 'healthy',
+  );
   const maxDrains = hasHealthyUpgradedKubelet ? declaration.update_strategy.max_concurrent_drains : 1;
   const freeSlots = Math.max(0, maxDrains - unhealthyCount - begun.length);
   return combine([planDrains(facts, [...begun, ...notBegun.slice(0, freeSlots)]), planUncordons(facts, kubelets)]);
@@ -75,11 +79,15 @@ function planDrains(facts: Facts, placements: Placement[]): Contribution {
  */
 function planUncordons(facts: Facts, kubelets: Placement[]): Contribution {
   const { records } = facts.observation;
-  const targets = kubelets.flatMap((one): Target[] => {
-    if (records.drains?.[one.node.name] === undefined || wantsDrain(facts, one) || one.condition !== 'healthy')
+  const targets = kubelets.flatMap((kubelet): Target[] => {
+    if (
+      records.drains?.[kubelet.node.name] === undefined ||
+      wantsDrain(facts, kubelet) ||
+      kubelet.condition !== 'healthy'
+    )
       return [];
-    if (isOutOfService(facts, one.node.name)) return [];
-    return [{ node: one.node.name, because: 'its kubelet is as declared' }];
+    if (isOutOfService(facts, kubelet.node.name)) return [];
+    return [{ node: kubelet.node.name, because: 'its kubelet is as declared' }];
   });
   return targets.length === 0
     ? nothing

@@ -8,7 +8,7 @@ export const inventorySchema = withPathRule(
   strict({
     sabakan: strict({
       url: withRule(z.string(), serverUrlFinding),
-      /** The variables `having` and `notHaving` of the query to sabakan. */
+      /** The variables `having` and `notHaving` of the GraphQL query to sabakan, Cybozu's machine inventory service. */
       variables: z.record(z.string(), z.unknown()).exactOptional(),
     }).exactOptional(),
     url: withRule(z.string(), (text) => serverUrlFinding(text) ?? unencryptedFinding(text)).exactOptional(),
@@ -32,7 +32,7 @@ const oneSource: Finding = {
 
 /**
  * Schema of a node in an inventory template: a node of cluster.yaml without the fields that identify a single machine. An empty address is
- * accepted, because CKE's templates contain one.
+ * accepted, because the templates of Cybozu CKE contain an empty address.
  */
 export const nodeTemplateSchema = nodeSchema.omit({ address: true, hostname: true, ssh: true }).extend({
   address: withRule(z.string(), (text) => (text === '' ? undefined : noAddress)).exactOptional(),

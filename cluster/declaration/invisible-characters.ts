@@ -14,7 +14,7 @@ const names: Record<string, string> = {
 /** Unicode spaces that YAML does not treat as whitespace, and zero-width characters. */
 const invisible = /[\u{a0}\u{ad}\u{1680}\u{2000}-\u{200f}\u{2028}-\u{202f}\u{205f}-\u{2069}\u{3000}\u{feff}]/u;
 
-/** The first invisible character of each line, ignoring comments. Such characters were probably pasted from a web page. */
+/** Reports the first invisible character of each line, ignoring comments. Such characters were probably pasted from a web page. */
 export function invisibleCharacters(text: string): (Problem & { line: number })[] {
   return text.split('\n').flatMap((content, index) => {
     const found = invisible.exec(content.replace(/(^|\s)#.*$/, ''));

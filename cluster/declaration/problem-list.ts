@@ -29,8 +29,8 @@ export function truncateProblems(problems: Problem[]): Problem[] {
 }
 
 /**
- * Drops each problem that repeats an earlier problem at the same path. `secretProblems` lists the literal secrets that are reported
- * separately; `secret-literal` problems at their paths are dropped too.
+ * Drops each problem that repeats an earlier problem at the same path. Also drops a `secret-literal` problem if `secretProblems`, which
+ * are reported separately, already has a problem at that path.
  */
 export function deduplicateProblems(problems: Problem[], secretProblems: Problem[]): Problem[] {
   const secretPaths = new Set(secretProblems.map(({ path }) => path));

@@ -15,7 +15,7 @@ const startedChange = (from: Cipher[], to: Cipher): EncryptionRecord => ({
   change: { stage: 'adding', to, by: 'ann', since: '2026-01-01T00:00:00Z' },
 });
 
-/** The record at each stage of a key change, including the settled records before and after the change. */
+/** The record at each stage of a key change, including the records before and after the change. */
 function recordsByStage(from: Cipher[], to: Cipher): EncryptionRecord[] {
   const first = startedChange(from, to);
   const { change: _none, ...before } = first;
@@ -39,7 +39,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
   [
-    'another provider, in a former CKE cluster that still has an old key',
+    'another provider, in a cluster from Cybozu CKE that still has an old key',
     ['aescbc 2021-01-01T00:00:00Z', 'aescbc 2020-01-01T00:00:00Z'],
     'secretbox key-2',
     [
@@ -52,7 +52,7 @@ test.each<[question: string, from: Cipher[], to: Cipher, expected: string[]]>([
     ],
   ],
   [
-    'encryption is switched on (identity writes first, then the new key)',
+    'encryption is switched on (API servers write with identity at first, then with the new key)',
     ['identity'],
     'secretbox key-2',
     [
@@ -128,22 +128,22 @@ test.each<[Cipher[], Cipher]>([
   });
 });
 
+type VersionByStage = (number | undefined)[];
+
 const none = undefined;
 const noneAtAnyStage = Array.from({ length: 6 }, () => none);
 
-test.each<[question: string, from: Cipher[], to: Cipher, notice: (number | undefined)[], keep: (number | undefined)[]]>(
+test.each<[change: string, from: Cipher[], to: Cipher, required: VersionByStage, oldestKept: VersionByStage]>([
   [
-    [
-      'a new transit key version',
-      ['kms v1'],
-      'kms v2',
-      [none, none, 2, 2, none, none],
-      [none, none, none, none, 2, none],
-    ],
-    ['a switch to kms', ['secretbox key-1'], 'kms v3', [none, none, 3, 3, none, none], noneAtAnyStage],
-    ['a switch from kms to secretbox', ['kms v1'], 'secretbox key-2', noneAtAnyStage, noneAtAnyStage],
+    'a new transit key version',
+    ['kms v1'],
+    'kms v2',
+    [none, none, 2, 2, none, none],
+    [none, none, none, none, 2, none],
   ],
-)(
+  ['a switch to kms', ['secretbox key-1'], 'kms v3', [none, none, 3, 3, none, none], noneAtAnyStage],
+  ['a switch from kms to secretbox', ['kms v1'], 'secretbox key-2', noneAtAnyStage, noneAtAnyStage],
+])(
   '%s: at each stage, which transit key version must API servers know, and which is the oldest version kept?',
   (_, from, to, requiredVersions, oldestKeptVersions) => {
     const stages = recordsByStage(from, to);

@@ -31,8 +31,8 @@ export interface AddLearner {
  * Whether a member may be added. A new member always joins as a learner (I-05). All voters must be in sync (I-06), no other change may be
  * under way (I-04, I-15), and no member may have the peer URL yet (I-12).
  *
- * etcd derives a member's id from its peer URL and the time. So a new member that reused a removed member's peer URL within two seconds
- * could get that member's id. I-04 prevents this by requiring a pause after every membership change.
+ * etcd derives a member's id from its peer URL and the current time. So a new member that reused a removed member's peer URL within two
+ * seconds could get that member's id. I-04 prevents this by requiring a pause after every membership change.
  */
 export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSeconds }: AddLearner): Verdict {
   return allOf(
@@ -49,8 +49,9 @@ export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSecond
 /**
  * I-18: refuses a new member if etcd already has more voters than declared. Replacing a member may add one extra voter, but never two.
  *
- * The limit does not apply when all voters are leaving, because it would cause a deadlock. A voter is removed only after its API server is
- * withdrawn from the endpoints. The withdrawal needs a healthy API server on a declared control plane, which needs a new member.
+ * The limit does not apply when all voters are leaving, because it would cause a deadlock. A voter is removed only after the API server on
+ * its node is removed from the endpoints of the `kubernetes` Service. That needs a healthy API server on a declared control plane, and
+ * such an API server needs a new etcd member.
  */
 function isSizeWanted(voters: EtcdMember[], wanted: number, staying: readonly string[] | undefined): Verdict {
   const allLeave = staying && voters.every(({ node }) => node !== undefined && !staying.includes(node));

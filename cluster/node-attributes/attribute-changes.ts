@@ -34,8 +34,8 @@ interface AttributeInput {
 export function attributeChanges({ declaration, node, live, owned }: AttributeInput): AttributeChanges | undefined {
   const wanted = wantedAttributes(declaration, node);
   const isOwnedKey = (recorded: string[]) => (key: string) => recorded.includes(key) || isReserved(key, node);
-  const labels = mapChanges(wanted.labels, live.labels, isOwnedKey(owned.labels));
-  const annotations = mapChanges(wanted.annotations, live.annotations, isOwnedKey(owned.annotations));
+  const labels = entryChanges(wanted.labels, live.labels, isOwnedKey(owned.labels));
+  const annotations = entryChanges(wanted.annotations, live.annotations, isOwnedKey(owned.annotations));
   const taints = taintChanges(
     wanted.taints,
     live.taints,
@@ -47,8 +47,8 @@ export function attributeChanges({ declaration, node, live, owned }: AttributeIn
     taints: wanted.taints.map(taintId).sort(),
   };
   const reasons = [
-    ...mapReasons('label', labels, live.labels),
-    ...mapReasons('annotation', annotations, live.annotations),
+    ...entryReasons('label', labels, live.labels),
+    ...entryReasons('annotation', annotations, live.annotations),
     ...taints.reasons,
   ];
   if (reasons.length === 0 && sameOwnership(owned, nextOwned)) return undefined;
@@ -61,13 +61,13 @@ export function attributeChanges({ declaration, node, live, owned }: AttributeIn
   };
 }
 
-function mapChanges(wanted: Record<string, string>, live: Record<string, string>, isOurs: (key: string) => boolean) {
+function entryChanges(wanted: Record<string, string>, live: Record<string, string>, isOurs: (key: string) => boolean) {
   const set = Object.entries(wanted).filter(([key, value]) => live[key] !== value);
   const removed = Object.keys(live).filter((key) => !Object.hasOwn(wanted, key) && isOurs(key));
   return Object.fromEntries<string | null>([...set, ...removed.map((key) => [key, null] as const)]);
 }
 
-function mapReasons(kind: string, changes: Record<string, string | null>, live: Record<string, string>): string[] {
+function entryReasons(kind: string, changes: Record<string, string | null>, live: Record<string, string>): string[] {
   return Object.entries(changes).map(([key, value]) => {
     if (value === null) return `${kind} ${key} removed`;
     const before = live[key];

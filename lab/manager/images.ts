@@ -18,7 +18,7 @@ interface ManagerImage {
   /** Files to copy from Go modules. Key: name in the build context. Value: the module and the path inside it. */
   readonly sources?: Readonly<Record<string, readonly [module: string, path: string]>>;
   /** Shell commands that run on the node to create the base image. */
-  readonly below?: string;
+  readonly baseImageScript?: string;
 }
 
 /** Installs PostgreSQL with the node's apt, and imports the node's system directories as an image. */
@@ -47,8 +47,8 @@ export const managerImages: Readonly<Record<string, ManagerImage>> = {
     sources: { 'docker.yaml': ['github.com/temporalio/ui-server/v2', 'config/docker.yaml'] },
   },
   'hashicorp/vault:1.21.4': { folder: 'vault', tools: ['vault'] },
-  'postgres:16.16-bookworm': { folder: 'postgres', below: importPostgresqlImageScript },
-  'debian:trixie-slim': { folder: 'debian', below: importDebianImageScript },
+  'postgres:16.16-bookworm': { folder: 'postgres', baseImageScript: importPostgresqlImageScript },
+  'debian:trixie-slim': { folder: 'debian', baseImageScript: importDebianImageScript },
   'node:24-trixie-slim': { folder: 'node' },
 };
 
@@ -75,10 +75,10 @@ export async function makeManagerImages(
     progress,
   );
   await progress.phase('making the images of the manager', async (detail) => {
-    for (const [name, { folder, tools: needed = [], sources = {}, below }] of mentionedImages) {
+    for (const [name, { folder, tools: needed = [], sources = {}, baseImageScript }] of mentionedImages) {
       if ((await node.tryExec(['docker', 'image', 'inspect', name])).code === 0) continue;
       detail(name);
-      if (below !== undefined) await node.exec(['sh', '-ec', below]);
+      if (baseImageScript !== undefined) await node.exec(['sh', '-ec', baseImageScript]);
       const context = mkdtempSync(join(tmpdir(), 'cke-image-'));
       try {
         cpSync(join(import.meta.dirname, folder), context, { recursive: true });

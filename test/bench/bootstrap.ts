@@ -5,7 +5,7 @@ import { quantile, secondsText, roundedText, type Figure } from './figures.ts';
 import { operationsSince, roundsOf, type OperationHistory } from './operation-history.ts';
 import type { BenchLab } from './site.ts';
 
-/** Times `cke-client apply` of a new cluster: 3 control planes and 2 workers, on empty nodes that already have the images. */
+/** Times `cke-client apply` of a new cluster: 3 control planes and 2 worker nodes, on empty nodes that already have the images. */
 export async function bootstrap({ lab, progress, client, cluster }: BenchLab): Promise<Figure[]> {
   const declaration = writeDeclaration(lab);
   await initialise(lab);
@@ -36,7 +36,10 @@ export async function bootstrap({ lab, progress, client, cluster }: BenchLab): P
 
 /** A table of the operations' rounds, with the phase, step count and durations of each round. */
 export function roundsText(operations: OperationHistory[]): string {
-  const table = new Table({ head: ['round', 'phase', 'steps', 'looking', 'acting'], style: { head: [], border: [] } });
+  const table = new Table({
+    head: ['round', 'phase', 'steps', 'observing', 'acting'],
+    style: { head: [], border: [] },
+  });
   for (const [index, { phase, steps, observeMs, actMs }] of operations.flatMap(roundsOf).entries())
     table.push([index + 1, phase, steps, roundedText(observeMs, 'ms'), roundedText(actMs, 'ms')]);
   return table.toString();
@@ -55,9 +58,9 @@ export function activitiesText(operations: OperationHistory[]): string {
   const rows = [...byName].map(([name, runs]) => {
     const times = runs.map(({ endedAt, scheduledAt }) => endedAt - scheduledAt);
     const failed = runs.filter(({ outcome }) => outcome === 'failed').length;
-    return { name, failed, times, all: sum(times) };
+    return { name, failed, times, total: sum(times) };
   });
-  for (const { name, failed, times, all } of rows.sort((a, b) => b.all - a.all)) {
+  for (const { name, failed, times, total } of rows.sort((a, b) => b.total - a.total)) {
     const [median, longest] = [quantile(times, 0.5), Math.max(...times)];
     table.push([
       name,
@@ -65,7 +68,7 @@ export function activitiesText(operations: OperationHistory[]): string {
       failed,
       roundedText(median, 'ms'),
       roundedText(longest, 'ms'),
-      roundedText(all, 'ms'),
+      roundedText(total, 'ms'),
     ]);
   }
   return table.toString();

@@ -21,7 +21,7 @@ import { startVault, type TestVault } from './vault-server.ts';
 const cluster = 'alpha';
 const kubernetes = createKubernetes();
 const pool = createServerPool();
-/** Each API server has its own plugin, as on real nodes. */
+/** Each API server has its own KMS plugin, as on real nodes. */
 const servers: TestApiServer[] = [];
 const plugins: TestPlugin[] = [];
 let vaultServer: TestVault;
@@ -88,7 +88,7 @@ async function notWrittenWith(cipher: Cipher): Promise<string[]> {
     .map(({ key }) => key.slice('/registry/secrets/default/'.length));
 }
 
-/** Explains why not every API server knows this key version yet. Returns undefined if they all do. */
+/** Returns the reason why an API server does not know this key version yet, or undefined if all API servers know it. */
 function whyNotInUse(version: number): Promise<string | undefined> {
   const base = accepted(document());
   const [first] = base.nodes;
@@ -100,7 +100,7 @@ function whyNotInUse(version: number): Promise<string | undefined> {
 }
 
 describe('Secrets with data keys wrapped by Vault', () => {
-  test('are written and read by every API server, small ones and large ones', async () => {
+  test('are written and read by every API server, whether the Secret is small or large', async () => {
     await write(servers[0], 'small');
     await write(servers[1], 'large', 500_000);
     expect((await read(servers[1], 'small')).data).toHaveProperty('value');

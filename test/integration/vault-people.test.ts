@@ -22,7 +22,7 @@ const sshPrivateKey = generateKeyPairSync('rsa', { modulusLength: 2048 })
   .toString();
 
 const loginResponse = z.object({ auth: z.object({ client_token: z.string() }) });
-/** Vault's response to issuing a certificate. Everything is optional, because the tests also use this schema when they write a role. */
+/** Vault's response to issuing a certificate. Everything is optional, because the tests also use this schema to write a PKI role. */
 const issueResponse = z.object({ data: z.object({ expiration: z.number().optional() }).nullish() }).optional();
 
 describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
@@ -149,7 +149,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   });
 
   testIfAvailable(
-    'without --role, the login is an administrator’s: it reads what the worker reads, and one command revokes it',
+    'without --role, login-file creates an administrator’s login: it can read the worker’s secrets, and revoke-access revokes it',
     async (setup) => {
       const { runCke, vault } = await laptopOf(setup, 'alice', []);
       expect(await vault.sshPrivateKey({ cluster, address: '10.0.0.1' })).toBe(sshPrivateKey);
@@ -161,7 +161,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   );
 
   testIfAvailable(
-    'a manager that logs in by certificate needs --people to create login files, and the roles in those files are enforced',
+    'a manager that logs in to Vault by certificate needs --people to create login files, and the roles in those files are enforced',
     async (setup) => {
       const { server, cke } = setup;
       const home = server.directory;

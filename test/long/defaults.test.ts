@@ -13,7 +13,7 @@ import { apply, cke, cluster, printMeasurement, kubectl, lab, planOf, run, secon
 const withDefaults1 = (document: Document): void => document.set('defaults', 1);
 const withDefaults2 = (document: Document): void => document.set('defaults', 2);
 
-/** Declares `defaults: 2`, with the keys for Secrets wrapped by Vault. */
+/** Declares `defaults: 2`, with Vault as the KMS for Secrets. */
 const withVaultKms = (document: Document): void => {
   withDefaults2(document);
   const { gateway, ports } = lab.record();
@@ -45,7 +45,7 @@ async function expectContainersIsolated(): Promise<void> {
   }
 }
 
-describe('a cluster with defaults 1', () => {
+describe('a cluster declared with `defaults: 1`, the older set of default settings', () => {
   beforeAll(async () => {
     await freshLab({ images: 'kms too' });
     await run('cke-client', 'init', cluster, '--kms-from', lab.record().subnet);
@@ -56,13 +56,13 @@ describe('a cluster with defaults 1', () => {
     await kubectl('rollout', 'status', 'deployment/echo', '--timeout=120s');
   });
 
-  test('keeps defaults 1 if its declaration does not set `defaults`', async () => {
+  test('keeps `defaults: 1` if a later declaration does not set `defaults`', async () => {
     const before = await containerIds();
     expect(await apply(writeDeclaration())).toMatchObject({ outcome: 'converged', done: [] });
     expect(changedContainers(before, await containerIds())).toEqual([]);
   });
 
-  test('moves to defaults 2 when declared: the plan gives the reason, and each container sees only its own files', async () => {
+  test('switches when `defaults: 2` is declared: the plan gives the reason, and each container sees only its own files', async () => {
     expect(JSON.stringify((await planOf(writeDeclaration(withDefaults2))).steps)).toContain(
       'capabilities: as Docker has them',
     );

@@ -49,7 +49,7 @@ const withVaultKms = (document: Document): void => {
 const withSecretbox = (document: Document): void =>
   document.set('secrets_encryption', document.createNode({ provider: 'secretbox' }));
 
-/** Counts the Secrets in etcd, grouped by the transit key version in their KMS key id and the version that wrapped their data key. */
+/** Counts the Secrets in etcd, grouped by two transit key versions: the one in the KMS key id, and the one that wrapped the data key. */
 const storedVersions = (): Promise<Record<string, number>> =>
   countStoredSecretsBy((value) => {
     const found = kmsVersionsOf(value, kmsPluginName);
@@ -98,7 +98,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
       const node = lab.node(name);
       const fetchMetrics = () => fetch(`http://${node.address}:${ports.kmsHealth}/metrics`);
       expect((await fetchMetrics()).status, name).toBe(200);
-      // Run the commands twice, as an unsure operator would.
+      // Running the commands a second time must do no harm.
       for (const _ of [1, 2]) await node.exec(['sh', '-ec', closePort]);
       await expect(fetchMetrics(), name).rejects.toThrow();
       expect(await node.fetch(`http://127.0.0.1:${ports.kmsHealth}/metrics`), name).toContain('process_start_time');
@@ -123,7 +123,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged' });
   });
 
-  test('a key rotation survives a temporary seal of Vault: no container is replaced, and the old key version is retired', async () => {
+  test('a key rotation completes after Vault was sealed: no container is replaced, and the old key version is retired', async () => {
     const before = await containerIds();
     const begun = performance.now();
     await beginKeyChange();

@@ -39,8 +39,8 @@ chown -R cke: older`;
 /** The file in which sshd on the lab's nodes looks for authorized keys. */
 const authorizedKeys = '/etc/ssh/authorized_keys/cke';
 
-/** Writes a declaration that has no Kubernetes version and uses the lab's image of Unbound, the DNS cache. */
-const declareOlder = (manager: ManagerMachine) =>
+/** Writes a declaration for the older release. It has no Kubernetes version, and uses the lab's image of Unbound, the DNS cache. */
+const declareForOlderRelease = (manager: ManagerMachine) =>
   declare(manager, (document) => {
     document.delete('kubernetes_version');
     document.setIn(['ssh', 'authorized_keys_file'], authorizedKeys);
@@ -95,7 +95,7 @@ describe('a manager that was installed from an older docker-compose.yml', { time
     const older = managerMachine('manager', 'older');
     keys = await installManager(older);
     await writeSshKey(older);
-    await declareOlder(older);
+    await declareForOlderRelease(older);
     await older.run(`
 VAULT_TOKEN=${keys.rootToken} cke-client init ${cluster} --ssh-key id_ed25519
 cke-client apply cluster.yaml --yes
@@ -114,7 +114,7 @@ docker compose build --quiet && docker compose up --detach`);
     await unseal(manager, keys);
     const reconciled = async () =>
       (await manager.run('cke-client reconcile --wait || true')).includes('converged') || undefined;
-    await until('a newer worker', reconciled, { seconds: 300, everyMilliseconds: 5_000 });
+    await until('the upgraded manager reports converged', reconciled, { seconds: 300, everyMilliseconds: 5_000 });
     const recreated = changedContainers(before, await containerIds()).map((container) =>
       container.replace(/^.*\//u, ''),
     );
@@ -125,8 +125,9 @@ docker compose build --quiet && docker compose up --detach`);
   test('is upgraded as docs/manager-care.md describes, and leaves the cluster unchanged', async () => {
     const before = await containerIds();
     await manager.run(`VAULT_TOKEN=${keys.rootToken} cke-client init ${cluster}`);
-    const isWell = async () => (await manager.run('cke-client doctor || true')).includes('All is well') || undefined;
-    await until('a manager that is well', isWell, { seconds: 300, everyMilliseconds: 5_000 });
+    const doctorPasses = async () =>
+      (await manager.run('cke-client doctor || true')).includes('All is well') || undefined;
+    await until('cke-client doctor passes', doctorPasses, { seconds: 300, everyMilliseconds: 5_000 });
     expect(await manager.run('cke-client apply cluster.yaml --yes')).toContain('converged');
     expect(changedContainers(before, await containerIds())).toEqual([]);
     expect(await manager.run('cke-client history')).toContain('applied cluster.yaml');

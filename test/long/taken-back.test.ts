@@ -8,7 +8,7 @@ import { apply, cke, untilConverged } from '../e2e/story.ts';
 /** A Kubernetes version for which no registry has an image. */
 const mistypedVersion = presentVersions.kubernetes.replace(/\d+$/u, '99');
 
-describe('a version that does not exist is declared', () => {
+describe('a declaration with a Kubernetes version that does not exist', () => {
   const before: { containers: Record<string, string> } = { containers: {} };
 
   beforeAll(async () => {

@@ -77,7 +77,7 @@ test('a manager whose Temporal uses an external PostgreSQL builds a cluster', te
 });
 
 test(
-  'a node replacement converges although set-up.sh is run in the middle of it to expose Vault to the nodes',
+  'a node replacement converges even if set-up.sh exposes Vault to the nodes during the replacement',
   testOptions,
   async () => {
     const [, second] = managers();

@@ -15,20 +15,20 @@ const commands: Readonly<Record<string, readonly string[]>> = {
 
 /** Runs the linter, the format check and the type check. Together they count as one test. */
 export async function lint({ runDirectory, signal }: RunContext): Promise<SuiteOutcome> {
-  const endings: [name: string, ending: RunnerExit][] = [];
+  const exits: [name: string, exit: RunnerExit][] = [];
   for (const [name, [program = '', ...args]] of Object.entries(commands)) {
     stdout.write(`\n=== lint: ${name}\n`);
     const argv = [join(repository, 'node_modules', '.bin', program), ...args];
     const title = `lint: ${name}`;
-    endings.push([name, await execute({ title, argv, env: runDirectory.environment, limitMilliseconds, signal })]);
+    exits.push([name, await execute({ title, argv, env: runDirectory.environment, limitMilliseconds, signal })]);
   }
-  const failedChecks = endings.filter(([, { kind, code }]) => kind !== 'exited' || code !== 0);
+  const failedChecks = exits.filter(([, { kind, code }]) => kind !== 'exited' || code !== 0);
   return {
     suite: 'lint',
     passed: failedChecks.length === 0 ? 1 : 0,
     failed: failedChecks.length === 0 ? 0 : 1,
     skipped: 0,
-    milliseconds: endings.reduce((sum, [, { milliseconds }]) => sum + milliseconds, 0),
+    milliseconds: exits.reduce((sum, [, { milliseconds }]) => sum + milliseconds, 0),
     failures: failedChecks.map(
       ([name, { kind, code }]) => `${name}: ${kind === 'exited' ? `exit code ${code}` : kind}`,
     ),

@@ -22,8 +22,8 @@ export function checkRegister(object: string, history: readonly Operation[]): Vi
 }
 
 /**
- * Maps each value that the register held to its position. Returns undefined if no chain of writes leads from the first value to
- * `value`.
+ * Maps each value that the register held to its position in the chain of writes, starting at 0. Returns undefined if no chain of writes
+ * leads from the first value to `value`.
  */
 function valuePositionsUpTo(value: string, writes: readonly Write[]): Map<string, number> | undefined {
   const writeOf = new Map(writes.map((write) => [write.to, write]));

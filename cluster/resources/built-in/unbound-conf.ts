@@ -29,7 +29,7 @@ const privateRanges = [
 
 /**
  * Configuration of the DNS cache of every node. Reverse lookups and queries for the cluster's domain go to cluster DNS; all other queries
- * go to the upstreams. When a query is not answered within half a second, the cache serves expired entries, for up to a day.
+ * go to the upstreams. When a query is not answered within half a second, the cache serves an entry that expired up to a day ago.
  */
 export function unboundConf({ declaration, upstreams }: BuiltInInput): string {
   const clusterDns = declaration.cluster_dns_address;

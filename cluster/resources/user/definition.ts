@@ -8,7 +8,7 @@ export const resourceLabel = 'cke.cybozu.com/resource';
 export const resourceLabelValue = 'user';
 
 /** If this annotation is `disabled` or `false`, the object is kept when its definition is deleted. */
-const keepAnnotation = 'cke.cybozu.com/prune';
+const pruneAnnotation = 'cke.cybozu.com/prune';
 /** Annotation that requests a certificate for a Secret. Its value is the name of the Service that the certificate is for. */
 export const issueAnnotation = 'cke.cybozu.com/issue-cert';
 
@@ -79,7 +79,7 @@ export const isSecret = ({ apiVersion, kind }: Pick<KubernetesObject, 'apiVersio
 
 /** Whether the object stays in the cluster after its definition is deleted. */
 export const isExemptFromPruning = ({ metadata }: KubernetesObject): boolean =>
-  ['disabled', 'false'].includes(metadata.annotations?.[keepAnnotation] ?? '') ||
+  ['disabled', 'false'].includes(metadata.annotations?.[pruneAnnotation] ?? '') ||
   metadata.annotations?.['helm.sh/resource-policy'] === 'keep';
 
 /**

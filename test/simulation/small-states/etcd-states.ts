@@ -52,7 +52,9 @@ function combinations(size: number): Sync[][] {
 
 function membersOf(voters: Sync[], learner: Partial<EtcdMember> | undefined): EtcdMember[] {
   const leader = voters.indexOf('synced');
-  const members = voters.map((sync, at) => memberOf(at + 1, { sync, leader: at === leader ? 'leader' : 'follower' }));
+  const members = voters.map((sync, index) =>
+    memberOf(index + 1, { sync, leader: index === leader ? 'leader' : 'follower' }),
+  );
   return learner === undefined ? members : [...members, memberOf(6, { role: 'learner', ...learner })];
 }
 

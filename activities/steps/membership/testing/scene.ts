@@ -9,8 +9,9 @@ export interface FakeEtcdState {
   memberships: Record<string, Membership>;
   /** The state of the etcd container on every node. If omitted, the nodes have no etcd container. */
   container?: 'running' | 'exited';
-  /** The spec in the container's label. */
+  /** The value of the container's `cke.spec` label. */
   spec?: string;
+  /** The state of etcd's data directory on every node. */
   directory?: ObservedNode['etcdDirectory'];
 }
 
