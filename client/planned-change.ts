@@ -18,7 +18,7 @@ interface PlannedChange {
 }
 
 /**
- * Asks the next operation to carry out a saved plan. The operation plans again, and proceeds only if the steps are the same.
+ * Asks the next operation to carry out a saved plan. The operation plans again, and proceeds only if its steps match the saved steps.
  * Returns the ticket, a number with which the caller can wait for the operation.
  */
 export function requestSavedPlan(session: Session, { saved, by, because }: PlannedChange): Promise<number> {
@@ -27,8 +27,8 @@ export function requestSavedPlan(session: Session, { saved, by, because }: Plann
 }
 
 /**
- * Asks the next operation to accept the declaration of a saved plan. The operation plans again, and accepts the declaration only if the
- * steps are the same. Waits until the declaration is accepted, and returns the operation's ticket.
+ * Asks the next operation to accept the declaration of a saved plan. The operation plans again, and accepts the declaration only if its
+ * steps match the saved steps. Waits until the declaration is accepted, and returns the operation's ticket.
  * @throws CkeError StalePlan if the steps differ; in that case nothing was changed
  */
 export async function acceptPlannedDeclaration(session: Session, change: PlannedChange): Promise<number> {

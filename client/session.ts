@@ -21,7 +21,7 @@ export interface Session {
   person?: Person | undefined;
   temporal(): Promise<Client>;
   store(): Store;
-  /** Vault, logged in as the person or as the worker. Used for all requests that do not need an operator's token. */
+  /** Vault, logged in as the person or as the worker. Used for all requests that do not need an operator's privileged Vault token. */
   vault(): Vault;
 }
 
@@ -63,7 +63,10 @@ function openSession(settings: Settings, person: Person | undefined): { session:
   return { session, close };
 }
 
-/** Timeout for connecting to etcd. It is long because a busy machine needs seconds. If etcd is down, the connection fails at once. */
+/**
+ * Timeout for connecting to etcd. It is long because connecting takes seconds on a busy machine.
+ * If etcd is down, the connection fails at once.
+ */
 const storeTimeoutMilliseconds = 15_000;
 
 export function openStore({ etcd, ssh }: Settings, person?: Person): Store {

@@ -7,16 +7,16 @@ import { env, getuid, platform } from 'node:process';
 
 const gibibyte = 2 ** 30;
 
-/** The first run builds the lab's programs, so it needs Go, and more disk space than later runs. */
 const cache = env.CKE_LAB_CACHE ?? join(env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'cke-lab');
+/** The first run builds Kubernetes, Temporal and Vault, so it needs Go, and more disk space than later runs. */
 const isFirstRun = ![join(cache, 'bin'), ...(env.PATH ?? '').split(':')].some((directory) =>
   existsSync(join(directory, 'kube-apiserver')),
 );
 
 /** Go 1.21 and later download the Go version that a module requires, unless GOTOOLCHAIN forbids it. */
 function canBuild() {
-  const ask = (go) => spawnSync(go, ['env', 'GOVERSION', 'GOTOOLCHAIN'], { cwd: '/', encoding: 'utf8' }).stdout;
-  const [version = '', toolchain = ''] = (ask('go') || ask('/usr/local/go/bin/go') || '').split('\n');
+  const goEnv = (go) => spawnSync(go, ['env', 'GOVERSION', 'GOTOOLCHAIN'], { cwd: '/', encoding: 'utf8' }).stdout;
+  const [version = '', toolchain = ''] = (goEnv('go') || goEnv('/usr/local/go/bin/go') || '').split('\n');
   const minor = Number(/^go1\.(\d+)/.exec(version)?.[1] ?? 0);
   return minor >= 26 || (minor >= 21 && toolchain.includes('auto'));
 }
@@ -25,38 +25,37 @@ function canBuild() {
 const needs = [
   {
     what: 'Linux: the nodes are Linux namespaces',
-    isThere: () => platform === 'linux',
+    isMet: () => platform === 'linux',
     fix: 'use a machine or virtual machine with Debian 12 or 13, or Ubuntu 24.04',
   },
   {
     what: 'root: only root can create namespaces that run Docker',
-    isThere: () => getuid?.() === 0,
+    isMet: () => getuid?.() === 0,
     fix: 'repeat the command with sudo, or as root',
   },
   {
     what: 'a machine where root can create namespaces; many containers forbid it',
-    isThere: () =>
-      getuid?.() !== 0 || spawnSync('unshare', ['--mount', '--net', '--pid', '--fork', 'true']).status === 0,
+    isMet: () => getuid?.() !== 0 || spawnSync('unshare', ['--mount', '--net', '--pid', '--fork', 'true']).status === 0,
     fix: 'use a real or virtual machine, or a privileged container',
   },
   {
     what: 'apt-get, which installs the other programs',
-    isThere: () => existsSync('/usr/bin/apt-get'),
+    isMet: () => existsSync('/usr/bin/apt-get'),
     fix: 'use Debian 12 or 13, or Ubuntu 24.04',
   },
   {
     what: '6 GiB of memory',
-    isThere: () => totalmem() > 5 * gibibyte,
+    isMet: () => totalmem() > 5 * gibibyte,
     fix: `add memory: this machine has ${(totalmem() / gibibyte).toFixed(1)} GiB`,
   },
   {
     what: 'Go 1.26, which builds Kubernetes, Temporal and Vault on the first run',
-    isThere: () => !isFirstRun || canBuild(),
+    isMet: () => !isFirstRun || canBuild(),
     fix: 'install it from https://go.dev/dl to /usr/local/go',
   },
   {
     what: '10 GiB of free disk space for the first run',
-    isThere: () => !isFirstRun || freeSpace(homedir()) > 10 * gibibyte,
+    isMet: () => !isFirstRun || freeSpace(homedir()) > 10 * gibibyte,
     fix: `free up disk space under ${homedir()}`,
   },
 ];
@@ -66,6 +65,6 @@ function freeSpace(directory) {
   return bavail * bsize;
 }
 
-const missing = needs.filter(({ isThere }) => !isThere());
+const missing = needs.filter(({ isMet }) => !isMet());
 for (const { what, fix } of missing) console.error(`the demo needs ${what}\n  fix  ${fix}`);
 if (missing.length > 0) process.exitCode = 1;

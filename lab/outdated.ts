@@ -63,7 +63,7 @@ async function tableRowOf({ name, version, module }: Pin): Promise<string[]> {
   const released = module === undefined ? [] : await releases(module);
   const newest = (range: string) => maxSatisfying(released, range)?.slice(1) ?? '?';
   const patch = newest(`~${version}`);
-  // A module that has its version in its name is old on purpose: upgrades start from that version.
+  // A pin whose name ends with its version is old on purpose, because upgrade tests start from it. Only newer patches are shown for it.
   return [name, version, patch, name.endsWith(version) ? patch : newest('*')];
 }
 

@@ -13,10 +13,10 @@ const checksPerRun = 200;
 export type RotateCertificatesInput = RotateCertificates & { carried?: RenewalProgress };
 
 /**
- * Renews certificates before they are due. This workflow records a new generation number for the certificates, and the reconcile workflow
- * renews them as usual. This workflow waits until every node has certificates of that generation, including nodes that are currently
+ * Renews certificates before they are due. This workflow records a higher generation number, and the reconcile workflow then renews the
+ * selected certificates that have a lower one. This workflow waits until all of them are renewed, even on nodes that are currently
  * unreachable. Started by `cke-client certificates rotate`, with the workflow id `cluster/<name>/certificates/<kind or all>[@node]`. Once
- * the generation is recorded, cancelling the workflow does not stop the renewal.
+ * the generation is recorded, cancelling this workflow does not stop the renewal.
  */
 export async function rotateCertificates({ carried, ...input }: RotateCertificatesInput): Promise<RenewalProgress> {
   const { cluster, by, kind, node } = input;

@@ -2,8 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { hedge } from './hedge.ts';
 
-type Behaviour = 'answers' | 'fails' | 'refuses' | 'silent';
+type Behaviour = 'answers' | 'fails' | 'refuses' | 'hangs';
 
+/** An error that every server would return, so no further server is queried. */
 class Refusal extends Error {}
 
 /** Runs a read that also queries the next server if one is slow or fails. Returns its result, and the servers that were queried. */
@@ -11,7 +12,7 @@ async function runHedgedRead(servers: Behaviour[]): Promise<{ result: string; qu
   const queried: string[] = [];
   const query = async (behaviour: Behaviour) => {
     queried.push(behaviour);
-    if (behaviour === 'silent') await sleep(200);
+    if (behaviour === 'hangs') await sleep(200);
     if (behaviour === 'refuses') throw new Refusal('refused');
     if (behaviour !== 'answers') throw new Error(`${behaviour} ${queried.length}`);
     return 'answer';
@@ -25,12 +26,12 @@ describe('a read that may go to several servers', () => {
   test.each<[Behaviour[], string, Behaviour[]]>([
     [['answers', 'answers'], 'answer', ['answers']],
     [['fails', 'answers'], 'answer', ['fails', 'answers']],
-    [['silent', 'answers', 'answers'], 'answer', ['silent', 'answers']],
-    [['silent', 'fails', 'answers'], 'answer', ['silent', 'fails', 'answers']],
+    [['hangs', 'answers', 'answers'], 'answer', ['hangs', 'answers']],
+    [['hangs', 'fails', 'answers'], 'answer', ['hangs', 'fails', 'answers']],
     [['refuses', 'answers'], 'refused', ['refuses']],
-    [['silent', 'refuses', 'answers'], 'refused', ['silent', 'refuses']],
+    [['hangs', 'refuses', 'answers'], 'refused', ['hangs', 'refuses']],
     [['fails', 'fails'], 'fails 2', ['fails', 'fails']],
-    [['silent'], 'silent 1', ['silent']],
+    [['hangs'], 'hangs 1', ['hangs']],
   ])('with the servers %j, the result is: %s', async (servers, result, queried) => {
     expect(await runHedgedRead(servers)).toEqual({ result, queried });
   });

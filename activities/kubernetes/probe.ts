@@ -16,11 +16,12 @@ interface ProbeInput {
 /**
  * Probes the readiness of an API server. Never throws.
  * The URL path is the one that the rivers proxy checks, but the probe sends a client certificate because anonymous requests may be
- * disabled. An API server that is not ready may be waiting for its KMS plugin, so the probe then checks the plugin as well.
+ * disabled. That path excludes the `kms-providers` check. An API server that is not ready may still be waiting for its KMS plugin, so the
+ * probe then requests that check separately.
  */
 export async function probeApiServer(probe: ProbeInput): Promise<Health> {
   const answer = await probePath(probe, readyPath);
-  if (answer.state === 'silent') return answer.health;
+  if (answer.state === 'unanswered') return answer.health;
   const shouldProbeKmsPlugin = answer.status !== 200 && answer.body.includes('kms-providers excluded');
   const kmsProblem = shouldProbeKmsPlugin
     ? whyKmsPluginNotReady(await probePath(probe, '/readyz/kms-providers'))
@@ -29,12 +30,12 @@ export async function probeApiServer(probe: ProbeInput): Promise<Health> {
   return { state: 'unhealthy', because: `it waits for its KMS plugin: ${kmsProblem}` };
 }
 
-type ProbeResult = { state: 'answered'; status: number; body: string } | { state: 'silent'; health: Health };
+type ProbeResult = { state: 'answered'; status: number; body: string } | { state: 'unanswered'; health: Health };
 
 function probePath({ address, credentials, agent }: ProbeInput, path: string): Promise<ProbeResult> {
   const url = `https://${endpoint(address, ports.apiServer)}${path}`;
   return new Promise((resolve) => {
-    const onError = (error: Error) => resolve({ state: 'silent', health: healthOfError(error) });
+    const onError = (error: Error) => resolve({ state: 'unanswered', health: healthOfError(error) });
     const signal = AbortSignal.timeout(deadlineMilliseconds);
     const { ca, certificate: cert, privateKey: key } = credentials;
     sendIdempotentRequest(url, { agent, ca, cert, key, signal }).then((response) => {
@@ -54,7 +55,7 @@ function probePath({ address, credentials, agent }: ProbeInput, path: string): P
  * timeout is also blamed on Vault, because the plugin retries Vault for some time before it answers.
  */
 function whyKmsPluginNotReady(answer: ProbeResult): string | undefined {
-  if (answer.state === 'silent') return pluginTimedOut;
+  if (answer.state === 'unanswered') return pluginTimedOut;
   if (answer.status !== 500) return undefined;
   const lines = answer.body.split('\n').map((line) => line.trim());
   const vaultMessages = lines.filter((line) => line.startsWith('* ')).map((line) => line.slice(2));

@@ -7,7 +7,7 @@ import type { FilledResource } from './filled-resource.ts';
 /** An attempt to apply an object, and its result. */
 export interface ApplyAttempt {
   outcome: ResourceOutcome;
-  /** The object that was applied, or that failed to apply. */
+  /** The object as it was sent to the API server, with its data from Vault filled in. */
   filled: FilledResource;
   revision: string;
 }

@@ -7,7 +7,7 @@ export type Failure =
   | { failed: 'connection'; reason: string; sent: 'no' | 'perhaps' }
   | { failed: 'refusal'; status: number; words: string[]; data?: unknown };
 
-/** Classifies an error of node-vault. The original error is discarded, because it may contain the token and the request. */
+/** Classifies an error thrown by node-vault. The original error is discarded, because it may contain the token and the request. */
 export function failureOf(error: unknown): Failure {
   if (error instanceof TransportFailure) {
     return { failed: 'connection', reason: error.reason, sent: error.phase === 'connecting' ? 'no' : 'perhaps' };
@@ -43,8 +43,8 @@ export function hasNoActiveServer(failure: Failure): boolean {
 }
 
 /**
- * Whether the answer is a redirect. A redirect comes from a standby that does not forward requests, or is forged. Either way, the request
- * was not carried out.
+ * Whether the answer is a redirect. A redirect is forged, or comes from a standby that does not forward requests. Either way, the request
+ * was not carried out. 472 and 473 are Vault's codes for a disaster recovery secondary and a performance standby.
  */
 function isRedirect({ status }: { status: number }): boolean {
   return (status >= 300 && status < 400) || status === 472 || status === 473;
@@ -83,7 +83,7 @@ function unreachable(reason: string, where: VaultRequestTarget): Complaint {
   };
 }
 
-const wrongAuthority = {
+const wrongCaTexts = {
   got: 'its certificate is not signed by the configured CA',
   fix: 'in the settings, point vault.ca_file to the CA that signed Vault’s certificate',
 };
@@ -95,11 +95,11 @@ const connectionFailureTexts: Record<string, { got: string; fix?: string }> = {
   EHOSTUNREACH: { got: 'no route to host' },
   ENOTFOUND: { got: 'the host name is not known' },
   EPROTO: { got: 'the server at this address does not speak TLS' },
-  UNABLE_TO_VERIFY_LEAF_SIGNATURE: wrongAuthority,
-  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: wrongAuthority,
-  SELF_SIGNED_CERT_IN_CHAIN: wrongAuthority,
-  DEPTH_ZERO_SELF_SIGNED_CERT: wrongAuthority,
-  CERT_SIGNATURE_FAILURE: wrongAuthority,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: wrongCaTexts,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: wrongCaTexts,
+  SELF_SIGNED_CERT_IN_CHAIN: wrongCaTexts,
+  DEPTH_ZERO_SELF_SIGNED_CERT: wrongCaTexts,
+  CERT_SIGNATURE_FAILURE: wrongCaTexts,
   CERT_HAS_EXPIRED: { got: 'its certificate has expired', fix: 'renew the certificate of Vault’s listener' },
   ERR_TLS_CERT_ALTNAME_INVALID: {
     got: 'its certificate is for other names',

@@ -82,8 +82,8 @@ describe('an invalid CA certificate for Vault is refused', () => {
     ['not a CA', (pem: string) => pem, 'leaf.crt', /not a CA certificate/],
     ['no certificate', () => 'hello', 'ca.crt', /no certificate/],
   ])('%s', (_what, corrupt, name, expected) => {
-    writeFileSync(tempPath('spoilt.crt'), corrupt(readFileSync(tempPath(name), 'utf8')));
-    const complaint = complaintOf(() => createVaultClient({ addresses: [address], caFile: tempPath('spoilt.crt') }));
+    writeFileSync(tempPath('corrupt.crt'), corrupt(readFileSync(tempPath(name), 'utf8')));
+    const complaint = complaintOf(() => createVaultClient({ addresses: [address], caFile: tempPath('corrupt.crt') }));
     expect(complaint).toMatchObject({ code: 'SettingsInvalid', got: expect.stringMatching(expected) });
   });
 

@@ -6,8 +6,8 @@ const withoutSans = accepted(document());
 const withSans = accepted(document({ certificates: 'certificates: {sans: [k8s.example.com, "fd00::10"]}' }));
 
 test.each([
-  ['a load balancer that the declaration names', withSans, 'https://k8s.example.com:6443'],
-  ['a load balancer by its declared address', withSans, 'https://[fd00::10]:6443'],
+  ['a load balancer whose DNS name is a declared SAN', withSans, 'https://k8s.example.com:6443'],
+  ['a load balancer whose IP address is a declared SAN', withSans, 'https://[fd00::10]:6443'],
   ['a control plane by its name', withoutSans, 'https://cp-1:6443'],
   ['a control plane by its address', withoutSans, 'https://10.0.0.11:6443'],
 ])('%s: no warning', (_, declaration, server) => {

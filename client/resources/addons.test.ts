@@ -82,20 +82,20 @@ describe('reading the manifests of an add-on', () => {
   });
 
   interface ErrorCase {
-    words: string;
+    title: string;
     fields: () => Partial<Addon>;
     expected: RegExp;
   }
 
   test.each<ErrorCase>([
-    { words: 'a missing file', fields: () => ({ source: '/nowhere/a.yaml' }), expected: /ENOENT/ },
-    { words: 'a URL that returns 404', fields: () => ({ source: `${url}.gone` }), expected: /status 404/ },
+    { title: 'a missing file', fields: () => ({ source: '/nowhere/a.yaml' }), expected: /ENOENT/ },
+    { title: 'a URL that returns 404', fields: () => ({ source: `${url}.gone` }), expected: /status 404/ },
     {
-      words: 'an override of an image that the manifests do not use',
+      title: 'an override of an image that the manifests do not use',
       fields: () => ({ images: { 'a:1': 'b:1' } }),
       expected: /do not use the image a:1.*registry\.k8s\.io\/server:v1/s,
     },
-  ])('an error is reported for $words', async ({ fields, expected }) => {
+  ])('an error is reported for $title', async ({ fields, expected }) => {
     expect(JSON.stringify(await complaintFrom(readAddons([addon(fields())])))).toMatch(expected);
   });
 

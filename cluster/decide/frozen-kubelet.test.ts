@@ -13,11 +13,11 @@ interface DeclarationOptions {
   pool?: string;
   /** The pool of w-2. */
   poolName?: string;
-  /** The number of workers, named w-1, w-2, … */
+  /** The number of worker nodes, named w-1, w-2, … */
   workers?: number;
 }
 
-/** A control plane, w-1 without a pool and w-2 in a pool. */
+/** A declaration with one control plane, the worker node w-1 without a pool, and the worker node w-2 in a pool. */
 function declared({ options = '', pool = '', poolName = 'gpu', workers = 2 }: DeclarationOptions = {}) {
   const worker = (n: number) =>
     `address: 10.0.0.2${n}, hostname: w-${n}, user: cke${n === 2 ? `, pool: ${poolName}` : ''}`;
@@ -74,7 +74,7 @@ describe('changing a frozen field, which must not change under a running kubelet
     },
   );
 
-  test.each<[question: string, from: DeclarationOptions, to: DeclarationOptions, path: string, on: RegExp]>([
+  test.each<[title: string, from: DeclarationOptions, to: DeclarationOptions, path: string, message: RegExp]>([
     [
       'a change in a pool is refused, naming only the nodes of that pool',
       { pool: config('cpuManagerPolicy: none') },
@@ -119,7 +119,7 @@ describe('changing a frozen field, which must not change under a running kubelet
 });
 
 describe('changes that are accepted', () => {
-  test.each<[question: string, from: DeclarationOptions, to: DeclarationOptions]>([
+  test.each<[title: string, from: DeclarationOptions, to: DeclarationOptions]>([
     ['a field that is not frozen changes', {}, { options: config('maxPods: 42') }],
     [
       'the default value is declared explicitly',
@@ -145,7 +145,7 @@ describe('changes that are accepted', () => {
 
 describe('whether a change of a frozen field is refused depends on the state of the kubelet', () => {
   const unhealthy = 'unhealthy: it is starting';
-  test.each<[question: string, kubelet: Partial<ComponentView>, refused: boolean]>([
+  test.each<[title: string, kubelet: Partial<ComponentView>, refused: boolean]>([
     ['accepted if the kubelet was never started', { state: 'absent' }, false],
     ['accepted if the kubelet is stopped', { state: 'exited' }, false],
     ['accepted if the kubelet keeps crashing', { state: 'restarting', restarts: 1 }, false],

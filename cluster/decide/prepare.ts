@@ -12,9 +12,9 @@ import { isPrepared, nothing, usableNode, type Facts, type PhaseRule } from './f
  */
 export const prepare: PhaseRule = (facts) => {
   const targets = facts.declaration.nodes.flatMap((node): Target[] => {
-    const seen = usableNode(facts, node.name);
-    if (seen === undefined) return [];
-    if (!isPrepared(seen)) return [{ node: node.name, because: 'the node is new' }];
+    const observed = usableNode(facts, node.name);
+    if (observed === undefined) return [];
+    if (!isPrepared(observed)) return [{ node: node.name, because: 'the node is new' }];
     return isOnRecord(facts, node) ? [] : [{ node: node.name, because: 'its address and user are not on record yet' }];
   });
   if (targets.length === 0) return nothing;

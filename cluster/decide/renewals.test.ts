@@ -52,13 +52,13 @@ test('certificates that expire on all control planes are renewed one node at a t
   expect(steps(facts)).toEqual(['renew the certificates of kube-apiserver on cp-1 (reload)']);
 });
 
-test('expired etcd certificates are renewed even while etcd can’t be observed, because they may be the cause', () => {
+test('expired etcd certificates are renewed even while etcd can’t be observed, because the expiry may be the cause', () => {
   const facts = expiringIn(-1, ['etcd', 'cp-1']);
   facts.observation.etcd = { state: 'unobservable', because: 'certificate has expired' };
   expect(steps(facts)).toEqual(['renew the certificates of etcd on cp-1 (reload)']);
 });
 
-test('an API server that does not load its new certificate is replaced, and no other renewal is tried meanwhile', () => {
+test('an API server that does not load its new certificate is recreated, and no other renewal is tried meanwhile', () => {
   const facts = setAsideStep(
     'renew-certificates',
     'cp-1',
@@ -103,7 +103,7 @@ test('an operator requests new certificates for one node: only that node is touc
   ]);
 });
 
-test('after a SAN is added, only one API server is taken out of the endpoints and then replaced', () => {
+test('after a SAN is added, only one API server is taken out of the endpoints and then recreated', () => {
   const facts = converged();
   const { certificates } = facts.declaration;
   facts.declaration = { ...facts.declaration, certificates: { ...certificates, sans: ['k8s.example.com'] } };

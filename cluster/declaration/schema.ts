@@ -69,7 +69,7 @@ export const declarationSchema = strict({
     .array(taintKey)
     .default([])
     .describe('Taint keys that are tolerated when control planes are chosen from an inventory of machines.'),
-  /** A CIDR. The `kubernetes` Service gets the base address + 1; see `apiServiceAddress`. */
+  /** A CIDR. The `kubernetes` Service gets the network address + 1; see `apiServiceAddress`. */
   service_subnet: withRule(z.string(), (text) => subnetFinding(text, { 4: [12, 28], 6: [108, 124] })).describe(
     'Subnet for the cluster IPs of Services. The `kubernetes` Service gets the first address. The subnet cannot be changed later.',
   ),

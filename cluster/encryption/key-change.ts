@@ -1,10 +1,10 @@
 import { kmsServerCipher, kmsVersion, type Cipher } from './cipher.ts';
 
 /**
- * The stages of changing the key or provider that encrypts Secrets (C-05). A stage begins only when the previous stage is complete on all
- * API servers.
+ * The stages of changing the key or provider that encrypts Secrets (rule C-05 in docs/rules.md). A stage begins only when the previous
+ * stage is complete on all API servers.
  * - `adding`: all API servers get the new key for reading.
- * - `leading`: the API servers write with the new key.
+ * - `leading`: the new key comes first in the list, so the API servers write with it.
  * - `rewriting`: every stored Secret is rewritten.
  * - `dropping`: the API servers drop the old key.
  */
@@ -87,7 +87,7 @@ export function oldestKeyVersionToKeep({ settled, change }: EncryptionRecord): n
 /** The record after a completed stage; unchanged when no change is under way. */
 export function encryptionAfterStage({ change, ...record }: EncryptionRecord): EncryptionRecord {
   if (change === undefined) return record;
-  const { progress: _counted, ...rest } = change;
+  const { progress: _progress, ...rest } = change;
   switch (change.stage) {
     case 'adding':
       return { ...record, change: { ...rest, stage: 'leading' } };

@@ -3,9 +3,9 @@ import type { Machine } from './machine.ts';
 
 /** Facts about machines that the inventory does not provide. */
 export interface CandidateFacts {
-  /** Taint keys of each machine's Node object, by address; machines without a Node object are missing. */
+  /** Taint keys of each machine's Node object, by address; machines without a Node object have no entry. */
   nodeTaints: Readonly<Record<string, readonly string[]>>;
-  /** `control_plane_tolerations` of the template. */
+  /** The taint keys in `control_plane_tolerations` of cluster.yaml. */
   tolerations: readonly string[];
   /** `sabakan.spare_node_taint_key`: machines with this taint become control planes before others. */
   spareTaintKey?: string;
@@ -16,9 +16,9 @@ const dayMilliseconds = 86_400_000;
 const remainingLifeThresholdDays = [250, 500, 1000];
 
 /**
- * Picks the best machine for a new control plane, by CKE's rules. A machine qualifies only if all its taints are tolerated. Machines with
- * the spare taint are preferred, then machines in the rack with the fewest control planes, then the machine that retires last. Returns
- * undefined when no machine qualifies.
+ * Picks the best machine for a new control plane, by the rules of Cybozu's CKE. A machine qualifies only if all its taints are tolerated.
+ * Machines with the spare taint are preferred, then machines in the rack with the fewest control planes, then the machine that retires
+ * last. Returns undefined when no machine qualifies.
  */
 export function bestControlPlane(
   candidates: readonly Machine[],
@@ -65,7 +65,7 @@ function remainingLifeScore({ retiresAt }: Machine, now: Date): number {
   if (retiresAt === undefined) return 0;
   const days = (Date.parse(retiresAt) - now.getTime()) / dayMilliseconds;
   return (
-    remainingLifeThresholdDays.filter((step) => days > step).length -
-    remainingLifeThresholdDays.filter((step) => days < -step).length
+    remainingLifeThresholdDays.filter((threshold) => days > threshold).length -
+    remainingLifeThresholdDays.filter((threshold) => days < -threshold).length
   );
 }

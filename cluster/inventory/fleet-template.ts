@@ -1,7 +1,7 @@
 import type { Taint } from '../declaration/service-options.ts';
 import type { Machine } from './machine.ts';
 
-/** The label by which a node template selects machines of one role, as in CKE. */
+/** The label by which a node template selects machines of one role, as in Cybozu's CKE. */
 export const roleLabel = 'cke.cybozu.com/role';
 
 /** The settings that all nodes of one kind share. The fields are those of an entry of `nodes` in cluster.yaml. */

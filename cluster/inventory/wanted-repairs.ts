@@ -15,7 +15,7 @@ interface RepairFacts {
 /**
  * Returns repair requests for the machines that the inventory reports as unhealthy or unreachable, if `repair.repair_procedures` has a
  * matching procedure. If an unreachable machine is being rebooted or is not a node yet, it may just be booting. The repair of such a
- * machine is requested only after the boot timeout.
+ * machine is requested only when it has been unreachable for the whole boot timeout.
  */
 export function wantedRepairs({
   machines,

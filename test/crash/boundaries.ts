@@ -44,7 +44,7 @@ const replacement = [
 const activityRange = (first: string, last: string) =>
   replacement.slice(replacement.indexOf(first), replacement.indexOf(last) + 1);
 
-/** The activities that replace a dead control plane. Its member is removed first; its machine is cleaned up once it is back. */
+/** The activities that replace a dead control plane. Its etcd member is removed first; its machine is cleaned up when it is up again. */
 const deadNodeReplacement = [
   ...activityRange('checkNode', 'createFileContainer'),
   'takeEtcdSnapshot',
@@ -93,8 +93,8 @@ function boundariesAround(activities: readonly string[]): Boundary[] {
 
 /**
  * Splits the boundaries among extra test runs, round-robin, so that the boundaries of one run stay in order and are far apart.
- * `CKE_CRASH_DEATHS` sets how often the worker is killed in each extra run. With 1 the tests take hours; 5 is faster.
- * If it is unset, there are no extra runs, only the main run, which kills the worker at every boundary.
+ * `CKE_CRASH_DEATHS` sets how many times the worker is killed in each extra run. With 1 the tests take hours; 5 is faster.
+ * If the variable is unset, there are no extra runs, only the main run, which kills the worker at every boundary.
  */
 export function splitIntoExtraRuns(boundaries: readonly Boundary[]): Boundary[][] {
   const deaths = Number(env['CKE_CRASH_DEATHS'] ?? 0);

@@ -4,7 +4,7 @@ export const namespaces = ['shop-a', 'shop-b'];
 
 /**
  * How many objects of each kind to create: 500 in total, of more than 20 kinds. Objects are deliberately listed before the objects they
- * depend on, to test that CKE reorders them.
+ * depend on, to test that the manager reorders them.
  */
 const countsAndFactories: [number, (index: number) => KubernetesObject][] = [
   [20, widget],
@@ -28,8 +28,8 @@ const countsAndFactories: [number, (index: number) => KubernetesObject][] = [
   [10, ingress],
   [5, autoscaler],
   [2, (index) => inNamespace('v1', 'ResourceQuota', index, { spec: { hard: { pods: '100' } } })],
-  [2, limits],
-  [5, claim],
+  [2, limitRange],
+  [5, volumeClaim],
   [255, (index) => inNamespace('v1', 'ConfigMap', index, { data: { key: `value ${index}`, mode: '0644' } })],
   [30, (index) => inNamespace('v1', 'Secret', index, { stringData: { password: secretPasswordOf(index) } })],
   [20, (index) => inNamespace('v1', 'ServiceAccount', index, {})],
@@ -127,13 +127,13 @@ function autoscaler(index: number): KubernetesObject {
   return inNamespace('autoscaling/v2', 'HorizontalPodAutoscaler', index, { spec: { scaleTargetRef, maxReplicas: 3 } });
 }
 
-function limits(index: number): KubernetesObject {
+function limitRange(index: number): KubernetesObject {
   return inNamespace('v1', 'LimitRange', index, {
     spec: { limits: [{ type: 'Container', default: { memory: '64Mi' } }] },
   });
 }
 
-function claim(index: number): KubernetesObject {
+function volumeClaim(index: number): KubernetesObject {
   return inNamespace('v1', 'PersistentVolumeClaim', index, {
     spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'shop-0', resources: { requests: { storage: '1Mi' } } },
   });
@@ -158,7 +158,7 @@ function widget(index: number): KubernetesObject {
   return inNamespace('shop.example.com/v1', 'Widget', index, { spec: { size: index } });
 }
 
-/** A Secret that CKE fills with a webhook certificate. The matching webhook configuration follows below. */
+/** A Secret that the manager fills with a webhook certificate. The matching webhook configuration follows below. */
 export const webhookSecret: KubernetesObject = {
   apiVersion: 'v1',
   kind: 'Secret',

@@ -27,12 +27,12 @@ function initialise(cluster: string, kmsFrom: string[] = []) {
 
 beforeAll(async () => {
   server = await startVault();
-  for (const [cluster, from] of [
+  for (const [cluster, allowedNetworks] of [
     ['alpha', ['127.0.0.1/32', '10.0.0.0/24']],
     ['beta', []],
     ['gamma', ['10.0.0.0/24']],
   ] as const)
-    credentialsByCluster.set(cluster, (await initialise(cluster, [...from])).credentials);
+    credentialsByCluster.set(cluster, (await initialise(cluster, [...allowedNetworks])).credentials);
   vault = createVault({
     addresses: [server.address],
     caFile: server.caFile,
@@ -81,7 +81,7 @@ describe('the transit key', () => {
   });
 });
 
-test('a transit key that was created for signing instead of wrapping is reported as having the wrong type', async () => {
+test('a transit key that was created for signing instead of encryption is reported as having the wrong type', async () => {
   const mount = { path: 'sys/mounts/cke/delta/transit', body: { type: 'transit' } };
   const key = { path: 'cke/delta/transit/keys/secrets', body: { type: 'ed25519' } };
   for (const call of [mount, key]) await server.operator.write({ ...call, token: server.rootToken, shape: anything });

@@ -18,14 +18,14 @@ const proxyAddress = { host: `${network}.100`, port: 12379 };
 const directory = mkdtempSync(join(tmpdir(), 'cke-test-proxy-'));
 const longTimeout = { timeout: 60_000, interval: 100 };
 
-let root: string;
+let chrootDirectory: string;
 let authority: TestAuthority;
 let members: TlsMember[];
 let proxy: TestProxy;
 let sessions: Session[];
 
 beforeAll(async () => {
-  root = (await ensureRoots(silentProgress())).base;
+  chrootDirectory = (await ensureRoots(silentProgress())).base;
   authority = await createAuthority(directory);
   await authority.issue({ name: 'server', commonName: 'etcd', addresses });
   await authority.issue({ name: 'client', commonName: 'etcd-rivers', addresses: [] });
@@ -36,7 +36,7 @@ beforeEach(async () => {
   const credentials = authority.credentials('server');
   members = addresses.map((address) => new TlsMember({ name: address, address, port: 2379, credentials }));
   await Promise.all(members.map((member) => member.open()));
-  proxy = startProxy({ root, directory, configuration: configuration() });
+  proxy = startProxy({ root: chrootDirectory, directory, configuration: configuration() });
   await expect.poll(() => open().then(({ isOpen }) => isOpen, String), longTimeout).toBe(true);
   sessions = await openSessionPerMember();
 });
@@ -145,4 +145,4 @@ add rule inet cke_test_proxy out ip daddr ${address} drop
 add rule inet cke_test_proxy out ip saddr ${address} drop`);
 }
 
-const nft = (rules: string) => run('chroot', [root, 'nft', '-f', '-'], { input: rules });
+const nft = (rules: string) => run('chroot', [chrootDirectory, 'nft', '-f', '-'], { input: rules });

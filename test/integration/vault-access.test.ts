@@ -106,7 +106,12 @@ describe('what a stolen token of the worker cannot do', () => {
       'auth/cke/alpha/vault-kms/certs/vault-kms',
       body,
     ]),
-    ['create another login for plugins', 'POST', 'auth/cke/alpha/vault-kms/certs/other', { certificate: 'x' }],
+    [
+      'create another cert auth role for KMS plugins',
+      'POST',
+      'auth/cke/alpha/vault-kms/certs/other',
+      { certificate: 'x' },
+    ],
     [
       'set who may log in as the plugin of another cluster',
       'POST',
@@ -120,7 +125,7 @@ describe('what a stolen token of the worker cannot do', () => {
       'cke/alpha/ca-vault-kms/issue/other',
       { common_name: 'x' },
     ],
-    ['create another role for plugins', 'POST', 'cke/alpha/ca-vault-kms/roles/other', { allow_any_name: true }],
+    ['create another PKI role for KMS plugins', 'POST', 'cke/alpha/ca-vault-kms/roles/other', { allow_any_name: true }],
     [
       'create a root CA for plugins and export its key',
       'POST',
@@ -141,14 +146,14 @@ describe('what a stolen token of the worker cannot do', () => {
     expect(await codeOf(call())).toBe('VaultDenied');
   });
 
-  test('log in as the plugin from the worker’s address, even with a plugin certificate that the worker may issue', async () => {
+  test('log in as the KMS plugin from the worker’s address, even though the worker may issue plugin certificates', async () => {
     const pair = await vault.issue({ cluster: 'alpha', request: requestForKind('vault-kms') });
     expect(await loginByCertificate(server, { cluster: 'alpha', pair })).toBe(403);
   });
 
-  test('control: the same calls succeed with an operator’s token, otherwise the table would prove nothing', async () => {
-    const wrapped = { path: 'cke/alpha/transit/encrypt/secrets', body: { plaintext: 'eA==' }, shape: anything };
-    expect(await server.operator.write({ ...wrapped, token: server.rootToken })).toBeDefined();
+  test('as a cross-check, several of the denied calls succeed with the root token', async () => {
+    const encrypt = { path: 'cke/alpha/transit/encrypt/secrets', body: { plaintext: 'eA==' }, shape: anything };
+    expect(await server.operator.write({ ...encrypt, token: server.rootToken })).toBeDefined();
     const exportable = { path: 'cke/alpha/transit/keys/secrets/config', body: { exportable: true }, shape: anything };
     expect(await server.operator.write({ ...exportable, token: server.rootToken })).toBeDefined();
     const request = { token: server.rootToken, shape: anything };

@@ -35,7 +35,7 @@ test('a manager with a client certificate from the CA logs in for each cluster, 
     expect(await vault.authorityBundle({ cluster, authority: 'kubernetes' })).toContain('BEGIN CERTIFICATE');
 });
 
-test('a machine that knows no cluster yet can read the keys for Temporal’s payloads', async () => {
+test('a login that names no cluster can read the encryption keys for Temporal’s payloads', async () => {
   expect(await vault.payloadKeys({ cluster: anyCluster, namespace: 'default' })).toHaveProperty('current');
 });
 
@@ -52,7 +52,7 @@ const tryRead = async (options: typeof connection) =>
     }),
   );
 
-test('if the manager’s certificate was created by hand, any common name from the same CA can log in', async () => {
+test('if the manager’s certificate is not from deploy/three/certificates.sh, any certificate from the same CA can log in', async () => {
   const { certificate, privateKey } = await makeClientCertificate({
     authority: server.directory,
     commonName: 'worker-2',

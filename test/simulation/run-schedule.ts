@@ -22,12 +22,12 @@ interface ScheduleInput {
 
 /** Plays one schedule of faults against the model, then lets the faults end and waits for the fleet to converge. */
 export async function runSchedule({ schedule, specCache }: ScheduleInput): Promise<ScheduleResult> {
-  const [first = 0, ...entries] = schedule;
-  const { shape, from } = fleetOf(first);
+  const [seed = 0, ...entries] = schedule;
+  const { shape, from } = fleetOf(seed);
   const createWorld = from === 'fresh' ? freshWorld : convergedWorld;
-  const world = createWorld({ shape, seed: first, specCache });
+  const world = createWorld({ shape, seed, specCache });
   const simulation = createSimulation({ world, specCache });
-  const scene = { simulation, shape, profile: eventProfileOf(first) };
+  const scene = { simulation, shape, profile: eventProfileOf(seed) };
   // A schedule never waits for real I/O, so yield here to let the event loop run.
   await new Promise((resolve) => setImmediate(resolve));
   for (const entry of entries) {

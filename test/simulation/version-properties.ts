@@ -21,8 +21,8 @@ interface RunningComponent {
 }
 
 /**
- * P7: a container that we are about to start must be compatible with every container that is running or that Docker is restarting.
- * Ignores machines that were off when the plan was made, and undeclared machines that are unreachable or have no record.
+ * Property P7 (docs/rules.md): the version of a container that is about to start must be compatible with every container that is running
+ * or restarting. Ignores machines that were off when the plan was made, and undeclared machines that are unreachable or have no record.
  */
 export function checkVersionSkew({ world, host, container, decision }: ContainerStart): void {
   const version = versionOf(world, container);
@@ -46,8 +46,8 @@ function skewViolationText(
   version: Version,
   other: RunningComponent,
 ): string {
-  const who = `${container.component} ${minorOf(version)} was started on ${host.name}`;
-  return `${who} beside ${other.component} ${minorOf(other.version)} on ${other.host}`;
+  const whatStarted = `${container.component} ${minorOf(version)} was started on ${host.name}`;
+  return `${whatStarted} beside ${other.component} ${minorOf(other.version)} on ${other.host}`;
 }
 
 /** Checks the version skew between API servers (S-01), between them and other components (S-02), and between etcd members (S-05). */
@@ -78,7 +78,7 @@ function componentSkewViolation(component: Component, behind: number): string | 
   return maxBehind !== undefined && (behind < 0 || behind > maxBehind) ? 'S-02' : undefined;
 }
 
-/** All running or restarting containers. Reachable departing machines are included, because they still write to the same etcd. */
+/** Running and restarting containers. Reachable nodes that are being removed are included, because they still write to the same etcd. */
 function runningComponents(world: World, { declaration, powered }: Decision): RunningComponent[] {
   return [...world.hosts.values()].flatMap((host) => {
     if (host.power === 'off' || !powered.has(host.name)) return [];

@@ -27,7 +27,7 @@ describe('an operation', () => {
     });
   });
 
-  test('skips a failed step from then on, but only on the node where the step failed', async () => {
+  test('skips a failed step in later rounds, but only on the node where the step failed', async () => {
     const scripted = scriptActivities({
       look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1', 'cp-2', 'cp-3'])) : {}),
       step: async ({ node }) => {
@@ -44,7 +44,7 @@ describe('an operation', () => {
     });
   });
 
-  test('retries while Vault is sealed, fails with VaultSealed, and is repeated by the cluster workflow', async () => {
+  test('retries while Vault is sealed, fails with VaultSealed, and is started again by the entity workflow', async () => {
     const scripted = scriptActivities({
       look: (look) => (look === 1 || look === 3 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
       step: async () => {
@@ -59,7 +59,7 @@ describe('an operation', () => {
       ]);
       expect(scripted.calls).toHaveLength(4);
       await record({ type: 'reconcile', name: 'vault-sealed', workflowId: operationWorkflowId(testCluster.cluster) });
-      await until('it is repeated', async () =>
+      await until('the operation is repeated', async () =>
         (await testCluster.status()).lastReport?.outcome === 'converged' ? true : undefined,
       );
       expect(scripted.calls).toHaveLength(5);
@@ -78,7 +78,7 @@ describe('an operation', () => {
     });
   });
 
-  test('keeps observing for a while when it only has to wait', async () => {
+  test('keeps observing for a while if the plan has no steps and only waits for a component', async () => {
     const waits = [{ on: 'kubelet on cp-1', because: 'it has just started' }];
     const scripted = scriptActivities({ look: (look) => (look < 4 ? { plan: { ...nothingToDo, waits } } : {}) });
     await withTestCluster('waiting', scripted, async (testCluster) => {
@@ -103,7 +103,7 @@ describe('an operation', () => {
     });
   });
 
-  test('leaves the previous operation’s work in the status if there is nothing to do', async () => {
+  test('that has nothing to do leaves the previous operation’s steps in the status', async () => {
     const scripted = scriptActivities({
       look: (look) => (look === 1 ? decisionWithSteps(nodeAttributesStep(['cp-1'])) : {}),
     });
@@ -127,7 +127,7 @@ describe('an operation', () => {
     await withTestCluster('many-rounds', scripted, async (testCluster) => {
       const ticket = await testCluster.request();
       const operation = testCluster.client.workflow.getHandle(operationWorkflowId(testCluster.cluster));
-      const { runId } = await until('it has begun', () => operation.describe().catch(() => undefined));
+      const { runId } = await until('the operation has begun', () => operation.describe().catch(() => undefined));
       const { lastReport } = await testCluster.waitForTicket(ticket);
       expect((await operation.describe()).runId).not.toBe(runId);
       expect(lastReport).toMatchObject({ outcome: 'failed', rounds: 46, epoch: 1, failed: [{ code: 'CrashLoop' }] });

@@ -99,28 +99,31 @@ export const storage: Check[] = [
     what: 'a Secret is available as files and as variables; an immutable Secret cannot be changed',
     run: async (ns) => {
       const secret = { stringData: { password: 'swordfish' }, immutable: true };
-      await ns.create('Secret', 'door', secret);
-      const volumes = [{ name: 'door', secret: { secretName: 'door', defaultMode: 0o440 } }];
-      const volumeMounts = [{ name: 'door', mountPath: '/door' }];
-      const env = [{ name: 'WORD', valueFrom: { secretKeyRef: { name: 'door', key: 'password' } } }];
-      const script = 'cat /door/password; echo " $WORD"; stat -L -c %a /door/password; grep " /door " /proc/mounts';
+      await ns.create('Secret', 'credentials', secret);
+      const volumes = [{ name: 'credentials', secret: { secretName: 'credentials', defaultMode: 0o440 } }];
+      const volumeMounts = [{ name: 'credentials', mountPath: '/credentials' }];
+      const env = [{ name: 'WORD', valueFrom: { secretKeyRef: { name: 'credentials', key: 'password' } } }];
+      const script =
+        'cat /credentials/password; echo " $WORD"; stat -L -c %a /credentials/password; grep " /credentials " /proc/mounts';
       const { log } = await runPodToCompletion(
         ns,
         'reader',
         pod([shellContainer(script, { volumeMounts, env })], { volumes }),
       );
       expect(log).toMatch(/^swordfish swordfish\n440\ntmpfs /u);
-      await expect(ns.patch('Secret', 'door', { stringData: { password: 'other' } })).rejects.toThrow(/immutable/u);
+      await expect(ns.patch('Secret', 'credentials', { stringData: { password: 'other' } })).rejects.toThrow(
+        /immutable/u,
+      );
     },
   },
   {
     what: 'one projected volume holds a ConfigMap, a Secret, the pod’s own fields and a token',
     run: async (ns) => {
       await ns.create('ConfigMap', 'settings', { data: { a: 'of the map' } });
-      await ns.create('Secret', 'door', { stringData: { b: 'of the secret' } });
+      await ns.create('Secret', 'credentials', { stringData: { b: 'of the secret' } });
       const sources = [
         { configMap: { name: 'settings' } },
-        { secret: { name: 'door' } },
+        { secret: { name: 'credentials' } },
         { downwardAPI: { items: [{ path: 'name', fieldRef: { fieldPath: 'metadata.name' } }] } },
         { serviceAccountToken: { path: 'token', audience: 'shop', expirationSeconds: 600 } },
       ];
