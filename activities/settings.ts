@@ -106,7 +106,7 @@ function hasNoCredentials(text: string): boolean {
   return username === '' && password === '';
 }
 
-/** Rejects cloud metadata addresses such as 169.254.169.254. They exist on every cloud machine, and would receive the Vault secret-id. */
+/** Rejects addresses of cloud metadata services, such as 169.254.169.254. Such a service would receive the AppRole secret-id. */
 function isNoMetadataService(text: string): boolean {
   return !/^(169\.254\.|\[fe[89ab]|\[::ffff:a9fe:|metadata\.)/u.test(new URL(text).hostname);
 }
@@ -151,7 +151,7 @@ function schema(directory: string) {
         address: vaultUrl.optional(),
         addresses: z.array(vaultUrl).min(1).optional(),
         ca_file: file.optional(),
-        /** With a client certificate there are no secret-ids: Vault identifies the manager by the certificate. */
+        /** If set, the manager logs in to Vault with this client certificate, and needs no AppRole secret-ids. */
         cert_file: file.optional(),
         key_file: file.optional(),
       })
@@ -159,7 +159,7 @@ function schema(directory: string) {
       .refine(hasCertAndKeyOrNeither, 'cert_file and key_file must be set together')
       .refine(hasCaIfCertIsSet, 'cert_file needs ca_file, the CA that signed it')
       .transform(({ address, addresses, ...others }) => ({ ...others, addresses: addresses ?? [address ?? ''] })),
-    /** Directory with the files `<cluster>/role-id` and `<cluster>/secret-id`. The path is made absolute on loading. */
+    /** Directory with the AppRole files `<cluster>/role-id` and `<cluster>/secret-id`. The path is made absolute on loading. */
     credentials_directory: file,
     /** Where the worker serves its metrics and health, e.g. `127.0.0.1:9464`. */
     metrics: z.strictObject({ address: hostAndPort }).optional(),

@@ -36,7 +36,7 @@ export interface DrainPorts {
   pauseMilliseconds: number;
 }
 
-/** Seconds to wait for the other etcd members and API servers to recover, and for the kubelet to become Ready with the new runtime. */
+/** Time limit of each wait: for the other etcd members and API servers to be healthy, and for the upgraded node to become Ready. */
 const recoverySeconds = 600;
 
 /**
@@ -62,7 +62,7 @@ export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>
     // Check again: another control plane may have failed during the drain.
     await waitUntilDrainable();
   } catch (error) {
-    // A failed uncordon is ignored: the drain is recorded, so reconcile uncordons the node once it is no longer paused.
+    // Ignore a failed uncordon: the drain is recorded in the management etcd, so an operation uncordons the node after it is resumed.
     await ports.uncordon(node).catch(() => undefined);
     await ports.resumeNode(node);
     throw error;
@@ -106,14 +106,14 @@ interface WaitLimits {
   fix: string;
 }
 
-/** Polls until `reason` returns undefined. Also keeps polling after a retryable error, because an API server may be restarting. */
+/** Polls until `whyNotYet` returns undefined. Also keeps polling after a retryable error, because an API server may be restarting. */
 async function pollUntilClear(
-  reason: () => Promise<string | undefined>,
+  whyNotYet: () => Promise<string | undefined>,
   { node, seconds, pauseMilliseconds, fix }: WaitLimits,
 ): Promise<void> {
   const deadline = Date.now() + seconds * 1000;
   for (;;) {
-    const because = await reason().catch((error: unknown) => {
+    const because = await whyNotYet().catch((error: unknown) => {
       if (error instanceof CkeError && error.complaint.remedy === 'retry') return error.message;
       throw error;
     });

@@ -10,9 +10,9 @@ export interface LabPorts {
   readonly etcdPeer: number;
   readonly temporalHttp: number;
   readonly temporalMetrics: number;
-  /** The first worker's metrics port; worker n uses this plus n - 1. */
+  /** Metrics port of the first Temporal worker; worker n uses this port plus n - 1. */
   readonly workerMetrics: number;
-  /** Port of the first worker's codec server, which decrypts for the Web UI; worker n uses this plus n - 1. */
+  /** Port of the first Temporal worker's codec server, which decrypts payloads for the Web UI; worker n uses this port plus n - 1. */
   readonly codecServer: number;
 }
 

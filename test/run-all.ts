@@ -9,13 +9,13 @@ import type { Suite } from './run-all/suites.ts';
 import { failedSuiteOutcome, totalsOf, verdictText } from './run-all/verdict.ts';
 
 /**
- * The time limit for the whole run, including the first build of the servers. The run is killed from outside after 90 minutes; this
- * lower limit leaves time to print a result. The last test layers get only the time that remains.
+ * The time limit for the whole run, including the first build of the lab's servers. The run is killed from outside after 90 minutes;
+ * this lower limit leaves time to print a result. The last suites get only the time that remains.
  * Once the servers are built, a run takes less than an hour.
  */
 const runLimitMinutes = 84;
 
-/** `npm test`: runs lint and all five test layers, even if some of them fail. Leaves no process running. */
+/** `npm test`: runs lint and all five test suites, even if some of them fail. Leaves no process running. */
 async function runAll(signal: AbortSignal): Promise<SuiteOutcome[]> {
   const outcomes: SuiteOutcome[] = [];
   const runDirectory = await createTestRunDirectory();

@@ -40,7 +40,7 @@ export async function snapshotBeforeChange(ports: BackupPorts, declaration: Decl
 }
 
 /**
- * Takes a verified snapshot, keeps it on this machine, and records it. Its etcd revision must be at least the last snapshot's (W-10).
+ * Takes a verified snapshot, keeps it on this machine, and records it. Its etcd revision must not be below the last snapshot's (rule W-10).
  * @throws CkeError with the same codes as `snapshotBeforeChange`
  */
 export async function backUp(ports: BackupPorts, declaration: Declaration): Promise<Backup> {

@@ -1,5 +1,5 @@
 /**
- * What an etcd error means for the caller. The library loses the status codes, so errors are classified by their text.
+ * What an etcd error means for the caller. The etcd3 library drops the gRPC status codes, so errors are classified by their text.
  * - `unavailable`: the member was not reached, and did nothing
  * - `unknown`: the call may have taken effect; read the state before anything else
  * - `maybe-applied`: the change seems to be applied already; read the state, and if the change is there, treat the call as successful

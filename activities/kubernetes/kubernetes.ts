@@ -73,7 +73,7 @@ export interface Kubernetes {
   ): Promise<ListedResources>;
   /** Applies a user-defined object. If the API server refuses the object, returns the refusal instead of throwing. */
   applyResource(input: ApiServers & { object: KubernetesObject }): Promise<ResourceOutcome>;
-  /** Deletes a user-defined object. Does nothing if the object no longer exists, or if we don't manage it. */
+  /** Deletes a user-defined object. Does nothing if the object no longer exists, or if this program does not manage it. */
   deleteResource(
     input: ApiServers & { key: ResourceKey; apiVersion: string; namespace?: string },
   ): Promise<ResourceOutcome>;
@@ -109,13 +109,13 @@ export interface Kubernetes {
   lastingTokens(input: ApiServers & { at: string }): Promise<string[]>;
   /** Deletes a Node object, if it exists. */
   deleteNode(input: ApiServers & { node: string }): Promise<void>;
-  /** Makes an API server store a Secret again, unchanged, if the Secret exists. The request does not contain the Secret's data. */
+  /** Makes an API server re-encrypt a Secret with the current key, if the Secret exists. The request does not contain the Secret's data. */
   rewriteSecret(input: ApiServers & { namespace: string; name: string }): Promise<void>;
-  /** Sets labels, annotations and taints of a node. Returns the attributes that we now own. */
+  /** Sets labels, annotations and taints of a node. Returns the attributes that this program now manages. */
   updateNodeAttributes(input: Omit<ApiServers, 'cluster'> & NodeUpdate): Promise<OwnedAttributes>;
 }
 
-/** Creates the adapter, which keeps its connections to API servers open. */
+/** Creates the client, which keeps its connections to API servers open. */
 export function createKubernetes(): Kubernetes {
   const pool = createServerPool();
   const probeAgent = createKeepAliveAgent({ maxFreeSockets: 64 });

@@ -79,7 +79,7 @@ test('if a node keeps refusing the key, all callers share one login attempt per 
   expect(sshd.connections(), 'every connection attempts a login').toBe(sshd.refusedLogins.length);
 });
 
-test('a key that was added to the node is noticed within a minute', async () => {
+test('after the SSH key is authorised on the node, the login succeeds within a minute', async () => {
   await setUp('refuses');
   expect(await tryList()).toBe('NodeAuthentication');
   sshd.behaviour = 'accepts';
@@ -116,7 +116,7 @@ test('adding the user to the docker group is noticed, although an SSH session ke
   expect(await tryList()).toBe('answers');
 });
 
-test('while a node is unreachable, the SSH key is read only once; the login resumes when the node answers', async () => {
+test('while a node is unreachable, the SSH key is read only once; logging in is tried again when the node answers', async () => {
   await setUp('accepts');
   const node = target();
   await sshd.close();
@@ -144,7 +144,7 @@ test('when sshd blocks our address after refused logins, the error is still the 
   sshd = await startSshd('accepts');
 });
 
-test('the SSH key is read once while a machine is frozen; later, login works even if sshd waits for the client’s banner', async () => {
+test('a frozen machine causes only one read of the SSH key; later, login works even if sshd waits for the client’s banner', async () => {
   await setUp('accepts', { ...defaultDeadlines, handshake: 1_000 });
   const machine = { state: 'frozen', connections: 0 };
   const proxy = createServer((socket) => {

@@ -9,7 +9,7 @@ export function containerRequest(spec: ContainerSpec, labels: Record<string, str
     Image: spec.image,
     Entrypoint: [program],
     Cmd: args,
-    // Runs as root, since only root can read the keys, and some images come with another user.
+    // Runs as root, since only root can read the keys, and some images default to another user.
     User: '0:0',
     Env: Object.entries(spec.env).map(([name, value]) => `${name}=${value}`),
     Labels: labels,
@@ -47,7 +47,7 @@ function shortFormMount({ source, destination, access, propagation, selinux_labe
   return `${source}:${destination}:${flags.join(',')}`;
 }
 
-/** A mount in the long form (`--mount`). Docker refuses a missing source, at creation and at every start (W-06). */
+/** A mount in the long form (`--mount`). Docker refuses a missing source, at creation and at every start (rule W-06). */
 function longFormMount({ source, destination, access, propagation }: BindMount): Docker.MountConfig[number] {
   return {
     Type: 'bind',

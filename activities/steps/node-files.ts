@@ -35,8 +35,8 @@ type FileActivities = Pick<
 export function nodeFileActivities({ places, fence, vault, store }: FilePorts): FileActivities {
   return {
     async checkNode(mandate) {
-      const place = await places.at(mandate);
-      const containers = await place.docker.list();
+      const nodeAccess = await places.at(mandate);
+      const containers = await nodeAccess.docker.list();
       const foreignContainers = containers.filter(({ labels }) => readLabels(labels).cluster !== mandate.cluster);
       if (foreignContainers.length > 0)
         throw preflightFailedError(
@@ -46,7 +46,7 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
         );
       if (containers.length > 0) return;
       await fence.mayAct(mandate);
-      const problems = await place.preflight();
+      const problems = await nodeAccess.preflight();
       if (problems.length > 0)
         throw preflightFailedError(
           mandate.node,
@@ -124,7 +124,7 @@ interface PullInput {
   docker: NodePlace['docker'];
   pull: NodePlace['pull'];
   images: string[];
-  /** Called before each pull. */
+  /** Called before each pull; throws if the pull is no longer allowed. */
   mayPull?: () => Promise<void>;
 }
 
@@ -150,7 +150,7 @@ interface FreshnessInput {
   rotations: ReissueOrder[];
 }
 
-/** Whether the installed certificates need no renewal (C-03). An interrupted attempt may have renewed them already. */
+/** Whether the installed certificates need no renewal (rule C-03). An interrupted attempt of the activity may have renewed them already. */
 function needsNoRenewal(
   { certificates }: Manifest,
   { declaration, mandate: { node }, rotations }: FreshnessInput,

@@ -40,11 +40,11 @@ export function storeEncryption(connection: StoreConnection): EncryptionRecords 
     async put(cluster, record, { version }) {
       const key = clusterKeys(cluster).encryption;
       const text = JSON.stringify(record);
-      const done = await connection.commit((client) =>
+      const committed = await connection.commit((client) =>
         client.if(key, 'Mod', '==', version).then(client.put(key).value(text)),
       );
       const found = await get(cluster);
-      if (found !== undefined && (done || JSON.stringify(found.value) === text)) return found;
+      if (found !== undefined && (committed || JSON.stringify(found.value) === text)) return found;
       throw new CkeError({
         code: 'StoreConflict',
         message: `${cluster}: the encryption record was changed by somebody else in the meantime`,

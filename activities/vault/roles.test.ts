@@ -17,13 +17,13 @@ test.each(certificateKinds)(
         server_flag: usages.includes('server'),
       },
     });
-    const { allow_any_name: any, allowed_domains: names } = role?.parameters ?? {};
-    if (any === true) return;
+    const { allow_any_name: allowsAnyName, allowed_domains: names } = role?.parameters ?? {};
+    if (allowsAnyName === true) return;
     expect([names, ipAddresses]).toEqual([[commonName], []]);
   },
 );
 
-test('only the etcd root and administrator roles limit the lifetime that can be requested', () => {
+test('only the PKI roles for etcd’s root user and for administrators limit a certificate’s lifetime', () => {
   const limited = rolesWrittenByInit.flatMap(({ name, parameters }) =>
     parameters.max_ttl === 0 ? [] : [`${name}: ${parameters.max_ttl / 3600} h`],
   );

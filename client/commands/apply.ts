@@ -71,17 +71,17 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
   const { file, text, saved } = input;
   // Refuse a saved plan if planning again gives different steps. Do this first, before the user is prompted for anything.
   if (saved) requireUnchanged(saved, await askPlan(await session.temporal(), { cluster: saved.cluster, text }));
-  const { declaration, latest: before } = await validateDeclarationFile(session, input);
+  const { declaration, latest: stored } = await validateDeclarationFile(session, input);
   const cluster = requireSameClusterName(declaration, options);
-  if (before === undefined) await checkInitialised(session, cluster);
+  if (stored === undefined) await checkInitialised(session, cluster);
   const by = operatorName(session);
   const because = `${by} applied ${file === '-' ? 'a declaration' : basename(file)}`;
   const addons = await prepareAddons(session, declaration);
-  if (before?.text !== text)
+  if (stored?.text !== text)
     await checkChange(session, {
       file,
       text,
-      before,
+      stored,
       declaration,
       lost: options.lost,
       answer: options.yes ? 'yes' : 'ask',
@@ -89,9 +89,9 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
   // With a saved plan, the operation (not this command) checks that the plan is still valid, and then stores the declaration.
   // If the declaration has changed, wait for its new revision. If it is unchanged, there will be no new revision to wait for, and only
   // the operation's result shows whether the plan was valid.
-  const submitSavedPlan = before?.text === text ? requestSavedPlan : acceptPlannedDeclaration;
+  const submitSavedPlan = stored?.text === text ? requestSavedPlan : acceptPlannedDeclaration;
   const ticket = saved && (await submitSavedPlan(session, { saved, by, because }));
-  if (saved === undefined) await storeDeclaration(session, { declaration, text, by, before });
+  if (saved === undefined) await storeDeclaration(session, { declaration, text, by, stored });
   await addons.store(by);
   for (const change of addons.changes) stderr.write(`${cluster}: add-on ${addonChangeText(change)}\n`);
   await ensureSchedules(await session.temporal(), declaration);
@@ -104,19 +104,19 @@ interface DeclarationToStore {
   declaration: Declaration;
   text: string;
   by: string;
-  before: StoredDeclaration | undefined;
+  stored: StoredDeclaration | undefined;
 }
 
 async function storeDeclaration(
   session: Session,
-  { declaration, text, by, before }: DeclarationToStore,
+  { declaration, text, by, stored }: DeclarationToStore,
 ): Promise<void> {
   const { name: cluster, kubernetes_version: kubernetesVersion, defaults } = declaration;
-  if (before?.text === text) {
-    stderr.write(`${cluster}: the declaration is unchanged from revision ${before.revision}\n`);
+  if (stored?.text === text) {
+    stderr.write(`${cluster}: the declaration is unchanged from revision ${stored.revision}\n`);
     return;
   }
-  const putOptions = { by, kubernetesVersion, defaults, expectedRevision: before?.revision ?? 0 };
+  const putOptions = { by, kubernetesVersion, defaults, expectedRevision: stored?.revision ?? 0 };
   const revision = await session.store().declarations.put(cluster, text, putOptions);
   stderr.write(`${cluster}: declaration accepted as revision ${revision}\n`);
 }
@@ -124,7 +124,7 @@ async function storeDeclaration(
 interface ProposedChange {
   file: string;
   text: string;
-  before: StoredDeclaration | undefined;
+  stored: StoredDeclaration | undefined;
   declaration: Declaration;
   lost: LostOptions['lost'];
   /** `yes` if `--yes` was given, which skips the confirmation prompts. */
@@ -137,9 +137,9 @@ interface ProposedChange {
  */
 async function checkChange(
   session: Session,
-  { file, text, before, declaration, lost, answer }: ProposedChange,
+  { file, text, stored, declaration, lost, answer }: ProposedChange,
 ): Promise<void> {
-  const accepted = before === undefined ? undefined : declarationWithoutTrust(declaration.name, before);
+  const accepted = stored === undefined ? undefined : declarationWithoutTrust(declaration.name, stored);
   const problems = await changeProblems(session, { accepted, wished: declaration, lost });
   if (problems.length > 0)
     throw fileRefusedError(

@@ -24,7 +24,7 @@ type LoginFileOptions = ConnectionOptions &
     name?: string;
     ttl: number;
     role?: PersonRole;
-    /** Path of the settings file to use for the login file. It lists the ports through which people reach the manager. */
+    /** Path of a settings file with the ports through which people reach the manager. The login file gets these ports. */
     people?: string;
   };
 
@@ -117,7 +117,7 @@ async function withStore<T>(settings: Settings, use: (store: Store) => Promise<T
   }
 }
 
-/** Creates the person's own AppRole login for each cluster. Needs an operator's Vault token. */
+/** Creates the person's own AppRole login for each cluster. Needs the token of a Vault operator. */
 async function createPersonLogins(
   settings: Settings,
   options: VaultTokenOptions,

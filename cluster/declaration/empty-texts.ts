@@ -2,8 +2,8 @@ import { isMapping } from './mapping.ts';
 import type { Mapping } from './mapping.ts';
 
 /**
- * Deletes optional fields whose value is "", because CKE's `ckecli cluster get` prints unset strings that way. Keeps the fields in which
- * "" is a valid value, such as labels and environment variables.
+ * Deletes optional fields whose value is "", because `ckecli cluster get` of Cybozu's original CKE prints unset strings that way. Keeps
+ * the fields in which "" is a valid value, such as labels and environment variables.
  */
 export function dropEmptyStrings(root: Mapping): void {
   drop(root, ['dns_service']);

@@ -8,18 +8,18 @@ import type { BenchLab } from './site.ts';
 const nodeCount = 5;
 
 /** Reconciles a converged cluster, and measures the duration, the worker's CPU time and the number of requests. */
-export async function measureNoOpReconcile(site: BenchLab, rounds: number): Promise<Figure[]> {
+export async function measureNoOpReconcile(site: BenchLab, repetitions: number): Promise<Figure[]> {
   await site.waitUntilConverged();
-  for (let warm = 0; warm < 3; warm++) await site.reconcile();
+  for (let warmUp = 0; warmUp < 3; warmUp++) await site.reconcile();
   const entity = site.client.workflow.getHandle(clusterWorkflowId(site.cluster));
-  const entityLength = async () => (await entity.describe()).historyLength;
-  const eventsBefore = await entityLength();
+  const entityHistoryLength = async () => (await entity.describe()).historyLength;
+  const eventsBefore = await entityHistoryLength();
   const durations: number[] = [];
-  for (let round = 0; round < rounds; round++) durations.push(await site.reconcile());
-  const entityEvents = Math.max(0, (await entityLength()) - eventsBefore) / rounds;
+  for (let run = 0; run < repetitions; run++) durations.push(await site.reconcile());
+  const entityEvents = Math.max(0, (await entityHistoryLength()) - eventsBefore) / repetitions;
   const operation = await lastOperation(site.client, site.cluster);
   const cpuTimes: number[] = [];
-  for (let round = 0; round < rounds; round++) cpuTimes.push(await site.costOfReconcile());
+  for (let run = 0; run < repetitions; run++) cpuTimes.push(await site.costOfReconcile());
   return [
     {
       what: 'no-op reconcile, from request to answer, p50 / p95',
@@ -37,21 +37,21 @@ export async function measureNoOpReconcile(site: BenchLab, rounds: number): Prom
       ours: `${operation.events} + ${Math.round(entityEvents)}`,
       goal: '< 30',
     },
-    ...(await measureObservations(site, rounds)),
+    ...(await measureObservations(site, repetitions)),
   ];
 }
 
 const inMilliseconds = (value: number): string => roundedText(value, 'ms');
 
 /** Measures the observation alone, in this process and without Temporal. */
-async function measureObservations(site: BenchLab, rounds: number): Promise<Figure[]> {
+async function measureObservations(site: BenchLab, repetitions: number): Promise<Figure[]> {
   const observer = await createBenchObserver(site);
   try {
     const first = await countRequests(async () => observer.observe());
     await observer.observe();
     const steady = await countRequests(async () => observer.observe());
     const times: number[] = [];
-    for (let round = 0; round < rounds; round++) {
+    for (let run = 0; run < repetitions; run++) {
       const began = performance.now();
       await observer.observe();
       times.push(performance.now() - began);

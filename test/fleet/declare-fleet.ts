@@ -6,9 +6,9 @@ import { parseDeclaration } from '../../cluster/declaration/parse.ts';
 /** The subnet that contains the addresses of all nodes in a fleet. */
 export const fleetSubnet = '10.1.0.0/16';
 
-/** Returns a cluster.yaml with `nodes` nodes in total, named cp-1… and worker-1…. `extraYaml` is YAML for additional fields. */
-export function fleetYaml(nodes: number, extraYaml = '', controlPlanes = 3): string {
-  const lines = Array.from({ length: nodes }, (_, index) => {
+/** Returns a cluster.yaml with `nodeCount` nodes in total, named cp-1… and worker-1…. `extraYaml` is YAML for additional fields. */
+export function fleetYaml(nodeCount: number, extraYaml = '', controlPlanes = 3): string {
+  const lines = Array.from({ length: nodeCount }, (_, index) => {
     const isControlPlane = index < controlPlanes;
     const name = isControlPlane ? `cp-${index + 1}` : `worker-${index + 1 - controlPlanes}`;
     const address = `10.1.${Math.floor(index / 250)}.${1 + (index % 250)}`;
@@ -18,13 +18,13 @@ export function fleetYaml(nodes: number, extraYaml = '', controlPlanes = 3): str
 }
 
 /** Returns the result of `fleetYaml` as a parsed declaration. */
-export function declareFleet(nodes: number, extraYaml = '', controlPlanes = 3): Declaration {
-  const parsed = parseDeclaration(fleetYaml(nodes, extraYaml, controlPlanes));
+export function declareFleet(nodeCount: number, extraYaml = '', controlPlanes = 3): Declaration {
+  const parsed = parseDeclaration(fleetYaml(nodeCount, extraYaml, controlPlanes));
   if (parsed.outcome === 'refused') throw new Error(JSON.stringify(parsed.problems.slice(0, 3)));
   return parsed.declaration;
 }
 
-/** Returns `facts` with a record added for each node, as a real cluster build would leave them. */
+/** Returns `facts` with the record of each node that the management etcd holds after a real cluster is built. */
 export function withRecords(facts: Facts): Facts {
   const { declaration, observation } = facts;
   const nodes = Object.fromEntries(declaration.nodes.map((node) => [node.name, toEnrolledNode(node)]));

@@ -22,14 +22,14 @@ const longTimeout = { timeout: 60_000 };
 
 const inNode = (script: string) => testNode.host.exec(['sh', '-c', script]);
 
-/** Runs `then` with `lines` added at the top of sshd's configuration. Restarts sshd before and after, which closes open connections. */
-async function withSshdConfig(lines: string, then: () => Promise<void>): Promise<void> {
+/** Runs `body` with `lines` added at the top of sshd's configuration. Restarts sshd before and after, which closes open connections. */
+async function withSshdConfig(lines: string, body: () => Promise<void>): Promise<void> {
   await inNode(
     `cp /etc/ssh/sshd_config /tmp/sshd_config; { echo '${lines}'; cat /tmp/sshd_config; } >/etc/ssh/sshd_config`,
   );
   await restartSshd();
   try {
-    await then();
+    await body();
   } finally {
     await inNode('cp /tmp/sshd_config /etc/ssh/sshd_config');
     await restartSshd();
@@ -45,9 +45,9 @@ async function restartSshd(): Promise<void> {
 }
 
 async function until(condition: () => Promise<boolean>): Promise<void> {
-  const limit = Date.now() + longTimeout.timeout;
+  const deadline = Date.now() + longTimeout.timeout;
   while (!(await condition())) {
-    if (Date.now() > limit) throw new Error('it did not happen within a minute');
+    if (Date.now() > deadline) throw new Error('the condition was not met within a minute');
     await sleep(50);
   }
 }
@@ -83,7 +83,7 @@ describe('the error explains why a node cannot be used', () => {
     expect(complaint).toMatchObject({ code: 'NodeUnreachable', got: 'ECONNREFUSED' });
   });
 
-  test('the key is not authorised', async () => {
+  test('the SSH key is not authorised on the node', async () => {
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
     const other = privateKey.export({ type: 'pkcs1', format: 'pem' }).toString();
     const complaint = await complaintOf(
@@ -173,7 +173,7 @@ async function countLogins(): Promise<number> {
 }
 
 describe('connections', () => {
-  test('the key of an unknown host is pinned once, after the login, and reused for later connections', async () => {
+  test('the key of an unknown host is pinned after the first login, and reused for later connections', async () => {
     testNode.pinned.clear();
     await testNode.open().docker(testNode.target).list();
     expect([...testNode.pinned]).toEqual([[testNode.target.address, expect.stringMatching(/^ssh-ed25519 AAAA/)]]);
@@ -183,7 +183,7 @@ describe('connections', () => {
       .list();
   });
 
-  test('a declared host key fingerprint of any type is enough, without a pinned key', async () => {
+  test('if the host key’s fingerprint is declared, no pinned key is read or written', async () => {
     const printed = await inNode('ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub');
     const hostKey = printed.split(' ')[1];
     const hostKeys = {
@@ -256,12 +256,14 @@ describe('connections', () => {
     const open = Promise.withResolvers<void>();
     const docker = testNode.open().docker(testNode.target);
     const signal = AbortSignal.timeout(60_000);
-    const following = complaintOf(docker.events({ signal, onEvent: () => undefined, onOpen: () => open.resolve() }));
+    const streamFailure = complaintOf(
+      docker.events({ signal, onEvent: () => undefined, onOpen: () => open.resolve() }),
+    );
     await open.promise;
     await testNode.host.partition();
     try {
       const start = Date.now();
-      expect((await following).code).toBe('NodeUnreachable');
+      expect((await streamFailure).code).toBe('NodeUnreachable');
       expect(Date.now() - start).toBeLessThan(25_000);
     } finally {
       await testNode.host.heal();

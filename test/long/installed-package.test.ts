@@ -23,7 +23,7 @@ const packages = {
   git: `git+file://${repository}`,
 };
 
-describe('packages installed with npm, on Node 22', { timeout: 600_000 }, () => {
+describe('packages installed with npm, on Node.js 22', { timeout: 600_000 }, () => {
   let worker: ChildProcess | undefined;
 
   beforeAll(async () => {
@@ -66,12 +66,13 @@ async function install(folder: string, specification: string): Promise<void> {
   await run('npm', ['install', '--prefix', join(directory, folder), specification], { env: environment(folder) });
 }
 
-/** An environment whose PATH starts with the commands of one installation, followed by Node 22. */
+/** An environment whose PATH starts with the bin directory of the installation in `folder`, followed by that of Node.js 22. */
 function environment(folder: string): NodeJS.ProcessEnv {
   return { ...process.env, PATH: [binDirectoryOf(folder), binDirectoryOf('node'), process.env['PATH']].join(':') };
 }
 
+/** The lab's environment without its PATH, which would select the lab's own cke-client. */
 function labEnvironment(): NodeJS.ProcessEnv {
-  const { PATH: _labsOwnClient, ...others } = lab.environment();
+  const { PATH: _labPath, ...others } = lab.environment();
   return others;
 }

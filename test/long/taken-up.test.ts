@@ -28,7 +28,7 @@ async function olderClient(...args: string[]): Promise<string> {
   return stdout;
 }
 
-/** Writes a declaration that has no Kubernetes version and uses the unbound image that the lab has. */
+/** Writes a declaration that has no Kubernetes version and uses the lab's image of the DNS server Unbound. */
 const declaration = () =>
   writeDeclaration((document) => {
     document.delete('kubernetes_version');

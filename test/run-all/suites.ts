@@ -21,7 +21,7 @@ export const cpuBoundSuites: readonly Suite[] = [
   { name: 'workflow', limitMinutes: 20 },
 ];
 
-/** This suite often waits for servers and deadlines, so it runs beside the busy suites. */
+/** This suite often waits for servers and deadlines, so it runs in parallel with the CPU-bound suites. */
 export const ioBoundSuite: Suite = { name: 'integration', limitMinutes: 35 };
 
 /** The e2e tests run alone. A cluster that lacks CPU time retries its steps, and the whole run then takes longer. */

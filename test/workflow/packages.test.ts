@@ -25,7 +25,7 @@ const manifestOf = (name: string) => JSON.parse(readFileSync(join(modulesOf(name
 const commandOf = (name: string, command: string) => join(modulesOf(name), name, manifestOf(name).bin[command]);
 
 /**
- * Unpacks a package as npm does: below node_modules, where Node does not strip types. Only the package's declared dependencies are
+ * Unpacks a package as npm does: below node_modules, where Node.js does not strip types. Only the package's declared dependencies are
  * linked beside it.
  */
 async function unpack(name: string): Promise<void> {
@@ -86,7 +86,7 @@ test('cke-temporal: cke-worker starts polling with prebundled workflow code', as
   expect(await stdout, await stderr).toContain('worker: polling');
 });
 
-test('cke-client reports an error if Node is older than its package requires', async () => {
+test('cke-client reports an error if the Node.js version is older than package.json requires', async () => {
   const manifest = { ...manifestOf('cke-client'), engines: { node: '>=99' } };
   writeFileSync(join(modulesOf('cke-client'), 'cke-client', 'package.json'), JSON.stringify(manifest));
   const result = await runClient('cke-client', 'versions');

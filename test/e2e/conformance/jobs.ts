@@ -13,8 +13,8 @@ export const jobs: Check[] = [
     what: 'a Job runs two pods at a time and completes once three have succeeded',
     run: async (ns) => {
       await ns.create('Job', 'three', { spec: { completions: 3, parallelism: 2, template: batchPod('true') } });
-      const { status } = await ns.untilIs('Job', 'three', 'complete', ({ status: now }) =>
-        (now?.conditions ?? []).some(({ type, status: is }) => type === 'Complete' && is === 'True'),
+      const { status } = await ns.untilIs('Job', 'three', 'complete', ({ status: current }) =>
+        (current?.conditions ?? []).some(({ type, status: value }) => type === 'Complete' && value === 'True'),
       );
       expect(status?.succeeded).toBe(3);
     },
@@ -30,7 +30,12 @@ export const jobs: Check[] = [
           template: batchPod('[ $JOB_COMPLETION_INDEX -lt 2 ]'),
         },
       });
-      const { status } = await ns.untilIs('Job', 'indexed', 'complete', ({ status: now }) => now?.succeeded === 2);
+      const { status } = await ns.untilIs(
+        'Job',
+        'indexed',
+        'complete',
+        ({ status: current }) => current?.succeeded === 2,
+      );
       expect(status?.completedIndexes).toBe('0,1');
     },
   },
@@ -39,7 +44,7 @@ export const jobs: Check[] = [
     run: async (ns) => {
       const untilFailed = (name: string) =>
         ns.untilIs('Job', name, 'failed', ({ status }) =>
-          (status?.conditions ?? []).some(({ type, status: is }) => type === 'Failed' && is === 'True'),
+          (status?.conditions ?? []).some(({ type, status: value }) => type === 'Failed' && value === 'True'),
         );
       const rules = [{ action: 'FailJob', onExitCodes: { operator: 'In', values: [42] } }];
       await ns.create('Job', 'hopeless', { spec: { podFailurePolicy: { rules }, template: batchPod('exit 42') } });

@@ -7,12 +7,12 @@ import type { Run } from '../calls.ts';
 import type { Simulation } from '../simulation.ts';
 import type { RotationState } from './rotation-state.ts';
 
-/** Every simulated secret contains this marker. If the marker appears anywhere else, a secret has leaked (P12). */
+/** Marks every simulated secret. If the marker appears in a plan, report, record, label, log or history, a secret has leaked (P12). */
 export const secretMark = 'TOP-SECRET';
 
 const secret = (what: string): string => `${secretMark} ${what}\n`;
 
-/** Vault as activities see it. Its certificates and keys are plain-text descriptions, which model/file-sets.ts parses. */
+/** A fake Vault for the activities. Its certificates and keys are plain-text descriptions, which model/file-sets.ts parses. */
 export function modelVault({ world, calls }: Simulation, rotationState: RotationState, run: Run): Vault {
   const { vault } = rotationState;
   const effect = <T>(what: string, act: () => T) => calls.effect({ what: `Vault: ${what}`, run, act });
