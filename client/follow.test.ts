@@ -22,7 +22,7 @@ test.each<[string, Parameters<typeof recordFinishedOperation>[1][], string[]]>([
     ['new'],
   ],
   [
-    'an operation that the new declaration triggered just before the requested operation is included',
+    'if a new declaration triggers an operation just before the requested one, both are included',
     [finishedStatus('t1', []), finishedStatus('t2', ['a']), finishedStatus('t3', ['b'])],
     ['a', 'b'],
   ],

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
-const read = (path) => {
+const readLockedPackages = (path) => {
   try {
     return JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8')).packages;
   } catch {
@@ -11,8 +11,8 @@ const read = (path) => {
 };
 
 /** npm records the installed packages in node_modules/.package-lock.json, except the root entry and packages for other platforms. */
-const wanted = read('../package-lock.json') ?? {};
-const installed = read('../node_modules/.package-lock.json');
+const wanted = readLockedPackages('../package-lock.json') ?? {};
+const installed = readLockedPackages('../node_modules/.package-lock.json');
 const missing = Object.entries(wanted).filter(
   ([path, entry]) => path !== '' && !entry.optional && installed?.[path]?.version !== entry.version,
 );
@@ -24,12 +24,12 @@ if (installed === undefined || missing.length > 0) {
     cwd: new URL('..', import.meta.url),
   });
   const ticker = setInterval(() => console.log(`npm ci … ${Math.round((Date.now() - began) / 1000)} s`), 15_000);
-  const ended = (code) => {
+  const onExit = (code) => {
     clearInterval(ticker);
     if (code === 0) return;
     console.error('the dependencies could not be installed\n  fix  make this work by hand: npm ci');
     process.exitCode = 1;
   };
-  npm.on('error', () => ended(127));
-  npm.on('exit', ended);
+  npm.on('error', () => onExit(127));
+  npm.on('exit', onExit);
 }

@@ -4,7 +4,7 @@ import { ensureProcess } from './processes.ts';
 import { machineKindOf } from './state.ts';
 import type { LabPaths, LabRecord } from './state.ts';
 
-/** The port on the gateway from which nodes download Debian packages. */
+/** The port of the Debian package proxy. The proxy listens on the lab's gateway address. */
 export const packagePort = 3142;
 
 /** Starts the Debian package proxy if the lab has an `as-installed` (unprepared) node. Only such nodes install packages. */

@@ -56,7 +56,7 @@ export async function bringUp(
   ensureKernelLimits(progress);
   const lab = readRecord(paths.directory) ?? (await newLabRecord(name, paths, options));
   // In parallel: compiling needs the CPU, while building the root file systems mostly waits for Debian's packages.
-  const [tools, { roots, lowers }] = await Promise.all([
+  const [tools, { roots, nodeRoots }] = await Promise.all([
     resolveTools([...serverTools, ...toolsOf(imageRecipes)], progress),
     ensureRootsOf(lab, progress),
   ]);
@@ -73,20 +73,23 @@ export async function bringUp(
   await ensurePackageProxy(lab, paths);
   await Promise.all([
     progress.phase('starting Temporal, Vault and etcd', () => startServers({ lab, paths, tools })),
-    progress.phase(`starting ${lab.nodes.length} nodes`, () => startNodes({ lab, paths, store, lowers, progress })),
+    progress.phase(`starting ${lab.nodes.length} nodes`, () => startNodes({ lab, paths, store, nodeRoots, progress })),
   ]);
   return lab;
 }
 
-/** Returns the root file systems for the images (`roots`) and each node's root file system by node name (`lowers`). */
+/** Returns the root file systems for the images (`roots`) and each node's root file system by node name (`nodeRoots`). */
 async function ensureRootsOf(lab: LabRecord, progress: Progress) {
   const roots = await ensureRoots(progress);
-  const lowers = new Map<string, string>();
-  for (const node of lab.nodes) lowers.set(node.name, await ensureNodeRoot(machineKindOf(node), progress));
-  return { roots, lowers };
+  const nodeRoots = new Map<string, string>();
+  for (const node of lab.nodes) nodeRoots.set(node.name, await ensureNodeRoot(machineKindOf(node), progress));
+  return { roots, nodeRoots };
 }
 
-/** Chooses the addresses of a new lab: the first slot whose subnet and ports are free. The search starts at the lab's preferred slot. */
+/**
+ * Chooses the addresses of a new lab. A slot is a numbered pair of a subnet and a port range. The lab gets the first free slot, starting
+ * at its preferred slot.
+ */
 async function newLabRecord(name: string, paths: LabPaths, options: UpOptions): Promise<LabRecord> {
   const id = labId(paths.directory);
   const network =
@@ -178,18 +181,18 @@ interface StartNodesOptions {
   /** Path of the image store. */
   readonly store: string;
   /** The root file system of each node, by node name. */
-  readonly lowers: ReadonlyMap<string, string>;
+  readonly nodeRoots: ReadonlyMap<string, string>;
   readonly progress: Progress;
 }
 
-async function startNodes({ lab, paths, store, lowers, progress }: StartNodesOptions): Promise<void> {
+async function startNodes({ lab, paths, store, nodeRoots, progress }: StartNodesOptions): Promise<void> {
   await ensureBridge(lab);
   await applyHostRoutes(lab, readRoutes(paths));
   await Promise.all(
     lab.nodes.map(async (node) => {
-      const lower = lowers.get(node.name) ?? '';
-      await prepareDisk({ lab, paths, node }, { lower, store });
-      await powerOn({ lab, paths, node }, lower);
+      const nodeRoot = nodeRoots.get(node.name) ?? '';
+      await prepareDisk({ lab, paths, node }, { lower: nodeRoot, store });
+      await powerOn({ lab, paths, node }, nodeRoot);
       progress.log(`${node.name} is ready at ${node.address}`);
     }),
   );

@@ -9,8 +9,8 @@ interface ObservedCluster {
 }
 
 /**
- * Registers gauges for node drains, and returns a function that updates the gauges from this worker's latest observation of a cluster. The
- * gauges show three signs of a stuck drain: it began long ago, pod evictions were refused, or earlier attempts were abandoned.
+ * Registers gauges for node drains, and returns a function that updates them from this Temporal worker's latest observation of a cluster.
+ * The gauges show three signs of a stuck drain: it began long ago, pod evictions were refused, or earlier attempts were abandoned.
  */
 export function drainGauges(registry: Registry) {
   const gauge = (name: string, help: string, ...extraLabels: string[]) =>

@@ -10,10 +10,11 @@ import { etcdCredentials } from '../activities/pem-files.ts';
 import { onRenewal, renewedText } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 
-// docker-compose.yml runs this program. The program creates the roles and users of the management etcd, and enables etcd's authentication.
-// It also runs the gateway that limits each user's Temporal requests to the user's role. If release 0.1.0 first set up this installation,
-// people may still have login files from that release. Those files have no etcd user, and use no TLS for Temporal. Until the files have
-// expired, etcd's authentication stays off, and Temporal stays reachable without TLS.
+// docker-compose.yml runs this file as a separate process. The process creates the roles and users of the management etcd, and enables
+// etcd's authentication. It also runs the gateway that limits each user's Temporal requests to those that the user's role allows.
+// If this installation was upgraded from release 0.1.0, people may still have login files from that release. Such a login has no etcd
+// user, and reaches Temporal without TLS. Until those files have expired, etcd's authentication stays off, and Temporal stays reachable
+// without TLS.
 
 /** The port at which people's clients reach Temporal. */
 const gatewayPort = 7232;

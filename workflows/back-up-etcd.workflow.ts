@@ -13,7 +13,7 @@ export async function backUpEtcd({ cluster }: { cluster: string }): Promise<Back
   try {
     const result = await backupActivities.backUpEtcd({ cluster });
     if (result.outcome !== 'kept' || result.copy === undefined) return result;
-    // Copying is a separate activity, so that a failed copy is retried with the same snapshot.
+    // Copying to the bucket is a separate activity, so that a failed copy is retried with the same snapshot.
     return { outcome: 'kept', backup: await backupActivities.copyBackup({ cluster, backup: result.backup }) };
   } catch (error) {
     if (wf.isCancellation(error)) throw error;

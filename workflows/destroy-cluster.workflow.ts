@@ -25,10 +25,10 @@ const nodesPerGroup = 50;
 export type DestroyClusterInput = DestroyCluster & { carried?: Pick<DestructionProgress, 'cleaned' | 'left'> };
 
 /**
- * Destroys a whole cluster: stops its reconciliation, then cleans the worker nodes, then the control planes. An unreachable node does
- * not delay the other nodes. Such a node is reported at the end, and its record is kept. `cke-client destroy` starts this workflow with
- * the id `cluster/<name>/destroy`. The request is recorded in the management etcd, so that another run can continue where this run was
- * stopped.
+ * Destroys a whole cluster: stops its reconciliation, then cleans the worker nodes, then the control planes. Cleaning a node removes what
+ * this program installed on it. An unreachable node does not delay the other nodes. Such a node is reported at the end, and its record is
+ * kept. `cke-client destroy` starts this workflow with the id `cluster/<name>/destroy`. The request is recorded in the management etcd,
+ * so that another run can continue where this run was stopped.
  */
 export async function destroyCluster({ carried, ...input }: DestroyClusterInput): Promise<DestructionProgress> {
   const { cluster, by, data } = input;

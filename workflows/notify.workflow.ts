@@ -22,12 +22,15 @@ export interface NotifyInput {
 
 /**
  * Sends each notification to the webhooks that subscribe to its event. Each delivery is retried separately. `sendNotifications`
- * starts this workflow as an abandoned child, because nothing waits for the result. The workflow id is `cluster/<name>/notify/…`.
+ * starts this workflow as a child that may outlive its parent, because nothing waits for the result. The workflow id is
+ * `cluster/<name>/notify/…`.
  */
-export async function notify({ cluster, stories, webhooks, at }: NotifyInput): Promise<void> {
-  showDetails(joinMarkdown(stories.map(describeNotification), '\n\n'));
+export async function notify({ cluster, stories: notifications, webhooks, at }: NotifyInput): Promise<void> {
+  showDetails(joinMarkdown(notifications.map(describeNotification), '\n\n'));
   const calls = webhooks.flatMap(({ name, events }) =>
-    stories.filter(({ event }) => events.includes(event)).map((story) => ({ cluster, webhook: name, story, at })),
+    notifications
+      .filter(({ event }) => events.includes(event))
+      .map((notification) => ({ cluster, webhook: name, story: notification, at })),
   );
   const results = await Promise.allSettled(
     calls.map((call) =>

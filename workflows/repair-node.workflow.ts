@@ -10,7 +10,7 @@ export type RepairNodeInput = RepairOrder & { carried?: RepairProgress };
 const finalStages: readonly RepairProgress['stage'][] = ['succeeded', 'failed', 'cancelled', 'deleted'];
 
 /**
- * Repairs one machine. This workflow records the request, and polls until the reconcile workflow has carried it out. Started by
+ * Repairs one machine. This workflow records the request, and polls until an operation has carried out the repair. Started by
  * `cke-client repair add`, and by an inventory run for each repair that it requests. The workflow id is
  * `cluster/<name>/repair/<node or address>`. Cancelling the workflow cancels the repair, but does not stop a repair command that is
  * already running.

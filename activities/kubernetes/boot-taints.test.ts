@@ -14,9 +14,17 @@ test('unrelated taints are kept; a taint with the same key and effect gets the d
 });
 
 test.each<[node: string, live: object | undefined, patches: number]>([
-  ['has rebooted since its kubelet last reported gets the boot taints', { status: { nodeInfo: { bootID: 'b-1' } } }, 1],
-  ['has not rebooted since its kubelet last reported is not patched', { status: { nodeInfo: { bootID: 'b-2' } } }, 0],
-])('a node that %s', async (_node, live, patches) => {
+  [
+    'has rebooted since its kubelet last reported, it gets the boot taints',
+    { status: { nodeInfo: { bootID: 'b-1' } } },
+    1,
+  ],
+  [
+    'has not rebooted since its kubelet last reported, it is not patched',
+    { status: { nodeInfo: { bootID: 'b-2' } } },
+    0,
+  ],
+])('if a node %s', async (_node, live, patches) => {
   const patched: unknown[] = [];
   const send = async ({ method, body }: ApiRequest) => (method === 'GET' ? live : patched.push(body));
   await taintBootedNodeAt({ send } as never, { node: 'a', taints: [booting], bootId: 'b-2' });

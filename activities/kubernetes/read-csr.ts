@@ -53,10 +53,10 @@ function required(element: Element | undefined): Element {
 const contentOf = (element: Element | undefined): Buffer => required(element).content;
 
 /** Object identifiers, DER-encoded and in hex. */
-const commonName = '550403';
-const organization = '55040a';
-const requestedExtensions = '2a864886f70d01090e';
-const subjectAltName = '551d11';
+const commonNameOid = '550403';
+const organizationOid = '55040a';
+const extensionRequestOid = '2a864886f70d01090e';
+const subjectAltNameOid = '551d11';
 const subjectDetailsByOid: Readonly<Record<string, SubjectDetail>> = {
   '550406': 'country',
   '550407': 'locality',
@@ -78,8 +78,8 @@ function subjectIn(name: Buffer): Subject {
     ...new Set(pairs.filter(({ type }) => type === wantedType).map(({ value }) => value)),
   ];
   return {
-    commonName: valuesOf(commonName).at(-1) ?? '',
-    organizations: valuesOf(organization),
+    commonName: valuesOf(commonNameOid).at(-1) ?? '',
+    organizations: valuesOf(organizationOid),
     details: Object.fromEntries(
       Object.entries(subjectDetailsByOid)
         .map(([type, detail]) => [detail, valuesOf(type)] as const)
@@ -92,14 +92,14 @@ function subjectIn(name: Buffer): Subject {
 const altNameTags = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 };
 
 function namesIn(attributes: Buffer): Names {
-  const extensions = valuesWithOid(elementsIn(attributes), requestedExtensions).flatMap((set) =>
+  const extensions = valuesWithOid(elementsIn(attributes), extensionRequestOid).flatMap((set) =>
     elementsIn(set.content),
   );
   const altNames = valuesWithOid(
     extensions.flatMap((sequence) => elementsIn(sequence.content)),
-    subjectAltName,
+    subjectAltNameOid,
   )
-    .flatMap((text) => elementsIn(text.content))
+    .flatMap((octetString) => elementsIn(octetString.content))
     .flatMap((names) => elementsIn(names.content));
   const contentsWithTag = (kind: number) => altNames.filter(({ tag }) => tag === kind).map(({ content }) => content);
   const textsWithTag = (kind: number) => [

@@ -175,6 +175,7 @@ export function readStat(header: string): PathState {
   const permissions = mode % 0o1000;
   if (hasBit(31)) return { state: 'directory', mode: permissions };
   if (hasBit(27)) return { state: 'link', target: linkTarget };
+  // Device, named pipe, socket, character device, irregular file.
   const special = [26, 25, 24, 21, 19].some(hasBit);
   return special ? { state: 'other' } : { state: 'file', bytes: size, mode: permissions, modifiedAt: mtime };
 }

@@ -47,9 +47,10 @@ export function clusterKeys(cluster: string) {
     hostKeys: `${prefix}host-keys/`,
     hostKey: (address: string) => `${prefix}host-keys/${segment(address)}`,
     history: `${prefix}history/`,
-    /** Prefix of all `issued` keys. */
+    /** Prefix of the records of client certificates that were issued to people. */
     issuedAll: `${prefix}issued/`,
     issued: (at: string, serial: string) => `${prefix}issued/${segment(at)}-${segment(serial)}`,
+    /** Prefix of the records of SSH key rotations. */
     loginKeys: `${prefix}login-keys/`,
     loginKey: (at: string) => `${prefix}login-keys/${segment(at)}`,
     approvals: `${prefix}approvals/`,

@@ -24,7 +24,7 @@ async function complaintAbout(sshPrivateKey: string): Promise<CkeError['complain
   const error: unknown = await initialiseCluster({
     addresses: ['https://127.0.0.1:1'],
     cluster: 'prod',
-    token: 'planted',
+    token: 'unused',
     sshPrivateKey,
   }).catch((reason: unknown) => reason);
   if (error instanceof CkeError) return error.complaint;
@@ -42,7 +42,7 @@ test('for an SSH key in PKCS#8, the error names the format, and the suggested co
 });
 
 test('text that is not a key is refused', async () => {
-  expect(await complaintAbout('planted')).toMatchObject({ got: 'no private key' });
+  expect(await complaintAbout('garbage')).toMatchObject({ got: 'no private key' });
 });
 
 test('a public key is refused', async () => {

@@ -43,7 +43,7 @@ test.each([
     "cke-client init first --ssh-key 'my key' (if not yet run), then cke-client apply 'my cluster.yaml'",
   ],
   [
-    'a runtime is still old',
+    'a container runtime is still too old after --upgrade-runtime',
     [lacking],
     { upgradeRuntime: true } as const,
     'fix the remaining problems, then rerun: cke-client nodes prepare cluster.yaml --upgrade-runtime',

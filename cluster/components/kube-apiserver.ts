@@ -19,7 +19,7 @@ const configDirectory = '/etc/kubernetes/apiserver';
 
 /**
  * The API server of a control plane. It reaches etcd through etcd-rivers. Its endpoint reconciler is off, because `endpointSteps`
- * maintains the endpoints of default/kubernetes, as CKE did.
+ * maintains the endpoints of default/kubernetes, as the original CKE did.
  */
 export const kubeApiserver: ComponentDefinition = {
   runs: 'always',

@@ -15,6 +15,7 @@ type Issue = z.core.$ZodIssue;
 export function schemaProblems(issues: readonly Issue[], root: unknown): Problem[] {
   return issues.flatMap((issue) => {
     const steps = issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step));
+    // The message of an `unrecognized_keys` issue is the list of known keys (see `strict` in field.ts).
     if (issue.code === 'unrecognized_keys')
       return issue.keys
         .slice(0, MAX_UNKNOWN_FIELDS)
@@ -161,8 +162,8 @@ const absentFieldHints = new Map([
   ['roles', 'a control plane is a node with control_plane: true'],
 ]);
 
-/** Misnamed fields that appear in CKE's own example files but never had an effect, mapped to the correct names. */
-const misnamed: Readonly<Record<string, string>> = {
+/** Misnamed fields that appear in the original CKE's example files but never had an effect, mapped to the correct names. */
+const correctFieldNames: Readonly<Record<string, string>> = {
   success_timeout_seconds: 'success_command_timeout',
   success_command_timeout_seconds: 'success_command_timeout',
 };
@@ -170,7 +171,7 @@ const misnamed: Readonly<Record<string, string>> = {
 function unknownField(steps: PathStep[], known: string[], root: unknown): Problem {
   const name = String(steps.at(-1));
   if (isSecretName(name)) return problemAt(steps, valueAt(root, steps), secretLiteralFinding);
-  const suggestion = ownEntry(misnamed, name) ?? closestName(name, known);
+  const suggestion = ownEntry(correctFieldNames, name) ?? closestName(name, known);
   return problemAt(steps, valueAt(root, steps), {
     code: 'unknown-field',
     want: suggestion ?? describeKnownFields(known),

@@ -31,7 +31,7 @@ describe('when a new release pairs a cluster’s Kubernetes version with another
     );
   });
 
-  test('the etcd version still changes for a patch release, an image set in the file, or another Kubernetes version', () => {
+  test('etcd still changes to a new patch version, to an explicit images.etcd, or when kubernetes_version changes', () => {
     expect(etcdImageOf(document(), { kubernetesVersion, etcd: 'v3.7.0' })).toBe(etcd);
     expect(etcdImageOf(document({ x: 'images: {etcd: "example.com/etcd:v3.7.1"}' }))).toBe('example.com/etcd:v3.7.1');
     expect(etcdImageOf(document({ x: 'kubernetes_version: 1.36.8' }))).toBe(defaultImages('1.36.8').etcd);

@@ -30,7 +30,10 @@ import { sampleTlsConnections, tlsClientsOf } from '../e2e/tls-connections.ts';
 /** Leaves out the KMS plugin's CA, because this cluster does not run the plugin. test/long/kms.test.ts rotates that CA. */
 const casToRotate = rotatables.filter((ca) => ca !== kmsPluginAuthority);
 
-/** A worker dies at each activity boundary. With `CKE_CRASH_DEATHS=0`, the rotations run without worker deaths. */
+/**
+ * A Temporal worker is killed at each activity boundary, that is, just before and just after each activity. With `CKE_CRASH_DEATHS=0`, no
+ * worker is killed.
+ */
 const deathMode = env['CKE_CRASH_DEATHS'] === '0' ? 'none' : 'at each boundary';
 
 /** Timeout in milliseconds. A rotation takes a few minutes on an idle machine, and each worker death adds about 15 s. */
@@ -51,7 +54,7 @@ const requiredBoundaries = ['beginRotation', 'lookAtRotation', 'settleHolders', 
   `after ${name}`,
 ]);
 
-describe('CAs are rotated while workers die and components keep communicating', { timeout: timeoutMs }, () => {
+describe('CAs are rotated while Temporal workers die and components keep communicating', { timeout: timeoutMs }, () => {
   beforeAll(async () => {
     await ensureCluster();
     await apply(writeDeclaration((document) => document.setIn(['ca_rotation', 'token_overlap_hours'], 0)));

@@ -4,17 +4,17 @@ import { join } from 'node:path';
 import { execPath } from 'node:process';
 import { run } from '../../lab/command.ts';
 import { repository } from '../../lab/state.ts';
-import program from '../../package.json' with { type: 'json' };
+import packageJson from '../../package.json' with { type: 'json' };
 import { lab } from './story.ts';
 
 /**
- * Adds a machine with Node.js and the cke-client package, whose user can log in to the manager over SSH. Returns a function that runs
- * commands on that machine.
+ * Adds a machine that has Node.js and the cke-client package. The machine's user can log in to the manager over SSH. Returns a function
+ * that runs commands as that user.
  */
 export async function addLaptop(): Promise<(command: string, input?: string) => Promise<string>> {
   const installDirectory = mkdtempSync(join(tmpdir(), 'cke-laptop-'));
   await run('npm', ['run', 'packages'], { cwd: repository, env: process.env });
-  const tarball = join(repository, 'dist', `cke-client-${program.version}.tgz`);
+  const tarball = join(repository, 'dist', `cke-client-${packageJson.version}.tgz`);
   await run('npm', ['install', '--prefix', installDirectory, tarball], { env: process.env });
   const node = await lab.addNode('laptop', { system: 'trixie', setup: 'as-installed' });
   cpSync(installDirectory, join(node.disk, 'client'), { recursive: true, verbatimSymlinks: true });

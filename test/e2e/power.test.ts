@@ -12,8 +12,8 @@ const victim = 'cp-2';
 const survivors = ['cp-1', 'cp-3'];
 const clientNode = 'worker-1';
 
-/** Generous for a busy machine; the goal is 5 s. */
-const longestOutageSeconds = 20;
+/** The goal is 5 s. The limit is higher, because the test machine may be busy. */
+const maxOutageSeconds = 20;
 
 describe('a control plane loses its power', () => {
   beforeAll(ensureCluster);
@@ -29,12 +29,12 @@ describe('a control plane loses its power', () => {
     await expectReportedUnreachable();
     await untilEtcdService({ ready: survivors, notReady: [victim] });
     await sleep(10_000);
-    const { longest, answers } = client.stop();
+    const { longestGapMs, answers } = client.stop();
     printMeasurement(
       'longest failure of a client that retries through rivers',
-      `${seconds(longest)}, ${answers} answers`,
+      `${seconds(longestGapMs)}, ${answers} answers`,
     );
-    expect(longest).toBeLessThan(longestOutageSeconds * 1000);
+    expect(longestGapMs).toBeLessThan(maxOutageSeconds * 1000);
   });
 
   test('after it is powered on again, the node becomes healthy automatically', async () => {
@@ -87,7 +87,10 @@ interface EndpointSlice {
   endpoints: { addresses: string[]; conditions: { ready: boolean } }[];
 }
 
-/** Expects reports that name the unreachable node and are not `converged`: first after an event, then after a manual reconcile. */
+/**
+ * Expects two operations to name the unreachable node as a blocker, and not to report `converged`. The first operation starts
+ * automatically; the second is a manual reconcile.
+ */
 async function expectReportedUnreachable(): Promise<void> {
   await until(
     'a status that names the unreachable node',
@@ -119,7 +122,7 @@ function startRetryingClient(nodeName: string) {
     stop: () => {
       child.kill('SIGKILL');
       const gaps = [...times, Date.now()].map((time, index) => time - (times[index - 1] ?? time));
-      return { longest: Math.max(...gaps), answers: times.length };
+      return { longestGapMs: Math.max(...gaps), answers: times.length };
     },
   };
 }

@@ -49,7 +49,7 @@ async function createRequest({ name, signer = clientSigner, decision }: RequestO
   );
   if (decision === undefined) return;
   const conditions = [{ type: decision, status: 'True', reason: 'Test', message: 'by a test' }];
-  await pool.call(servers(), 'an answer', ({ send }) =>
+  await pool.call(servers(), 'a decision', ({ send }) =>
     send({
       method: 'PATCH',
       path: `${requestsPath}/${name}/approval`,
@@ -72,7 +72,7 @@ async function readOpenRequest(name: string) {
 }
 
 const getRequest = (name: string) =>
-  pool.call(servers(), 'a look', ({ send }) => send({ method: 'GET', path: `${requestsPath}/${name}` }));
+  pool.call(servers(), 'a read', ({ send }) => send({ method: 'GET', path: `${requestsPath}/${name}` }));
 
 describe('signing requests that await a certificate', () => {
   test('only approved requests for Kubernetes’ built-in signers await a certificate', async () => {
@@ -110,7 +110,7 @@ describe('signing requests that await a certificate', () => {
   });
 });
 
-test('a request raises an alarm whether approved before the watch starts, while it runs, or after an API server stops', async () => {
+test('the watch reports requests that are approved before it starts, while it runs, and after an API server stops', async () => {
   const alarmWaiters = new Map<string, () => void>();
   const alarmFor = (name: string) =>
     new Promise<void>((resolve) =>

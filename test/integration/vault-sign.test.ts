@@ -23,9 +23,9 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-const hour = 3600;
+const hourSeconds = 3600;
 
-async function sign(csr: string, spec: Pick<SigningRequest, 'signer' | 'usages'>, seconds = hour) {
+async function sign(csr: string, spec: Pick<SigningRequest, 'signer' | 'usages'>, seconds = hourSeconds) {
   const { publicKey, ...contents } = readCsr(csr);
   const certificate = await vault.sign({
     cluster: 'alpha',
@@ -88,7 +88,7 @@ describe('a signed certificate contains what was requested and approved', () => 
   });
 });
 
-test('the worker’s login cannot sign a CSR with a PKI role that is meant for issuing certificates', async () => {
+test('the Temporal worker’s AppRole may not call sign/ with a PKI role that is meant for issue/', async () => {
   const body = { role_id: appRole.roleId, secret_id: appRole.secretId };
   const shape = z.object({ auth: z.object({ client_token: z.string() }) });
   const { auth } = await server.operator.write({ path: 'auth/approle/login', body, shape });

@@ -76,10 +76,10 @@ const failedVoterFacts = ({ memberId, manner }: Removal, etcd: ObservedEtcd) => 
  * the member can be started again.
  */
 async function requireDataStillLost(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const place = await ports.places.at(mandate);
+  const nodeAccess = await ports.places.at(mandate);
   const membership = await requireMembership(ports, mandate);
-  const container = await place.docker.inspect('etcd');
-  const state = await place.files.directoryState(etcdDataDirectory(place.declaration, membership.directory));
+  const container = await nodeAccess.docker.inspect('etcd');
+  const state = await nodeAccess.files.directoryState(etcdDataDirectory(nodeAccess.declaration, membership.directory));
   if (container?.state !== 'running' && state !== 'intact') return;
   throw memberDataAtRiskError(
     mandate.node,

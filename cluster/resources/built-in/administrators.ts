@@ -5,7 +5,7 @@ import { builtInLabels } from './labels.ts';
 
 /**
  * Binds the administrators' group, which our kubeconfigs use, to cluster-admin. Without this binding the group has no permissions. Returns
- * no object if the cluster's defaults use a different group.
+ * no object if the declaration's `defaults` make system:masters the administrators' group.
  */
 export function administratorsBinding({ defaults }: Pick<Declaration, 'defaults'>): KubernetesObject[] {
   if (defaultsOf(defaults).administrators !== administratorsGroup) return [];

@@ -16,7 +16,10 @@ export const observationColumns = [
   'unreachable, though up',
 ];
 
-/** Measures how a new worker observes and watches hollow (simulated) nodes, which run in a separate process. Returns table rows. */
+/**
+ * Measures how a newly started Temporal worker observes and watches hollow (simulated) nodes, which run in a separate process. Returns
+ * table rows.
+ */
 export async function measureFleetObservations(options: FleetOptions): Promise<string[][]> {
   const fleetProcess = fork(fileURLToPath(import.meta.resolve('../../fleet/serve.ts')), [JSON.stringify(options)]);
   const receiveStats = async (): Promise<FleetStats> => {
@@ -29,8 +32,8 @@ export async function measureFleetObservations(options: FleetOptions): Promise<s
     return answer;
   };
   const { port } = await receiveStats();
-  const plan = fleetFixture(options);
-  const worker = createFleetObserver(plan, port);
+  const fixture = fleetFixture(options);
+  const observer = createFleetObserver(fixture, port);
   const rows: string[][] = [];
 
   /** Measures `run` and adds a row to the table. `run` returns the number of falsely unreachable nodes, or '' if not applicable. */
@@ -45,14 +48,14 @@ export async function measureFleetObservations(options: FleetOptions): Promise<s
     rows.push([what, ...spent, String(connections), falselyUnreachable]);
   };
 
-  const down = new Set([...plan.fleet.silent, ...plan.fleet.closed]);
-  const countFalselyUnreachable = async (observe = worker.look): Promise<string> => {
+  const down = new Set([...fixture.fleet.silent, ...fixture.fleet.closed]);
+  const countFalselyUnreachable = async (observe = observer.look): Promise<string> => {
     const { nodes } = await observe();
     return String(Object.entries(nodes).filter(([name, { state }]) => state !== 'observed' && !down.has(name)).length);
   };
 
   await measure('first look, while the watch starts', async () => {
-    worker.watch();
+    observer.watch();
     return countFalselyUnreachable();
   });
   await measure('until the watch follows all nodes', async () => {
@@ -60,18 +63,18 @@ export async function measureFleetObservations(options: FleetOptions): Promise<s
     return '';
   });
   for (const what of ['second look', 'third look']) await measure(what, countFalselyUnreachable);
-  await measure('a look at changed nodes only', () => countFalselyUnreachable(worker.lookAtChanged));
-  const observation = await worker.look();
+  await measure('a look at changed nodes only', () => countFalselyUnreachable(observer.lookAtChanged));
+  const observation = await observer.look();
   for (const what of ['first decision', 'second decision'])
     await measure(what, async () => {
-      decide({ ...plan, observation });
+      decide({ ...fixture, observation });
       return '';
     });
   await measure('10 s at rest', async () => {
     await sleep(10_000);
     return '';
   });
-  worker.close();
+  observer.close();
   fleetProcess.disconnect();
   return rows;
 }

@@ -20,7 +20,8 @@ const [clientNode = '', otherNode = ''] = workerNames;
 /** Uses `timeout`, because `wget -T` crashes in this busybox. */
 const wgetCommand = (address: string) => `timeout 5 wget -qO- http://${address}/`;
 
-const startClientPod = (ns: CheckNamespace) => startPod(ns, 'asker', pod([sleepContainer()], { nodeName: clientNode }));
+const startClientPod = (ns: CheckNamespace) =>
+  startPod(ns, 'client', pod([sleepContainer()], { nodeName: clientNode }));
 const startBackendPod = (ns: CheckNamespace, name: string, nodeName = otherNode) =>
   startPod(ns, name, pod([echoContainer()], { nodeName }), { app: 'web' });
 
@@ -29,11 +30,11 @@ const selector = { app: 'web' };
 
 /** Sends `times` requests and returns the names of the pods that responded. */
 async function whoAnswers(ns: CheckNamespace, address: string, times: number): Promise<string[]> {
-  const text = await execInPod(ns, 'asker', `for i in $(seq ${times}); do ${wgetCommand(address)} || true; done`);
+  const text = await execInPod(ns, 'client', `for i in $(seq ${times}); do ${wgetCommand(address)} || true; done`);
   return [...new Set(text.split('\n').map((line) => line.split(' ')[0] ?? ''))].filter(Boolean).sort();
 }
 
-const addressOf = async (ns: CheckNamespace, name: string) => (await ns.read('Service', name)).spec?.clusterIP ?? '';
+const clusterIpOf = async (ns: CheckNamespace, name: string) => (await ns.read('Service', name)).spec?.clusterIP ?? '';
 
 export const services: Check[] = [
   {
@@ -52,11 +53,11 @@ export const services: Check[] = [
       ]);
       await untilExecOutput(
         ns,
-        'asker',
+        'client',
         wgetCommand(`${near.status?.podIP}:8080`),
         (text) => text === 'near answers GET /',
       );
-      await untilExecOutput(ns, 'asker', `nc -w 3 ${far.status?.podIP} 9000`, (text) => text === 'hello');
+      await untilExecOutput(ns, 'client', `nc -w 3 ${far.status?.podIP} 9000`, (text) => text === 'hello');
       expect(client.status?.podIP).not.toBe(client.status?.hostIP);
     },
   },
@@ -65,14 +66,14 @@ export const services: Check[] = [
     run: async (ns) => {
       await ns.create('Service', 'web', { spec: { selector, ports } });
       await Promise.all([startClientPod(ns), startBackendPod(ns, 'a', clientNode), startBackendPod(ns, 'b')]);
-      const address = await addressOf(ns, 'web');
+      const address = await clusterIpOf(ns, 'web');
       await untilAnswers(ns, address, ['a', 'b']);
       await ns.create('Service', 'self', {
         spec: { selector: { app: 'self' }, ports: [{ port: 80, targetPort: 9000 }] },
       });
       const serving = shellContainer('mkdir /tmp/www; echo me >/tmp/www/index.html; httpd -f -p 9000 -h /tmp/www');
       await startPod(ns, 'self', pod([serving]), { app: 'self' });
-      await untilExecOutput(ns, 'self', wgetCommand(await addressOf(ns, 'self')), (text) => text === 'me');
+      await untilExecOutput(ns, 'self', wgetCommand(await clusterIpOf(ns, 'self')), (text) => text === 'me');
     },
   },
   {
@@ -84,7 +85,7 @@ export const services: Check[] = [
       for (const name of declaredNames)
         await untilExecOutput(
           ns,
-          'asker',
+          'client',
           wgetCommand(`${lab.node(name).address}:${port}`),
           (text) => text === 'web answers GET /',
         );
@@ -109,7 +110,7 @@ export const services: Check[] = [
     run: async (ns) => {
       await ns.create('Service', 'web', { spec: { sessionAffinity: 'ClientIP', selector, ports } });
       await Promise.all([startClientPod(ns), startBackendPod(ns, 'a', clientNode), startBackendPod(ns, 'b')]);
-      const address = await addressOf(ns, 'web');
+      const address = await clusterIpOf(ns, 'web');
       await untilProxyKnowsService(ns, ['a', 'b']);
       expect(await whoAnswers(ns, address, 12)).toHaveLength(1);
     },
@@ -129,26 +130,26 @@ export const services: Check[] = [
         readinessProbe: { httpGet: { port: 'other' } },
       };
       await Promise.all([startClientPod(ns), startPod(ns, 'web', pod([echoContainer(), second]), selector)]);
-      const address = await addressOf(ns, 'web');
+      const address = await clusterIpOf(ns, 'web');
       for (const port of [81, 82])
-        await untilExecOutput(ns, 'asker', wgetCommand(`${address}:${port}`), (text) => text === 'web answers GET /');
+        await untilExecOutput(ns, 'client', wgetCommand(`${address}:${port}`), (text) => text === 'web answers GET /');
     },
   },
   {
     what: 'a Service without a selector routes to the addresses in its EndpointSlice',
     run: async (ns) => {
-      await ns.create('Service', 'away', { spec: { ports } });
+      await ns.create('Service', 'no-selector', { spec: { ports } });
       const [, backendPod] = await Promise.all([startClientPod(ns), startBackendPod(ns, 'web')]);
-      await ns.create('EndpointSlice', 'away', {
-        metadata: { labels: { 'kubernetes.io/service-name': 'away' } },
+      await ns.create('EndpointSlice', 'no-selector', {
+        metadata: { labels: { 'kubernetes.io/service-name': 'no-selector' } },
         addressType: 'IPv4',
         endpoints: [{ addresses: [backendPod.status?.podIP ?? ''], conditions: { ready: true } }],
         ports: [{ name: 'http', port: 8080 }],
       });
       await untilExecOutput(
         ns,
-        'asker',
-        wgetCommand(await addressOf(ns, 'away')),
+        'client',
+        wgetCommand(await clusterIpOf(ns, 'no-selector')),
         (text) => text === 'web answers GET /',
       );
     },
@@ -161,7 +162,7 @@ export const services: Check[] = [
       const path = '/api/v1/namespaces/kube-system/services/cluster-dns';
       const { spec } = await ns.api.json<Kinds['Service']>({ path });
       expect(spec?.ports?.map(({ protocol }) => protocol)).toContain('UDP');
-      await untilExecOutput(ns, 'asker', `nslookup -type=a ${name} ${spec?.clusterIP}`, (text) =>
+      await untilExecOutput(ns, 'client', `nslookup -type=a ${name} ${spec?.clusterIP}`, (text) =>
         text.includes('10.96.0.1'),
       );
     },
@@ -173,10 +174,10 @@ export const services: Check[] = [
       await Promise.all([
         startClientPod(ns),
         startBackendPod(ns, 'web'),
-        startPod(ns, 'beside', pod([sleepContainer()], { nodeName: otherNode })),
+        startPod(ns, 'local-client', pod([sleepContainer()], { nodeName: otherNode })),
       ]);
-      const address = await addressOf(ns, 'web');
-      await untilExecOutput(ns, 'beside', wgetCommand(address), (text) => text === 'web answers GET /');
+      const address = await clusterIpOf(ns, 'web');
+      await untilExecOutput(ns, 'local-client', wgetCommand(address), (text) => text === 'web answers GET /');
       await untilProxyKnowsService(ns, ['web']);
       expect(await whoAnswers(ns, address, 2)).toEqual([]);
     },
@@ -185,13 +186,13 @@ export const services: Check[] = [
     what: 'an EndpointSlice follows pod readiness; publishNotReadyAddresses also publishes pods that are not Ready',
     run: async (ns) => {
       await ns.create('Service', 'web', { spec: { selector, ports } });
-      await ns.create('Service', 'early', { spec: { selector, ports, publishNotReadyAddresses: true } });
+      await ns.create('Service', 'publish-not-ready', { spec: { selector, ports, publishNotReadyAddresses: true } });
       const readinessProbe = { exec: { command: ['test', '-e', '/tmp/ready'] }, ...probeTiming };
       await ns.create('Pod', 'web', {
         metadata: { labels: selector },
         spec: pod([sleepContainer({ readinessProbe })]),
       });
-      await untilEndpointReadiness(ns, 'early', [true]);
+      await untilEndpointReadiness(ns, 'publish-not-ready', [true]);
       await untilEndpointReadiness(ns, 'web', [false]);
       await untilExecOutput(ns, 'web', 'touch /tmp/ready', () => true);
       await untilEndpointReadiness(ns, 'web', [true]);
@@ -210,7 +211,7 @@ export const services: Check[] = [
       await Promise.all([startClientPod(ns), startPod(ns, 'published', pod([published], { nodeName: otherNode }))]);
       await untilExecOutput(
         ns,
-        'asker',
+        'client',
         wgetCommand(`${address}:${hostPort}`),
         (text) => text === 'published answers GET /',
       );
@@ -234,7 +235,7 @@ async function untilEndpointReadiness(ns: CheckNamespace, service: string, ready
 /** Waits until all of these pods, and no others, answer at this address. */
 async function untilAnswers(ns: CheckNamespace, address: string, pods: string[]): Promise<void> {
   // Wait for one response first: each request to an address that kube-proxy does not know yet runs into its timeout.
-  await untilExecOutput(ns, 'asker', wgetCommand(address), (text) => text.includes('answers'));
+  await untilExecOutput(ns, 'client', wgetCommand(address), (text) => text.includes('answers'));
   await until(
     `${pods.join(' and ')} at ${address}`,
     async () => (await whoAnswers(ns, address, 10)).join() === pods.join() || undefined,
@@ -249,6 +250,6 @@ async function untilAnswers(ns: CheckNamespace, address: string, pods: string[])
 async function untilProxyKnowsService(ns: CheckNamespace, pods: string[]): Promise<void> {
   const ready = pods.map(() => true);
   await untilEndpointReadiness(ns, 'web', ready);
-  const { spec } = await ns.create('Service', 'later', { spec: { selector, ports } });
+  const { spec } = await ns.create('Service', 'newer', { spec: { selector, ports } });
   await untilAnswers(ns, spec?.clusterIP ?? '', pods);
 }

@@ -98,7 +98,7 @@ export const workloads: Check[] = [
       );
       const order = events.filter((type) => type !== 'MODIFIED');
       expect(order, 'the old pod is deleted before the new pod is added').toEqual(['DELETED', 'ADDED']);
-      // Also require the new pod: the deadline may already be exceeded while the old pod is terminating.
+      // Also wait until the new pod exists: the progress deadline may already pass while the old pod is terminating.
       const deployment = await ns.untilIs(
         'Deployment',
         'web',
@@ -139,8 +139,8 @@ export const workloads: Check[] = [
   {
     what: 'a ReplicaSet adopts a matching pod, and releases and replaces it when it no longer matches',
     run: async (ns) => {
-      // A controller that has not seen this pod yet creates a second pod, then deletes one of the two. The higher deletion cost protects
-      // this pod.
+      // If the controller has not seen this pod yet, it creates a second pod, and later deletes one of the two. The higher deletion cost
+      // protects this pod.
       const annotations = { 'controller.kubernetes.io/pod-deletion-cost': '1' };
       await ns.create('Pod', 'first', {
         metadata: { labels: { app: 'set' }, annotations },

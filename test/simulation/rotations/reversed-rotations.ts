@@ -11,7 +11,7 @@ export interface ReversedRotation {
   /** The CA or key that is rotated. */
   of: Rotatable;
   /** When to reverse: during the first call that installs reissued files, or after that call and a crash of the manager. */
-  while: 'the first new files are on their way' | 'the first new files are there, and the manager dies';
+  while: 'reissued files are being installed' | 'reissued files are installed and the manager has crashed';
 }
 
 /**
@@ -21,8 +21,8 @@ export interface ReversedRotation {
 const scriptedRotatables = rotatables.filter((of) => of !== 'kubernetes-webhook' && of !== kmsPluginAuthority);
 
 export const reversedRotations: ReversedRotation[] = scriptedRotatables.flatMap((of) => [
-  { of, while: 'the first new files are on their way' },
-  { of, while: 'the first new files are there, and the manager dies' },
+  { of, while: 'reissued files are being installed' },
+  { of, while: 'reissued files are installed and the manager has crashed' },
 ]);
 
 /** The rotation must end within this many simulated seconds. */
@@ -37,18 +37,18 @@ export async function playReversedRotation(scenario: ReversedRotation, specCache
   const deadline = world.now + maxRotationSeconds;
   campaigns.start(scenario.of);
   await settle(simulation);
-  for (let reversal: 'not yet' | 'back' = 'not yet'; campaigns.open.size > 0 && world.violations.length === 0;) {
+  for (let reversal: 'not yet' | 'requested' = 'not yet'; campaigns.open.size > 0 && world.violations.length === 0;) {
     if (world.now > deadline)
       recordViolation(world, 'P13', `the rotation of ${scenario.of} has not ended after ${maxRotationSeconds} s`);
     if (simulation.run === undefined) await startNextOperation(scene);
     const [next] = simulation.calls.pending;
     const shouldReverse = reversal === 'not yet' && next?.what.startsWith('install the files') && isReissuing(scene);
-    const keepsCallPending = shouldReverse && scenario.while === 'the first new files are on their way';
+    const keepsCallPending = shouldReverse && scenario.while === 'reissued files are being installed';
     if (next === undefined) tick(simulation);
     else if (!keepsCallPending) finishCall(world, next, 'done');
     await settle(simulation);
     if (!shouldReverse) continue;
-    reversal = 'back';
+    reversal = 'requested';
     if (!keepsCallPending) crashAndDropCalls(scene);
     await reverseRotationAndWait(scene, scenario.of);
   }
@@ -73,6 +73,7 @@ function crashAndDropCalls({ simulation }: RotationScene): void {
 
 /** Reverses the rotation, and gives the campaign time to notice and react before anything else happens. */
 async function reverseRotationAndWait({ simulation, rotationState }: RotationScene, of: Rotatable): Promise<void> {
+  // The epoch Infinity marks calls that belong to no operation: this request, and the calls of the campaign.
   const activities = modelCampaignActivities(simulation, rotationState, { epoch: Infinity, state: 'alive' });
   const reversal = activities.directRotation({ cluster: 'model', of, by: 'ann', without: [], turn: 'back' });
   for (let iteration = 0; iteration < 8; iteration += 1) {

@@ -4,7 +4,10 @@ import { CkeError } from '../../../cluster/errors.ts';
 import type { EtcdMember, Membership } from '../../../cluster/observation.ts';
 import { peerUrlOf, type EtcdState } from './etcd-states.ts';
 
-/** A requested change to the member list. */
+/**
+ * A requested change to the member list. `directory` says whether the data directory on the learner's node belongs to that learner.
+ * `recorded` is the member id in the node's membership record.
+ */
 export type MembershipCall =
   | { kind: 'add'; peerUrl: string }
   | { kind: 'promote'; memberId: string; directory: 'matches' | 'differs' | 'unknown'; caughtUpSeconds: number }
