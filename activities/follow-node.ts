@@ -14,7 +14,7 @@ export interface FollowNodeInput {
   /** `again` if the watch was restarted. Events may have been missed, so an alarm is raised when the stream opens. */
   begun: WatchStartKind;
   signal: AbortSignal;
-  /** Resolves at the next successful SSH login to the node by any caller, such as an observation or a step, or when the signal aborts. */
+  /** Resolves when the signal aborts, or when any caller, such as an observation or a step, next logs in to the node over SSH. */
   nextLogin: (signal: AbortSignal) => Promise<void>;
   /** Called on each event, and when the event stream opens or breaks. It runs before the resulting alarm is raised. */
   onChange?: (stream: EventStream) => void;
@@ -43,7 +43,7 @@ export async function followNode(input: FollowNodeInput): Promise<void> {
           onChange?.('open');
           if (event.container !== fileContainerName || event.action !== 'die')
             return reportEvent({ node, alarms, event });
-          // The helper container that installs and checks files exits after every run. Raise an alarm only if it reports new damage.
+          // The file container exits after every run. Raise an alarm only if it reports new damage.
           const filesAreDamaged = event.exitCode === damagedExitCode;
           if (filesAreDamaged && !filesWereDamaged)
             alarms.raise({ key: `${fileContainerName} on ${node}`, because: `files on ${node} are damaged` });
@@ -67,10 +67,10 @@ const shortestPauseMilliseconds = 1_000;
 const longestPauseMilliseconds = 60_000;
 
 /**
- * Longest pause after a refused login, in milliseconds. It is short, so that a new SSH key in Vault is used soon. Frequent retries don't
- * burden sshd: the connection caches the refusal, and attempts no login with the same key.
+ * Short, so that a new SSH key in Vault is used soon after a refused login. Most of these retries never reach sshd, because logins with
+ * a refused key have their own backoff (see node/refused-logins.ts).
  */
-const longestPauseWhenRefused = 10_000;
+const longestPauseAfterRefusalMilliseconds = 10_000;
 
 /**
  * Returns the milliseconds to wait before reconnecting to an unreachable node: an eighth of its downtime so far, and at most a minute. A
@@ -78,7 +78,7 @@ const longestPauseWhenRefused = 10_000;
  * that failed together are not all retried at once.
  */
 export function reconnectPause(error: unknown, silentMilliseconds: number, jitter = Math.random()): number {
-  const longest = isLoginRefusal(error) ? longestPauseWhenRefused : longestPauseMilliseconds;
+  const longest = isLoginRefusal(error) ? longestPauseAfterRefusalMilliseconds : longestPauseMilliseconds;
   const pause = Math.min(longest, Math.max(shortestPauseMilliseconds, silentMilliseconds / 8));
   return Math.round(pause * (1 - jitter / 3));
 }

@@ -2,7 +2,7 @@ import { hostname, userInfo } from 'node:os';
 import { env } from 'node:process';
 import type { Session } from './session.ts';
 
-/** Returns the name that the history records for the user: the login's name if there is a login, else $CKE_OPERATOR, else user@host. */
+/** Returns the user's name for the history: the name from `cke-client login`, else $CKE_OPERATOR, else user@host. */
 export function operatorName({ person }: Pick<Session, 'person'>): string {
   if (person !== undefined) return person.name;
   const given = env['CKE_OPERATOR'];

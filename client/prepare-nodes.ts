@@ -30,16 +30,16 @@ export async function prepareNodes(
 ): Promise<PreparedNode[]> {
   const nodes = names.map((name) => ({ name, tried: new Set<string>(), ran: [] as string[] }));
   for (;;) {
-    const checks = await Promise.all(nodes.map(async (node) => ({ node, seen: await ports.look(node.name) })));
-    ports.tell(prerequisitesText(checks.map(({ node, seen }) => ({ node: node.name, ...seen }))));
+    const checks = await Promise.all(nodes.map(async (node) => ({ node, check: await ports.look(node.name) })));
+    ports.tell(prerequisitesText(checks.map(({ node, check }) => ({ node: node.name, ...check }))));
     const todo = checks
-      .map(({ node, seen }) => ({
+      .map(({ node, check }) => ({
         ...node,
-        cures: fixCommandsOf(seen, fixKinds).filter((cure) => !node.tried.has(cure.join('\n'))),
+        fixes: fixCommandsOf(check, fixKinds).filter((cure) => !node.tried.has(cure.join('\n'))),
       }))
-      .filter(({ cures }) => cures.length > 0);
+      .filter(({ fixes }) => fixes.length > 0);
     if (todo.length === 0 || !(await ports.confirm(`Run these as root on ${todo.map(({ name }) => name).join(', ')}?`)))
-      return checks.map(({ node: { name, ran }, seen }) => ({ node: name, ran, ...seen }));
+      return checks.map(({ node: { name, ran }, check }) => ({ node: name, ran, ...check }));
     await Promise.all(todo.map((node) => runNodeFixes(node, ports)));
   }
 }
@@ -51,12 +51,12 @@ interface NodeToFix {
   /** The commands that have run on the node. */
   ran: string[];
   /** The fixes to run, each a list of commands. */
-  cures: (readonly string[])[];
+  fixes: (readonly string[])[];
 }
 
 /** Runs the fixes one after the other. A failed command aborts only the fix that it belongs to. */
-async function runNodeFixes({ name, tried, ran, cures }: NodeToFix, { run, tell }: PreparePorts): Promise<void> {
-  for (const fixCommands of cures) {
+async function runNodeFixes({ name, tried, ran, fixes }: NodeToFix, { run, tell }: PreparePorts): Promise<void> {
+  for (const fixCommands of fixes) {
     tried.add(fixCommands.join('\n'));
     for (const command of fixCommands) {
       tell(`${name} # ${command}`);
@@ -81,7 +81,7 @@ export function needsDrain(check: PrerequisiteCheck): boolean {
 
 /** Lists unmet requirements and the commands that fix them. Nodes with the same results are listed together. Pure. */
 export function prerequisitesText(checks: ({ node: string } & PrerequisiteCheck)[]): string {
-  const byResult = Map.groupBy(checks, ({ node: _node, ...seen }) => JSON.stringify(seen));
+  const byResult = Map.groupBy(checks, ({ node: _node, ...check }) => JSON.stringify(check));
   return [...byResult.values()]
     .map((group) => {
       const [first] = group;

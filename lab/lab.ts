@@ -31,7 +31,10 @@ export interface OpenLabOptions {
   readonly progress?: Progress;
 }
 
-/** One lab: real servers and real nodes on this machine. Every method is safe to call again, and throws LabError on failure. */
+/**
+ * One lab: real servers (Temporal, Vault and the management etcd) and real nodes on this machine. Every method is safe to call again, and
+ * throws LabError on failure.
+ */
 export interface Lab {
   readonly name: string;
   readonly paths: LabPaths;
@@ -52,6 +55,7 @@ export interface Lab {
   unsealVault(): Promise<void>;
   /** Starts `options.count` Temporal worker processes and returns their PIDs. */
   startWorkers(options?: WorkerOptions): Promise<number[]>;
+  /** Ends the Temporal worker processes. */
   endWorkers(how?: 'stop' | 'kill'): Promise<void>;
   /** Lets pods of different nodes reach each other; without an argument the pod CIDRs are read from Kubernetes. */
   setPodRoutes(podCidrs?: Readonly<Record<string, string>>): Promise<Record<string, string>>;

@@ -73,8 +73,9 @@ export async function listResourcesAt(
   const unknown = new Map<string, string>();
   const lists = await Promise.all(
     kinds.map((one) =>
-      listAt(server, one).catch((error: unknown) => {
+      listKindAt(server, one).catch((error: unknown) => {
         const { kind, because } = classifyKubernetesError(error);
+        // After a 50x status, only this kind is unknown. If the API server is otherwise unavailable, the whole listing fails.
         if (kind === 'unavailable' && !because.startsWith('50')) throw error;
         unknown.set(`${groupOf(one.apiVersion)}/${one.kind}`, because);
         return [];
@@ -85,7 +86,7 @@ export async function listResourcesAt(
 }
 
 /** Lists all user-defined objects of one kind. The result is empty if the API server does not know the kind. */
-async function listAt(
+async function listKindAt(
   { send, locate }: ApiServer,
   { apiVersion, kind }: Pick<KubernetesObject, 'apiVersion' | 'kind'>,
 ): Promise<Map<ResourceKey, LiveResource>> {

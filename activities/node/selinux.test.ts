@@ -25,7 +25,7 @@ const withAuditLog = (path: string, extraOptions = '') =>
   );
 const labelledBinds = (binds: string[]) => binds.filter((bind) => /[:,]z(,|$)/iu.test(bind));
 
-test('the file container sets a shared SELinux label on our files and etcd’s data, for all containers that read them', () => {
+test('the file container sets a shared SELinux label on our files and etcd’s data, so that confined containers can read them', () => {
   const directories = [etcdVolume(kmsDeclaration)];
   const { HostConfig } = fileContainerRequest({ image: 'haproxy:3', cluster: 'demo', directories });
   const sources = labelledBinds(HostConfig?.Binds ?? []).map((bind) => bind.split(':')[0]);

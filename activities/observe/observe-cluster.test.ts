@@ -11,7 +11,7 @@ const ports = {
   kubernetes: { probe: async () => ({ state: 'unhealthy', because: 'it is not there' }) },
 } as unknown as ObservePorts;
 
-test.each<[version: string, look: ObserveOptions, told: string | undefined]>([
+test.each<[version: string, options: ObserveOptions, expected: string | undefined]>([
   ['1.34.4', { upgrades: 'judged' }, '1'],
   ['1.34.4', {}, undefined],
   ['1.35.12', { upgrades: 'judged' }, undefined],

@@ -36,11 +36,11 @@ interface Call<T> {
 }
 
 /**
- * A client for Vault's HTTP API. No other module uses node-vault, because node-vault's errors contain the token and the request. All
+ * A client for Vault's HTTP API. No other module uses node-vault, because its errors would leak the token and the request. Instead, all
  * methods throw CkeError VaultSealed, VaultUnreachable, VaultDenied or VaultFailed.
  */
 export interface VaultClient {
-  /** Returns undefined for a missing path. For a deleted version of a secret, Vault still returns metadata, so `shape` must accept it. */
+  /** Returns undefined for a missing path. For a deleted version of a secret, returns the version's metadata if `shape` accepts it. */
   read<T>(call: Call<T>): Promise<T | undefined>;
   list<T>(call: Call<T>): Promise<T | undefined>;
   write<T>(call: Call<T> & { body: Record<string, unknown> }): Promise<T>;
@@ -71,21 +71,21 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
     for (;;) {
       const outcome = await tryEachServer(method, attempt);
       if ('answer' in outcome) return outcome.answer;
-      if (!outcome.election || performance.now() > electionDeadline) throw outcome.error;
+      if (!outcome.awaitsElection || performance.now() > electionDeadline) throw outcome.error;
       await sleep(500);
     }
   }
 
   /**
-   * Tries the servers in turn, but stops if trying another server could execute the request twice. `election` is true if a standby is
-   * waiting for a new active server.
+   * Tries the servers in turn, but stops if trying another server could execute the request twice. `awaitsElection` is true if a
+   * standby has no active server.
    */
   async function tryEachServer(
     method: Method,
     { path, token, body }: Attempt,
-  ): Promise<{ answer: unknown } | { error: CkeError; election: boolean }> {
+  ): Promise<{ answer: unknown } | { error: CkeError; awaitsElection: boolean }> {
     let errorToReport: CkeError | undefined;
-    let election = false;
+    let awaitsElection = false;
     for (const server of servers.toSorted((a, b) => Number(b === preferred) - Number(a === preferred))) {
       try {
         const answer = await server.request({ method, path, ...(token === undefined ? {} : { token }), body });
@@ -97,11 +97,11 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
           return { answer: new NotFoundAnswer({ data: failure.data }) };
         const serverError = vaultError(failure, { address: server.address, path, caFile });
         errorToReport = errorToReport?.complaint.code === 'VaultSealed' ? errorToReport : serverError;
-        if (mayTryNextServer(failure, method) === 'no') return { error: errorToReport, election: false };
-        election ||= servers.length > 1 && hasNoActiveServer(failure);
+        if (mayTryNextServer(failure, method) === 'no') return { error: errorToReport, awaitsElection: false };
+        awaitsElection ||= servers.length > 1 && hasNoActiveServer(failure);
       }
     }
-    return { error: errorToReport ?? noServers(), election };
+    return { error: errorToReport ?? noAddressError(), awaitsElection };
   }
 
   async function call<T>(
@@ -112,8 +112,8 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
       if (whenRefused !== undefined && isPermanentRefusal(error)) throw new CkeError(whenRefused);
       throw error;
     });
-    if (answer instanceof NotFoundAnswer && answer.rest.data === undefined) return undefined;
-    const parsed = shape.safeParse(answer instanceof NotFoundAnswer ? answer.rest : answer);
+    if (answer instanceof NotFoundAnswer && answer.body.data === undefined) return undefined;
+    const parsed = shape.safeParse(answer instanceof NotFoundAnswer ? answer.body : answer);
     if (parsed.success) return parsed.data;
     if (answer instanceof NotFoundAnswer) return undefined;
     throw unexpectedAnswerError(attempt.path);
@@ -133,11 +133,11 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
   };
 }
 
-/** A 404 answer. `rest` holds any data that came with it, such as the metadata of a deleted version. */
+/** A 404 answer. Its body may still hold data, such as the metadata of a deleted version. */
 class NotFoundAnswer {
-  readonly rest: { data?: unknown };
-  constructor(rest: { data?: unknown }) {
-    this.rest = rest;
+  readonly body: { data?: unknown };
+  constructor(body: { data?: unknown }) {
+    this.body = body;
   }
 }
 
@@ -264,7 +264,7 @@ function readCertificate(pem: string): X509Certificate {
   }
 }
 
-function noServers(): CkeError {
+function noAddressError(): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
     message: 'the settings name no address of Vault',

@@ -22,7 +22,7 @@ interface KeyUpdate {
   done: 'kept' | 'written';
 }
 
-/** Returns the namespace's keys, and creates the first key if there is none. Needs an operator's token. */
+/** Returns the namespace's keys, and creates the first key if there is none. Needs an operator's Vault token. */
 export function ensurePayloadKeys(call: NamespaceCall): Promise<KeyUpdate> {
   const fresh = newKey();
   return updatePayloadKeys(call, (present) => present ?? withCurrentKey(fresh, {}));

@@ -48,7 +48,7 @@ export async function rotateCa(session: Session, ca: Rotatable, options: RotateO
   await requireWorker(client);
   const handle = await startOrJoinRotation(client, { cluster, of: ca, wish: rotationChoices(session, options) });
   if (inProgress) await sendOptionsToRotation(session, handle, options);
-  return follow(handle, { cluster, of: ca, options });
+  return followRotation(handle, { cluster, of: ca, options });
 }
 
 function rotationChoices(session: Session, { without, restartPods, leavePods }: RotateOptions) {
@@ -83,8 +83,11 @@ interface FollowedRotation {
   options: RotateOptions;
 }
 
-/** Prints one line for each change until the rotation is done. Ctrl-C only detaches. Keeps waiting while Temporal is down. */
-async function follow(handle: Handle, { cluster, of, options }: FollowedRotation): Promise<ExitCode> {
+/**
+ * Prints one line for each change until the rotation is done. Keeps waiting while Temporal is down. Ctrl-C ends this command,
+ * but the rotation continues.
+ */
+async function followRotation(handle: Handle, { cluster, of, options }: FollowedRotation): Promise<ExitCode> {
   const detached = abortOnCtrlC();
   let lastLine = '';
   while (!detached.aborted) {
@@ -94,7 +97,7 @@ async function follow(handle: Handle, { cluster, of, options }: FollowedRotation
     lastLine = line;
     if (poll.state === 'ended') {
       const progress = await handle.result();
-      print({ data: progress, format: options.output, asText: () => endText({ cluster, of, progress }) });
+      print({ data: progress, format: options.output, asText: () => resultText({ cluster, of, progress }) });
       return exitCodes.ok;
     }
     if (!options.wait && poll.progress !== undefined && hasBegunOrIsWaiting(poll.progress)) {
@@ -131,7 +134,7 @@ const begunText = (cluster: string, ca: Rotatable) =>
  * Formats the result. Adds a reminder about credentials that the rotation can't update: users' kubeconfigs, and webhook certificates that
  * users issued themselves.
  */
-function endText({ cluster, of, progress }: { cluster: string; of: Rotatable; progress: RotationProgress }): string {
+function resultText({ cluster, of, progress }: { cluster: string; of: Rotatable; progress: RotationProgress }): string {
   const { from, to, direction } = progress;
   const done = direction === 'back' ? `${of} is rolled back to ${to}` : `${of} is rotated from ${from} to ${to}`;
   const reminder =

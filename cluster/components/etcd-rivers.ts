@@ -9,8 +9,8 @@ const directory = '/etc/rivers/etcd-rivers';
 
 /**
  * etcd-rivers proxies 127.0.0.1:12379 to an etcd voter that can serve linearizable reads. The health checks use a client certificate that
- * belongs to no etcd user. etcd-rivers may run on worker nodes, which must never hold a certificate that can read Kubernetes' data in
- * etcd.
+ * belongs to no etcd user, because the proxy may run on worker nodes. A worker node must never hold a certificate that can read
+ * Kubernetes' data in etcd.
  */
 export const etcdRivers: ComponentDefinition = {
   runs: ({ options }, node) => node.control_plane || options['etcd-rivers'].on_workers,

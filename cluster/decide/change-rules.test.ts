@@ -87,7 +87,7 @@ describe('whether the current state of etcd allows a change of control planes', 
       /etcd can.t be observed/,
     ],
     [
-      'removing a worker is accepted while etcd can’t be observed',
+      'removing a worker node is accepted while etcd can’t be observed',
       {
         accepted: withControlPlanes(3),
         wished: {
@@ -114,7 +114,7 @@ describe('replacing all control planes at once after their machines are lost', (
   const [accepted, wished] = [withControlPlanes(3), withControlPlanes(3, three)];
   const nodesOf = (reachableNames: string[]) =>
     three.map((name) => ({ name, reachable: reachableNames.includes(name) ? 'yes' : { because: 'silent' } }));
-  const judge = (lost: string[], etcd: EtcdView, reachableNames: string[] = []) =>
+  const problemsFor = (lost: string[], etcd: EtcdView, reachableNames: string[] = []) =>
     lostMachinesProblems({
       accepted,
       wished,
@@ -124,14 +124,14 @@ describe('replacing all control planes at once after their machines are lost', (
   const noQuorum: EtcdView = { state: 'unobservable', because: 'no member can read through a quorum' };
 
   test('is accepted if etcd has no quorum and none of the machines is reachable', () =>
-    expect(judge(three, noQuorum)).toEqual([]));
+    expect(problemsFor(three, noQuorum)).toEqual([]));
 
   test.each([
-    ['etcd has a quorum', judge(three, etcdView(three)), 'etcd has its quorum'],
-    ['one of the machines is reachable', judge(three, noQuorum, ['cp-2']), 'cp-2 is still reachable'],
+    ['etcd has a quorum', problemsFor(three, etcdView(three)), 'etcd has its quorum'],
+    ['one of the machines is reachable', problemsFor(three, noQuorum, ['cp-2']), 'cp-2 is still reachable'],
     [
       'a leaving control plane was not named as lost',
-      judge(['cp-1', 'cp-2'], noQuorum),
+      problemsFor(['cp-1', 'cp-2'], noQuorum),
       'if cp-3 is gone, add it to --lost',
     ],
   ])('is refused if %s', (_, problems, hint) => {

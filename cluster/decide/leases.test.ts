@@ -13,7 +13,7 @@ const paused =
   };
 
 describe('a node that an operator has paused', () => {
-  test('is left alone, and the plan says who paused it; the other nodes are maintained', () => {
+  test('is left alone, and the plan says who paused it; the other nodes are still reconciled', () => {
     const facts = all(stopped('kubelet', 'worker-1', 'worker-2'), paused('worker-1'))(converged());
     const { waits } = decide(facts);
     expect(summarizeSteps(decide(facts), facts)).toEqual(['start kubelet on worker-2']);

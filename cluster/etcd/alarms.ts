@@ -15,9 +15,9 @@ export function noCorruption({ members }: Pick<ObservedEtcd, 'members'>): Verdic
  * finish first. The version check has these exceptions:
  * - Learners are ignored, because a learner already has the new version.
  * - Leaving members are ignored, because they are never upgraded.
- * - A cluster of two voters is not checked. Neither voter can be restarted (A-06), so the upgrade would never finish.
+ * - A cluster of two voters is not checked. Neither voter can be restarted without an outage (A-06), so the upgrade would never finish.
  *
- * `staying` lists the declared control planes. If it is absent, all members stay.
+ * `staying` lists the declared control planes; members on other nodes are leaving. If `staying` is absent, no member is leaving.
  */
 export function noAlarmOrUpgrade({ members }: Pick<ObservedEtcd, 'members'>, staying?: readonly string[]): Verdict {
   const alarmed = members.filter(({ alarms }) => alarms.length > 0);

@@ -9,9 +9,11 @@ export const fieldManager = 'cke';
 export const isOurApplyEntry = ({ manager, operation }: Pick<ManagedFields, 'manager' | 'operation'>): boolean =>
   manager === fieldManager && operation === 'Apply';
 
-/** A field's path in an object, as `text` (`spec.replicas`) and `tokens`, the `managedFields` keys (`f:spec`, `f:replicas`). */
+/** A field's path in an object. */
 interface ObjectField {
+  /** The path for messages, such as `spec.replicas`. */
   text: string;
+  /** The path as keys of `managedFields`, such as `f:spec`, `f:replicas`. */
   tokens: readonly string[];
 }
 
@@ -24,10 +26,10 @@ const root: ObjectField = { text: '', tokens: [] };
 
 /**
  * Describes how a live object differs from the wanted object, or returns undefined if they match. There are two kinds of drift:
- * - A field that we set has a different value. The text then names the field manager that changed it.
+ * - A field that we set has a different value. The description then names the field manager that changed it.
  * - We still own a field that the wanted object no longer has.
  *
- * Fields of other managers are ignored, including entries that those managers add to a keyed list.
+ * Fields of other field managers are ignored, including entries that they add to a list that is merged by key.
  */
 export function objectDrift(wanted: KubernetesObject, live: unknown): string | undefined {
   if (live === undefined) return 'it is missing';

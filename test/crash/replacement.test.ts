@@ -26,19 +26,19 @@ test('the list in boundaries.ts matches the activities that a replacement calls'
   expect(replacementActivities.filter((name) => name !== 'acceptDeclaration' && !called.includes(name))).toEqual([]);
 });
 
-describe('a healthy control plane is replaced, and the worker dies', () => {
+describe('a healthy control plane is replaced, and the Temporal worker dies', () => {
   test('at every activity boundary', async () =>
     expectSurvivesEachDeath('replacing a healthy control plane', boundariesOf.healthy, await healthyNodeScenario()));
   test.each(healthyRuns)('$at', async ({ run }) => expectSurvivesDeaths(run, await healthyNodeScenario()));
 });
 
-describe('a dead control plane is replaced and comes back later, and the worker dies', () => {
+describe('a dead control plane is replaced and comes back later, and the Temporal worker dies', () => {
   test('at every activity boundary', async () =>
     expectSurvivesEachDeath('replacing a dead control plane', boundariesOf.dead, await deadNodeScenario()));
   test.each(deadRuns)('$at', async ({ run }) => expectSurvivesDeaths(run, await deadNodeScenario()));
 });
 
-/** Returns the scenario to run. Chooses the nodes now, before the test arranges for the worker to die. */
+/** Returns the scenario to run. Chooses the nodes now, before the test arranges for the Temporal worker to die. */
 async function healthyNodeScenario() {
   const { outgoing, remaining, incoming } = await pickReplacementNodes();
   return async () => {
@@ -49,8 +49,8 @@ async function healthyNodeScenario() {
 
 async function deadNodeScenario() {
   const { outgoing, remaining, incoming } = await pickReplacementNodes();
-  return async (load: DowntimeExcuses) => {
-    load.excuse(outgoing);
+  return async (downtime: DowntimeExcuses) => {
+    downtime.excuse(outgoing);
     await lab.node(outgoing).powerOff();
     await replaceDespiteDeaths(outgoing, incoming);
     const members = [...remaining, incoming].sort().join();

@@ -58,8 +58,8 @@ function nodesThatAreOn(): LabNode[] {
 }
 
 /**
- * Container ids by `node/component`; compare two results to see what was replaced. The helper container for installing files is left out,
- * because it serves no requests.
+ * Container ids by `node/component`; compare two results to see what was replaced. The file container is left out, because it
+ * serves no requests.
  */
 export async function containerIds(): Promise<Record<string, string>> {
   const found = (await allContainers()).filter(({ name }) => components.some((component) => component === name));

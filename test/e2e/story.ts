@@ -9,7 +9,7 @@ import type { ClusterSituation } from '../../client/commands/status.ts';
 import { fromJson } from './json.ts';
 import { inReusedClient } from './reused-client.ts';
 
-/** The names of the lab and the cluster that all stories (e2e tests) share. */
+/** The names of the lab and the cluster that all e2e tests share. */
 export const labName = process.env['CKE_E2E_LAB'] ?? 'e2e';
 export const cluster = 'story';
 
@@ -48,7 +48,7 @@ export const reconcile = (): Promise<OperationReport> => runForJson('reconcile',
 export const planOf = (...file: string[]): Promise<Plan> => runForJson('plan', ...file);
 export const why = (node: string): Promise<unknown> => runForJson('why', node);
 
-/** The report of the last operation. Retries if the cluster's workflow does not respond in time, as can happen on a busy machine. */
+/** The report of the last operation. Retries if the cluster's entity does not respond in time, as can happen on a busy machine. */
 export const lastReport = (): Promise<OperationReport> =>
   until('the last report', async () => (await status()).status?.lastReport, { seconds: 60, everyMilliseconds: 1000 });
 
@@ -126,7 +126,7 @@ export async function reconcileIsNoOp(): Promise<true | undefined> {
   return (outcome === 'converged' && done.length === 0) || undefined;
 }
 
-/** Prints a measurement for people to read. It is not asserted, so that a noisy machine can't fail the test. */
+/** Prints a measurement for people to read. No test asserts on the value, so that a busy machine can't fail a test. */
 export function printMeasurement(what: string, value: string | number): void {
   process.stdout.write(`    figure  ${what}: ${value}\n`);
 }

@@ -9,10 +9,10 @@ import { apply, cke, cluster, stepsDoneSince, printMeasurement, lab, seconds, un
 import { countVaultRequests } from '../e2e/vault-requests.ts';
 
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
-const etcd = '/etc/etcd/pki';
-const kubernetes = '/etc/kubernetes';
+const etcdPkiDirectory = '/etc/etcd/pki';
+const kubernetesDirectory = '/etc/kubernetes';
 
-/** One way to damage a set of files, and the reason that `cke-client history` should then show. Each case damages a different set. */
+/** One way to damage a certificate or key, and the reason that `cke-client history` should show. No two cases damage the same files. */
 interface Case {
   readonly what: string;
   readonly node: string;
@@ -29,7 +29,7 @@ const cases: readonly Case[] = [
   {
     what: 'an expired API server certificate',
     node: 'cp-2',
-    path: `${kubernetes}/pki/apiserver`,
+    path: `${kubernetesDirectory}/pki/apiserver`,
     damage: ({ address }) =>
       issueFromClusterCa({
         authority: 'kubernetes',
@@ -43,7 +43,7 @@ const cases: readonly Case[] = [
   {
     what: 'a kubelet certificate that is not valid yet',
     node: 'worker-1',
-    path: `${kubernetes}/pki/kubelet`,
+    path: `${kubernetesDirectory}/pki/kubelet`,
     damage: ({ address }) =>
       issueFromUntrustedCa({ commonName: 'system:node:worker-1', addresses: [address], from: '20500101000000Z' }),
     because: /kubelet on worker-1.*pki\/kubelet\.crt is not valid before 2050-/u,
@@ -51,14 +51,14 @@ const cases: readonly Case[] = [
   {
     what: 'an etcd peer certificate from another CA',
     node: 'cp-3',
-    path: `${etcd}/peer`,
+    path: `${etcdPkiDirectory}/peer`,
     damage: ({ address }) => issueFromUntrustedCa({ commonName: 'cp-3', addresses: ['127.0.0.1', address] }),
     because: /etcd on cp-3.*pki\/peer\.crt was not issued by the etcd-peer CA/u,
   },
   {
     what: 'an etcd server certificate with the names of another node',
     node: 'cp-1',
-    path: `${etcd}/server`,
+    path: `${etcdPkiDirectory}/server`,
     damage: () =>
       issueFromClusterCa({
         authority: 'server',
@@ -71,7 +71,7 @@ const cases: readonly Case[] = [
   {
     what: 'a kubelet key that does not match its certificate',
     node: 'worker-2',
-    path: `${kubernetes}/pki/kubelet`,
+    path: `${kubernetesDirectory}/pki/kubelet`,
     damage: async ({ address }) => {
       const { key } = await issueFromUntrustedCa({ commonName: 'other', addresses: [address] });
       return { key };
@@ -81,13 +81,13 @@ const cases: readonly Case[] = [
   {
     what: 'a truncated scheduler certificate',
     node: 'cp-1',
-    path: `${kubernetes}/scheduler/scheduler`,
+    path: `${kubernetesDirectory}/scheduler/scheduler`,
     damage: async ({ read }) => ({ certificate: (await read('crt')).slice(0, 400) }),
     because: /kube-scheduler on cp-1.*scheduler\.crt is no certificate, or part of one/u,
   },
 ];
 
-/** Overwrites a component's installed certificate or key, as root on the node could. */
+/** Overwrites a component's certificate or key on the node. */
 async function applyDamage({ node: name, path, damage }: Case): Promise<void> {
   const node = lab.node(name);
   const read = (extension: string) => node.exec(['cat', `${path}.${extension}`]);
@@ -133,7 +133,7 @@ describe('certificates on nodes', () => {
 
   test('are all recreated when a person requests it, and no API request is lost', async () => {
     const before = await serials();
-    const members = await etcdContainers();
+    const etcdContainersBefore = await etcdContainers();
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
     const { requests, issued } = await countVaultRequests(async () => {
@@ -156,7 +156,7 @@ describe('certificates on nodes', () => {
       after.filter((serial) => before.includes(serial)),
       'certificates that were not renewed',
     ).toEqual([]);
-    expect(await etcdContainers(), 'etcd is not restarted for a certificate').toEqual(members);
+    expect(await etcdContainers(), 'etcd is not restarted for a certificate').toEqual(etcdContainersBefore);
     expect(await mismatchedPairs()).toEqual([]);
   });
 });
@@ -165,16 +165,16 @@ async function checkPasses(): Promise<boolean> {
   return (await cke('certificates', 'check', '--cluster', cluster)).code === 0;
 }
 
-async function pairs() {
+async function certificateKeyPairs() {
   return (await Promise.all(declaredNames.map((name) => pairsOn(lab.node(name))))).flat();
 }
 
 async function mismatchedPairs() {
-  return (await pairs()).filter(({ keyMatches }) => !keyMatches);
+  return (await certificateKeyPairs()).filter(({ keyMatches }) => !keyMatches);
 }
 
 async function serials(): Promise<string[]> {
-  return [...new Set((await pairs()).map(({ serial }) => serial))];
+  return [...new Set((await certificateKeyPairs()).map(({ serial }) => serial))];
 }
 
 async function etcdContainers(): Promise<Record<string, string>> {

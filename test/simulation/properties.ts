@@ -18,7 +18,7 @@ import {
 
 /** State that the safety checks keep between simulation events. */
 export interface SafetyState {
-  /** Hosts whose API server we took down. A host is removed once its API server is healthy again or the machine is powered off. */
+  /** Hosts whose API server we took down. A host leaves the set when its API server is healthy again or the machine is powered off. */
   apiServersDown: Set<string>;
   /** For each component, the hosts on which we replaced a healthy container with a spec that crashes. */
   badSpecHosts: Map<Component, Set<string>>;
@@ -30,7 +30,7 @@ export interface SafetyState {
   seenIntact: Set<string>;
   /** Whether a snapshot has been taken since the last membership change. */
   snapshot: 'none' | 'taken';
-  /** Hosts whose voter we stopped while it was in sync. A host is removed once its voter is in sync again. */
+  /** Hosts whose voter we stopped while it was in sync. A host leaves the set when its voter is in sync again. */
   votersDown: Set<string>;
 }
 
@@ -53,7 +53,7 @@ export interface ContainerCheckInput {
   container: ModelContainer;
 }
 
-/** Checked just before `run` stops a container. `wanted` is the desired spec as text, or undefined if the container should not exist. */
+/** Called just before we stop a container. `wanted` is the desired spec as text, or undefined if the container should not exist. */
 export function beforeStop(
   { world, safety, host, container, run }: ContainerCheckInput & { run: Pick<Run, 'state'> },
   wanted: string | undefined,
@@ -86,7 +86,7 @@ export function beforeStop(
     );
 }
 
-/** Whether the API server has been up for over 10 s and is healthy. The 10 s exclude a server that started during a replacement. */
+/** Whether the API server is healthy and has been up for over 10 s. A younger server may have started after a replacement began. */
 function isEstablishedApiServer(world: World, host: Host): boolean {
   const server = host.containers.get('kube-apiserver');
   return server !== undefined && world.now - server.startedAt > 10 && serves(world, host, 'kube-apiserver');
@@ -152,7 +152,7 @@ function checkOneApiServerDown(world: World, safety: SafetyState, host: Host): v
     );
 }
 
-/** Checked just after we create a container. */
+/** Called just after we create a container. */
 export function afterCreate({ world, safety, host, container }: ContainerCheckInput): void {
   const { component } = container;
   const replaced = safety.beingReplaced.delete(`${host.name} ${component}`);
@@ -163,7 +163,7 @@ export function afterCreate({ world, safety, host, container }: ContainerCheckIn
     recordViolation(world, 'canary', `a crashing spec replaced a healthy ${component} on ${[...nodes].join(' and ')}`);
 }
 
-/** W-04, W-05: checked just before we start an etcd container. A directory emptied between our check and the start is not our fault. */
+/** W-04, W-05: called just before we start an etcd container. A directory emptied between our check and the start is not our fault. */
 export function beforeStart({ world, safety, host, container }: ContainerCheckInput): void {
   if (container.component !== 'etcd' || world.records.etcd.state !== 'done') return;
   const member = memberOn(world, host.name);
@@ -191,7 +191,8 @@ export function afterObservation(
 export function afterEvent(world: World, safety: SafetyState): void {
   for (const name of safety.apiServersDown) {
     const host = hostOf(world, name);
-    // An API server on a powered-off machine is not down because of us. On a node that an operator excluded, it may stay down forever.
+    // An API server is not down because of us if its machine is powered off. If an operator excluded its node from a key change, the
+    // API server may stay down forever.
     const isExcused = !isDeclaredControlPlane(world, name) || host.power === 'off' || world.leftOut.has(name);
     if (isExcused || serves(world, host, 'kube-apiserver')) safety.apiServersDown.delete(name);
   }

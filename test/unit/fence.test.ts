@@ -45,10 +45,9 @@ interface World {
   memberships?: Record<string, Membership>;
   restore?: EtcdRestore;
   etcd?: 'never' | 'started';
-  existingContainers?: 'nothing';
-  /** Set if a person has requested the cluster's destruction, and the request has the mandate's epoch. */
-  destructionOrder?: 'given up';
-  reboot?: 'asked' | 'begun';
+  existingContainers?: 'none';
+  isBeingDestroyed?: true;
+  reboot?: 'requested' | 'begun';
 }
 
 interface Case {
@@ -57,13 +56,14 @@ interface Case {
 }
 
 /**
- * `no effect`: the activity only reads, waits, or writes on the worker's own machine. `epoch`: the activity takes a new epoch, or
- * its only write is conditional on the epoch.
+ * The fence is the check that no newer operation has begun. An activity has either a test case, or a reason why it needs no such check:
+ * - `no effect`: the activity only reads, waits, or writes on the Temporal worker's own machine.
+ * - `epoch`: the activity starts a new epoch, or its only write is conditional on the epoch.
  */
 type FenceClassification = Case | 'no effect' | 'epoch';
 
 /** The key of a user-defined resource that is stored but was never applied. */
-const resource = '-/ConfigMap/default/a';
+const resourceKey = '-/ConfigMap/default/a';
 
 const settled: Membership = { directory: 'm-1', memberId: '1000', state: 'settled' };
 const firstStart: Membership = { directory: 'm-1', state: 'first-start' };
@@ -88,7 +88,7 @@ type FencedActivities = StepActivities & DestructionActivities & RestoreActiviti
 
 /** Every activity that an operation, a destruction or a restore calls. The type forces a new activity to be classified here. */
 const activities: Record<keyof FencedActivities, FenceClassification> = {
-  checkNode: { world: { existingContainers: 'nothing' } },
+  checkNode: { world: { existingContainers: 'none' } },
   pullImages: {},
   createFileContainer: {},
   installFiles: { input: { component: 'kubelet' } },
@@ -102,7 +102,7 @@ const activities: Record<keyof FencedActivities, FenceClassification> = {
   recordBootstrap: { world: { etcd: 'never' } },
   createDataDirectory: { world: withMembership(firstStart) },
   stopForRestore: { world: restoring },
-  restoreDirectory: { world: { ...restoring, existingContainers: 'nothing' } },
+  restoreDirectory: { world: { ...restoring, existingContainers: 'none' } },
   concludeBootstrap: { world: { etcd: 'started' } },
   moveLeaderAway: {},
   restartMember: {},
@@ -126,13 +126,13 @@ const activities: Record<keyof FencedActivities, FenceClassification> = {
   },
   trashDirectory: {
     input: { node: 'gone-1' },
-    world: { memberships: { 'gone-1': { ...removed, memberId: '99' } }, existingContainers: 'nothing' },
+    world: { memberships: { 'gone-1': { ...removed, memberId: '99' } }, existingContainers: 'none' },
   },
   dropMembership: { world: withMembership(removed) },
   evictPods: { input: { before: 'upgrade' } },
-  rebootMachine: { world: { reboot: 'asked' } },
+  rebootMachine: { world: { reboot: 'requested' } },
   checkBoot: { world: { reboot: 'begun' } },
-  postponeReboot: { input: { because: 'a' }, world: { reboot: 'asked' } },
+  postponeReboot: { input: { because: 'a' }, world: { reboot: 'requested' } },
   checkRepair: { input: { node: '10.9.9.9' } },
   repairMachine: { input: { node: '10.9.9.9' } },
   postponeRepair: { input: { node: '10.9.9.9', because: 'a' } },
@@ -144,8 +144,8 @@ const activities: Record<keyof FencedActivities, FenceClassification> = {
   uncordonNode: {},
   taintBootedNode: {},
   applyObjects: { input: { keys: builtIn.map(objectKey) } },
-  applyResources: { input: { keys: [resource] } },
-  deleteResources: { input: { keys: [resource] } },
+  applyResources: { input: { keys: [resourceKey] } },
+  deleteResources: { input: { keys: [resourceKey] } },
   signRequests: { input: { names: ['csr-1'] } },
   updateApiEndpoints: { input: { ready: [], notReady: [] } },
   updateEtcdEndpoints: { input: { ready: [], notReady: [] } },
@@ -154,10 +154,10 @@ const activities: Record<keyof FencedActivities, FenceClassification> = {
   lookAtSurvivors: 'no effect',
   beginRecovery: 'epoch',
   beginDestruction: 'epoch',
-  stopCondemnedMember: { world: { destructionOrder: 'given up' } },
+  stopCondemnedMember: { world: { isBeingDestroyed: true } },
   giveUpData: {
     input: { data: 'purge' },
-    world: { ...withMembership(settled), existingContainers: 'nothing', destructionOrder: 'given up' },
+    world: { ...withMembership(settled), existingContainers: 'none', isBeingDestroyed: true },
   },
   confirmClean: 'no effect',
   concludeDestruction: 'epoch',
@@ -203,7 +203,7 @@ function activitiesIn(world: World, effects: string[]) {
   const drains = { 'cp-1': { before: 'schedulable', since: '', at: '', refused: [] } };
   const records = { ...observation.records, etcd: record, drains };
   const { docker, files } = fakeNodePorts(world, effects);
-  const place = (name: string) => {
+  const nodeAccess = (name: string) => {
     const node = nodeNamed(declaration, name) ?? { ...nodeNamed(declaration, 'cp-1'), name };
     const wanted = async (component: Component) =>
       componentSpec({
@@ -216,13 +216,13 @@ function activitiesIn(world: World, effects: string[]) {
     const system = fakePort(effects, { bootId: async () => 'b-1' });
     return { declaration, node, docker, files, pull, wanted, machine: system, preflight: async () => [] };
   };
-  const at = async ({ node }: { node: string }) => place(node);
-  const order = {
+  const at = async ({ node }: { node: string }) => nodeAccess(node);
+  const destruction = {
     by: 'a',
     at: '',
     data: 'purge',
     revision: 1,
-    epoch: world.destructionOrder === undefined ? 0 : mandate.epoch,
+    epoch: world.isBeingDestroyed ? mandate.epoch : 0,
   };
   const ports = {
     places: { at, departed: at, anywhere: at, ofMember: at },
@@ -238,7 +238,7 @@ function activitiesIn(world: World, effects: string[]) {
         getEtcdRecord: async () => ({ record, version: '1' }),
       }),
       rotations: fakePort(effects, { list: async () => [] }),
-      destructions: fakePort(effects, { get: async () => order }),
+      destructions: fakePort(effects, { get: async () => destruction }),
       history: fakePort(effects, {}),
       reboots: fakePort(effects, {
         get: async () => ({ by: 'a', at: '', ...(world.reboot === 'begun' && { begun: { at: '', bootId: 'b-1' } }) }),
@@ -247,7 +247,8 @@ function activitiesIn(world: World, effects: string[]) {
         get: async () => ({ machineType: 'a', operation: 'b', step: 0, command: undefined }),
       }),
       resources: fakePort(effects, {
-        definitions: async () => new Map([[resource, { resource: { object: { apiVersion: 'v1' } }, revision: '1' }]]),
+        definitions: async () =>
+          new Map([[resourceKey, { resource: { object: { apiVersion: 'v1' } }, revision: '1' }]]),
         revisions: async () => new Map(),
         applied: async () => new Map(),
       }),
@@ -292,7 +293,7 @@ function fakeNodePorts({ existingContainers, restore }: World, effects: string[]
   });
   const docker = fakePort(effects, {
     list: async () => [],
-    inspect: async (name: string) => (existingContainers === 'nothing' ? undefined : runningContainer(name)),
+    inspect: async (name: string) => (existingContainers === 'none' ? undefined : runningContainer(name)),
     hasImage: async (image: string) => image === declaration.images.rivers,
   });
   const files = fakePort(effects, {

@@ -4,9 +4,11 @@ export const builtInLabels = { 'cke.cybozu.com/built-in': 'true' } as const;
 /** Kubernetes puts this label on the default roles that the API server reconciles. Our roles have it too, like those of Cybozu's CKE. */
 export const bootstrappingLabels = { ...builtInLabels, 'kubernetes.io/bootstrapping': 'rbac-defaults' } as const;
 
-/** Names of the DNS objects. They match those of Cybozu's CKE, so that runbooks and dashboards written for CKE still work. */
+/** Names of the DNS objects. They match those of Cybozu's CKE, so that existing runbooks and dashboards still work. */
 export const dnsNames = {
+  /** CoreDNS. */
   app: 'cluster-dns',
+  /** Unbound, the DNS cache on each node. */
   cache: 'node-dns',
   account: 'cke-cluster-dns',
   role: 'system:cluster-dns',

@@ -4,7 +4,7 @@ import { apiServerFilesOn } from './cluster-use.ts';
 import { cipherNeededFor, storedValueText } from './stored-values.ts';
 import type { StoredValue, RotationState } from './rotation-state.ts';
 
-/** P8: every healthy API server can read every stored Secret, except API servers that an operator chose not to wait for. */
+/** P8: every healthy API server can read every stored Secret, except API servers that an operator excluded from a key change. */
 export function checkDecryption(world: World, rotationState: RotationState): void {
   for (const host of servingApiServers(world)) {
     if (world.leftOut.has(host.name)) continue;
@@ -26,16 +26,16 @@ function canRead({ vault }: RotationState, host: Host, value: StoredValue): bool
 }
 
 /**
- * Returns why an old key is still in use, or undefined if none is. A Secret that still uses an old key is unreadable for all API servers
- * once the key change has ended.
+ * Returns why an old key is still in use, or undefined if none is. After a key change, no API server can read a Secret that is still
+ * encrypted with an old key.
  */
 export function whyOldKeysRemain(world: World, { secrets }: RotationState): string | undefined {
   const { encryption } = world.records;
   if (encryption === undefined || encryption.change !== undefined) return 'the key change is still in progress';
   const [writeCipher = ''] = encryption.settled;
-  const stale = [...secrets].find(([, value]) => writerCipherOf(value) !== writeCipher);
+  const stale = [...secrets].find(([, value]) => cipherWrittenWith(value) !== writeCipher);
   return stale && `${stale[0]} was written with ${storedValueText(stale[1])}, but the current key is ${writeCipher}`;
 }
 
-const writerCipherOf = (value: StoredValue): string =>
+const cipherWrittenWith = (value: StoredValue): string =>
   value.provider === 'kms' ? `kms v${value.reportedVersion}` : cipherNeededFor(value);
