@@ -57,21 +57,21 @@ export interface Ports {
   nodes: Nodes;
   etcd: EtcdClusters;
   kubernetes: Kubernetes;
-  /** Directory for etcd snapshots on this machine. It is used unless a declaration sets `etcd_backup.directory`. */
+  /** Directory on this machine for etcd snapshots, unless a declaration sets `etcd_backup.directory`. */
   snapshots: string;
-  /** Called with each observation that an operation makes, to update the worker's metrics. */
-  seen?: (look: { declaration: Declaration; observation: Observation }) => void;
-  /** Signals a cluster's workflow. */
+  /** Called with each observation that an operation makes, to update the Temporal worker's metrics. */
+  seen?: (observed: { declaration: Declaration; observation: Observation }) => void;
+  /** Signals a cluster's entity workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
-  /** Makes this worker poll a cluster's own task queue, and run the observations that are queued there. */
+  /** Makes this Temporal worker poll the cluster's own task queue, which holds the activities that observe the cluster. */
   takeLooks: WatchPorts['takeLooks'];
-  /** Aborts when this worker shuts down. */
+  /** Aborted when this Temporal worker shuts down. */
   stopping: WatchPorts['stopping'];
-  /** Deletes the schedules of a destroyed cluster; succeeds if there are none. */
+  /** Deletes the Temporal Schedules of a destroyed cluster; succeeds if there are none. */
   endUpkeep: (cluster: string) => Promise<void>;
 }
 
-/** Creates all activities that a worker registers with Temporal. */
+/** Creates all activities that a Temporal worker registers. */
 export function createActivities(ports: Ports): Activities {
   const { store, vault, nodes, etcd, kubernetes, snapshots, seen, wake, takeLooks, stopping, endUpkeep } = ports;
   const declarations = acceptedDeclarations(store.declarations);

@@ -15,8 +15,8 @@ interface IdentityInput {
 }
 
 /**
- * Computes fingerprints of everything that defines a plan: the declaration's text, the steps, and the observed facts. Times and load
- * figures are left out.
+ * Computes fingerprints of everything that defines a plan: the declaration's text, the steps, and the observed facts. Timestamps and
+ * measurements of load are left out.
  */
 export function identityOf({ plan, observation, revision, text }: IdentityInput): PlanIdentity {
   return {
@@ -52,7 +52,7 @@ function observedDigests({ nodes, departing = {}, etcd, kubernetes, records }: O
     records: records.etcd,
   };
   return Object.fromEntries(
-    Object.entries(parts).map(([part, seen]) => [part, shortHashOf(canonicalJson(seen)).slice(0, 10)]),
+    Object.entries(parts).map(([part, facts]) => [part, shortHashOf(canonicalJson(facts)).slice(0, 10)]),
   );
 }
 

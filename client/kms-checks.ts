@@ -14,11 +14,14 @@ export interface KmsFacts {
   declaration: Pick<Declaration, 'secrets_encryption' | 'trust'>;
   /** The stored record of how Secrets are encrypted; undefined if there is no record. */
   record: EncryptionRecord | undefined;
-  /** Reads Vault with the worker's AppRole. */
+  /** Reads Vault with the Temporal worker's AppRole. */
   vault: Pick<Vault, 'transitKey' | 'kmsLoginDrift'>;
 }
 
-/** Checks Vault for the provider `kms`. Returns no results if neither the declaration nor any Secret needs that provider. */
+/**
+ * Checks that Vault is set up for the encryption provider `kms`. Returns no results if neither the declaration nor any Secret needs that
+ * provider.
+ */
 export async function kmsChecks(facts: KmsFacts): Promise<CheckResult[]> {
   const { declaration, record } = facts;
   const needsVault = usesKmsProvider(declaration) || versionsNeeded(record).length > 0;

@@ -11,7 +11,7 @@ export interface NewCluster {
   workers: string[];
   /** The SSH user for the nodes. */
   user: string;
-  /** Host keys (`SHA256:…`) of the servers that answered, by address. */
+  /** Host keys (`SHA256:…`) by address, for the nodes that answered the host key scan. */
   hostKeys?: ReadonlyMap<string, string>;
 }
 

@@ -35,13 +35,13 @@ async function runScenario({ inspections, answers = ['yes', 'yes', 'yes'], faili
     tell: (text) => void output.push(text),
   };
   const nodes = await prepareNodes(Object.keys(inspections), ports);
-  return { ran, told: output.join('\n'), questions, states: nodes.map(({ state }) => state) };
+  return { ran, printed: output.join('\n'), questions, states: nodes.map(({ state }) => state) };
 }
 
 test('there is no prompt when the nodes have all their prerequisites', async () => {
   expect(await runScenario({ inspections: { a: [[]], b: [[]] } })).toEqual({
     ran: [],
-    told: 'a, b: has all it needs',
+    printed: 'a, b: has all it needs',
     questions: [],
     states: ['ready', 'ready'],
   });
@@ -53,29 +53,29 @@ test('no command is run without confirmation', async () => {
 });
 
 test('a problem that appears after an installation is fixed after a second prompt, and commands are printed as they run', async () => {
-  const { ran, told, questions, states } = await runScenario({
+  const { ran, printed, questions, states } = await runScenario({
     inspections: { a: [[noDocker], [noPlugin], []], b: [[]] },
   });
   expect(ran).toEqual(['a apt-get update', 'a apt-get install docker.io', 'a sed …', 'a restart']);
   expect(questions).toEqual(['Run these as root on a?', 'Run these as root on a?']);
-  expect(told).toContain('a # apt-get install docker.io');
+  expect(printed).toContain('a # apt-get install docker.io');
   expect(states).toEqual(['ready', 'ready']);
 });
 
-test('a failed command aborts its own fix and is not retried, but the other fixes still run', async () => {
-  const { ran, told, states } = await runScenario({
+test('a failed command is not retried and the rest of its fix is skipped, but the other fixes still run', async () => {
+  const { ran, printed, states } = await runScenario({
     inspections: { a: [[noDocker, noPlugin], [noDocker]] },
     failingCommand: 'apt-get update',
   });
   expect(ran).toEqual(['a apt-get update', 'a sed …', 'a restart']);
-  expect(told).toContain('a: the command failed: exit code 100: no network');
+  expect(printed).toContain('a: the command failed: exit code 100: no network');
   expect(states).toEqual(['lacking']);
 });
 
 test('a problem that only a person can fix is listed, and no command is run', async () => {
-  const { ran, questions, told } = await runScenario({ inspections: { a: [[lowMemory]] } });
+  const { ran, questions, printed } = await runScenario({ inspections: { a: [[lowMemory]] } });
   expect({ ran, questions }).toEqual({ ran: [], questions: [] });
-  expect(told).toContain('give it 1536 MiB');
+  expect(printed).toContain('give it 1536 MiB');
 });
 
 test('nodes with the same problems are listed together', () => {

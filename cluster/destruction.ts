@@ -13,7 +13,7 @@ export interface Destruction {
   data: EtcdDataPolicy;
   /** Revision of the declaration that is used to connect to the nodes. */
   revision: number;
-  /** The destruction's epoch, a fencing token. Earlier operations have a lower epoch, and no operation can acquire a higher one. */
+  /** The destruction's epoch, a fencing token. Earlier operations have a lower epoch, and no operation can acquire a higher epoch. */
   epoch: number;
   /** When the destruction ended (RFC 3339); absent while it is running. */
   finishedAt?: string;
@@ -26,19 +26,19 @@ export interface UncleanedNode {
   because: string;
 }
 
-/** Returns `given up` while a destruction with this epoch is running. Otherwise returns `wanted`: the cluster must be kept. Pure. */
+/** Returns `given up` while a destruction with this epoch is running. Otherwise returns `wanted`, meaning: keep the cluster. Pure. */
 export const destructionStateOf = (destruction: Destruction | undefined, epoch: number): 'given up' | 'wanted' =>
   destruction?.epoch === epoch && destruction.finishedAt === undefined ? 'given up' : 'wanted';
 
-/** The nodes to clean: workers first, then control planes. */
+/** The nodes to clean: worker nodes first, then control planes. */
 export interface NodesToClean {
   workers: string[];
   controlPlanes: string[];
 }
 
 /**
- * The nodes to clean: all declared nodes, and all former nodes that are on record. If `uncleaned` is given, only the nodes that an earlier
- * destruction could not clean are returned. Pure.
+ * The nodes to clean: all declared nodes, and all formerly declared nodes that still have a record. If `uncleaned` is given, only the nodes
+ * that an earlier destruction could not clean are returned. Pure.
  */
 export function nodesToClean(
   { nodes }: Pick<Declaration, 'nodes'>,

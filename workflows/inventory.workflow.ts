@@ -12,7 +12,7 @@ import { sendNotifications } from './send-notifications.ts';
 
 /**
  * Generates the next declaration of a cluster from its inventory. Started by the Temporal Schedule `cluster/<name>/inventory` and by
- * `cke-client inventory run`. The cluster's main workflow detects the new revision, so no signal is sent.
+ * `cke-client inventory run`. The cluster's entity workflow detects the new revision, so no signal is sent.
  */
 export async function applyInventory(input: InventoryOrder): Promise<InventoryRun> {
   const { cluster } = input;
@@ -33,14 +33,14 @@ export async function applyInventory(input: InventoryOrder): Promise<InventoryRu
 }
 
 /**
- * Whether a person started this run. Checks the workflow id, which ends in a timestamp for scheduled runs. The input is no help: a
- * scheduled run's input also names a person, the creator of the schedule.
+ * Whether a person started this run. Checks the workflow id, which ends in a timestamp for scheduled runs. The input does not show
+ * the difference, because a scheduled run's input also names a person: the creator of the schedule.
  */
 const isStartedByPerson = (cluster: string): boolean => wf.workflowInfo().workflowId === inventoryWorkflowId(cluster);
 
 /**
- * Starts the workflow that tracks a recorded repair, and does not wait for it. The workflow gives the repair a page in the Web UI, like a
- * repair that a person requested.
+ * Starts the workflow that tracks a repair queued by the inventory run, and does not wait for that workflow. The repair then appears in
+ * Temporal's Web UI, like a repair that a person requested.
  */
 async function startRepairWorkflow(order: RepairOrder): Promise<void> {
   const { cluster, machine, operation, by } = order;
@@ -64,9 +64,9 @@ export async function planFromInventory(order: InventoryOrder): Promise<Inventor
 }
 
 /**
- * Like `planFromInventory`, but uses a template that is not stored. Started by `cke-client inventory plan TEMPLATE`. The worker runs the
- * template's command, so only people who may set a template may start this workflow. Rights are granted per workflow type, which is why
- * this is a separate type.
+ * Like `planFromInventory`, but uses a template that is not stored. Started by `cke-client inventory plan TEMPLATE`. The Temporal
+ * worker runs the template's command, so only people who may set a template may start this workflow. Rights are granted per workflow type,
+ * which is why this is a separate type.
  */
 export async function planFromTemplate(order: TemplateOrder): Promise<InventoryRun> {
   return inventoryActivities.planFromTemplate(order);

@@ -27,7 +27,7 @@ export interface UnitFailure {
 
 export interface UnitDone {
   title: string;
-  /** Identifies the unit, so that the operation can stop running it if it repeats too often. */
+  /** Identifies the unit, so that the operation can set the unit aside if it runs too often. */
   aside: Pick<SetAside, 'step' | 'node' | 'component'>;
 }
 
@@ -75,7 +75,7 @@ export async function runRound({ cluster, decision, seen, showProgress }: RoundI
   return { done: results.flatMap(({ done }) => done), failed: results.flatMap(({ failed }) => failed) };
 }
 
-/** Whether to list a finished unit in the progress. A unit of a recurring step is listed only the first time. */
+/** Whether to list a finished unit in the progress. If a step's kind is in `recurringStepKinds`, its unit is listed only once. */
 function shouldReport({ title, aside }: UnitDone, reportedTitles: string[]): boolean {
   return !recurringStepKinds.has(aside.step) || !reportedTitles.includes(title);
 }

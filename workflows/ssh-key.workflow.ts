@@ -4,13 +4,13 @@ import { mapBounded } from './bounded.ts';
 import { complaintOfFailure } from './failures.ts';
 import { sshKeyActivities } from './proxies.ts';
 
-/** Number of servers that are changed at the same time. */
+/** Number of SSH servers that are changed at the same time. */
 const parallelServers = 20;
 
 /**
- * Runs one half of an SSH key rotation on all servers: either adds and tests the new key, or removes the old key.
- * `cke-client ssh rotate-key` starts this workflow once for each half. Returns one result for each server. An unresponsive server does not
- * delay the other servers.
+ * Runs one half of an SSH key rotation on all SSH servers (the nodes and the bastion): either adds and tests the new key, or removes the
+ * old key. `cke-client ssh rotate-key` starts this workflow once for each half. Returns one result for each server. An unresponsive server
+ * does not delay the other servers.
  */
 export async function sshKeyWorkflow({ cluster, change }: ChangeSshKey): Promise<ServerOutcome[]> {
   const { servers, own } = await sshKeyActivities.serversOfSshKey({ cluster });

@@ -45,20 +45,20 @@ export async function postWebhook(delivery: Delivery): Promise<void> {
     });
     const fail = (because: string) => reject(webhookCallError(name, because));
     call.once('error', (error: NodeJS.ErrnoException) =>
-      fail(signal.aborted ? noAnswer : (error.code ?? 'the connection broke')),
+      fail(signal.aborted ? timeoutMessage : (error.code ?? 'the connection broke')),
     );
     call.once('response', (response) => {
       const { statusCode = 0 } = response;
       drainResponse(response).then(
         () => (statusCode >= 200 && statusCode < 300 ? resolve() : reject(statusError(name, statusCode))),
-        (error: Error) => fail(signal.aborted ? noAnswer : error.message),
+        (error: Error) => fail(signal.aborted ? timeoutMessage : error.message),
       );
     });
     call.end(body);
   });
 }
 
-const noAnswer = `no answer within ${deadlineMilliseconds / 1000} s`;
+const timeoutMessage = `no answer within ${deadlineMilliseconds / 1000} s`;
 
 function headersOf({ body, id, event, signingKey, now }: Delivery): Record<string, string | number> {
   const at = Math.floor(now / 1000);
@@ -87,7 +87,7 @@ async function drainResponse(response: IncomingMessage): Promise<void> {
   }
 }
 
-/** Status 408, 429 and 5xx are retried; all others are final. */
+/** The call is retried only after status 408, 429 or 5xx. */
 function statusError(name: string, status: number): CkeError {
   const isRedirect = status >= 300 && status < 400;
   const isTransient = status >= 500 || status === 429 || status === 408;

@@ -86,7 +86,7 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
 
 /**
  * Whether the node may hold files of this cluster that must be removed. The node holds none if another cluster has taken over the machine.
- * It also holds none if it was never prepared: it has neither the helper container for file access nor that container's image (rivers).
+ * The node also holds none if it was never prepared: it has neither the file container nor the rivers image, which that container runs.
  */
 export async function fileOwnershipOf({ docker, declaration }: BarePlace): Promise<'ours' | 'none of ours'> {
   const container = await docker.inspect(fileContainerName);

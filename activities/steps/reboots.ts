@@ -43,7 +43,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
   const updateReboot = (mandate: NodeMandate, record: RebootRecord) =>
     store.reboots.update(mandate.cluster, mandate.node, record, mandate);
 
-  /** If an earlier attempt may have requested the reboot before its worker crashed, waits to see whether the machine goes down. */
+  /** An earlier attempt may have requested the reboot before the Temporal worker crashed. Waits to see whether the machine goes down. */
   const isAlreadyRebooting = async (place: NodePlace, { begun }: RebootRecord): Promise<boolean> => {
     if (begun === undefined) return false;
     for (
@@ -65,10 +65,9 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       if (await isAlreadyRebooting(place, record)) return;
       const bootId = await place.machine.bootId();
       await fence.mayAct(mandate);
-      // `told` holds the time and boot id of the reboot request that was sent before the postponement.
-      const { told } = record.postponed ?? {};
-      const hasRebooted = told !== undefined && told.bootId !== bootId;
-      const begun = hasRebooted ? told : { bootId, at: new Date().toISOString() };
+      const { told: requestBeforePostponement } = record.postponed ?? {};
+      const hasRebooted = requestBeforePostponement !== undefined && requestBeforePostponement.bootId !== bootId;
+      const begun = hasRebooted ? requestBeforePostponement : { bootId, at: new Date().toISOString() };
       if ((await updateReboot(mandate, { ...record, begun })) === 'taken back' || hasRebooted) return;
       await deleteOnDeletePods(ports, place);
       try {
@@ -90,10 +89,16 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       const place = await places.at(mandate);
       await fence.mayAct(mandate);
       const { begun } = record;
-      const limit = bootTimeoutSeconds(place.declaration);
+      const limitSeconds = bootTimeoutSeconds(place.declaration);
       if (await hasBooted(place, begun)) await store.reboots.conclude(mandate.cluster, mandate.node, mandate);
-      else if (Date.now() - Date.parse(begun.at) > limit * 1000 && !(await isDownOrRebooted(place, begun.bootId)))
-        await updateReboot(mandate, postponedRebootRecord(record, { because: stillUpMessage(limit), needs: 'person' }));
+      else if (
+        Date.now() - Date.parse(begun.at) > limitSeconds * 1000 &&
+        !(await isDownOrRebooted(place, begun.bootId))
+      )
+        await updateReboot(
+          mandate,
+          postponedRebootRecord(record, { because: stillUpMessage(limitSeconds), needs: 'person' }),
+        );
       else await updateReboot(mandate, { ...record, begun: { ...begun, askedAt: new Date().toISOString() } });
     },
 
@@ -107,7 +112,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
 }
 
 /**
- * Checks before a drain that the reboot command can be run, because the drain would otherwise be wasted.
+ * Checks before a drain that the reboot command can be run, so that the node is not drained for nothing.
  * @throws CkeError if the command can't be run; the reboot is postponed first
  */
 export async function requireRebootCommand(
@@ -136,7 +141,7 @@ export async function requireRebootCommand(
 const stillUpMessage = (seconds: number): string =>
   `the machine was still up ${seconds} s after the reboot was requested`;
 
-const unreachableBootId = (): string => 'not there';
+const unreachableBootId = (): string => 'unreachable';
 
 /**
  * Deletes the node's pods that belong to DaemonSets with the OnDelete strategy, so that the pods come back updated after the reboot. The
@@ -158,14 +163,14 @@ async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, plac
  * id differs later, the machine has rebooted after all, and is not rebooted again.
  */
 function postponedRebootRecord(
-  { by, at, begun, postponed: before }: RebootRecord,
+  { by, at, begun, postponed: previous }: RebootRecord,
   { because, ...needs }: Pick<Postponement, 'because' | 'needs'>,
 ): RebootRecord {
-  const lastRequest = begun ? { at: begun.at, bootId: begun.bootId } : before?.told;
+  const lastRequest = begun ? { at: begun.at, bootId: begun.bootId } : previous?.told;
   return {
     by,
     at,
-    postponed: { ...nextPostponement(before, because), ...needs, ...(lastRequest && { told: lastRequest }) },
+    postponed: { ...nextPostponement(previous, because), ...needs, ...(lastRequest && { told: lastRequest }) },
   };
 }
 

@@ -9,13 +9,13 @@ export interface LoginKeyRecord {
   at: string;
   /** Who requested the rotation, e.g. `alice@bastion`. */
   by: string;
-  /** `used` means that logins now use the new key. `alone` means that the old key has been removed from all servers. */
+  /** `used` means that logins now use the new key. `alone` means that the old key has been removed from all nodes and the bastion. */
   change: 'used' | 'alone';
   /** Fingerprint of the new key, as `ssh-keygen -l` prints it. */
   fingerprint: string;
 }
 
-/** Records of who rotated the SSH key, and when. They are never deleted: rotations are rare. */
+/** Records of who rotated the SSH key, and when. The records are never pruned, because rotations are rare. */
 export interface LoginKeys {
   append(cluster: string, record: LoginKeyRecord): Promise<void>;
   /** All records, the oldest first. */

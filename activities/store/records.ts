@@ -37,7 +37,7 @@ export interface NodeRecords {
   drain: DrainRecord | undefined;
 }
 
-/** Stores facts about a cluster that can't be observed on any server. Every write checks the fencing epoch (rule E-03 in docs/rules.md). */
+/** Stores facts about a cluster that can't be observed. Every write checks the epoch, a fencing token (rule E-03 in docs/rules.md). */
 export interface Records {
   /**
    * Reads all records of a cluster in one call. A large cluster has megabytes of records, so steps that run on many nodes call `ofNode`
@@ -59,7 +59,7 @@ export interface Records {
   /** Records the CNI configuration that was installed on a node. @throws CkeError Fenced when the epoch is not the current one */
   putCniConfiguration(cluster: string, node: string, text: string, guard: { epoch: number }): Promise<void>;
   /**
-   * Records how to reach a node, so that it stays reachable after its removal from the declaration.
+   * Records how to reach a node, so that this program can still connect to it after its removal from the declaration.
    * @throws CkeError Fenced when the epoch is not the current one
    */
   enrolNode(cluster: string, node: string, enrolled: EnrolledNode, guard: { epoch: number }): Promise<void>;

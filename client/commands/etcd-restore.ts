@@ -17,8 +17,8 @@ type RestoreOptions = ClusterOptions &
   LostOptions & { acceptLoss?: true };
 
 /**
- * `cke-client etcd restore PLACE`: restores etcd from a snapshot after etcd has lost quorum. The exit code is 0 if the cluster converged,
- * 1 if the request was refused, and 3 otherwise.
+ * `cke-client etcd restore PLACE`: restores etcd after it has lost quorum. PLACE is the snapshot's location. The exit code is 0 if the
+ * cluster converged, 1 if the request was refused, and 3 otherwise.
  */
 export async function restoreEtcd(session: Session, place: string, options: RestoreOptions): Promise<ExitCode> {
   const cluster = await chosenCluster(session, options);

@@ -16,7 +16,7 @@ import { stderr, stdout } from '../terminal.ts';
 
 type KubeconfigOptions = ClusterOptions & { user: string; group?: string[]; ttl: number; server?: string };
 
-/** `cke-client kubeconfig`: prints a kubeconfig with a short-lived certificate, on standard output only. */
+/** `cke-client kubeconfig`: prints a kubeconfig with a short-lived certificate to standard output. Writes no file. */
 export async function issueKubeconfig(session: Session, options: KubeconfigOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const declaration = await acceptedDeclaration(session, cluster);
@@ -50,7 +50,7 @@ export async function issueKubeconfig(session: Session, options: KubeconfigOptio
     stderr.write(`valid until ${pair.issued.notAfter}. To keep it: umask 077; cke-client kubeconfig > FILE\n`);
 }
 
-/** Returns the latest accepted declaration, including which CAs are trusted. @throws CkeError DeclarationMissing */
+/** Returns the latest accepted declaration, including its list of trusted CAs (`trust`). @throws CkeError DeclarationMissing */
 export async function acceptedDeclaration(session: Session, cluster: string): Promise<Declaration> {
   const stored = await session.store().declarations.get(cluster, 'latest');
   if (stored !== undefined) return declarationOf(cluster, stored);

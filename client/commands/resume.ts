@@ -7,7 +7,7 @@ import { notifyEntity } from './pause.ts';
 
 type ResumeOptions = ClusterOptions & OutputOptions & { node?: string };
 
-/** `cke-client resume`: ends the pause of a cluster or of a node, and wakes the cluster's workflow. */
+/** `cke-client resume`: ends the pause of a cluster or of a node, and wakes the cluster's entity workflow. */
 export async function resumeClusterOrNode(session: Session, options: ResumeOptions): Promise<void> {
   return options.node === undefined
     ? resumeCluster(session, options)

@@ -8,7 +8,7 @@ import type { Session } from '../session.ts';
 import { stdout } from '../terminal.ts';
 import { vaultToken, type VaultTokenOptions } from '../vault-token.ts';
 
-/** `cke-client vault rotate-secret-id`: replaces a secret-id that may have leaked. The worker handles routine renewal before expiry. */
+/** `cke-client vault rotate-secret-id`: replaces a secret-id that may have leaked. The Temporal worker renews expiring secret-ids. */
 export async function rotateSecretId(session: Session, options: ClusterOptions): Promise<void> {
   const cluster = await chosenCluster(session, options);
   await session.vault().renewSecretId({ cluster, when: 'now' });

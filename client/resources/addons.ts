@@ -72,7 +72,7 @@ async function bytesOf(addon: Addon): Promise<Buffer> {
 
 /**
  * Keys of the stored add-on objects that no declared add-on contains any more. `desired` holds the objects of the fetched add-ons.
- * `kept` names the add-ons that are already stored as declared; their objects are never returned.
+ * `kept` names the add-ons whose stored objects already match the declaration; the keys of those objects are never returned.
  * @throws CkeError InvalidRequest if an object in `desired` is already defined by a user or by a `kept` add-on
  */
 export function undeclaredAddonKeys(

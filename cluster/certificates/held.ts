@@ -13,8 +13,8 @@ export function heldCertificates(
   node: string,
   component: Component,
 ): IssuedCertificate[] {
-  const seen = nodes[node];
-  const container = seen?.state === 'observed' ? seen.containers[component] : undefined;
+  const observedNode = nodes[node];
+  const container = observedNode?.state === 'observed' ? observedNode.containers[component] : undefined;
   if (container === undefined) return [];
   const reloaded = records.takenUp?.[component]?.[node];
   return reloaded?.containerId === container.id ? reloaded.certificates : container.certificates;

@@ -2,8 +2,8 @@ import type { Facts, Placement } from './facts.ts';
 import type { RolloutLimits } from './rollout.ts';
 
 /**
- * A check that returns why a component on a node has to wait, or undefined if the component may proceed. `decide.ts` lists the blocks of
- * each component.
+ * A check that returns why a change to a component on a node has to wait, or undefined if the change may proceed. `decide.ts` lists these
+ * checks for each component.
  */
 export type Block = (facts: Facts) => (placement: Placement) => string | undefined;
 
@@ -14,7 +14,7 @@ export interface Blocks {
   replacement: Block[];
 }
 
-/** Combines blocks into one check that returns the first reason to wait. Blocks are evaluated lazily: most decisions never need them. */
+/** Combines checks into one that returns the first reason to wait. The checks are evaluated lazily: most decisions never need them. */
 export function combineBlocks(facts: Facts, blocks: Block[]): ReturnType<Block> {
   let checks: ReturnType<Block>[] | undefined;
   return (placement) => {
@@ -23,7 +23,7 @@ export function combineBlocks(facts: Facts, blocks: Block[]): ReturnType<Block> 
   };
 }
 
-/** Converts blocks to the limits that `rollOut` takes. */
+/** Converts a component's checks to the limits that `rollOut` takes. */
 export function limitsOf(facts: Facts, { newSpec, replacement }: Blocks): Omit<RolloutLimits, 'atOnce'> {
   return { blockNewSpec: combineBlocks(facts, newSpec), blockReplacement: combineBlocks(facts, replacement) };
 }

@@ -6,20 +6,23 @@ import type { Contribution, Facts } from './facts.ts';
 import { conditionOf, isRunning } from './placement.ts';
 
 /**
- * Marks the steps that start a stopped kubelet, so that they first set the node's `boot_taints`. The machine may have just booted, and no
- * pod may start before the taints are set.
+ * Marks the steps that start a stopped kubelet, so that these steps first set the node's `boot_taints`. The machine may have just booted,
+ * and pods must not start before the taints are set.
  */
 export function afterBootTaints(facts: Facts, contribution: Contribution): Contribution {
   const withBootTaints = (target: ContainerTarget): ContainerTarget => {
     const node = nodeNamed(facts.declaration, target.node);
-    const seen = facts.observation.nodes[target.node];
-    const runs = seen?.state === 'observed' && isRunning(conditionOf(seen.containers.kubelet));
+    const observedNode = facts.observation.nodes[target.node];
+    const isKubeletRunning =
+      observedNode?.state === 'observed' && isRunning(conditionOf(observedNode.containers.kubelet));
     const hasTaints = node !== undefined && optionsOf(facts.declaration, node).kubelet.boot_taints.length > 0;
-    return hasTaints && !runs ? { ...target, first: 'boot taints' } : target;
+    return hasTaints && !isKubeletRunning ? { ...target, first: 'boot taints' } : target;
   };
   const steps = contribution.steps.map((step): Step => {
-    const starts = step.kind === 'run-component' || step.kind === 'start-component';
-    return starts && step.component === 'kubelet' ? { ...step, targets: step.targets.map(withBootTaints) } : step;
+    const startsContainer = step.kind === 'run-component' || step.kind === 'start-component';
+    return startsContainer && step.component === 'kubelet'
+      ? { ...step, targets: step.targets.map(withBootTaints) }
+      : step;
   });
   return { ...contribution, steps };
 }

@@ -19,7 +19,7 @@ export interface ForecastRound {
   steps: { title: string; disruption: Disruption; risk?: ApprovalReason }[];
 }
 
-/** Limits on the number of rounds, and on rounds × nodes. They keep a forecast within a few seconds. */
+/** Limits on the number of rounds, and on rounds × nodes, so that computing a forecast takes at most a few seconds. */
 const maxForecastRounds = 20;
 const maxForecastNodeRounds = 4_000;
 
@@ -32,7 +32,7 @@ export function forecast(facts: Facts): Forecast {
   const approvals = { ...noApprovalAnswers, ...facts.approvals, stateOf: () => ({ state: 'approved' as const }) };
   const maxRounds = maxRoundsFor(facts);
   const rounds: ForecastRound[] = [];
-  const seen = new Set<string>();
+  const earlierRounds = new Set<string>();
   let { observation } = facts;
   let plan = decide({ ...facts, approvals });
   while (plan.steps.length > 0) {
@@ -40,8 +40,9 @@ export function forecast(facts: Facts): Forecast {
       return forecastFrom(rounds, `the forecast is limited to ${maxRounds} rounds; more rounds will follow`);
     const round = roundOf(plan);
     const text = JSON.stringify(round);
-    if (seen.has(text)) return forecastFrom(rounds, `later rounds depend on the result of "${round.steps[0]?.title}"`);
-    seen.add(text);
+    if (earlierRounds.has(text))
+      return forecastFrom(rounds, `later rounds depend on the result of "${round.steps[0]?.title}"`);
+    earlierRounds.add(text);
     rounds.push(round);
     for (const step of plan.steps) observation = predict(step, { declaration: facts.declaration, observation });
     plan = decide({ ...facts, observation, approvals });

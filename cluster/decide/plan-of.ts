@@ -11,8 +11,8 @@ interface Decision extends Required<Pick<Plan, 'steps' | 'blockers' | 'waits' | 
 }
 
 /**
- * Turns a decision into a plan. Work that is held back until other work is done becomes a wait if the plan has steps, waits or
- * pending approvals, and a blocker otherwise.
+ * Turns a decision into a plan. Some work is held back until other work is done (`found.held`). The plan lists such work as a wait if
+ * there are steps, waits or pending approvals, and as a blocker otherwise.
  */
 export function planOf(facts: Facts, decision: Decision): Plan {
   const { steps, found, pending, notes } = decision;

@@ -11,7 +11,7 @@ import { nothing, type Facts, type PhaseRule } from './facts.ts';
 /** Maximum number of objects in one step, which keeps Temporal's payloads small. The other objects follow in later rounds. */
 const maxObjectsPerStep = 1000;
 
-/** Maximum number of refused objects that are reported one by one. */
+/** Maximum number of refused objects that each get their own blocker. */
 const maxReportedRefusals = 20;
 
 /** Applies user-defined objects in dependency order (see rank.ts). Objects are deleted only once nothing is left to apply. */

@@ -19,18 +19,18 @@ interface ObservedUpgrade {
 /** A product that is upgraded one minor at a time. Each upgrade must be complete before the next one begins. */
 interface Product {
   /** Path of the product's version in the declaration. */
-  steps: PathStep[];
+  versionPath: PathStep[];
   versionIn: (declaration: Declaration) => Version | undefined;
   components: readonly Component[];
 }
 
 const products: Product[] = [
   {
-    steps: ['kubernetes_version'],
+    versionPath: ['kubernetes_version'],
     versionIn: ({ kubernetes_version }) => parseVersion(kubernetes_version),
     components: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'],
   },
-  { steps: ['images', 'etcd'], versionIn: ({ images }) => versionOfImage(images.etcd), components: ['etcd'] },
+  { versionPath: ['images', 'etcd'], versionIn: ({ images }) => versionOfImage(images.etcd), components: ['etcd'] },
 ];
 
 /** Whether a change upgrades Kubernetes or etcd to another minor. Only then does the running cluster have to be observed. */
@@ -38,19 +38,19 @@ export function isMinorUpgrade(accepted: Declaration, wished: Declaration): bool
   return minorVersionChanges(accepted, wished).length > 0;
 }
 
-function minorVersionChanges(accepted: Declaration, wished: Declaration): { steps: PathStep[]; to: Version }[] {
-  return products.flatMap(({ steps, versionIn }) => {
+function minorVersionChanges(accepted: Declaration, wished: Declaration): { versionPath: PathStep[]; to: Version }[] {
+  return products.flatMap(({ versionPath, versionIn }) => {
     const [from, to] = [versionIn(accepted), versionIn(wished)];
-    return to === undefined || (from && minorOf(from) === minorOf(to)) ? [] : [{ steps, to }];
+    return to === undefined || (from && minorOf(from) === minorOf(to)) ? [] : [{ versionPath, to }];
   });
 }
 
 /**
- * Refuses a minor upgrade while the previous upgrade is not complete (S-01 to S-03, S-05). Only the running cluster shows whether it is
- * complete. The check runs before the declaration is accepted, because an upgrade can't be rolled back.
+ * Refuses an upgrade to the next minor until the running cluster has completed the previous upgrade (S-01 to S-03, S-05). The check runs
+ * before the declaration is accepted, because an upgrade can't be rolled back.
  *
- * Nodes that are leaving the cluster still write to the same etcd, so they are checked too if they can be observed. A leaving node that is
- * or may be an etcd voter must be observable.
+ * Nodes that are leaving the cluster still write to the same etcd, so they are checked too if they can be observed. The upgrade is refused
+ * if a leaving control plane is or may be an etcd voter and can't be observed.
  */
 export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade): Problem[] {
   const { nodes, leaving = [] } = view;
@@ -59,10 +59,10 @@ export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade
     ({ role, reachable }) => role === 'control-plane' && reachable !== 'yes',
   );
   const running = [...nodes, ...leaving].flatMap(componentVersionsOn);
-  const skew = minorVersionChanges(accepted, wished).flatMap(({ steps, to }) => {
+  const skew = minorVersionChanges(accepted, wished).flatMap(({ versionPath, to }) => {
     const names = unobserved.map(({ name }) => name).join(', ');
     if (unobserved.length > 0)
-      return versionSkewProblem(steps, to, {
+      return versionSkewProblem(versionPath, to, {
         want: 'every control plane reachable',
         hint:
           `${names} can’t be observed, and may run a version that is too old; ` +
@@ -71,7 +71,7 @@ export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade
     const because = whySkewTooLarge(to, running);
     if (because === undefined) return [];
     const want = `every control plane at ${minorOf({ ...to, minor: to.minor - 1 })} or later`;
-    return versionSkewProblem(steps, to, { want, hint: `${because}; wait until the previous upgrade is done` });
+    return versionSkewProblem(versionPath, to, { want, hint: `${because}; wait until the previous upgrade is done` });
   });
   return [...skew, ...machineUpgradeProblems({ accepted, wished, view })];
 }
@@ -82,10 +82,10 @@ function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'et
 }
 
 /**
- * Removes the downgrade error from `problems` if no component runs the newer version yet. For example, that version may not exist,
- * or the upgrade may never have been approved. Every control plane must be observable, because an upgrade starts with the API servers and
- * etcd: an unreachable control plane may already run the newer version. The error stays if any component is newer than the version in
- * the new declaration.
+ * Allows a return to an older version (removes the downgrade error from `problems`) if no component runs the newer version yet. For
+ * example, the newer version may not exist, or the upgrade may never have been approved. Every control plane must be observable, because an
+ * upgrade starts with the API servers and etcd: an unreachable control plane may already run the newer version. The error stays if any
+ * component is newer than the version in the new declaration.
  */
 export function allowRevertOfUnusedVersion(
   problems: Problem[],
@@ -102,7 +102,7 @@ export function allowRevertOfUnusedVersion(
     const instances = running.filter(({ component }) => components.includes(component));
     return allControlPlanesObserved && to !== undefined && instances.every(({ version }) => isNoNewer(version, to));
   });
-  const paths = revertible.map(({ steps }) => problemAt(steps, '', { code: '', want: '', hint: '' }).path);
+  const paths = revertible.map(({ versionPath }) => problemAt(versionPath, '', { code: '', want: '', hint: '' }).path);
   return problems.filter(({ code, path }) => code !== downgradeCode || !paths.includes(path));
 }
 
@@ -127,10 +127,10 @@ export function allowSkipIfAlreadyUpgraded(
 }
 
 /**
- * Removes the error about an etcd downgrade by one minor from `problems` if the older etcd can read the data of all members (S-04). That
+ * Allows an etcd downgrade by one minor (removes its error from `problems`) if the older etcd can read the data of all members (S-04). That
  * is the case if a downgrade was enabled in etcd, or if the upgrade was never completed: etcd converts its data only once all members run
- * the newer minor. A crashing member does not report the version of its data. Its data counts as unconverted if another member is in sync
- * and still runs the older minor.
+ * the newer minor. A crashing member does not report the version of its data. That member's data counts as unconverted if another member
+ * is in sync and still runs the older minor.
  */
 export function allowSafeEtcdDowngrade(
   problems: Problem[],
@@ -163,6 +163,6 @@ function componentVersionsOn({ name, components }: ClusterView['nodes'][number])
   return components.map(({ component, version }) => ({ node: name, component, version }));
 }
 
-function versionSkewProblem(steps: PathStep[], to: Version, finding: { want: string; hint: string }): Problem[] {
-  return [problemAt(steps, `${to.major}.${to.minor}.${to.patch}`, { code: 'version-skew', ...finding })];
+function versionSkewProblem(versionPath: PathStep[], to: Version, finding: { want: string; hint: string }): Problem[] {
+  return [problemAt(versionPath, `${to.major}.${to.minor}.${to.patch}`, { code: 'version-skew', ...finding })];
 }

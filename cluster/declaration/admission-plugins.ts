@@ -59,7 +59,7 @@ const removedPlugins = new Set([
   'SecurityContextDeny',
 ]);
 
-/** Admission plug-ins that this program always enables. An API server does not start if another flag disables one of them. */
+/** Admission plug-ins that this program always enables. An API server does not start if `extra_args` also disables one of them. */
 export const requiredAdmissionPlugins = ['NodeRestriction', 'DenyServiceExternalIPs'];
 
 /** Flags of kube-apiserver that name admission plug-ins. */

@@ -3,11 +3,11 @@ import { argv, withRule, withPathRule, strict, intBetween } from './field.ts';
 import { labelValueFinding, qualifiedNameFinding } from './kubernetes-names.ts';
 import type { Finding } from './problem.ts';
 
-const DAY = 86_400;
-const WEEK = 7 * DAY;
+const DAY_SECONDS = 86_400;
+const WEEK_SECONDS = 7 * DAY_SECONDS;
 
 const count = intBetween({ least: 0, most: 100 });
-const seconds = intBetween({ least: 0, most: DAY });
+const seconds = intBetween({ least: 0, most: DAY_SECONDS });
 
 const labelRequirement = withPathRule(
   strict({
@@ -38,7 +38,7 @@ const selector = strict({
 });
 
 export const evictionLimits = {
-  eviction_timeout_seconds: intBetween({ least: 1, most: DAY })
+  eviction_timeout_seconds: intBetween({ least: 1, most: DAY_SECONDS })
     .default(600)
     .describe('Timeout of a drain, in seconds. A drain that times out is abandoned and retried later.'),
   evict_retries: count.default(0).describe('Minimum number of eviction retries before a drain is abandoned.'),
@@ -69,7 +69,7 @@ export const rebootSchema = strict({
   max_concurrent_reboots: intBetween({ least: 1, most: 1000 })
     .default(1)
     .describe('Maximum number of nodes that reboot at the same time.'),
-  command_timeout_seconds: intBetween({ least: 0, most: WEEK })
+  command_timeout_seconds: intBetween({ least: 0, most: WEEK_SECONDS })
     .default(0)
     .describe('Timeout of one attempt, in seconds. 0 means 1800 for `reboot_command` and 60 for `boot_check_command`.'),
   command_retries: count.default(0).describe('Number of retries if the command fails.'),
@@ -79,7 +79,7 @@ export const rebootSchema = strict({
 
 const repairStep = strict({
   repair_command: argv.min(1).describe('Command that repairs a machine. The machine’s address is appended.'),
-  command_timeout_seconds: intBetween({ least: 0, most: WEEK })
+  command_timeout_seconds: intBetween({ least: 0, most: WEEK_SECONDS })
     .default(30)
     .describe('Timeout of one attempt, in seconds; 0 means no timeout.'),
   command_retries: count.default(0).describe('Number of retries if the command fails.'),
@@ -92,11 +92,11 @@ const repairOperation = strict({
   operation: z.string().min(1).max(100).describe('Name of the operation.'),
   repair_steps: z.array(repairStep).min(1).max(50).describe('Steps, in order.'),
   health_check_command: argv.min(1).describe('Command that prints `true` for a healthy machine.'),
-  command_timeout_seconds: intBetween({ least: 0, most: WEEK })
+  command_timeout_seconds: intBetween({ least: 0, most: WEEK_SECONDS })
     .default(30)
     .describe('Timeout of the health check, in seconds; 0 means no timeout.'),
   success_command: argv.default([]).describe('Command that runs after a successful repair.'),
-  success_command_timeout: intBetween({ least: 0, most: WEEK })
+  success_command_timeout: intBetween({ least: 0, most: WEEK_SECONDS })
     .default(30)
     .describe('Timeout of `success_command`, in seconds; 0 means no timeout.'),
 });

@@ -4,7 +4,7 @@ import type { ObservedEtcd } from './quorum.ts';
 import { allOf, allowed, refused, unknown } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Facts about a data directory, read after the etcd container that uses it had stopped. */
+/** Facts about a data directory, read after its etcd container has stopped. */
 export interface DirectoryFacts {
   state: ObservedNode['etcdDirectory'];
   memberId?: string;
@@ -14,7 +14,7 @@ export interface DirectoryFacts {
 export interface WipeFacts {
   directory: DirectoryFacts;
   container: 'stopped' | 'absent' | 'running' | 'unknown';
-  /** The member list, read through a quorum after the container had stopped. */
+  /** The member list, from a quorum read made after the container has stopped. */
   etcd: ObservedEtcd;
   peerUrl: string;
   /** Whether a person has agreed to lose the data. */
@@ -85,7 +85,7 @@ export interface EmptyStartFacts {
   member?: EtcdMember;
 }
 
-/** W-04: etcd may start on an empty directory only in its first bootstrap, or as a learner that was never started. */
+/** W-04: etcd may start on an empty directory only during the cluster's bootstrap, or as a learner that was never started. */
 export function mayStartEmpty({ record, member }: EmptyStartFacts): Verdict {
   if (record.state === 'started' && member === undefined) return allowed;
   if (member?.role === 'learner' && member.name === '') return allowed;
@@ -101,7 +101,7 @@ export function mayStartEmpty({ record, member }: EmptyStartFacts): Verdict {
 
 /**
  * W-05, W-06: a voter may only be started on its existing data, and from its settled spec. The settled spec is the container spec for
- * every start after the first. It makes etcd exit if the data are missing.
+ * every start after the first. That spec makes etcd exit if the data are missing.
  */
 export function mayStartVoter({
   directory,

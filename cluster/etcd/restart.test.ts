@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { mayMoveLeader, mayRestartVoter, nextLeader } from './restart.ts';
 import { withMemberChanged, etcdWith } from './test-members.ts';
 
-describe('may I restart', () => {
+describe('may this etcd member be restarted:', () => {
   const three = etcdWith({ synced: 3 });
   const oneDown = etcdWith({ synced: 2, down: 1 });
   const twoWithCorruption = withMemberChanged(etcdWith({ synced: 2 }), '2', { alarms: ['CORRUPT'] });
@@ -75,7 +75,7 @@ describe('may I restart', () => {
   });
 });
 
-describe('leadership', () => {
+describe('moving leadership', () => {
   const etcd = etcdWith({ synced: 3, down: 1, unobserved: 1, learner: {} });
   test.each([
     ['to a follower in sync?', '2', 'allowed'],
@@ -83,7 +83,7 @@ describe('leadership', () => {
     ['to a voter that cannot be observed?', '5', 'refused'],
     ['to a learner?', '6', 'refused'],
     ['to a member that does not exist?', '7', 'refused'],
-  ])('may it move %s', (_, to, kind) => expect(mayMoveLeader({ etcd, to }).kind).toBe(kind));
+  ])('may leadership move %s', (_, to, kind) => expect(mayMoveLeader({ etcd, to }).kind).toBe(kind));
 
   test('the next leader is the in-sync follower with the highest applied index', () => {
     const members = etcd.members.map((one) => (one.id === '3' ? { ...one, appliedIndex: '50001' } : one));

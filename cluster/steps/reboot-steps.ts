@@ -4,7 +4,7 @@ import { nodesAndReasons, onEachNode } from './definition.ts';
 /** Reboots a drained node. */
 export interface RebootNode extends StepBase {
   kind: 'reboot-node';
-  /** `runs` is set if the node runs an etcd member; leadership is then moved away first. */
+  /** `runs` is set if the node runs an etcd member; if that member is the leader, leadership is moved before the reboot. */
   targets: (Target & { runs?: 'etcd' })[];
 }
 

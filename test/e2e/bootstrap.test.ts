@@ -12,7 +12,7 @@ describe('from five bare machines to a cluster', () => {
     await lab.startWorkers();
   });
 
-  test('apply ends converged, and five nodes are Ready', async () => {
+  test('apply converges, and five nodes are Ready', async () => {
     const begun = performance.now();
     const report = await apply(writeDeclaration());
     printMeasurement('bootstrap of 3 control planes and 2 workers', seconds(performance.now() - begun));

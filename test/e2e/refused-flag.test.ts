@@ -18,12 +18,12 @@ const cases: [string, Component][] = [
   ['kubelet', 'kubelet'],
 ];
 
-describe.each(cases)('%s is given an argument that it refuses', (option, component) => {
+describe.each(cases)('%s is given an unknown flag', (option, component) => {
   const before = { ids: {} as Record<string, string> };
   beforeAll(ensureCluster);
 
-  test('the argument is tried on one node, where the component crashes; no other container is replaced', async () => {
-    // If the test is retried, one node may have the argument already.
+  test('the flag is tried on one node, where the component crashes; no other container is replaced', async () => {
+    // If the test is retried, one node may have the flag already.
     await apply(writeDeclaration());
     before.ids = await containerIds();
     const begun = performance.now();
@@ -53,7 +53,7 @@ describe.each(cases)('%s is given an argument that it refuses', (option, compone
     expect(code).not.toBe(0);
   });
 
-  test('retries back off, and the argument is not rolled out to any other node meanwhile', async () => {
+  test('retries back off, and the flag is not rolled out to any other node meanwhile', async () => {
     const begun = Date.now();
     await sleep(20_000);
     const operationCount = (await withTemporal((client) => operationsSince(client, cluster, begun))).length;
@@ -64,7 +64,7 @@ describe.each(cases)('%s is given an argument that it refuses', (option, compone
     expect(changedContainers(before.ids, await containerIds())).toHaveLength(1);
   });
 
-  test('without the argument the component recovers, and only its container is recreated', async () => {
+  test('once the flag is removed, the component recovers, and only its container is recreated', async () => {
     const report = await apply(writeDeclaration());
     expect(report).toMatchObject({ outcome: 'converged', blockers: [], failed: [] });
     expect(await containersWithFlag(component)).toEqual([]);

@@ -1,7 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cke, cluster, printMeasurement, lab, seconds, until } from './story.ts';
 
-/** Seals Vault, and waits until `status` reports the seal and `sealedSeconds` have passed. Then runs `meanwhile` and unseals Vault. */
+/**
+ * Seals Vault, waits until `status` reports that it is sealed, and keeps it sealed for at least `sealedSeconds`. Then runs
+ * `meanwhile` and unseals Vault.
+ */
 export async function whileSealed(sealedSeconds: number, meanwhile: () => Promise<void>): Promise<void> {
   await lab.sealVault();
   const sealedAt = performance.now();

@@ -9,7 +9,7 @@ import { failedSuiteOutcome } from './verdict.ts';
 /** Building everything from scratch takes about 15 minutes on two cores. */
 const limitMilliseconds = 40 * 60_000;
 
-/** Installs and builds everything needed by the tests that use servers. Appears in the results only if it fails. */
+/** Installs and builds what the tests with real servers need. The build appears in the test results only if it fails. */
 export async function prepare({ runDirectory, signal }: RunContext): Promise<SuiteOutcome[]> {
   stdout.write('\n=== building servers, node root file systems and images, unless they are cached\n');
   const argv = [execPath, join(repository, 'test', 'run-all', 'build.ts')];

@@ -31,17 +31,19 @@ test('every rule on etcd members (I), etcd data (W) and concurrent changes (E) h
 });
 
 /**
- * The time limit for the test below. The test tries only mutants that the exhaustive check of small cluster states catches.
+ * The time limit for the test below. That test tries only the quick mutants: those caught by checking all states of small clusters.
  * `npm run simulate:mutants` tries every mutant.
  */
 const limitMilliseconds = 50_000;
 
-/** Tests the simulation itself: when a guard is removed, the simulation must find a broken rule. */
+/** Tests the simulation itself: when a guard is removed, the simulation must report a violated rule. */
 test('the simulation catches every mutant in a random sample', async () => {
   const seed = Number(process.env['SIMULATION_SEED'] ?? Math.floor(Math.random() * 1e6));
   const random = seededRandom(seed);
   const quickMutants = mutants.filter(({ search, rule }) => search.in === 'small states' && rule.startsWith('I-'));
-  const shuffled = quickMutants.map((mutant) => ({ mutant, at: random() })).toSorted((a, b) => a.at - b.at);
+  const shuffled = quickMutants
+    .map((mutant) => ({ mutant, sortKey: random() }))
+    .toSorted((a, b) => a.sortKey - b.sortKey);
   const signal = AbortSignal.timeout(limitMilliseconds);
   for (const { mutant } of shuffled) {
     const judgement = await judge(mutant, signal);

@@ -52,15 +52,15 @@ function toOrdered(operation: Append | LogRead, positions: Map<string, number>):
     const position = operation.entries.length;
     return [{ object, begin, end, position, effect: 'read', description: `a read of ${position} entries` }];
   }
-  const place = positions.get(operation.entry);
-  if (place === undefined) return [];
+  const position = positions.get(operation.entry);
+  if (position === undefined) return [];
   const effectiveEnd = operation.outcome === 'unknown' ? Infinity : end;
   return [
     {
       object,
       begin,
       end: effectiveEnd,
-      position: place,
+      position,
       effect: 'write',
       description: `the append of ${operation.entry}`,
     },
