@@ -60,13 +60,16 @@ export function newControlPlanesWithoutHostKey({
   );
 }
 
-/** Disables the rule that a majority of the control planes must stay. When machines are lost, `lostMachinesProblems` decides instead. */
+/**
+ * Sets `rolling_replace`, which disables the rule that a majority of the control planes must stay. Used when machines are lost, because
+ * `lostMachinesProblems` checks the change in that case.
+ */
 function withRollingReplace(proposed: Declaration): Declaration {
   return { ...proposed, update_strategy: { ...proposed.update_strategy, rolling_replace: true } };
 }
 
 /**
- * Allows a declared downgrade or version skip, by dropping its problem, if the versions that are actually running make it safe.
+ * Removes the problems about a downgrade or a skipped minor version, if the versions that are actually running make the change safe.
  * A downgrade stays refused while an operation is running, because the operation may start the newer version.
  */
 async function allowSafeVersionChanges(

@@ -33,7 +33,7 @@ test('a CertificateSigningRequest that awaits its certificate wakes the clusterâ
   await ended;
 });
 
-test('the watch ends when its worker begins to shut down, without waiting to be cancelled', async () => {
+test('the watch ends when its Temporal worker begins to shut down, without waiting to be cancelled', async () => {
   const shutdown = new AbortController();
   const { ended } = startWatch({ stopping: shutdown.signal });
   setImmediate(() => shutdown.abort());

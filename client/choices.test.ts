@@ -27,7 +27,7 @@ describe('choosing the cluster', () => {
   });
 });
 
-describe('how long is a kubeconfig valid?', () => {
+describe('parsing the lifetime of a kubeconfig', () => {
   test.each([
     ['30m', 0.5],
     ['2h', 2],
@@ -113,7 +113,7 @@ test('a report shows the outcome, the finished and failed steps, and the waits',
   );
 });
 
-test('history shows what was done, and why', () => {
+test('cke-client history shows what was done, and why', () => {
   const entry = { at: '2026-01-01T00:00:00Z', because: 'kubelet died on w-1', requestedBy: 'event', report };
   const clock = { now: Date.parse('2026-01-01T00:02:00Z') };
   expect(historyText([entry], { ...clock, detail: 'summary' })).toContain(

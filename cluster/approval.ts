@@ -16,7 +16,7 @@ export interface ApprovalSubject {
 
 /** A step that waits for approval. The other steps run in the meantime. */
 export interface PendingApproval extends ApprovalSubject {
-  /** Hash of the `ApprovalSubject` fields, including `revision`. No other change affects the hash. */
+  /** Hash of the `ApprovalSubject` fields, including `revision`, and of nothing else. */
   fingerprint: string;
   risk: ApprovalReason;
   because: string;
@@ -24,9 +24,9 @@ export interface PendingApproval extends ApprovalSubject {
   nodes: string[];
   /** The user who requested the step with a command such as `cke-client reboot`. Absent if a change of the declaration caused the step. */
   askedBy?: string;
-  /** The user who started the operation that needs the approval. Set when the request is recorded. */
+  /** The user who started the operation (the reconcile run) that needs the approval. Set when the approval request is recorded. */
   requestedBy?: string;
-  /** When the request expires (RFC 3339). Set when the request is recorded. */
+  /** When the approval request expires (RFC 3339). Set when the approval request is recorded. */
   expiresAt?: string;
 }
 
@@ -61,7 +61,7 @@ export const noApprovalAnswers: ApprovalFacts = {
 /** The `kind` of the approval request for a CA rotation. */
 export const rotationKind = 'rotate-ca';
 
-/** The `kind` of the request to change the Secrets encryption key without waiting for a control plane that can't be observed. */
+/** The `kind` of the approval request to change the Secrets encryption key without waiting for a control plane that can't be observed. */
 export const exclusionKind = 'change-encryption-key-without';
 
 /** The text that is hashed to get a fingerprint. */

@@ -30,7 +30,7 @@ export type SentNotificationKeys = Partial<Record<NotificationEvent, string[]>>;
 
 const maxBodyLines = 20;
 
-/** All notifications of a report, including those that were already sent. Pure. */
+/** All notifications for an operation's report, including those that were already sent. Pure. */
 export function notificationsOf(cluster: string, report: OperationReport): Notification[] {
   const { outcome, blockers, failed, pending = [], expiring = [], revision } = report;
   const crashLoops = blockers.filter(({ code }) => code === 'CrashLoop');

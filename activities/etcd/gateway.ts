@@ -59,7 +59,7 @@ export interface EtcdGateway {
   auth<T>(call: (client: Etcd3['auth']) => Promise<T>): Promise<T>;
   /** Reads one page of the keys under a prefix, in key order. The read is linearizable. */
   page(query: PageQuery): Promise<Page>;
-  /** Counts the keys under each prefix at a revision (a decimal string). This member must have that revision. */
+  /** Counts the keys by prefix, such as `/registry/pods/`, at a revision (a decimal string). This member must have that revision. */
   countKeys(revision: string): Promise<KeyCounts>;
   close(): void;
 }
@@ -114,7 +114,7 @@ export function openEtcdGateway(options: EtcdClientOptions): EtcdGateway {
 type RangeResponse = Awaited<ReturnType<typeof rangeOf>>;
 
 function rangeOf(client: Etcd3, { prefix, after, limit }: PageQuery) {
-  // The range ends at the first key after the prefix. The prefix must end with "/", and "0" is the next character in ASCII.
+  // The range ends after all keys under the prefix. The prefix must end with "/", which is replaced by the next ASCII character, "0".
   const end = `${prefix.slice(0, -1)}0`;
   const start = after === undefined ? prefix : `${after}\0`;
   return client.getAll().inRange({ start, end }).limit(limit).exec();

@@ -40,10 +40,10 @@ async function serve(answer: (path: string, origin: string) => Answer) {
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { origin, asked: requests };
+  return { origin, requests };
 }
 
-const complaintOf = (call: Promise<unknown>) =>
+const errorTextOf = (call: Promise<unknown>) =>
   call.then(
     () => 'no error',
     (error: unknown) => (error instanceof CkeError ? `${error.message}: ${error.complaint.got}` : String(error)),
@@ -68,8 +68,8 @@ const spec = {
 
 describe('sabakan', () => {
   const sabakan = async (body: unknown, rest: object = {}) => {
-    const { origin, asked } = await serve(() => ({ body }));
-    return { asked, machines: listMachines({ ...limits, sabakan: { url: origin, ...rest } }) };
+    const { origin, requests } = await serve(() => ({ body }));
+    return { requests, machines: listMachines({ ...limits, sabakan: { url: origin, ...rest } }) };
   };
 
   test('machines are listed with their first address, and a machine without an address is left out', async () => {
@@ -78,7 +78,7 @@ describe('sabakan', () => {
       { spec, status },
       { spec: { ...spec, serial: 'a2', ipv4: [] }, status },
     ];
-    const { asked, machines } = await sabakan({ data: { searchMachines: found } });
+    const { requests, machines } = await sabakan({ data: { searchMachines: found } });
     expect(await machines).toEqual([
       {
         serial: 'a1',
@@ -94,8 +94,8 @@ describe('sabakan', () => {
         labels: { 'sabakan.cke.cybozu.com/product': 'r640' },
       },
     ]);
-    expect(asked.map(({ path }) => path)).toEqual(['/graphql']);
-    expect(JSON.parse(asked[0]?.body ?? '')).toMatchObject({
+    expect(requests.map(({ path }) => path)).toEqual(['/graphql']);
+    expect(JSON.parse(requests[0]?.body ?? '')).toMatchObject({
       query: expect.stringContaining('searchMachines'),
       variables: { having: null, notHaving: { roles: ['boot'], states: ['RETIRED'] } },
     });
@@ -103,17 +103,17 @@ describe('sabakan', () => {
 
   test('query variables from the template replace the defaults', async () => {
     const variables = { having: { racks: [3] } };
-    const { asked, machines } = await sabakan({ data: { searchMachines: [] } }, { variables });
+    const { requests, machines } = await sabakan({ data: { searchMachines: [] } }, { variables });
     expect(await machines).toEqual([]);
-    expect(JSON.parse(asked[0]?.body ?? '')).toMatchObject({ variables });
+    expect(JSON.parse(requests[0]?.body ?? '')).toMatchObject({ variables });
   });
 
   test('GraphQL errors and invalid machines are reported', async () => {
     const { machines } = await sabakan({ errors: [{ message: 'unknown argument "rakcs"' }], data: null });
-    expect(await complaintOf(machines)).toBe('the answer of the inventory can’t be used: unknown argument "rakcs"');
+    expect(await errorTextOf(machines)).toBe('the answer of the inventory can’t be used: unknown argument "rakcs"');
     const withoutRack = { spec: { ...spec, rack: null }, status: { state: 'HEALTHY', duration: 1 } };
     const { machines: listed } = await sabakan({ data: { searchMachines: [withoutRack] } });
-    expect(await complaintOf(listed)).toContain('machine a1: spec.rack: ');
+    expect(await errorTextOf(listed)).toContain('machine a1: spec.rack: ');
   });
 });
 
@@ -156,21 +156,29 @@ describe('a list of machines', () => {
     ]);
   });
 
-  const one = { serial: 'a1', address: '10.0.0.1' };
+  const machine = { serial: 'a1', address: '10.0.0.1' };
   test.each([
     ['an answer that is not a list', { machines: [] }, 'the answer: want a list of machines'],
     [
       'a machine without an address',
-      [one, { serial: 'a2' }],
+      [machine, { serial: 'a2' }],
       'machine a2: address: want an IP address, such as 10.20.1.11',
     ],
-    ['a machine without a serial number', [one, { address: '10.0.0.2' }], 'machine 2 of the list: serial: want a text'],
-    ['an invalid date', [{ ...one, retires: '31.3.2027' }], 'machine a1: retires: want a date, such as 2027-03-31 or'],
-    ['an unknown state', [{ ...one, state: 'Active' }], 'machine a1: state: want one of uninitialized, healthy, '],
-    ['a number as a label', [{ ...one, labels: { a: 1 } }], 'machine a1: labels.a: want a text'],
-    ['an unknown field', [{ ...one, hostnam: 'a' }], 'machine a1: Unrecognized key: "hostnam"'],
-    ['a duplicate address', [one, { ...one, serial: 'a2' }], 'two machines have the address 10.0.0.1'],
-    ['a duplicate serial number', [one, { ...one, address: '10.0.0.2' }], 'two machines have the serial a1'],
+    [
+      'a machine without a serial number',
+      [machine, { address: '10.0.0.2' }],
+      'machine 2 of the list: serial: want a text',
+    ],
+    [
+      'an invalid date',
+      [{ ...machine, retires: '31.3.2027' }],
+      'machine a1: retires: want a date, such as 2027-03-31 or',
+    ],
+    ['an unknown state', [{ ...machine, state: 'Active' }], 'machine a1: state: want one of uninitialized, healthy, '],
+    ['a number as a label', [{ ...machine, labels: { a: 1 } }], 'machine a1: labels.a: want a text'],
+    ['an unknown field', [{ ...machine, hostnam: 'a' }], 'machine a1: Unrecognized key: "hostnam"'],
+    ['a duplicate address', [machine, { ...machine, serial: 'a2' }], 'two machines have the address 10.0.0.1'],
+    ['a duplicate serial number', [machine, { ...machine, address: '10.0.0.2' }], 'two machines have the serial a1'],
     [
       'a list of more than 5000 machines',
       Array.from({ length: 5001 }, (_, index) => ({
@@ -181,7 +189,7 @@ describe('a list of machines', () => {
     ],
   ])('%s is refused', async (_case, machines, got) => {
     const { origin } = await serve(() => ({ body: machines }));
-    expect(await complaintOf(listMachines({ ...limits, url: origin }))).toContain(got);
+    expect(await errorTextOf(listMachines({ ...limits, url: origin }))).toContain(got);
   });
 
   test.each<[string, Answer, string]>([
@@ -192,12 +200,12 @@ describe('a list of machines', () => {
     ['more than 16 MiB', { body: ' '.repeat(17 * 1024 * 1024) }, 'more than 16777216 bytes'],
   ])('%s from the inventory URL is reported as an error', async (_case, answer, got) => {
     const { origin } = await serve(() => answer);
-    expect(await complaintOf(listMachines({ ...limits, url: origin }))).toContain(got);
+    expect(await errorTextOf(listMachines({ ...limits, url: origin }))).toContain(got);
   });
 
   test('a failed command is reported with its exit code and stderr', async () => {
     const command = [execPath, '-e', 'console.error("no token"); process.exit(3)'];
-    expect(await complaintOf(listMachines({ ...limits, command }))).toContain('exit code 3: no token');
+    expect(await errorTextOf(listMachines({ ...limits, command }))).toContain('exit code 3: no token');
   });
 });
 
@@ -205,7 +213,7 @@ describe('examples/inventory/netbox.mjs', () => {
   const script = new URL('../../examples/inventory/netbox.mjs', import.meta.url).pathname;
   const directory = mkdtempSync(join(tmpdir(), 'cke-netbox-'));
   const tokenFile = join(directory, 'token');
-  writeFileSync(tokenFile, 'planted\n');
+  writeFileSync(tokenFile, 'test-token\n');
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
   const device = (id: number, status: string, fields: object = {}) => ({
@@ -221,7 +229,7 @@ describe('examples/inventory/netbox.mjs', () => {
   });
 
   test('turns all pages of devices into machines', async () => {
-    const { origin, asked } = await serve((path, serverOrigin) =>
+    const { origin, requests } = await serve((path, serverOrigin) =>
       path.endsWith('offset=2')
         ? { body: { next: null, results: [device(3, 'planned', { rack: null, position: null, serial: '' })] } }
         : {
@@ -259,6 +267,6 @@ describe('examples/inventory/netbox.mjs', () => {
       },
       { ...common, serial: 'node-3', address: '10.20.0.3', hostname: 'node-3', state: 'uninitialized' },
     ]);
-    expect(asked.map(({ authorization }) => authorization)).toEqual(['Token planted', 'Token planted']);
+    expect(requests.map(({ authorization }) => authorization)).toEqual(['Token test-token', 'Token test-token']);
   });
 });

@@ -5,7 +5,7 @@ import { ApiRefusal } from './request.ts';
 import { selectorText } from './selector.ts';
 import type { ApiServer } from './servers.ts';
 
-/** A pod that may not be evicted yet. */
+/** A pod that is not allowed to be evicted yet. */
 export interface RefusedEviction {
   /** `namespace/name`. */
   pod: string;
@@ -61,15 +61,15 @@ export async function evictPodsAt(
 ): Promise<RefusedEviction[]> {
   await setUnschedulable(server, node, true);
   const pods = (await podsToEvictAt(server, node)).filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
-  if (protection === undefined) return evictEach(server, pods, 'now');
-  const guarded = await protectedPods(server, { node, pods, protection });
+  if (protection === undefined) return evictEach(server, pods, 'real');
+  const protectedGroups = await protectedPods(server, { node, pods, protection });
   const blocking = [
-    ...guarded.jobs.map((pod) => ({ pod: podKey(pod), because: 'a protected Job runs in it' })),
-    ...(await evictEach(server, guarded.others, 'as a trial')),
+    ...protectedGroups.jobs.map((pod) => ({ pod: podKey(pod), because: 'a protected Job runs in it' })),
+    ...(await evictEach(server, protectedGroups.others, 'dry run')),
   ];
   if (blocking.length > 0) return blocking;
-  const refused = await evictEach(server, pods, 'now');
-  const isProtected = ({ pod }: RefusedEviction) => guarded.others.some((one) => podKey(one) === pod);
+  const refused = await evictEach(server, pods, 'real');
+  const isProtected = ({ pod }: RefusedEviction) => protectedGroups.others.some((one) => podKey(one) === pod);
   for (const { pod } of refused.filter((one) => !isProtected(one))) await deletePod(server, pod);
   return refused.filter(isProtected);
 }
@@ -90,23 +90,25 @@ async function protectedPods(
   const matchedPods =
     jobPods && (await listCore(server, 'pods', { fieldSelector, labelSelector: selectorText(jobPods) })).items;
   const jobPodKeys = matchedPods && new Set(matchedPods.map(podKey));
-  const isOfJob = ({ metadata }: Pod) =>
+  const isJobPod = ({ metadata }: Pod) =>
     metadata?.ownerReferences?.some(({ controller, kind }) => controller === true && kind === 'Job') === true;
   const jobs = pods.filter(
-    (pod) => isOfJob(pod) && pod.status?.phase === 'Running' && jobPodKeys?.has(podKey(pod)) !== false,
+    (pod) => isJobPod(pod) && pod.status?.phase === 'Running' && jobPodKeys?.has(podKey(pod)) !== false,
   );
   const others = pods.filter((pod) => !jobs.includes(pod) && namespaceNames?.has(pod.metadata?.namespace) !== false);
   return { jobs, others };
 }
 
-async function evictEach(server: ApiServer, pods: Pod[], mode: 'now' | 'as a trial'): Promise<RefusedEviction[]> {
-  const deadline = Date.now() + (mode === 'now' ? evictionPassMilliseconds : dryRunMilliseconds);
+async function evictEach(server: ApiServer, pods: Pod[], mode: 'real' | 'dry run'): Promise<RefusedEviction[]> {
+  const deadline = Date.now() + (mode === 'real' ? evictionPassMilliseconds : dryRunMilliseconds);
   const refused: RefusedEviction[] = [];
   for (const pod of pods) {
-    const isLate = Date.now() > deadline;
-    if (isLate && mode === 'now') break;
+    const isPastDeadline = Date.now() > deadline;
+    if (isPastDeadline && mode === 'real') break;
     // If the dry run runs out of time, the untested pods count as refused, so that no real eviction begins.
-    const because = isLate ? 'the API server was too slow to test its eviction' : await evict(server, pod, mode);
+    const because = isPastDeadline
+      ? 'the API server was too slow to test its eviction'
+      : await evict(server, pod, mode);
     if (because !== undefined) refused.push({ pod: podKey(pod), because });
   }
   return refused;
@@ -138,13 +140,13 @@ async function setUnschedulable(server: ApiServer, node: string, unschedulable: 
  * Evicts a pod. Returns the reason if the eviction is refused, and undefined otherwise. Status 429 means that a PodDisruptionBudget
  * forbids the eviction. Status 500 means that more than one budget matches the pod.
  */
-async function evict({ send }: ApiServer, { metadata }: Pod, mode: 'now' | 'as a trial'): Promise<string | undefined> {
+async function evict({ send }: ApiServer, { metadata }: Pod, mode: 'real' | 'dry run'): Promise<string | undefined> {
   const { name = '', namespace = '' } = metadata ?? {};
   try {
     await send({
       method: 'POST',
       path: `${corePath('pods', { name, namespace })}/eviction`,
-      query: mode === 'as a trial' ? { dryRun: 'All' } : {},
+      query: mode === 'dry run' ? { dryRun: 'All' } : {},
       body: { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } },
     });
     return undefined;

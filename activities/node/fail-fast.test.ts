@@ -15,7 +15,7 @@ async function timeCall(call: () => Promise<string>): Promise<[string, number]> 
   return result;
 }
 
-test('after a server has failed twice, callers wait only one second for it, until it answers again', async () => {
+test('after two failures, callers wait at most one second; once the server answers again, they wait the full time', async () => {
   let delayMilliseconds = 5_000;
   const list = failFastAfterFailures(async () => {
     await new Promise((resolve) => setTimeout(resolve, delayMilliseconds));

@@ -3,14 +3,14 @@ import type { PayloadKeyring } from './keyring.ts';
 import type { PayloadKey } from './sealed.ts';
 
 /**
- * A pass is a signed token that gives access to the codec server for a limited time. Only a holder of the payload key can create a pass,
- * and such a holder can read payloads anyway. Passes are not stored: every worker can verify a pass with the payload key. Rotating the key
- * invalidates all passes.
+ * A pass is a signed token that gives temporary access to the codec server, which decrypts workflow payloads for Temporal's web UI.
+ * Creating a pass takes the payload key, and whoever has that key can decrypt payloads anyway. Passes are not stored: every Temporal
+ * worker can verify a pass with the payload key. Rotating the key invalidates all passes.
  */
 interface Pass {
   /**
-   * A `link` pass is part of the address that `cke-client web-ui` prints. A browser exchanges it for a `cookie` pass, which can't be
-   * extended.
+   * A `link` pass is part of the URL that `cke-client web-ui` prints. A browser exchanges it for a `cookie` pass, whose lifetime can't
+   * be extended.
    */
   use: 'link' | 'cookie';
   /** When the pass expires, in milliseconds since 1970. */
@@ -27,8 +27,7 @@ export async function isValidPass(text: string, use: Pass['use'], keyring: Paylo
   const [until, id = ''] = text.split('.');
   if (!(Number(until) > Date.now())) return false;
   try {
-    // After a rotation this worker may not have the new key yet. Looking up the pass's key id refreshes the keys from Vault if the id is
-    // unknown.
+    // After a key rotation this worker may not have the new key yet. `named` reloads the keys from Vault if it doesn't know the id.
     await keyring.named(id);
     return isSameSecret(text, makePass({ use, until: Number(until) }, await keyring.current()));
   } catch {

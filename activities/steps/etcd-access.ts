@@ -11,7 +11,7 @@ import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
 import type { Places } from './places.ts';
 
-/** Maximum number of observations, one per second. Members must be stable for 10 s before a change (I-04); this allows twice that. */
+/** Observations are 1 s apart, so this limit gives members twice the 10 s for which they must be stable before a change (I-04). */
 const maxObservations = 20;
 const timeoutMilliseconds = 30_000;
 
@@ -63,8 +63,8 @@ interface WaitInput {
 }
 
 /**
- * Observes etcd until the safety rule (`may`) allows the change or refuses it permanently, for about 20 s at most. Returns the last
- * observation, even if the change is still not allowed.
+ * Observes etcd until the safety rule (`may`) allows the change or refuses it permanently. Gives up after 20 observations or 30 s.
+ * Returns the last observation, even if the change is still not allowed.
  * The plan allowed the change a moment ago, but waiting may still be necessary. A member may have been slow since then. Or this worker may
  * have just started, and not know yet how long the members have been stable (I-04, I-07, I-09).
  */

@@ -17,7 +17,7 @@ const portsOf = (dataVersion: string | undefined) =>
     },
   }) as unknown as EtcdPorts;
 
-test.each<[question: string, runs: string, data: string | undefined, says: string | undefined]>([
+test.each<[question: string, runningTag: string, dataVersion: string | undefined, expectedError: string | undefined]>([
   ['its data has been downgraded to 3.6', 'v3.7.4', '3.6.0', undefined],
   ['its data is newer', 'v3.7.4', '3.7.0', 'data of etcd 3.7'],
   ['it does not report its data version', 'v3.7.4', undefined, 'the member does not report its data version'],
@@ -30,7 +30,7 @@ test.each<[question: string, runs: string, data: string | undefined, says: strin
 
 test('the data version of a running member is checked before the member is stopped', async () => {
   const labels = { 'cke.spec': JSON.stringify({ container: { image: etcdImage('v3.7.4') } }) };
-  const place = {
+  const memberNode = {
     declaration,
     docker: { inspect: async () => ({ id: 'etcd-id', state: 'running', labels }), hasImage: async () => true },
     files: { directoryState: async () => 'intact' },
@@ -40,7 +40,7 @@ test('the data version of a running member is checked before the member is stopp
   const { store, ...rest } = portsOf('3.7.0');
   const ports = {
     ...rest,
-    places: { ofMember: async () => place },
+    places: { ofMember: async () => memberNode },
     store: { records: { ...store.records, getEtcdRecord: async () => ({ record }) } },
   } as unknown as EtcdPorts;
   const restarted = restartMember(ports, {

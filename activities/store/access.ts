@@ -10,13 +10,13 @@ import { newEtcdUserName, personOf } from './people.ts';
 /** Manages people's permissions in the management etcd. etcd identifies a user by the common name of the client certificate. */
 export interface Access {
   /**
-   * Creates the etcd users that this program itself needs. The user named by `manager` gets all permissions, and the worker's user gets
-   * access to the keys of all clusters. Also updates people's roles to the permissions that this release defines. Idempotent.
+   * Creates the etcd users that this program itself needs. `managerUser` gets all permissions, and the Temporal worker's user gets access
+   * to the keys of all clusters. Also updates people's roles to the permissions that this release defines. Idempotent.
    */
-  setUp(manager: string): Promise<void>;
+  setUp(managerUser: string): Promise<void>;
   /**
    * Returns the state of etcd's authentication. While it is `off`, every certificate signed by the manager's CA has all permissions.
-   * `no roles` means that `setUp` was never called for this etcd, so the etcd's owner is responsible for authentication.
+   * `no roles` means that `setUp` was never called for this etcd, so whoever runs the etcd is responsible for its authentication.
    */
   state(): Promise<EtcdAuthState>;
   /** Enables etcd's authentication. */
@@ -55,8 +55,8 @@ const workerUser = 'worker';
 const legacyManagerUser = 'client';
 
 /**
- * The worker may write the keys of all clusters, since one worker manages them all. It can't create users, widen roles, switch
- * authentication off or change etcd's members.
+ * The Temporal worker may write the keys of all clusters, since one worker manages them all. It can't create users, add permissions to
+ * roles, switch authentication off or change etcd's members.
  */
 const workerGrants: Grant[] = [{ may: 'Readwrite', prefix: rootPrefix }];
 
@@ -66,8 +66,8 @@ const isManagerUser = (roles: readonly string[]): boolean =>
 
 /**
  * The management etcd holds no secrets, so every role may read all keys; `status`, `plan` and `history` rely on that. Only the worker may
- * write the records that approvals depend on, such as declarations and approval answers. The worker takes the author's name from the
- * author's certificate. A person with write access could forge that name.
+ * write the records that approvals depend on, such as declarations and approval answers. These records name their author, and the worker
+ * takes that name from the author's certificate. A person who could write the records directly could forge the name.
  */
 function grantsOf(role: PersonRole, clusters: readonly string[]): Grant[] {
   switch (role) {
@@ -83,8 +83,8 @@ function grantsOf(role: PersonRole, clusters: readonly string[]): Grant[] {
 
 function operatorGrants(cluster: string): Grant[] {
   const { pause, rebootPause, repairPause, leases, drains, ...keys } = clusterKeys(cluster);
-  const definitions = [keys.resources, keys.resourcesChanged];
-  const prefixes = [pause, rebootPause, repairPause, leases, drains, ...definitions, keys.hostKeys, keys.issuedAll];
+  const resourceKeys = [keys.resources, keys.resourcesChanged];
+  const prefixes = [pause, rebootPause, repairPause, leases, drains, ...resourceKeys, keys.hostKeys, keys.issuedAll];
   return prefixes.map((prefix) => ({ may: 'Readwrite', prefix }));
 }
 
@@ -114,7 +114,7 @@ export function storeAccess(connection: StoreConnection): Access {
   return {
     state,
     enableAuth: async () => void (await auth((client) => client.authEnable())),
-    async setUp(manager) {
+    async setUp(managerUser) {
       await ensureRole({ auth }, 'root', []);
       await ensureRole({ auth }, etcdRole('worker'), workerGrants);
       await ensureRole({ auth }, etcdRole('viewer'), grantsOf('viewer', []));
@@ -122,9 +122,9 @@ export function storeAccess(connection: StoreConnection): Access {
       for (const role of personRoles)
         if (roles.includes(etcdRole(role)))
           await ensureRole({ auth }, etcdRole(role), grantsOf(role, await clustersOf(role)));
-      for (const user of ['root', manager]) await ensureUser({ auth }, user, ['root']);
+      for (const user of ['root', managerUser]) await ensureUser({ auth }, user, ['root']);
       await ensureUser({ auth }, workerUser, [etcdRole('worker')]);
-      if (manager !== legacyManagerUser && isManagerUser(await rolesOf(legacyManagerUser)))
+      if (managerUser !== legacyManagerUser && isManagerUser(await rolesOf(legacyManagerUser)))
         await auth((client) => client.userDelete({ name: legacyManagerUser }));
     },
     async grantRole(person, role, clusters) {
@@ -161,8 +161,8 @@ export function storeAccess(connection: StoreConnection): Access {
 }
 
 /**
- * Whether `setUp` was called for this etcd. Also returns false if etcd refuses to list its roles, which can happen if the etcd's owner has
- * set up authentication.
+ * Whether `setUp` was called for this etcd. Also returns false if etcd refuses to list its roles, which can happen if whoever runs the etcd
+ * has set up their own authentication.
  */
 async function hasOurRoles(auth: EtcdGateway['auth']): Promise<boolean> {
   try {

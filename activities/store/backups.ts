@@ -40,10 +40,10 @@ export function storeBackups(connection: StoreConnection): BackupRecords {
       for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
         const { value = { kept: [] }, version = '0' } = (await read(cluster)) ?? {};
         const changed = JSON.stringify(change(value));
-        const done = await connection.commit((client) =>
+        const committed = await connection.commit((client) =>
           client.if(key, 'Mod', '==', version).then(client.put(key).value(changed)),
         );
-        if (done) return;
+        if (committed) return;
       }
       throw new CkeError({
         code: 'StoreConflict',

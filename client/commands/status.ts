@@ -37,13 +37,13 @@ export interface ClusterSituation {
   paused?: Pause;
   /** Set when the cluster is being destroyed or has been destroyed. */
   destruction?: Destruction;
-  /** Status of the cluster's workflow; absent when nothing was reconciled yet. */
+  /** Status of the cluster's entity workflow; absent if the cluster has never been reconciled. */
   status?: ClusterStatus;
   progress?: OperationProgress;
   /** Failed steps of the running operation that are being retried. */
   retries: Retry[];
   view?: ClusterView;
-  /** Support status of the running Kubernetes version; absent when no API server is observed. */
+  /** Upstream support status of the running Kubernetes version; absent when no API server is observed. */
   support?: Support;
   /** CA rotations in progress. `progress` shows what a rotation's workflow is waiting for. */
   rotations: { of: Rotatable; rotation: Rotation; progress?: RotationProgress }[];
@@ -138,10 +138,10 @@ async function askTemporal(session: Session, cluster: string) {
     describeOperation(client, cluster).catch(noteFailure('steps being retried')),
     askView(client, cluster).catch(noteFailure('nodes')),
   ]);
-  const running = status?.state === 'reconciling' ? progress : undefined;
+  const runningProgress = status?.state === 'reconciling' ? progress : undefined;
   return {
     ...(status && { status }),
-    ...(running && { progress: running }),
+    ...(runningProgress && { progress: runningProgress }),
     retries: operation?.retries ?? [],
     ...(view && { view }),
     unknown,

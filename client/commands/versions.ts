@@ -21,7 +21,7 @@ export interface SupportedVersion extends Pick<Minor, 'tested' | 'supportedUntil
   minor: string;
   /** Days until support ends; negative when it has ended. */
   daysLeft: number;
-  /** Requirements for each node. */
+  /** What this minor version requires of every node. */
   nodesNeed: string[];
 }
 

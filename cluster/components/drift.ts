@@ -4,8 +4,8 @@ import { fileDrift } from './file-drift.ts';
 import { specText, type BindMount, type ComponentSpec, type ContainerSpec } from './spec.ts';
 
 /**
- * Maximum length of the text that `explainDrift` returns, in characters. The text is shown in step titles and in the history, and must fit
- * on one terminal line.
+ * Maximum length of the text that `explainDrift` returns, in characters. The text is shown in step titles and in `cke-client history`, and
+ * must fit on one terminal line.
  */
 const maxExplanationLength = 160;
 

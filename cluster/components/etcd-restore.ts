@@ -21,8 +21,8 @@ export function restorePaths(declaration: Pick<Declaration, 'options'>, director
 }
 
 /**
- * Clients of the old cluster may have seen revisions that the snapshot doesn't have. The restore skips these revisions and marks them
- * compacted, so that clients refill their caches.
+ * Before the restore, etcd's clients may have seen revisions that are newer than the snapshot. The restore raises etcd's revision past
+ * them and marks them compacted, so that the clients rebuild their caches.
  */
 const revisionBumpArgs = ['--bump-revision=1000000000', '--mark-compacted'];
 

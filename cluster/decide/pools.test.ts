@@ -17,15 +17,15 @@ const pool = (name: string, kubelet: Partial<Pool['kubelet']> = {}, proxy: Parti
   'kube-proxy': { ...noExtras, ...proxy },
 });
 
-/** Three control planes without a pool, worker-1 to worker-3 in gpu, worker-4 and worker-5 in cpu. */
-function declareWithPools({ pools = [pool('gpu'), pool('cpu')], atOnce = 5 } = {}): Declaration {
+/** Three control planes without a pool, worker-1 to worker-3 in the pool `gpu`, and worker-4 and worker-5 in the pool `cpu`. */
+function declareWithPools({ pools = [pool('gpu'), pool('cpu')], maxConcurrentUpdates = 5 } = {}): Declaration {
   const declaration = declare({ workers: 5 });
   const poolByNode = new Map([1, 2, 3, 4, 5].map((n) => [`worker-${n}`, n <= 3 ? 'gpu' : 'cpu']));
   const nodes = declaration.nodes.map((node) => {
     const name = poolByNode.get(node.name);
     return name === undefined ? node : { ...node, pool: name };
   });
-  const update_strategy = { ...declaration.update_strategy, max_concurrent_updates: atOnce };
+  const update_strategy = { ...declaration.update_strategy, max_concurrent_updates: maxConcurrentUpdates };
   return { ...declaration, nodes, pools, update_strategy };
 }
 
@@ -65,7 +65,7 @@ describe('a setting of one pool changes', () => {
   });
 });
 
-test('a node moves into a new pool while its kubelet is stopped: it starts with the settings of the pool', () => {
+test('a node moves into a new pool while its kubelet is stopped: the kubelet starts with the new pool’s settings', () => {
   const before = declareWithPools({ pools: [pool('gpu'), pool('cpu'), pool('static', verbose)] });
   const nodes = before.nodes.map((node) => (node.name === 'worker-5' ? { ...node, pool: 'static' } : node));
   const facts = stopped('kubelet', 'worker-5')(converged(before));
@@ -73,13 +73,13 @@ test('a node moves into a new pool while its kubelet is stopped: it starts with 
 });
 
 describe('all kubelets are outdated, and the pools have kubelet settings of their own', () => {
-  const withDistinctPools = (atOnce?: number): Declaration =>
+  const withDistinctPools = (maxConcurrentUpdates?: number): Declaration =>
     declareWithPools({
       pools: [pool('gpu', verbose), pool('cpu', { extra_env: { A: 'b' } })],
-      ...(atOnce && { atOnce }),
+      ...(maxConcurrentUpdates && { maxConcurrentUpdates }),
     });
-  const allOutdated = (atOnce?: number): Facts =>
-    outdated('kubelet', ...allNodes)(converged(withDistinctPools(atOnce)));
+  const allOutdated = (maxConcurrentUpdates?: number): Facts =>
+    outdated('kubelet', ...allNodes)(converged(withDistinctPools(maxConcurrentUpdates)));
 
   test('each pool has its own canary', () => {
     expect(steps(allOutdated())).toEqual([

@@ -9,9 +9,9 @@ import { summarizeSteps } from './testing/situations.ts';
 const at = '2026-01-01T00:00:00Z';
 const secondsAgo = (seconds: number) => new Date(Date.parse(at) - seconds * 1000).toISOString();
 const request: RebootRecord = { by: 'alice', at: secondsAgo(3600) };
-const rebootBegun = (seconds: number): RebootRecord => ({
+const rebootBegunSecondsAgo = (ageSeconds: number): RebootRecord => ({
   ...request,
-  begun: { at: secondsAgo(seconds), bootId: 'b-1' },
+  begun: { at: secondsAgo(ageSeconds), bootId: 'b-1' },
 });
 
 interface Situation {
@@ -87,12 +87,12 @@ describe('which node is drained for a reboot next', () => {
       ['drain-node worker-1 (drain)', 'drain-node worker-2 (drain)'],
     ],
     [
-      'workers before control planes',
+      'worker nodes before control planes',
       { reboots: { 'cp-1': request, 'worker-1': { ...request, at: secondsAgo(60) } } },
       ['drain-node worker-1 (drain)'],
     ],
     [
-      'a control plane does not wait for a worker that was postponed',
+      'a control plane does not wait for a worker node whose reboot was postponed',
       {
         reboots: {
           'cp-1': request,
@@ -109,7 +109,7 @@ describe('which node is drained for a reboot next', () => {
     [
       'no other node while a rebooting control plane is not back',
       {
-        reboots: { 'cp-1': rebootBegun(60), 'worker-1': request },
+        reboots: { 'cp-1': rebootBegunSecondsAgo(60), 'worker-1': request },
         unreachable: ['cp-1'],
         reboot: { max_concurrent_reboots: 3 },
       },
@@ -122,7 +122,7 @@ describe('which node is drained for a reboot next', () => {
     ],
     [
       'a node that never came back from its reboot does not hold up the others',
-      { reboots: { 'worker-4': rebootBegun(901), 'worker-1': request }, unreachable: ['worker-4'] },
+      { reboots: { 'worker-4': rebootBegunSecondsAgo(901), 'worker-1': request }, unreachable: ['worker-4'] },
       ['drain-node worker-1 (drain)'],
     ],
     [
@@ -147,10 +147,10 @@ test.each<[purpose: DrainPurpose | undefined, expected: string[]]>([
   },
 );
 
-describe('a reboot does not wait for work that can’t continue now', () => {
+describe('a reboot does not wait for other steps that can’t run now', () => {
   const withRebootRequests = (...names: string[]) =>
     facts({ reboots: Object.fromEntries(names.map((name) => [name, request])) });
-  const lease = { holder: 'bob', because: 'a new disk', at };
+  const nodePause = { holder: 'bob', because: 'a new disk', at };
   const requiringApproval = (base: Facts, risk: 'reboot' | 'repair' | 'version-upgrade'): Facts => ({
     ...base,
     declaration: { ...base.declaration, approvals: { ...base.declaration.approvals, required_for: [risk] } },
@@ -164,13 +164,13 @@ describe('a reboot does not wait for work that can’t continue now', () => {
     return clusterFacts;
   };
 
-  test('other work comes before a reboot, unless that work has failed or its node is paused', () => {
+  test('another step runs before a reboot, unless that step has failed or its node is paused', () => {
     expect(drainSteps(mislabelled())).toEqual([]);
     const because = 'an admission webhook says no';
     const failure = { step: 'update-node-attributes', node: 'worker-4', code: 'KubernetesRefused', because } as const;
     expect(drainSteps({ ...mislabelled(), setAside: [failure] })).toEqual(['drain-node worker-1 (drain)']);
     const paused = mislabelled();
-    paused.observation.records.leases = { 'worker-4': lease };
+    paused.observation.records.leases = { 'worker-4': nodePause };
     expect(drainSteps(paused)).toEqual(['drain-node worker-1 (drain)']);
   });
 
@@ -205,7 +205,7 @@ describe('a reboot does not wait for work that can’t continue now', () => {
 
   test('a node that is paused, or whose reboot awaits approval, does not delay the reboot of another node', () => {
     const paused = withRebootRequests('worker-1', 'worker-2');
-    paused.observation.records.leases = { 'worker-1': lease };
+    paused.observation.records.leases = { 'worker-1': nodePause };
     expect(drainSteps(paused)).toEqual(['drain-node worker-2 (drain)']);
     const needsApproval = requiringApproval(withRebootRequests('worker-1', 'worker-2', 'worker-3'), 'reboot');
     const stateOf = (fingerprint: string) => ({
@@ -237,7 +237,7 @@ describe('the stages of a reboot', () => {
     ],
     [
       'the boot check runs once the kubelet is Ready',
-      { reboots: { 'worker-1': rebootBegun(60) }, drained: { 'worker-1': 90 } },
+      { reboots: { 'worker-1': rebootBegunSecondsAgo(60) }, drained: { 'worker-1': 90 } },
       ['check-boot worker-1'],
     ],
     ['a rebooted node is uncordoned', { reboots: {}, drained: { 'worker-1': 90 } }, ['uncordon-node worker-1']],
@@ -274,7 +274,7 @@ describe('the stages of a reboot', () => {
     const planAfter = (seconds: number) =>
       decide(
         facts({
-          reboots: { 'worker-1': rebootBegun(seconds) },
+          reboots: { 'worker-1': rebootBegunSecondsAgo(seconds) },
           drained: { 'worker-1': 90 },
           unreachable: ['worker-1'],
         }),

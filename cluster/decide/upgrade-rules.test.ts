@@ -24,13 +24,13 @@ function node(
   return { name, address: '10.0.0.1', role, reachable, ready: 'true', components };
 }
 
-const server = (name: string, version: string) => node(name, { 'kube-apiserver': version });
+const apiServerOn = (name: string, version: string) => node(name, { 'kube-apiserver': version });
 const unreachable = { because: 'no route' };
 const voterOn = (name: string) => ({ node: name, id: name, role: 'voter', sync: 'synced', leader: 'follower' });
-const bothVote: EtcdView = { state: 'observed', members: [voterOn('cp-1'), voterOn('cp-2')] };
+const twoVoters: EtcdView = { state: 'observed', members: [voterOn('cp-1'), voterOn('cp-2')] };
 
-test('a leaving API server counts for version skew until it is gone, because it writes to the same etcd', () => {
-  const view = { nodes: [server('cp-1', 'v1.34.4')], leaving: [server('cp-2', 'v1.33.13')], etcd: bothVote };
+test('an API server that is being removed counts for version skew until it is gone, because it writes to the same etcd', () => {
+  const view = { nodes: [apiServerOn('cp-1', 'v1.34.4')], leaving: [apiServerOn('cp-2', 'v1.33.13')], etcd: twoVoters };
   const problems = judgeObservedUpgrade({
     accepted: declarationWithVersion('1.34.4'),
     wished: declarationWithVersion('1.35.0'),
@@ -39,7 +39,7 @@ test('a leaving API server counts for version skew until it is gone, because it 
   expect(problems.map(({ hint }) => hint).join()).toContain('kube-apiserver on cp-2 runs v1.33.13');
 });
 
-test.each<[question: string, etcd: EtcdView, says: RegExp]>([
+test.each<[question: string, etcd: EtcdView, expectedProblem: RegExp]>([
   [
     'blocks an upgrade while it is an etcd voter, because its version is unknown',
     { state: 'observed', members: [voterOn('cp-1'), voterOn('cp-2')] },
@@ -55,17 +55,17 @@ test.each<[question: string, etcd: EtcdView, says: RegExp]>([
     { state: 'observed', members: [voterOn('cp-1')] },
     /^$/,
   ],
-])('an unreachable control plane that is leaving %s', (_question, etcd, says) => {
-  const view = { nodes: [server('cp-1', 'v1.34.4')], leaving: [node('cp-2', {}, unreachable)], etcd };
+])('an unreachable control plane that is being removed %s', (_question, etcd, expectedProblem) => {
+  const view = { nodes: [apiServerOn('cp-1', 'v1.34.4')], leaving: [node('cp-2', {}, unreachable)], etcd };
   const problems = judgeObservedUpgrade({
     accepted: declarationWithVersion('1.34.4'),
     wished: declarationWithVersion('1.35.0'),
     view,
   });
-  expect(problems.map(({ hint }) => hint).join()).toMatch(says);
+  expect(problems.map(({ hint }) => hint).join()).toMatch(expectedProblem);
 });
 
-test.each<[question: string, to: string, member: string, says: RegExp | undefined]>([
+test.each<[question: string, to: string, secondMemberVersion: string, expectedProblem: RegExp | undefined]>([
   ['an upgrade is accepted when every member runs the previous minor version', 'v3.8.0', 'v3.7.1', undefined],
   [
     'an upgrade is refused while a member has not finished the previous upgrade',
@@ -74,28 +74,28 @@ test.each<[question: string, to: string, member: string, says: RegExp | undefine
     /etcd on cp-2 runs v3\.6\.16: it would be 2 minors/,
   ],
   ['a patch upgrade is accepted without a skew check', 'v3.7.1', 'v3.6.16', undefined],
-])('etcd, S-05: %s', (_question, to, member, says) => {
+])('etcd, S-05: %s', (_question, to, secondMemberVersion, expectedProblem) => {
   const images = (tag: string) => ({ ...declarationWithVersion('1.34.4').images, etcd: `quay.io/coreos/etcd:${tag}` });
   const problems = judgeObservedUpgrade({
     accepted: { ...declarationWithVersion('1.34.4'), images: images('v3.7.0') },
     wished: { ...declarationWithVersion('1.34.4'), images: images(to) },
-    view: { nodes: [node('cp-1', { etcd: 'v3.7.0' }), node('cp-2', { etcd: member })], etcd: bothVote },
+    view: { nodes: [node('cp-1', { etcd: 'v3.7.0' }), node('cp-2', { etcd: secondMemberVersion })], etcd: twoVoters },
   });
-  if (says === undefined) expect(problems).toEqual([]);
-  else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(says);
+  if (expectedProblem === undefined) expect(problems).toEqual([]);
+  else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(expectedProblem);
 });
 
-test.each<[question: string, to: string, nodes: NodeView[], says: RegExp | undefined]>([
+test.each<[question: string, to: string, nodes: NodeView[], expectedProblem: RegExp | undefined]>([
   [
     'an upgrade is accepted when every API server runs the previous minor version',
     '1.35.0',
-    [server('cp-1', 'v1.34.4'), server('cp-2', 'v1.34.2')],
+    [apiServerOn('cp-1', 'v1.34.4'), apiServerOn('cp-2', 'v1.34.2')],
     undefined,
   ],
   [
     'an upgrade is refused while an API server has not finished the previous upgrade',
     '1.35.0',
-    [server('cp-1', 'v1.34.4'), server('cp-2', 'v1.33.13')],
+    [apiServerOn('cp-1', 'v1.34.4'), apiServerOn('cp-2', 'v1.33.13')],
     /kube-apiserver on cp-2 runs v1\.33\.13: it would be 2 minors behind 1\.35, and at most 1 are allowed/,
   ],
   [
@@ -107,25 +107,25 @@ test.each<[question: string, to: string, nodes: NodeView[], says: RegExp | undef
   [
     'an upgrade is accepted if a kubelet would be two minor versions behind, because three are allowed',
     '1.35.0',
-    [server('cp-1', 'v1.34.4'), node('worker-1', { kubelet: 'v1.33.13' })],
+    [apiServerOn('cp-1', 'v1.34.4'), node('worker-1', { kubelet: 'v1.33.13' })],
     undefined,
   ],
   [
     'an upgrade is refused if a kubelet would be four minor versions behind',
     '1.35.0',
-    [server('cp-1', 'v1.34.4'), node('worker-1', { kubelet: 'v1.31.2' })],
+    [apiServerOn('cp-1', 'v1.34.4'), node('worker-1', { kubelet: 'v1.31.2' })],
     /kubelet on worker-1 runs v1\.31\.2: it would be 4 minors behind 1\.35/,
   ],
   [
     'an upgrade is refused while a control plane can’t be observed',
     '1.35.0',
-    [server('cp-1', 'v1.34.4'), node('cp-2', {}, unreachable)],
+    [apiServerOn('cp-1', 'v1.34.4'), node('cp-2', {}, unreachable)],
     /cp-2 can’t be observed/,
   ],
   [
-    'an upgrade is accepted while a worker can’t be observed',
+    'an upgrade is accepted while a worker node can’t be observed',
     '1.35.0',
-    [server('cp-1', 'v1.34.4'), node('worker-1', {}, unreachable)],
+    [apiServerOn('cp-1', 'v1.34.4'), node('worker-1', {}, unreachable)],
     undefined,
   ],
   ['a patch upgrade is accepted without a skew check', '1.34.9', [node('cp-2', {}, unreachable)], undefined],
@@ -135,14 +135,14 @@ test.each<[question: string, to: string, nodes: NodeView[], says: RegExp | undef
     [node('cp-1', { 'kube-apiserver': 'latest' })],
     undefined,
   ],
-])('%s', (_question, to, nodes, says) => {
+])('%s', (_question, to, nodes, expectedProblem) => {
   const problems = judgeObservedUpgrade({
     accepted: declarationWithVersion('1.34.4'),
     wished: declarationWithVersion(to),
-    view: { nodes, etcd: bothVote },
+    view: { nodes, etcd: twoVoters },
   });
-  if (says === undefined) expect(problems).toEqual([]);
-  else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(says);
+  if (expectedProblem === undefined) expect(problems).toEqual([]);
+  else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(expectedProblem);
 });
 
 const worker = (name: string, reported: Pick<NodeView, 'runtime' | 'system'>) => ({
@@ -151,7 +151,9 @@ const worker = (name: string, reported: Pick<NodeView, 'runtime' | 'system'>) =>
 });
 const debian = { runtime: 'containerd://1.7.24', system: 'Debian GNU/Linux 13 (trixie)' };
 
-test.each<[question: string, change: [from: string, to: string], nodes: NodeView[], says: RegExp | undefined]>([
+test.each<
+  [question: string, change: [from: string, to: string], nodes: NodeView[], expectedProblem: RegExp | undefined]
+>([
   ['Kubernetes 1.37 is accepted with containerd 1.7', ['1.36.8', '1.37.3'], [worker('worker-1', debian)], undefined],
   [
     'Kubernetes 1.38 is refused with containerd 1.7; the hint names the nodes, their runtime and the upgrade command',
@@ -179,14 +181,14 @@ test.each<[question: string, change: [from: string, to: string], nodes: NodeView
     [worker('worker-1', debian)],
     undefined,
   ],
-])('the container runtime: %s', (_question, [from, to], nodes, says) => {
+])('the container runtime: %s', (_question, [from, to], nodes, expectedProblem) => {
   const problems = judgeObservedUpgrade({
     accepted: declarationWithVersion(from),
     wished: declarationWithVersion(to),
-    view: { nodes, etcd: bothVote },
+    view: { nodes, etcd: twoVoters },
   });
-  if (says === undefined) expect(problems).toEqual([]);
-  else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(says);
+  if (expectedProblem === undefined) expect(problems).toEqual([]);
+  else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(expectedProblem);
 });
 
 const allowingCgroupV1 = (version: string): Declaration => {
@@ -195,7 +197,7 @@ const allowingCgroupV1 = (version: string): Declaration => {
   return { ...rest, options: { ...options, kubelet: { ...options.kubelet, config } } };
 };
 
-test.each<[question: string, wished: Declaration, cgroupVersion: string, says: RegExp | undefined]>([
+test.each<[question: string, wished: Declaration, cgroupVersion: string, expectedProblem: RegExp | undefined]>([
   [
     'Kubernetes 1.35 is refused with cgroup v1',
     declarationWithVersion('1.35.12'),
@@ -205,36 +207,36 @@ test.each<[question: string, wished: Declaration, cgroupVersion: string, says: R
   ['Kubernetes 1.35 is accepted with cgroup v1 if failCgroupV1 is false', allowingCgroupV1('1.35.12'), '1', undefined],
   ['Kubernetes 1.35 is accepted with cgroup v2', declarationWithVersion('1.35.12'), '2', undefined],
   ['Kubernetes 1.34 is still accepted with cgroup v1', declarationWithVersion('1.34.5'), '1', undefined],
-])('the cgroups of a node: %s', (_question, wished, cgroupVersion, says) => {
+])('the cgroups of a node: %s', (_question, wished, cgroupVersion, expectedProblem) => {
   const nodes = [{ ...node('worker-1', { kubelet: 'v1.34.4' }), cgroupVersion }];
   const problems = judgeObservedUpgrade({
     accepted: declarationWithVersion('1.34.4'),
     wished,
-    view: { nodes, etcd: bothVote },
+    view: { nodes, etcd: twoVoters },
   });
-  if (says === undefined) expect(problems).toEqual([]);
-  else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(says);
+  if (expectedProblem === undefined) expect(problems).toEqual([]);
+  else expect(problems.map(({ path, hint }) => `${path} ${hint}`).join()).toMatch(expectedProblem);
 });
 
-test.each<[question: string, nodes: NodeView[], left: string[]]>([
+test.each<[question: string, nodes: NodeView[], remainingCodes: string[]]>([
   [
     'accepted if no component runs the newer version yet',
-    [server('cp-1', 'v1.34.4'), node('w-1', { kubelet: 'v1.34.4' })],
+    [apiServerOn('cp-1', 'v1.34.4'), node('w-1', { kubelet: 'v1.34.4' })],
     [],
   ],
   [
     'refused if an API server already runs the newer version',
-    [server('cp-1', 'v1.34.9'), server('cp-2', 'v1.34.4')],
+    [apiServerOn('cp-1', 'v1.34.9'), apiServerOn('cp-2', 'v1.34.4')],
     ['downgrade'],
   ],
   [
     'refused if a kubelet already runs the newer version',
-    [server('cp-1', 'v1.34.4'), node('w-1', { kubelet: 'v1.34.9' })],
+    [apiServerOn('cp-1', 'v1.34.4'), node('w-1', { kubelet: 'v1.34.9' })],
     ['downgrade'],
   ],
   [
     'refused if a control plane is unreachable',
-    [server('cp-1', 'v1.34.4'), node('cp-2', {}, unreachable)],
+    [apiServerOn('cp-1', 'v1.34.4'), node('cp-2', {}, unreachable)],
     ['downgrade'],
   ],
   ['refused if the running version is unknown', [node('cp-1', { 'kube-apiserver': 'latest' })], ['downgrade']],
@@ -242,17 +244,25 @@ test.each<[question: string, nodes: NodeView[], left: string[]]>([
   const [accepted, wished] = [declarationWithVersion('1.34.9'), declarationWithVersion('1.34.5')];
   const problems = allowRevertOfUnusedVersion(validateChange(accepted, wished), {
     wished,
-    view: { nodes, etcd: bothVote },
+    view: { nodes, etcd: twoVoters },
   });
   expect(problems.map(({ code }) => code)).toEqual(remainingCodes);
 });
 
-test.each<[question: string, to: string, data: (string | undefined)[], runs: string, left: string[]]>([
+test.each<
+  [
+    question: string,
+    to: string,
+    dataVersions: (string | undefined)[],
+    firstMemberVersion: string,
+    remainingCodes: string[],
+  ]
+>([
   ['accepted when every member has downgraded its data', 'v3.6.16', ['3.6.0', '3.6.0'], 'v3.7.4', []],
   ['refused while a member is still downgrading its data', 'v3.6.16', ['3.6.0', '3.7.0'], 'v3.7.4', ['downgrade']],
   ['refused if a member does not report its data version', 'v3.6.16', ['3.6.0', undefined], 'v3.7.4', ['downgrade']],
   [
-    'accepted if the first upgraded member has died and another member still runs the old version',
+    'accepted if the first member to be upgraded has crashed, and another member still runs the old version',
     'v3.6.16',
     ['3.6.0', undefined],
     'v3.6.16',

@@ -2,8 +2,8 @@ import type { Mapping, ReportOldSyntax } from './mapping.ts';
 import { isMapping } from './mapping.ts';
 
 /**
- * Removes a bind mount of etcd's data directory from etcd's extra_binds. In CKE, such a bind was the only way to give the directory an
- * SELinux label. This program always mounts and labels the directory.
+ * Removes a bind mount of etcd's data directory from etcd's extra_binds. In Cybozu's original CKE, such a bind was the only way to give
+ * the directory an SELinux label. This program always mounts and labels the directory.
  */
 export function dropEtcdDataBind(options: Mapping, report: ReportOldSyntax): void {
   const { etcd } = options;

@@ -1,6 +1,6 @@
-/** The settings that a Kubernetes minor version removes or locks. From that version on, a component does not start with them. */
+/** The settings that a Kubernetes minor version removes or locks. From that version on, a component that uses one fails to start. */
 export interface WithdrawnSettings {
-  /** Removed flags of kubelet, without dashes. */
+  /** Removed flags of kubelet, without the leading `--`. */
   kubeletFlags: readonly string[];
   /** Removed feature gates. Setting them to any value is an error. */
   gates: readonly string[];

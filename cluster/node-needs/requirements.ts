@@ -20,9 +20,9 @@ export interface NodeRequirements {
   criSocket: string;
   /** Whether a kubelet of the declared version works with containerd 1. */
   oldRuntime: Minor['oldRuntime'];
-  /** The network configuration that is declared, and the CNI programs that it names. */
+  /** The name of the declared CNI configuration file, and the CNI plug-ins that the configuration needs. */
   cni: { file: string; programs: string[] } | undefined;
-  /** Paths whose mounts the kubelet shares with the host. */
+  /** Host paths that are mounted into the kubelet's container with shared mount propagation. */
   sharedPaths: string[];
   /** Addresses that must be able to reach every port of this node: the addresses of all nodes, and the pod subnet. */
   peers: string[];
@@ -84,9 +84,9 @@ export function requirementsOf(declaration: Declaration, node: NodeDeclaration):
 }
 
 /**
- * The requirements for `nodes prepare`. They add the br_netfilter module if no CNI configuration is declared, because a network add-on
- * may put pods on a bridge. For example, Flannel needs the module to start, and Docker 27.3 and later don't load the module.
- * `apply` does not require the module, because other add-ons work without it.
+ * The requirements for `cke-client nodes prepare`. They add the br_netfilter module if no CNI configuration is declared, because a network
+ * add-on may put pods on a bridge. For example, Flannel needs the module to start, and Docker 27.3 and later don't load the module.
+ * `cke-client apply` does not require the module, because other add-ons work without it.
  */
 export function requirementsWithAddons(declaration: Declaration, node: NodeDeclaration): NodeRequirements {
   const requirements = requirementsOf(declaration, node);

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs in a container that mounts all keys of a machine. Commands:
+# Runs on each of the manager's three machines, in a container that mounts all volumes with certificates and keys. Commands:
 #   has-ca        prints whether this machine has the manager's CA: yes or no
 #   make MACHINE  creates any missing CAs, and prints an archive with the CAs and new certificates for the machine's programs
 #   install       reads such an archive, and installs each program's files in that program's volume
@@ -35,9 +35,9 @@ authorities() {
   for each; do cat "$ca/$each/ca.crt"; done
 }
 
-# Each program has its own intermediate CA under the manager's CA, so that etcd, Patroni and Temporal can reject the programs that
-# need no access. PostgreSQL identifies its users by the common name. Only the `logins` service trusts the CA that signs people's
-# certificates.
+# Each program has its own intermediate CA under the manager's CA, so that etcd, Patroni and Temporal can each accept only the
+# programs that are their clients. PostgreSQL identifies its users by the common name. Only the `logins` service trusts the CA that signs
+# people's certificates.
 make() {
   make_authority "$ca" 'cke manager'
   make_authority "$ca/people" 'people of the cke manager'

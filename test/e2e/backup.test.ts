@@ -16,8 +16,8 @@ const writeDeclarationWithBackups = (schedule: string) =>
     document.set('etcd_backup', { schedule, retention: 3, directory: `${lab.paths.directory}/backups` }),
   );
 
-/** The cron lines of the cluster's schedule; undefined when there is none. */
-const scheduleLines = () =>
+/** The cron expressions of the cluster's backup schedule in Temporal; undefined if there is no such schedule. */
+const cronExpressions = () =>
   withTemporal(async (client) => {
     try {
       const { raw } = await client.schedule.getHandle(backupWorkflowId(cluster)).describe();
@@ -45,9 +45,9 @@ describe('backups of etcd', () => {
     expect((await status()).backups?.drill).toEqual(drill);
   });
 
-  test('a declared schedule is created, changed and deleted with the declaration, and takes backups', async () => {
+  test('a backup schedule is created when it is declared, takes backups, and is deleted when it is no longer declared', async () => {
     await apply(writeDeclarationWithBackups('30 2 * * *'));
-    expect(await scheduleLines()).toHaveLength(1);
+    expect(await cronExpressions()).toHaveLength(1);
     const before = (await listBackups())[0]?.at ?? '';
     await withTemporal((client) => client.schedule.getHandle(backupWorkflowId(cluster)).trigger());
     await until('a backup by the schedule', async () => ((await listBackups())[0]?.at ?? '') > before || undefined, {
@@ -55,6 +55,6 @@ describe('backups of etcd', () => {
     });
     expect((await listBackups())[0]?.place).toContain('/backups/story/');
     await apply(writeDeclaration());
-    expect(await scheduleLines()).toBeUndefined();
+    expect(await cronExpressions()).toBeUndefined();
   });
 });

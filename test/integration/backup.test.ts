@@ -11,7 +11,7 @@ import { silentProgress } from '../../lab/progress.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
-/** This etcd is both the etcd that is backed up and the management etcd. */
+/** One etcd serves as both the cluster's etcd, which is backed up, and the management etcd. */
 let etcd: TestEtcd;
 let clusters: EtcdClusters;
 let store: Store;

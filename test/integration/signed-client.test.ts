@@ -20,16 +20,16 @@ const cluster = declaration.name;
 const kubernetes = createKubernetes();
 const pool = createServerPool();
 const directory = mkdtempSync(join(tmpdir(), 'cke-signed-'));
-let server: TestVault;
+let vaultServer: TestVault;
 let vault: Vault;
 let etcd: TestEtcd;
 let api: TestApiServer;
 let admin: ClientCredentials;
 
 beforeAll(async () => {
-  server = await startVault();
-  const connection = { addresses: [server.address], caFile: server.caFile, deadline: 60_000 };
-  const { credentials } = await initialiseCluster({ ...connection, token: server.rootToken, cluster });
+  vaultServer = await startVault();
+  const connection = { addresses: [vaultServer.address], caFile: vaultServer.caFile, deadline: 60_000 };
+  const { credentials } = await initialiseCluster({ ...connection, token: vaultServer.rootToken, cluster });
   vault = createVault({ ...connection, credentials: async () => credentials });
   etcd = await startTestEtcd(1);
   admin = await issueAdmin(etcd);
@@ -44,11 +44,11 @@ beforeAll(async () => {
 afterAll(async () => {
   await api?.stop();
   await etcd?.down();
-  await server?.stop();
+  await vaultServer?.stop();
   rmSync(directory, { recursive: true });
 });
 
-test('the API server authenticates a user by a signed certificate, and grants only the rights of the user’s groups', async () => {
+test('the API server authenticates a user by a certificate signed for a CSR, and grants only the rights of the user’s groups', async () => {
   const servers = { cluster, addresses: [api.address], credentials: admin };
   const key = join(directory, 'alice.key');
   const request = Buffer.from(makeCsr('/O=viewers/O=dev/CN=alice', '-keyout', key)).toString('base64');
@@ -76,7 +76,7 @@ test('the API server authenticates a user by a signed certificate, and grants on
   });
   await activities.signRequests({ cluster, revision: 1, epoch: 1, names: ['alice'] });
 
-  const signed = await pool.call(servers, 'a look', ({ send }) => send({ method: 'GET', path }));
+  const signed = await pool.call(servers, 'reading the request', ({ send }) => send({ method: 'GET', path }));
   const { certificate } = (signed as { status: { certificate: string } }).status;
   const alice = {
     ca: admin.ca,

@@ -25,7 +25,7 @@ import {
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, lab, run, until } from '../e2e/story.ts';
 
-/** The most verbose logging, for both the worker and its libraries. */
+/** The most verbose logging, for both the Temporal worker and its libraries. */
 const debugEnv = { CKE_LOG_LEVEL: 'debug', DEBUG: '*' };
 
 describe('no secret leaks to places that people and programs can read', () => {
@@ -67,7 +67,7 @@ describe('no secret leaks to places that people and programs can read', () => {
     await run('vault', 'kv', 'delete', `-mount=cke/${cluster}/secrets`, 'notifications');
   });
 
-  test('control: the search finds each secret in the place where it belongs', () => {
+  test('sanity check: the search finds each secret where it is meant to be stored', () => {
     printMeasurement('secrets that are looked for', secrets.length);
     for (const { what, needles } of secrets)
       expect(countMatches(captured.secretSources, needles), what).toBeGreaterThan(0);
@@ -76,8 +76,8 @@ describe('no secret leaks to places that people and programs can read', () => {
   test.each<[string, () => Promise<string> | string, RegExp]>([
     ['the history of all workflows, in Temporal’s own database', temporalDatabase, /clusterWorkflow/],
     ['the exported history of all workflows', exportedHistories, /installFiles/],
-    ['the logs of the workers, debug level included', workerLogs, /\[DEBUG\][^]*modem/],
-    ['the metrics of a worker', workerMetrics, /^cke_certificate_expiry_timestamp_seconds\{/m],
+    ['the logs of the Temporal workers, debug level included', workerLogs, /\[DEBUG\][^]*modem/],
+    ['the metrics of a Temporal worker', workerMetrics, /^cke_certificate_expiry_timestamp_seconds\{/m],
     ['docker inspect of all containers', containerInspectOutput, /kube-apiserver/],
     ['the logs of all containers', nodeLogsAndTempFiles, /etcdserver/],
     ['the dump of the management etcd', managementEtcd, /^cke\/story\//m],

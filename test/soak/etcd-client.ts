@@ -22,8 +22,8 @@ export async function retryingEtcdClient(names: readonly string[]): Promise<Etcd
   );
   const abortController = new AbortController();
   const failed: string[] = [];
-  let done = 0;
-  const callWithRetries = async (what: string, firstClientIndex: number, call: (at: number) => Promise<unknown>) => {
+  let valueCount = 0;
+  const callWithRetries = async (what: string, firstClientIndex: number, call: (index: number) => Promise<unknown>) => {
     const errors = new Set<string>();
     for (let attempt = 0; attempt < tries && !abortController.signal.aborted; attempt += 1) {
       try {
@@ -37,11 +37,13 @@ export async function retryingEtcdClient(names: readonly string[]): Promise<Etcd
     if (!abortController.signal.aborted) failed.push(`${what}: ${[...errors].join(', ')}`);
   };
   const loop = (async () => {
-    for (; !abortController.signal.aborted; done += 1) {
-      const value = String(done);
-      await callWithRetries(`write ${value}`, done, async (at) => clients[at]?.put('soak/value').value(value).exec());
-      await callWithRetries(`read ${value}`, done + 1, async (at) => {
-        const found = await clients[at]?.get('soak/value').string();
+    for (; !abortController.signal.aborted; valueCount += 1) {
+      const value = String(valueCount);
+      await callWithRetries(`write ${value}`, valueCount, async (index) =>
+        clients[index]?.put('soak/value').value(value).exec(),
+      );
+      await callWithRetries(`read ${value}`, valueCount + 1, async (index) => {
+        const found = await clients[index]?.get('soak/value').string();
         if (found !== value) throw new Error(`read ${String(found)} after ${value} was written`);
       });
       await sleep(200);
@@ -53,7 +55,7 @@ export async function retryingEtcdClient(names: readonly string[]): Promise<Etcd
       abortController.abort();
       await loop;
       for (const client of clients) client.close();
-      return done;
+      return valueCount;
     },
   };
 }

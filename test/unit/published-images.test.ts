@@ -22,10 +22,15 @@ test.each(imageNames)('every lab has the default image %s, built from its entry 
   );
 });
 
-test.each(Object.values(minors))('a lab with all Kubernetes versions has the images for $tested', ({ tested }) => {
-  const buildable = [...imageRecipes, ...moreImages['all older too'], ...moreImages['kms too']].map(({ name }) => name);
-  expect(Object.values(defaultImages(tested)).filter((image) => !buildable.includes(image))).toEqual([]);
-});
+test.each(Object.values(minors))(
+  'a lab with all Kubernetes versions has the images for Kubernetes $tested',
+  ({ tested }) => {
+    const buildable = [...imageRecipes, ...moreImages['all older too'], ...moreImages['kms too']].map(
+      ({ name }) => name,
+    );
+    expect(Object.values(defaultImages(tested)).filter((image) => !buildable.includes(image))).toEqual([]);
+  },
+);
 
 test.each(components)('the command of %s resolves to the path of the binary in its image', (component) => {
   const [node] = declaration.nodes;
