@@ -82,10 +82,10 @@ function setUp({
       by: 'alice',
     });
   const conclude = () => {
-    const serving = { ...ports, etcd: { observe: async () => observation.etcd } };
-    return concludeBootstrap(serving as never, { cluster: declaration.name, revision: 1, epoch: 8 });
+    const portsWithHealthyEtcd = { ...ports, etcd: { observe: async () => observation.etcd } };
+    return concludeBootstrap(portsWithHealthyEtcd as never, { cluster: declaration.name, revision: 1, epoch: 8 });
   };
-  return { order: requestRestore, conclude, record: () => record };
+  return { requestRestore, conclude, record: () => record };
 }
 
 function s3BackupSettings(endpoint: string) {
@@ -95,8 +95,8 @@ function s3BackupSettings(endpoint: string) {
 
 describe('when a restore is requested', () => {
   test('leftovers of old members do not delay the restore: they are cleaned up later', async () => {
-    const { order, record } = setUp({ memberships: { 'cp-9': { ...settled('m-9'), state: 'removed' } } });
-    await order();
+    const { requestRestore, record } = setUp({ memberships: { 'cp-9': { ...settled('m-9'), state: 'removed' } } });
+    await requestRestore();
     const facts = converged(declare());
     facts.observation.records.etcd = record();
     facts.observation.etcd = unobservableEtcd;
@@ -106,10 +106,10 @@ describe('when a restore is requested', () => {
   });
 
   test('a second request with the same snapshot at another path continues the restore from the new path', async () => {
-    const { order, record } = setUp({});
-    await order();
+    const { requestRestore, record } = setUp({});
+    await requestRestore();
     const before = record();
-    await order(otherPath);
+    await requestRestore(otherPath);
     const after = record();
     expect(after).toMatchObject({ restore: { place: otherPath } });
     if (before.state === 'never' || after.state === 'never') throw new Error('expected an etcd record');
@@ -118,18 +118,18 @@ describe('when a restore is requested', () => {
 });
 
 describe('a restore from the backup bucket', () => {
-  const inBucket = 's3://b/test/2026-01-01.db';
+  const snapshotUrl = 's3://b/test/2026-01-01.db';
   const downloads = join(tempDirectory, declaration.name);
 
-  test('the downloaded snapshot is kept until the members have its data, and a retry reuses it', async () => {
+  test('the downloaded snapshot is reused by a retry, and kept until the members are restored', async () => {
     const service = await startBucketService();
     service.objects.set('test/2026-01-01.db', readFileSync(snapshotPath));
-    const { order, record, conclude } = setUp({ bucket: service.endpoint });
-    await order(inBucket);
+    const { requestRestore, record, conclude } = setUp({ bucket: service.endpoint });
+    await requestRestore(snapshotUrl);
     service.stop();
     const requested = record();
     expect(requested).toMatchObject({ state: 'started', restore: { place: expect.stringContaining(downloads) } });
-    await order(inBucket);
+    await requestRestore(snapshotUrl);
     expect(record()).toBe(requested);
     expect(readdirSync(downloads)).toEqual(['2026-01-01.db.downloaded']);
     await conclude();
@@ -138,8 +138,8 @@ describe('a restore from the backup bucket', () => {
   });
 
   test('nothing is downloaded while the quorum is healthy', async () => {
-    const { order } = setUp({ bucket: 'http://127.0.0.1:1', etcd: observation.etcd });
-    await expect(order(inBucket)).rejects.toThrow('the cluster is healthy');
+    const { requestRestore } = setUp({ bucket: 'http://127.0.0.1:1', etcd: observation.etcd });
+    await expect(requestRestore(snapshotUrl)).rejects.toThrow('the cluster is healthy');
   });
 });
 
@@ -149,17 +149,17 @@ describe('a restore onto new machines while the old machines don’t answer', ()
   const setUpNewMachines = () => setUp({ withMember: [], unreachable: old, memberships });
 
   test('is refused until a person declares the old machines lost, because they may still have a quorum', async () => {
-    await expect(setUpNewMachines().order(snapshotPath, ['old-1'])).rejects.toThrow(
+    await expect(setUpNewMachines().requestRestore(snapshotPath, ['old-1'])).rejects.toThrow(
       "etcd runs on old-2, old-3, but can't be queried",
     );
   });
 
-  const seen = { state: 'unreachable', code: 'NodeUnreachable', because: 'silent' } as const;
-  const departing = Object.fromEntries(old.map((name) => [name, { seen }]));
+  const unreachableNode = { state: 'unreachable', code: 'NodeUnreachable', because: 'silent' } as const;
+  const departing = Object.fromEntries(old.map((name) => [name, { seen: unreachableNode }]));
 
   test('starts etcd on the new machines once the old machines are declared lost', async () => {
-    const { order, record } = setUpNewMachines();
-    await order(snapshotPath, old);
+    const { requestRestore, record } = setUpNewMachines();
+    await requestRestore(snapshotPath, old);
     const facts = converged(declare());
     Object.assign(facts.observation, { departing, etcd: unobservableEtcd });
     facts.observation.records.etcd = record();
@@ -169,15 +169,15 @@ describe('a restore onto new machines while the old machines don’t answer', ()
     expect(restore?.targets.map(({ node }) => node)).toEqual(['cp-1', 'cp-2', 'cp-3']);
   });
 
-  test('also starts when one old member survives and stays declared', async () => {
-    const { 'old-1': _left, ...lostMemberships } = memberships;
-    const { order, record } = setUp({
+  test('also starts etcd when one old member survives and stays declared', async () => {
+    const { 'old-1': _unused, ...lostMemberships } = memberships;
+    const { requestRestore, record } = setUp({
       withMember: ['cp-1'],
       running: ['cp-1'],
       unreachable: old,
       memberships: lostMemberships,
     });
-    await order(snapshotPath, ['old-2', 'old-3']);
+    await requestRestore(snapshotPath, ['old-2', 'old-3']);
     // The lost members no longer belong to any cluster. Their leftovers are cleaned up when their machines come back.
     expect(record()).toMatchObject({
       state: 'started',
@@ -205,12 +205,14 @@ describe('a restore onto new machines while the old machines don’t answer', ()
 describe('a restore is refused', () => {
   test('while a machine that was given up as lost is still declared: the error says what to do', async () => {
     const lost = ['cp-2', 'cp-3'];
-    await expect(setUp({ running: ['cp-1'], unreachable: lost }).order(snapshotPath, lost)).rejects.toMatchObject({
+    await expect(
+      setUp({ running: ['cp-1'], unreachable: lost }).requestRestore(snapshotPath, lost),
+    ).rejects.toMatchObject({
       complaint: { code: 'InvalidRequest', fix: expect.stringContaining('apply cluster.yaml --lost cp-2 cp-3') },
     });
   });
 
-  const observedWithout = (...unreachableNodes: string[]): EtcdObservation => {
+  const etcdWithUnreachable = (...unreachableNodes: string[]): EtcdObservation => {
     const { etcd } = converged(declare()).observation;
     if (etcd.state !== 'observed') throw new Error('expected etcd to be observed');
     for (const member of etcd.members) if (unreachableNodes.includes(member.node ?? '')) member.sync = 'unknown';
@@ -218,12 +220,16 @@ describe('a restore is refused', () => {
   };
 
   test('while the remaining members have a quorum: a single powered-off machine does not justify a restore', async () => {
-    const { order } = setUp({ etcd: observedWithout('cp-2'), running: ['cp-1', 'cp-3'], unreachable: ['cp-2'] });
-    await expect(order()).rejects.toThrow('the cluster is healthy: 2 of 3 voters are in sync');
+    const { requestRestore } = setUp({
+      etcd: etcdWithUnreachable('cp-2'),
+      running: ['cp-1', 'cp-3'],
+      unreachable: ['cp-2'],
+    });
+    await expect(requestRestore()).rejects.toThrow('the cluster is healthy: 2 of 3 voters are in sync');
   });
 
   test('while control planes are off: the error names all of them, and says how to continue without them', async () => {
-    await expect(setUp({ running: ['cp-1'], unreachable: ['cp-2', 'cp-3'] }).order()).rejects.toMatchObject({
+    await expect(setUp({ running: ['cp-1'], unreachable: ['cp-2', 'cp-3'] }).requestRestore()).rejects.toMatchObject({
       complaint: {
         message: expect.stringContaining('cp-2 is silent; cp-3 is silent'),
         fix: expect.stringMatching(
@@ -233,23 +239,23 @@ describe('a restore is refused', () => {
     });
   });
 
-  test('while members are running but this worker can’t reach them', async () => {
-    const { order } = setUp({ etcd: observedWithout('cp-2', 'cp-3'), running: ['cp-1', 'cp-2', 'cp-3'] });
-    await expect(order()).rejects.toThrow('is not restored');
+  test('while members are running but the Temporal worker can’t reach them', async () => {
+    const { requestRestore } = setUp({ etcd: etcdWithUnreachable('cp-2', 'cp-3'), running: ['cp-1', 'cp-2', 'cp-3'] });
+    await expect(requestRestore()).rejects.toThrow('is not restored');
   });
 
   test.each(['first-start', 'settled'] as const)(
     'while a quorum of voters is running and there is also a learner (%s)',
     async (state) => {
       const memberships = { 'cp-4': { ...settled('m-4'), state } };
-      const { order } = setUp({ running: ['cp-1', 'cp-2'], memberships });
-      await expect(order()).rejects.toThrow('is not restored');
+      const { requestRestore } = setUp({ running: ['cp-1', 'cp-2'], memberships });
+      await expect(requestRestore()).rejects.toThrow('is not restored');
     },
   );
 
   test('while a quorum is running on nodes that are leaving the cluster', async () => {
     const memberships = { 'old-1': settled('o-1'), 'old-2': settled('o-2'), 'old-3': settled('o-3') };
-    const { order } = setUp({ running: ['cp-1', 'old-1', 'old-2', 'old-3'], memberships });
-    await expect(order()).rejects.toThrow('is not restored');
+    const { requestRestore } = setUp({ running: ['cp-1', 'old-1', 'old-2', 'old-3'], memberships });
+    await expect(requestRestore()).rejects.toThrow('is not restored');
   });
 });

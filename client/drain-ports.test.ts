@@ -57,8 +57,8 @@ test('a drain continues under the new epoch when an operation begins in the mean
 
 const calls: string[] = [];
 vi.mock('../activities/credentials.ts', () => ({ ownCredentials: () => ({ kubernetes: async () => ({}) }) }));
-vi.mock('./earlier-steps.ts', () => ({ waitForStepsBeforePause: async () => calls.push('the last round is over') }));
-vi.mock('./commands/pause.ts', () => ({ notifyEntity: async () => calls.push('reconcile is woken') }));
+vi.mock('./earlier-steps.ts', () => ({ waitForStepsBeforePause: async () => calls.push('waited for running steps') }));
+vi.mock('./commands/pause.ts', () => ({ notifyEntity: async () => calls.push('entity notified') }));
 vi.mock('../activities/kubernetes/kubernetes.ts', () => ({
   createKubernetes: () => ({
     schedulability: async () => 'schedulable',
@@ -68,8 +68,8 @@ vi.mock('../activities/kubernetes/kubernetes.ts', () => ({
 }));
 
 /**
- * A session with a fake management etcd. If `because` is given, the node already has a lease with that reason.
- * `leases` are the node leases that other people hold.
+ * A session with a fake management etcd. A lease is the record of a paused node. If `because` is given, this person has already paused
+ * the node for that reason. `leases` are the leases that other people hold.
  */
 function sessionWith(because?: string, leases: Record<string, NodeLease> = {}): Session {
   const drains: Record<string, DrainRecord> = {};
@@ -80,22 +80,22 @@ function sessionWith(because?: string, leases: Record<string, NodeLease> = {}): 
         because,
         ...(!because && request),
       }),
-      release: async () => calls.push('released'),
+      release: async () => calls.push('lease released'),
     },
     records: {
       all: async () => ({ drains, leases }),
       ofNode: async (_cluster: string, node: string) => ({ drain: drains[node] }),
       putDrain: async (_cluster: string, node: string, drain: DrainRecord) => {
-        calls.push('on record');
+        calls.push('drain recorded');
         drains[node] = drain;
       },
-      removeDrain: async () => calls.push('off record'),
+      removeDrain: async () => calls.push('drain record removed'),
     },
   };
   return { store: () => store, vault: () => ({}) } as unknown as Session;
 }
 
-test('a drain is recorded before the node is cordoned, so that reconcile knows who cordoned the node even after a crash', async () => {
+test('a drain is recorded before the node is cordoned, so that operations know who cordoned it even after a crash', async () => {
   const ports = createDrainPorts(sessionWith(), declare());
   calls.length = 0;
   await ports.pauseNode('worker-1');
@@ -103,14 +103,14 @@ test('a drain is recorded before the node is cordoned, so that reconcile knows w
   await ports.uncordon('worker-1');
   await ports.resumeNode('worker-1');
   expect(calls).toEqual([
-    'the last round is over',
-    'on record',
+    'waited for running steps',
+    'drain recorded',
     'cordoned',
-    'on record',
+    'drain recorded',
     'uncordoned',
-    'off record',
-    'released',
-    'reconcile is woken',
+    'drain record removed',
+    'lease released',
+    'entity notified',
   ]);
 });
 

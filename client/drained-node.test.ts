@@ -18,9 +18,9 @@ async function runScenario({ observations, waitReasons = [], upgradeError, uncor
   const calls: string[] = [];
   const recordCall = (what: string) => async () => void calls.push(what);
   const ports: DrainPorts = {
-    pauseNode: recordCall('hold'),
-    resumeNode: recordCall('give back'),
-    whyNotDrain: async () => (calls.push('may it stop?'), waitReasons.shift()),
+    pauseNode: recordCall('pause'),
+    resumeNode: recordCall('resume'),
+    whyNotDrain: async () => (calls.push('check drain allowed'), waitReasons.shift()),
     evict: async () => (calls.push('evict'), [{ pod: 'default/web', because: 'its budget allows no disruption' }]),
     observe: async () => {
       const seen = (observations.length > 1 ? observations.shift() : observations[0]) ?? old;
@@ -37,7 +37,7 @@ async function runScenario({ observations, waitReasons = [], upgradeError, uncor
     if (upgradeError !== undefined) throw new Error(upgradeError);
   };
   const error = await drainAndUpgrade('w-1', upgrade, ports).catch((reason: unknown) => reason);
-  return { did: calls, error, remainingObservations: observations };
+  return { calls, error, remainingObservations: observations };
 }
 
 const apiUnavailable = new CkeError({
@@ -48,32 +48,32 @@ const apiUnavailable = new CkeError({
 
 test('a node is paused, drained, upgraded, Ready with the new runtime, uncordoned and resumed, in this order', async () => {
   const restarting: ObservedDrainNode = { ...upgraded, ready: 'false' };
-  const { did, error, remainingObservations } = await runScenario({
+  const { calls, error, remainingObservations } = await runScenario({
     observations: [old, old, apiUnavailable, restarting, upgraded],
     waitReasons: ['cp-2 is behind'],
   });
   expect(error).toBeUndefined();
-  const check = 'may it stop?';
-  expect(did).toEqual(['hold', check, check, 'evict', check, 'upgrade', 'uncordon', 'give back']);
+  const check = 'check drain allowed';
+  expect(calls).toEqual(['pause', check, check, 'evict', check, 'upgrade', 'uncordon', 'resume']);
   expect(remainingObservations, 'the node was observed until it was Ready with the new runtime').toEqual([upgraded]);
 });
 
 test('if a pod can’t be evicted, the runtime is not changed and the node is uncordoned', async () => {
-  const { did, error } = await runScenario({ observations: [{ ...old, pods: ['default/web'] }] });
-  expect(did).toEqual(['hold', 'may it stop?', 'evict', 'uncordon', 'give back']);
+  const { calls, error } = await runScenario({ observations: [{ ...old, pods: ['default/web'] }] });
+  expect(calls).toEqual(['pause', 'check drain allowed', 'evict', 'uncordon', 'resume']);
   expect(error).toMatchObject({
     message: 'w-1: 1 pod is left on it: default/web (its budget allows no disruption)',
   });
 });
 
 test('a failed upgrade leaves the node drained and paused, so no pod is scheduled onto a broken runtime', async () => {
-  const { did } = await runScenario({ observations: [old], upgradeError: 'no network' });
-  expect(did.slice(-2)).toEqual(['may it stop?', 'upgrade']);
+  const { calls } = await runScenario({ observations: [old], upgradeError: 'no network' });
+  expect(calls.slice(-2)).toEqual(['check drain allowed', 'upgrade']);
 });
 
 test('if no API server answers after a failed drain, the node is resumed and the drain’s error is shown', async () => {
   const uncordon = () => Promise.reject(apiUnavailable);
-  const { did, error } = await runScenario({ observations: [{ ...old, pods: ['default/web'] }], uncordon });
-  expect(did.at(-1)).toBe('give back');
+  const { calls, error } = await runScenario({ observations: [{ ...old, pods: ['default/web'] }], uncordon });
+  expect(calls.at(-1)).toBe('resume');
   expect(error).toMatchObject({ message: expect.stringContaining('1 pod is left on it') });
 });

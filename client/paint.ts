@@ -9,11 +9,11 @@ export type Paint = Readonly<Record<keyof typeof styles, (text: string) => strin
 
 const codes = [...new Set(Object.values(styles).flat())];
 
-/** The C1 control character with this index. C1 characters take up no space on a terminal, so they do not affect column widths. */
+/** The C1 control character (U+0080 to U+009F) with this index. C1 characters have no width, so they do not affect column widths. */
 const c1 = (index: number): string => String.fromCharCode(0x80 + index);
 
 /**
- * A colour is first written as a mark that begins with this random prefix. `colouredText` later replaces the marks with terminal codes.
+ * Colours are first written as placeholders (marks) that begin with this random prefix. `colouredText` turns marks into terminal codes.
  * Only this process knows the prefix, so untrusted text can't forge a mark. Terminal codes in untrusted text are always escaped.
  */
 const markPrefix = Array.from({ length: 12 }, () => c1(randomInt(32))).join('');

@@ -39,7 +39,10 @@ export async function ensureSchedules(client: Client, declaration: Declaration):
   await ensureDrillSchedule(client, declaration);
 }
 
-/** Creates the schedule for the daily maintenance in Vault. An existing schedule is left unchanged, to keep manual edits. */
+/**
+ * Creates the schedule for the daily Vault maintenance, and returns `made`. If the schedule exists, returns `there` and leaves it
+ * unchanged, to keep manual edits.
+ */
 export async function ensureVaultSchedule(client: Client, cluster: string): Promise<'made' | 'there'> {
   return createIfMissing(client, {
     cluster,

@@ -13,7 +13,7 @@ import { explainFailure } from './failure.ts';
 import { connectTemporal } from './temporal.ts';
 import { openTunnel } from './tunnel.ts';
 
-/** A fake ssh that forwards ports on the local machine. It refuses every user but alice, and never logs in to the host `hangs`. */
+/** A fake ssh that forwards ports on the local machine. It accepts only the user alice. A login to the host `hangs` never finishes. */
 const fakeSsh = `#!${execPath}
 const { connect, createServer } = require('node:net');
 const { pipeline } = require('node:stream');

@@ -7,8 +7,8 @@ import { freshPartialPath } from './state.ts';
 import type { LabPaths } from './state.ts';
 
 /**
- * Returns the path of the image store on the lab's own file system. The nodes share the store's layers through hard links, which can't
- * cross file systems. A store on another file system is copied once, to `.images` beside the labs.
+ * Returns a path to the image store that is on the same file system as the lab's directory. The nodes share the store's layers through
+ * hard links, which can't cross file systems. A store on another file system is copied once, to `.images` next to the lab's directory.
  */
 export async function linkableStore(store: string, { directory }: LabPaths): Promise<string> {
   if (statSync(store).dev === statSync(directory).dev) return store;

@@ -4,7 +4,7 @@ import { runningProcess } from './processes.ts';
 import { serverNames } from './servers/server.ts';
 import { workerNames } from './workers.ts';
 
-/** One line per server, node and worker of a lab: what runs, and where. */
+/** A table of a lab's servers (Temporal, Vault, etcd), nodes and Temporal workers, with each one's state, pid, and address or log file. */
 export async function statusText(lab: Lab): Promise<string> {
   const { ports, subnet, bridge } = lab.record();
   const where = {

@@ -7,16 +7,16 @@ import { generalActivities, onWatchingWorker, shareActivities } from './proxies.
 /** Number of shares that are observed in parallel. A share is a subset of the worker nodes of a large cluster. */
 const parallelShares = 5;
 
-/** If the Temporal worker that watches the cluster fails to pick up a task, observations go to any worker for this long. */
+/** If the Temporal worker that watches the cluster fails to pick up a task, any Temporal worker may observe the cluster for this long. */
 const anyWorkerFallbackMs = 60_000;
 
 /**
  * Creates the function that an operation calls to observe its cluster and plan a round. `shares` is the number of subsets into which the
- * nodes are split. It comes from the previous decision, and is undefined for a small cluster.
+ * nodes are split. The previous round's `Decision` provides that number; it is undefined for a small cluster.
  *
- * For a large cluster, the Temporal worker that watches the cluster's events makes the decision, because only that worker knows which
+ * For a large cluster, the Temporal worker that watches the cluster's events plans the round, because only that worker knows which
  * nodes have not changed. When all nodes must be observed, the Temporal workers split the job: each observes some shares and returns a
- * digest for each node. The deciding worker then queries only the nodes whose digests differ from the digests it already has.
+ * digest of each node's state. The watching worker then queries only the nodes whose digests differ from those in its cache.
  */
 export function createRoundPlanner(): (round: Round, shares: number | undefined) => Promise<Decision> {
   let useAnyWorkerUntil = 0;
@@ -34,8 +34,8 @@ export function createRoundPlanner(): (round: Round, shares: number | undefined)
 }
 
 /**
- * Returns the digests of the nodes. If observing a share fails, its digests are missing, and the deciding worker queries those nodes
- * itself.
+ * Returns the digests of the nodes. If observing a share fails, its digests are missing, and the Temporal worker that plans the round
+ * queries those nodes itself.
  */
 async function observeShares({ cluster, requestedBy = 'nobody' }: Round, shares: number): Promise<string[]> {
   const inputs = Array.from({ length: shares }, (_, share) => ({ cluster, requestedBy, share, shares }));

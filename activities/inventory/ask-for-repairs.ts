@@ -5,8 +5,9 @@ import type { RepairOrder } from '../contracts/campaigns.ts';
 import type { Store } from '../store/store.ts';
 
 /**
- * Adds broken machines to the repair queue. If they don't all fit, adds none and returns the excess in `asked.tooMany`.
- * `orders` has one repair order per added machine. An order uses the machine's node name, or its address if it is not a node.
+ * Adds broken machines to the repair queue. If the queue would exceed `maximum_repair_queue_entries`, adds no machine, and
+ * `asked.tooMany` is the number of entries over the limit.
+ * `orders` has one repair order per added machine. An order names the machine by its node name, or by its address if it is not a node.
  * Returns undefined if no machine needs to be added.
  */
 export async function queueRepairs(
@@ -17,11 +18,11 @@ export async function queueRepairs(
   const maxEntries = declaration.constraints.maximum_repair_queue_entries;
   if (maxEntries === 0) return undefined;
   const { nodes = {}, reboots = {} } = await store.records.all(cluster);
-  const names = new Map(Object.entries(nodes).map(([name, { address }]) => [address, name]));
+  const nodeNameByAddress = new Map(Object.entries(nodes).map(([name, { address }]) => [address, name]));
   const wanted = wantedRepairs({
     machines,
     declaration,
-    nodes: new Set(names.keys()),
+    nodes: new Set(nodeNameByAddress.keys()),
     rebooting: new Set(
       Object.entries(reboots).flatMap(([node, { begun }]) => (begun ? (nodes[node]?.address ?? []) : [])),
     ),
@@ -31,7 +32,7 @@ export async function queueRepairs(
   const orders = wanted
     .filter(({ address }) => queued.added.includes(address))
     .map(({ address, operation, machineType, by }) => {
-      const machine = names.get(address) ?? address;
+      const machine = nodeNameByAddress.get(address) ?? address;
       return { cluster, machine, operation, machineType, by };
     });
   return { asked: queued, orders };

@@ -2,8 +2,8 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, request, type AgentOptions, type RequestOptions } from 'node:https';
 
 /**
- * kube-apiserver closes a connection after 90 s without a request, so we close idle connections slightly earlier. They still last until
- * the next periodic reconcile, which runs every 60 s by default.
+ * kube-apiserver closes a connection after 90 s without a request, so we close idle connections slightly earlier. A connection still
+ * stays open from one periodic reconcile to the next (60 s by default).
  */
 const idleMilliseconds = 85_000;
 

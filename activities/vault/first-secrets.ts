@@ -18,7 +18,7 @@ function secretLocation({ client, token, cluster }: SecretCall, name: SecretName
   return { client, token, path: secretPath(cluster, name) };
 }
 
-/** Replaces a secret with `next(present value)`, by check-and-set. Returns `kept` if nothing had to be written. */
+/** Replaces a secret with `next(current value)`, by check-and-set. Returns `kept` if nothing had to be written. */
 export async function updateSecret<T extends Secret>(call: SecretCall, { name, ...update }: SecretUpdate<T>) {
   return (await updateValue({ ...secretLocation(call, name), ...update })).done;
 }
@@ -56,7 +56,7 @@ function newEncryptionSecret(): z.infer<typeof encryptionSecret> {
   return { provider: 'secretbox', keys: [{ name: 'key-1', secret: randomBytes(32).toString('base64') }] };
 }
 
-/** Adds SSH keys to the stored keys. `keys` is indexed by node address or `default`. */
+/** Adds SSH private keys to those in Vault. `keys` maps a node's address, or the word `default`, to a private key. */
 export async function storeSshKeys(call: SecretCall, keys: Record<string, string>): Promise<string[]> {
   if (Object.keys(keys).length === 0) return [];
   const next = async (present: Record<string, string> = {}) => ({ ...present, ...keys });

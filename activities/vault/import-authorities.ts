@@ -17,7 +17,7 @@ const ignoredAnswer = z.unknown();
 /** Seconds to wait for Vault to move a mount. */
 const moveTimeoutSeconds = 60;
 
-/** Vault name for an imported CA's issuer and key. A cluster that was not imported uses the same name for its first issuer. */
+/** The name that an imported CA's issuer and key get in Vault. A cluster that was not imported has the same name for its first issuer. */
 const issuerName = 'root-1';
 
 const ckeMount = (authority: Authority): string => `cke/ca-${authority}`;
@@ -64,8 +64,8 @@ export async function moveAuthority(call: OperatorCall, authority: Authority): P
 }
 
 /**
- * Deletes CKE's PKI roles, because they allow certificates for any name. Then names the CA and its key `root-1`. A CA that already has a
- * name was adopted earlier, and is skipped.
+ * Deletes the PKI roles that Cybozu's CKE created, because they allow certificates for any host or user. Then names the CA's issuer and
+ * key `root-1`. Does nothing if the issuer already has a name, because that means that this function has run before.
  */
 export async function adoptAuthority({ client, token, cluster }: OperatorCall, authority: Authority): Promise<void> {
   const mount = authorityMount(cluster, authority);

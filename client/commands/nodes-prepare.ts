@@ -54,14 +54,14 @@ interface PrepareInput {
 }
 
 async function prepare(session: Session, { given, names, options }: PrepareInput): Promise<ExitCode> {
-  const sshKey = sshKeyPort(session, options);
+  const privateKey = privateKeyGetter(session, options);
   const { declaration } = await validateDeclarationFile(session, given);
   const chosen = names.length === 0 ? declaration.nodes.map(({ name }) => name) : [...new Set(names)];
   for (const name of chosen) declaredNode(declaration, name);
   // Loaded here, because the SSH and Docker libraries would delay every other command by a third of a second.
   const { sshPreparePorts } = await import('../ssh-prepare-ports.ts');
   const sshPorts = sshPreparePorts(declaration, {
-    privateKey: sshKey,
+    privateKey,
     hostKeys: session.store().hostKeys,
     demands: options.upgradeRuntime ? { oldRuntime: 'refused' } : {},
   });
@@ -93,19 +93,19 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   return prepared.every(({ state }) => state === 'ready') ? exitCodes.ok : exitCodes.attention;
 }
 
-/** Imports `drain-ports.ts` on demand, because other commands don't call API servers. */
+/** Imports `drain-ports.ts` on demand, because only a drain needs the Kubernetes client. */
 async function drainPorts(session: Session, cluster: string): Promise<Omit<DrainPorts, 'tell'>> {
   const { createDrainPorts } = await import('../drain-ports.ts');
   return createDrainPorts(session, await acceptedDeclaration(session, cluster));
 }
 
-function sshKeyPort(session: Session, { sshKey }: PrepareOptions): ConnectionPorts['privateKey'] {
+function privateKeyGetter(session: Session, { sshKey }: PrepareOptions): ConnectionPorts['privateKey'] {
   if (sshKey === undefined) return (cluster, address) => session.vault().sshPrivateKey({ cluster, address });
   const key = readPrivateKeyFile(sshKey);
   return () => Promise.resolve(key);
 }
 
-/** A prepared node. `hostKey` is the stored host key of the node, and is set only if `cluster.yaml` declares no key for it. */
+/** A prepared node. `hostKey` is the node's host key as stored in the management etcd. It is set only if `cluster.yaml` lacks the key. */
 export type NodeWithHostKey = PreparedNode & { hostKey?: string };
 
 const withHostKey = (one: PreparedNode, hostKey: string | undefined): NodeWithHostKey =>

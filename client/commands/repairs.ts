@@ -41,8 +41,8 @@ export async function cancelRepairs(session: Session, names: string[], options: 
   for (const name of names) {
     const address = machineAddress(declaration, name);
     const handle = client.workflow.getHandle(repairWorkflowId(cluster, machineName(declaration, address)));
-    // Cancel the stored repair before its workflow. A cancelled workflow also cancels the stored repair, so in the opposite order this
-    // command could find the repair already cancelled, and would report that it was not queued.
+    // Cancel the queue entry first, then the workflow. A cancelled workflow cancels the entry too. In the opposite order, this command
+    // could find the entry already cancelled, and would wrongly report that the machine was not queued.
     const cancelledRepair = await session.store().repairs.cancel(cluster, address, by);
     await handle.cancel().catch(ignoreWorkflowNotFound);
     if (cancelledRepair !== undefined) cancelled.push(name);
@@ -92,7 +92,7 @@ function repairsText(repairs: RepairView[], now: number): string {
 interface AwaitedRepairs {
   cluster: string;
   machines: string[];
-  /** The repair queue before the request. Repairs that had already finished by then are ignored. */
+  /** The repair queue as it was before these repairs were requested. Repairs that had already finished by then are ignored. */
   before: RepairView[];
 }
 

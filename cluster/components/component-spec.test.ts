@@ -47,14 +47,14 @@ describe('what a node runs', () => {
   test.each([
     ['a control plane: everything', declare(), 0, components],
     [
-      'a control plane without the provider kms: everything but vault-kms',
+      'a control plane without the kms encryption provider: everything but vault-kms',
       accepted(document()),
       0,
       components.filter((one) => one !== 'vault-kms'),
     ],
-    ['a worker: proxy to the API, kubelet, kube-proxy', declare(), 1, ['rivers', 'kubelet', 'kube-proxy']],
-    ['a worker without kube-proxy', withoutKubeProxy, 1, ['rivers', 'kubelet']],
-    ['a worker with the proxy to etcd', withEtcdRiversOnWorkers, 1, ['rivers', 'etcd-rivers', 'kubelet', 'kube-proxy']],
+    ['a worker node: rivers, kubelet, kube-proxy', declare(), 1, ['rivers', 'kubelet', 'kube-proxy']],
+    ['a worker node without kube-proxy', withoutKubeProxy, 1, ['rivers', 'kubelet']],
+    ['a worker node with etcd-rivers', withEtcdRiversOnWorkers, 1, ['rivers', 'etcd-rivers', 'kubelet', 'kube-proxy']],
   ])('%s', (_, declaration, index, expected) => {
     const node = declaration.nodes[index];
     expect(node && componentsOf(declaration, node)).toEqual(expected);
@@ -102,7 +102,7 @@ describe('every component', () => {
     expect(kinds.filter((kind, index) => kinds.indexOf(kind) !== index)).toEqual([]);
   });
 
-  test('only kube-proxy has a writable root filesystem; the spec labels of other components omit root_filesystem', () => {
+  test('only kube-proxy has a writable root filesystem; the specs of other components omit root_filesystem', () => {
     const mentioning = all.filter((one) => specText(one).includes('root_filesystem'));
     expect(mentioning.map(({ component }) => component)).toEqual(['kube-proxy']);
   });
@@ -121,7 +121,7 @@ describe('what the user adds', () => {
     expect(command.indexOf('--v=4')).toBeGreaterThan(command.indexOf('--tls-min-version=VersionTLS12'));
   });
 
-  test.each(components)('%s: arguments, binds and variables are in its container', (component) => {
+  test.each(components)('%s: the container gets extra_args, extra_binds and extra_env', (component) => {
     const isProxy = component === 'rivers' || component === 'etcd-rivers';
     const args = isProxy ? '' : 'extra_args: ["--v=7"], ';
     const binds =

@@ -13,11 +13,11 @@ import { whyNotRepairControlPlane } from './repaired-control-plane.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 /**
- * Seconds between two health checks of a machine. `watched` applies during the watch period that follows a repair command, and `waiting`
- * otherwise. Both intervals exceed the 25 s after which a reconcile operation without steps ends. So the operation ends between two
- * checks, and an hour of health checks does not block other work on the cluster.
+ * Seconds between two health checks of a machine, before and after the current repair step's command has begun. A reconcile operation
+ * ends when it has had no step to run for 25 s. Both intervals are longer than that, so the operation ends between two checks, and an
+ * hour of health checks does not block other work on the cluster.
  */
-const checkIntervalSeconds = { watched: 30, waiting: 60 };
+const checkIntervalSeconds = { beforeCommand: 60, afterCommand: 30 };
 
 type PartialContribution = Partial<Contribution> & { notes?: string[] };
 
@@ -31,7 +31,7 @@ interface WantedRepair {
 /**
  * Plans the repairs that people or a machine inventory requested. A repair begins with a health check. While the machine is
  * unhealthy, the `repair_steps` of the requested repair operation run one after the other. The node is drained before each repair step
- * that has `need_drain`. `otherSteps` are the steps of all other rules.
+ * that has `need_drain`. `otherSteps` are the plan's steps that are not for repairs.
  */
 export function repairs(facts: Facts, otherSteps: readonly Step[]): Contribution & { notes: string[] } {
   const { declaration, observation } = facts;
@@ -62,7 +62,7 @@ export function repairs(facts: Facts, otherSteps: readonly Step[]): Contribution
 
 /**
  * Selects the machines whose repair begins now. At most `max_concurrent_repairs` repairs run at once, and a control plane is not selected
- * while the cluster needs it. A machine that has to wait does not block the others.
+ * if etcd's quorum or the API depends on it. A machine that has to wait does not block the others.
  */
 function nextRepairs(facts: Facts, requests: WantedRepair[]): WantedRepair[] {
   const { declaration, observation } = facts;
@@ -84,7 +84,7 @@ function nextRepairs(facts: Facts, requests: WantedRepair[]): WantedRepair[] {
 /** Why the repair of this machine has to wait now, regardless of its next step. */
 function whyRepairMustWait(facts: Facts, machine: string, record: RepairRecord): string | undefined {
   const reboot = rebootStage(facts, machine);
-  // A drain for a reboot blocks only a repair that has not begun. Once the repair has begun, the drain belongs to the repair.
+  // A drain for a reboot blocks only a repair that has not begun. Once the repair has begun, a drain of the node counts as the repair's.
   if (reboot === 'rebooting' || (reboot === 'draining' && !hasTurn(record))) return `${machine} is being rebooted`;
   return isControlPlane(facts.declaration, machine) ? whyNotRepairControlPlane(facts, machine) : undefined;
 }
@@ -123,7 +123,10 @@ const reasonOf = ({ record, operation }: WantedRepair): string =>
 /** Whether the health check has to run again before anything else. */
 function isHealthCheckDue({ command, unhealthyAt }: RepairRecord, at: string): boolean {
   if (unhealthyAt === undefined || (command?.endedAt !== undefined && unhealthyAt < command.endedAt)) return true;
-  return secondsBetween(unhealthyAt, at) >= (command ? checkIntervalSeconds.watched : checkIntervalSeconds.waiting);
+  return (
+    secondsBetween(unhealthyAt, at) >=
+    (command ? checkIntervalSeconds.afterCommand : checkIntervalSeconds.beforeCommand)
+  );
 }
 
 /** Plans the drain before the next repair command. Returns undefined if the command needs no drain or nothing is left to drain. */
@@ -134,7 +137,7 @@ function drainFirst(facts: Facts, repair: WantedRepair, whyNot: string | undefin
     return undefined;
   if (observation.kubernetes.state !== 'observed') return waitFor(machine, kubernetesUnobservedReason);
   const live = kubernetesNode(observation, machine);
-  // If a node has been down for a long time, its pods never terminate, so the repair does not wait for them.
+  // Skip the drain if the node's machine is unreachable or its kubelet has long been down: the evicted pods would never terminate.
   if (live === undefined || !mayBeDrained(observation, live, observation.nodes[machine])) return undefined;
   const hasDrainBegun = observation.records.drains?.[machine] !== undefined;
   if (whyNot !== undefined && !hasDrainBegun) return waitFor(machine, whyNot);

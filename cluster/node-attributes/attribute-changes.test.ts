@@ -55,7 +55,7 @@ const cases: Record<string, Row> = {
     because: 'what we own is to be recorded',
     labels: {},
   },
-  'an undeclared label with one of CKE’s keys is removed, even if it is not recorded as ours': {
+  'an undeclared cke.cybozu.com label is removed, even if it is not recorded as ours': {
     live: { labels: { 'cke.cybozu.com/rack': '3', 'cke.cybozu.com/master': 'true' } },
     because: 'label cke.cybozu.com/rack removed, label cke.cybozu.com/master removed',
     labels: { 'cke.cybozu.com/rack': null, 'cke.cybozu.com/master': null },
@@ -99,7 +99,7 @@ const cases: Record<string, Row> = {
     because: 'taint cke.cybozu.com/master:PreferNoSchedule removed',
     taints: [],
   },
-  'a worker is not tainted as a control plane': { taintControlPlane: true, because: undefined },
+  'a worker node does not get the control plane taint': { taintControlPlane: true, because: undefined },
 };
 
 describe('changes to a node’s labels and taints', () => {

@@ -28,7 +28,7 @@ export interface SelectorlessService {
 
 const managedBy = 'cke.cybozu.com';
 
-/** The EndpointSlice of a Service without a selector, which kube-proxy and cluster DNS read. */
+/** Builds the EndpointSlice for a Service without a selector. kube-proxy and cluster DNS read the EndpointSlice. */
 export function endpointSlice(
   { namespace, name, port }: SelectorlessService,
   { ready, notReady, draining = [] }: Endpoints,

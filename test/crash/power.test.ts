@@ -10,7 +10,7 @@ import { scenarioTimeoutSeconds, expectSurvivesEachDeath, untilSettled } from '.
 
 const waitOptions = { seconds: scenarioTimeoutSeconds, everyMilliseconds: 500 };
 
-describe('a control plane loses power while another is being replaced, and the worker dies', () => {
+describe('a control plane loses power while another is being replaced, and the Temporal worker is killed', () => {
   beforeAll(ensureCluster);
 
   test('at every activity boundary: no member is removed until the powered-off node is back, then the replacement completes', async () =>
@@ -24,7 +24,7 @@ describe('a control plane loses power while another is being replaced, and the w
 async function powerLossScenario() {
   const { outgoing, remaining, incoming } = await pickReplacementNodes();
   const [victim = ''] = remaining;
-  return async (load: DowntimeExcuses) => {
+  return async (excuses: DowntimeExcuses) => {
     const replacing = replaceDespiteDeaths(outgoing, incoming);
     replacing.catch(() => undefined);
     await until(
@@ -32,7 +32,7 @@ async function powerLossScenario() {
       async () => (await memberNames()).find((name) => name.startsWith(incoming)),
       waitOptions,
     );
-    load.excuse(victim);
+    excuses.excuse(victim);
     await lab.node(victim).powerOff();
     await until('status reports the powered-off node', () => reportsNodeBlocker(victim), waitOptions);
     const nodes = (await memberNames()).map((name) => name.split(' ')[0]);
@@ -40,6 +40,6 @@ async function powerLossScenario() {
     await lab.node(victim).powerOn();
     await replacing;
     await untilSettled([...remaining, incoming], [outgoing]);
-    load.readmit(victim);
+    excuses.readmit(victim);
   };
 }

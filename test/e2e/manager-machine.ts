@@ -84,7 +84,7 @@ export async function installManager(manager: ManagerMachine): Promise<VaultKeys
   return keys;
 }
 
-/** Reads the Vault keys that `installManager` saved, possibly in an earlier run that kept its lab. */
+/** Reads the Vault keys that `installManager` saved, possibly in an earlier test run whose lab was not deleted. */
 export async function vaultKeys(manager: ManagerMachine): Promise<VaultKeys> {
   const initOutput = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(await manager.run('cat ~/vault.json'));
   return { unsealKey: initOutput.unseal_keys_b64[0] ?? '', rootToken: initOutput.root_token };
@@ -104,7 +104,7 @@ rm -f id_ed25519
 cke-client apply cluster.yaml`);
 }
 
-/** Writes cluster.yaml, with a change, into the checkout. */
+/** Writes a cluster.yaml for the lab's control planes into the checkout. `change` can edit the document before it is written. */
 export async function declare(manager: ManagerMachine, change: (document: Document) => void = () => undefined) {
   const names = lab.nodes().flatMap(({ name }) => (name.startsWith('cp-') ? [name] : []));
   const file = writeDeclaration(change, names);

@@ -69,21 +69,21 @@ export async function createSecrets(count: number): Promise<void> {
     body: { metadata: { name: namespace } },
   });
   const queue = Array.from({ length: count }, (_, index) => index);
-  const drainQueue = async () => {
+  const createQueuedSecrets = async () => {
     for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
       const body = { metadata: { name: nameOf(next) }, data: dataOf(`first of ${next}`) };
       await sendToApiServer({ node: 'cp-1', method: 'POST', path, body });
     }
   };
-  await Promise.all(Array.from({ length: 8 }, drainQueue));
+  await Promise.all(Array.from({ length: 8 }, createQueuedSecrets));
 }
 
 export interface SecretTrafficLog {
   /** Number of successful reads, by node name. */
   samples: Record<string, number>;
-  /** The error messages of API servers that could not read a Secret. */
+  /** The error messages of API servers that could not decrypt a Secret. */
   unreadable: string[];
-  /** The last value of each Secret that an API server has accepted. */
+  /** The last successfully written value of each Secret, by the Secret's index. */
   written: Map<number, string>;
 }
 

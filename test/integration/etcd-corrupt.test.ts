@@ -10,7 +10,7 @@ const corruptAlarm: number = 2;
 
 let etcd: TestEtcd;
 let clusters: EtcdClusters;
-// Started for each attempt, so that a retry also begins with a healthy cluster.
+// A new etcd is started for each attempt, so that a retry of the test also begins with a healthy cluster.
 beforeEach(async () => {
   etcd = await startTestEtcd(3);
   clusters = createEtcdClusters({ timeoutMs: 1_500 });
@@ -30,15 +30,15 @@ test('only the corrupt member is unsynced; it is removed only with cause "corrup
   await expect
     .poll(async () => (await members()).map(({ sync }) => sync), { timeout: 20_000 })
     .not.toContain('unknown');
-  const bad = (await members()).find(({ leader }) => leader === 'follower');
-  const { clientUrl } = etcd.members.find(({ name }) => name !== bad?.node) ?? etcd.member('m1');
+  const corruptMember = (await members()).find(({ leader }) => leader === 'follower');
+  const { clientUrl } = etcd.members.find(({ name }) => name !== corruptMember?.node) ?? etcd.member('m1');
   const client = openEtcdClient({ endpoint: clientUrl, credentials: etcd.credentials, timeoutMs: 2_000 });
-  const alarm = { memberID: bad?.id ?? '', alarm: corruptAlarm };
+  const alarm = { memberID: corruptMember?.id ?? '', alarm: corruptAlarm };
   await client.maintenance.alarm({ action: 'Activate', ...alarm });
   await expect(client.put('a').value('b').exec()).rejects.toThrow('corrupt');
 
   const seen = await members();
-  const { id = '', alarms = [] } = seen.find(({ node }) => node === bad?.node) ?? {};
+  const { id = '', alarms = [] } = seen.find(({ node }) => node === corruptMember?.node) ?? {};
   expect(seen.map(({ sync }) => sync).toSorted()).toEqual(['synced', 'synced', 'unsynced']);
   const removal = { ...etcdTargetOf(etcd), memberId: id, failedSeconds: 20, graceSeconds: 10 };
   await expect(clusters.removeFailedVoter({ ...removal, cause: 'not-declared' })).rejects.toThrow('are corrupt');

@@ -12,7 +12,7 @@ import { moduleSources, unpackPackages } from './sources.ts';
 
 export const crioSocket = '/var/run/crio/crio.sock';
 
-/** The programs' directory on a node. It is under /var/lib, which is backed by a directory of the host. */
+/** Where a node finds CRI-O's binaries. A lab node's /var/lib is a directory on the host, so the host can copy files into it. */
 const programsDirectoryOnNode = '/var/lib/crio-programs';
 
 /** Collects CRI-O and its helpers in one directory: `crio` and `pinns` from CRI-O's Go module, `conmon` and its library from Debian. */
@@ -63,7 +63,7 @@ mkdir -p /var/lib/containers
 
 const runtimeWrapperPath = '/usr/local/sbin/runc-crio';
 
-/** Removes the huge page limits that CRI-O sets whenever the kernel supports huge pages. A lab node has no cgroup hierarchy for them. */
+/** A runc wrapper that removes huge page limits. CRI-O sets them if the kernel has huge pages, but a lab node has no hugetlb cgroup. */
 const runtimeWrapper = `#!/bin/sh
 previous=
 for argument in "$@"; do

@@ -43,7 +43,7 @@ export async function startMachines(images?: ImageChoice): Promise<() => Promise
   return stopDns;
 }
 
-/** Adds a machine and installs the checkout on it. Copies from `imageSource` the published images that are mentioned in `files`. */
+/** Adds a machine and installs the checkout on it. The manager images that `files` mention are copied from `imageSource`. */
 export async function addMachine(name: string, imageSource: LabNode, files = [composeFile]): Promise<LabNode> {
   const machine = await lab.addNode(name, asInstalled);
   const fileContents = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
@@ -180,13 +180,13 @@ export async function sendDeclaration(machine: LabNode, file: string): Promise<v
 
 const hasContainers = async (name: string) => (await lab.node(name).exec(['docker', 'ps', '--quiet'])) !== '';
 
-/** The server that is the cluster's worker node, and the one that is free. */
+/** Returns the names of two machines: the cluster's current worker node, and the spare. */
 export async function workerAndSpare(): Promise<[worker: string, spare: string]> {
   return (await hasContainers('worker-1')) ? ['worker-1', 'worker-2'] : ['worker-2', 'worker-1'];
 }
 
 /**
- * Replaces the worker node with the free server, and runs `event` as soon as that server has a container.
+ * Replaces the worker node with the spare machine, and runs `event` as soon as that machine has a container.
  * Returns the output of `replace`.
  */
 export async function replaceWorkerDuring(clientMachine: LabNode, event: () => Promise<void>): Promise<string> {

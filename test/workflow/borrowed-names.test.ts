@@ -30,7 +30,8 @@ import { nothingToDo, scriptActivities } from './script.ts';
 import { withTestCluster } from './test-cluster.ts';
 
 // These tests reach the manager's servers the way a logged-in person does: etcd has authentication on, and Temporal is behind its gateway.
-// The cluster is named `cke`: the test worker polls the task queue named after the cluster, and cke-client uses the task queue `cke`.
+// cke-client always uses the task queue `cke`, but the test's Temporal worker polls a task queue that has the cluster's name.
+// So the cluster is named `cke`.
 
 let etcd: TestEtcd;
 let store: Store;
@@ -97,7 +98,7 @@ test('an operator can’t have a change approved in the name of somebody else', 
     const text = document({ name: `name: ${cluster}` });
     const putOptions = { kubernetesVersion: '1.37.3', defaults: 1, by: 'anna' };
 
-    // Otto tries to write as Anna: first directly to the management etcd, then through the worker.
+    // Otto tries to write as Anna: first directly to the management etcd, then through the Temporal worker.
     await expect(otto.direct.declarations.put(cluster, text, putOptions)).rejects.toThrow(
       'does not let otto change this',
     );

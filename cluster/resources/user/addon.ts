@@ -4,8 +4,8 @@ import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
 /**
- * Annotation on every object of an add-on; its value is the add-on's name. If a person defines an object with this annotation, the
- * annotation is removed. Otherwise the object would be deleted together with the add-on.
+ * Annotation on every object of an add-on; its value is the add-on's name. The annotation is stripped from objects that a person
+ * defines, so that they are not deleted together with the add-on.
  */
 export const addonAnnotation = 'cke.cybozu.com/addon';
 

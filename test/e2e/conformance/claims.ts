@@ -10,7 +10,7 @@ const smallStorageRequest = { requests: { storage: '1Mi' } };
 
 export const claims: Check[] = [
   {
-    what: 'a PersistentVolumeClaim binds to a matching volume, is not deleted while in use, and then releases the volume',
+    what: 'a PersistentVolumeClaim binds to a matching volume, is not deleted while in use, and releases the volume once its pod is gone',
     run: async (ns) => {
       const name = ns.uniqueName('volume');
       const hostPath = { path: `/tmp/${ns.namespace}`, type: 'DirectoryOrCreate' };
@@ -23,8 +23,8 @@ export const claims: Check[] = [
       });
       await ns.untilIs('PersistentVolumeClaim', 'claim', 'Bound', ({ status }) => status?.phase === 'Bound');
       const volumes = [{ name: 'disk', persistentVolumeClaim: { claimName: 'claim' } }];
-      const mounted = sleepContainer({ volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
-      await startPod(ns, 'user', pod([mounted], { volumes }));
+      const container = sleepContainer({ volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
+      await startPod(ns, 'user', pod([container], { volumes }));
       await ns.create('PersistentVolumeClaim', 'unused', { spec: { ...commonSpec, resources: smallStorageRequest } });
       for (const claim of ['claim', 'unused']) await ns.remove('PersistentVolumeClaim', claim);
       // Once the unused claim is gone, the controller has also processed the other claim, which was deleted first.
@@ -59,8 +59,8 @@ export const claims: Check[] = [
       });
       expect((await ns.read('PersistentVolumeClaim', 'claim')).status?.phase).toBe('Pending');
       const volumes = [{ name: 'disk', persistentVolumeClaim: { claimName: 'claim' } }];
-      const mounted = sleepContainer({ volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
-      const userPod = await startPod(ns, 'user', pod([mounted], { volumes }));
+      const container = sleepContainer({ volumeMounts: [{ name: 'disk', mountPath: '/disk' }] });
+      const userPod = await startPod(ns, 'user', pod([container], { volumes }));
       expect(userPod.spec?.nodeName).toBe(node);
     },
   },

@@ -3,8 +3,8 @@ import type { EtcdState } from './etcd-states.ts';
 import type { MembershipCall } from './membership-calls.ts';
 
 /**
- * A second, purely arithmetic implementation of the membership rules (I-01 to I-18, table T1). Returns the id of the first rule that
- * is broken by sending `call` to `receiver` in `state`, or undefined if the call is safe.
+ * An independent implementation of the etcd membership rules (docs/rules.md: I-01 to I-18, table T1), for checking the real code.
+ * Returns the id of the first rule that is broken by sending `call` to the member with the id `receiver`, or undefined if the call is safe.
  */
 export function ruleBrokenBy(call: MembershipCall, state: EtcdState, receiver: string): string | undefined {
   const { members } = state.etcd;
@@ -57,8 +57,8 @@ function brokenByPromotion(
     receiver,
   }: { subject: EtcdMember; receiver: string } & Record<'voters' | 'members', EtcdMember[]>,
 ) {
-  const behind = 50_000 - Number(subject.appliedIndex);
-  if (subject.role === 'voter' || subject.name === '' || behind > 1000) return 'I-07';
+  const entriesBehind = 50_000 - Number(subject.appliedIndex);
+  if (subject.role === 'voter' || subject.name === '' || entriesBehind > 1000) return 'I-07';
   if (directory !== 'matches' || caughtUpSeconds < 2) return 'I-07';
   if (voters.length > 1 && countInSync(voters) < majority(voters.length + 1)) return 'I-02';
   if (members.find(({ id }) => id === receiver)?.leader !== 'leader') return 'I-17';
