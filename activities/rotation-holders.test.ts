@@ -20,13 +20,13 @@ function portsWith(issuers: string[], authorityBundle: () => Promise<string>) {
 
 const serverError = () => Promise.reject(new CkeError({ code: 'VaultFailed', message: 'HTTP 500', remedy: 'retry' }));
 
-test('the old client CA is unpublished while Vault still has its issuer', async () => {
+test('the old client CA is removed from Kubernetes if Vault still has its issuer', async () => {
   const { ports, unpublishClientCa } = portsWith(['root-2', 'root-1'], async () => 'old CA');
   await unpublishOldClientCa(ports, input);
   expect(unpublishClientCa).toHaveBeenCalledWith(expect.objectContaining({ certificate: 'old CA' }));
 });
 
-test('nothing is unpublished once the old issuer is deleted', async () => {
+test('nothing is removed from Kubernetes if the old issuer is already deleted', async () => {
   const { ports, unpublishClientCa } = portsWith(['root-2'], serverError);
   await unpublishOldClientCa(ports, input);
   expect(unpublishClientCa).not.toHaveBeenCalled();

@@ -17,7 +17,7 @@ const upgrade: PendingApproval = {
 };
 const other = { ...upgrade, fingerprint: '3f9c2a71ffffffffffff' };
 
-describe('finding the pending approval that an operator means', () => {
+describe('finding a pending approval by the fingerprint that an operator types', () => {
   test.each([
     ['the whole fingerprint', upgrade.fingerprint, [upgrade, other]],
     ['a unique prefix of the fingerprint', '3f9c2a71d', [upgrade, other]],

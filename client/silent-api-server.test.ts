@@ -38,7 +38,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 /**
- * Each case is an API request that the named commands make, directly or through the worker.
+ * Each case is an API request that the named commands make, directly or through the Temporal worker.
  * `kubeconfig` and `resource list`, `get` and `diff` are not listed because they need only the management etcd and Vault.
  */
 describe.concurrent('an API server that never responds', () => {
@@ -54,7 +54,7 @@ describe.concurrent('an API server that never responds', () => {
     ['nodes prepare --upgrade-runtime, when observing the node', () => drainPorts.observe('worker-1')],
     ['nodes prepare --upgrade-runtime, when uncordoning', () => drainPorts.uncordon('worker-1')],
   ])('%s: a timeout is reported within the time limit', async (_, request) => {
-    const timeout = new Promise((resolve) => setTimeout(resolve, limitMs, 'it still waits'));
+    const timeout = new Promise((resolve) => setTimeout(resolve, limitMs, 'the request is still pending'));
     const outcome = await Promise.race([request().then(JSON.stringify, explainFailure), timeout]);
     expect(outcome).toContain('no answer in time');
   });

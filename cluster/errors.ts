@@ -60,7 +60,7 @@ export interface Complaint {
 
 /**
  * The project's only error class. An error states what failed, where, why, and how to fix it. It never contains a secret. `message` holds
- * only the first line of the printed error.
+ * only the summary; the details are in `complaint`.
  */
 export class CkeError extends Error {
   readonly complaint: Complaint;

@@ -13,7 +13,7 @@ interface DockerfileOptions {
   readonly debian: string;
   /** Name of the plain BusyBox image. */
   readonly busybox: string;
-  /** Shell commands that put Debian's packaged files where the published image has them. */
+  /** Shell commands that move the files of Debian's packages to the paths that they have in the published image. */
   readonly arrange?: readonly string[];
 }
 

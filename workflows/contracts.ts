@@ -28,13 +28,15 @@ export const repairWorkflowId = (cluster: string, machine: string): string => `c
 export const vaultWorkflowId = (cluster: string): string => `cluster/${cluster}/vault`;
 export const backupWorkflowId = (cluster: string): string => `cluster/${cluster}/backup`;
 export const drillWorkflowId = (cluster: string): string => `cluster/${cluster}/restore-drill`;
-/** `place` is the snapshot's location. It is part of the id, so that a restore from a different snapshot counts as a different request. */
-export const restoreWorkflowId = (cluster: string, place: string): string => `cluster/${cluster}/restore/${place}`;
+/** The snapshot's location is part of the id, so that a restore from a different snapshot counts as a different request. */
+export const restoreWorkflowId = (cluster: string, location: string): string =>
+  `cluster/${cluster}/restore/${location}`;
 export const recoverWorkflowId = (cluster: string): string => `cluster/${cluster}/recover`;
 export const inventoryWorkflowId = (cluster: string): string => `cluster/${cluster}/inventory`;
-export const rotationWorkflowId = (cluster: string, of: string): string => `cluster/${cluster}/rotate/${of}`;
+export const rotationWorkflowId = (cluster: string, authority: string): string =>
+  `cluster/${cluster}/rotate/${authority}`;
 export const destroyWorkflowId = (cluster: string): string => `cluster/${cluster}/destroy`;
-/** The id of a leaf certificate renewal. It ensures that only one renewal runs at a time for the same certificate kind and node. */
+/** The workflow id of a leaf certificate renewal. Only one renewal can run at a time for the same certificate kind and node. */
 export const renewalWorkflowId = (cluster: string, { kind, node }: CertificateScope): string =>
   `cluster/${cluster}/certificates/${kind ?? 'all'}${node === undefined ? '' : `@${node}`}`;
 export const imagesWorkflowId = (cluster: string, digest: string): string => `cluster/${cluster}/images/${digest}`;
@@ -64,7 +66,7 @@ export interface ReconcileRequest {
   /** Who asked, e.g. `alice@bastion`. */
   requestedBy: string;
   because: string;
-  /** A saved plan. The next operation computes the plan again, and refuses the saved plan if the two differ. */
+  /** A saved plan. The next operation computes a fresh plan, and refuses the saved plan if the two differ. */
   planned?: PlannedChange;
 }
 
@@ -84,7 +86,7 @@ export interface ApprovalAnswerInput {
   reason?: string;
 }
 
-/** Approves a step. The update is refused if the last report does not request this approval, or if the request has expired. */
+/** Approves a step. The update is refused if the last operation's report does not request this approval, or if the request has expired. */
 export const approve = defineUpdate<PendingApproval, [ApprovalAnswerInput]>('approve');
 
 /** Rejects a step. The step then does not run under this revision of the declaration. */
@@ -126,7 +128,7 @@ export interface OperationProgress {
   running: { step: string; done: number; of: number }[];
   /** Titles of the last 1,000 finished units. A unit is a step's work on one node, or a whole step. */
   done: string[];
-  /** Total number of finished units. Older workers omit this field, and list all finished units in `done`. */
+  /** Total number of finished units. Temporal workers of older releases omit this field, and list all finished units in `done`. */
   doneCount?: number;
   blockers: Blocker[];
   waits: Wait[];
@@ -135,8 +137,8 @@ export interface OperationProgress {
 }
 
 /**
- * A write that the worker makes in the management etcd on behalf of a logged-in person. Approvals depend on the writer's name, so
- * the client must not choose that name. The worker uses the name in the person's certificate.
+ * A write that the Temporal worker makes in the management etcd on behalf of a logged-in person. Approvals depend on the writer's name,
+ * so the client must not choose that name. The name is taken from the person's certificate.
  */
 export type WriteForPersonInput = { cluster: string; by: string } & (
   | { write: 'declaration'; text: string; baseRevision: number }
@@ -262,7 +264,7 @@ export interface PullImages {
 }
 
 export interface ImagesProgress {
-  /** Number of nodes. */
+  /** Total number of nodes. */
   of: number;
   done: number;
   /** Number of images that were pulled, on all nodes together. */

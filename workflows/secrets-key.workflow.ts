@@ -10,7 +10,7 @@ import { showDetails } from './show-details.ts';
 /** Number of checks before the workflow continues as new, which keeps its history short. */
 const checksPerRun = 150;
 
-/** Seconds between checks: `busySeconds` while API servers are being replaced, `idleSeconds` while waiting for people or servers. */
+/** Seconds between checks: `idleSeconds` after an error or while the old key can't be dropped yet, otherwise `busySeconds`. */
 const [busySeconds, idleSeconds] = [2, 10];
 
 export interface ChangeSecretsKeyInput {
@@ -22,8 +22,8 @@ export interface ChangeSecretsKeyInput {
 
 /**
  * Changes the key or the provider that encrypts Secrets. Whenever a stage is complete, this workflow writes the next stage to the
- * encryption record, and the reconcile workflow replaces the API servers. In the stage `rewriting`, this workflow rewrites the stored
- * Secrets. It ends when the old key has been dropped.
+ * encryption record. An operation then recreates the API servers. In the stage `rewriting`, this workflow rewrites the stored Secrets.
+ * The workflow ends when the old key has been dropped.
  *
  * Started by `cke-client secrets rotate-key`, with the workflow id `cluster/<name>/secrets-key`. If the workflow is terminated, running
  * that command again resumes at the recorded stage.

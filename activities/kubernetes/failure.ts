@@ -48,7 +48,7 @@ function statusMessage(body: string): string {
   return typeof message === 'string' ? oneLine(message) : '';
 }
 
-/** The parsed Status, or the body itself if it is not JSON. */
+/** The body parsed as a Kubernetes Status object, or the body itself if it is not JSON. */
 function statusOf(body: string): unknown {
   try {
     return JSON.parse(body);

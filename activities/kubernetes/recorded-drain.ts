@@ -17,7 +17,7 @@ interface EvictionInput extends DrainContext {
   kubernetes: Pick<Kubernetes, 'evictPods' | 'schedulability'>;
   /** Selects the protected pods; see `evictPodsAt`. If absent, only PodDisruptionBudgets limit evictions. */
   protection?: Protection;
-  /** Called right before the first change. Throws if the change is no longer allowed. */
+  /** Called right before the drain is recorded. Throws if the caller may no longer make changes. */
   mayAct: () => Promise<void>;
 }
 
@@ -25,14 +25,14 @@ interface EvictionInput extends DrainContext {
 export async function runRecordedDrainPass(input: EvictionInput): Promise<RefusedEviction[]> {
   const { servers, node, purpose, records, kubernetes, protection } = input;
   const { cluster } = servers;
-  const { drain: known } = await records.ofNode(cluster, node);
+  const { drain: recorded } = await records.ofNode(cluster, node);
   const at = new Date().toISOString();
-  const { since = at, before = await kubernetes.schedulability({ ...servers, node }) } = known ?? {};
+  const { since = at, before = await kubernetes.schedulability({ ...servers, node }) } = recorded ?? {};
   await input.mayAct();
   // Record the drain first. Otherwise, after a crash, it would look as if a person had cordoned the node.
-  await records.putDrain(cluster, node, { purpose, before, since, at, refused: known?.refused ?? [] }, input);
+  await records.putDrain(cluster, node, { purpose, before, since, at, refused: recorded?.refused ?? [] }, input);
   const refused = await kubernetes.evictPods({ ...servers, node, ...(protection && { protection }) });
-  const passCount = (known?.asked ?? 0) + 1;
+  const passCount = (recorded?.asked ?? 0) + 1;
   await records.putDrain(cluster, node, { purpose, before, since, at, refused, asked: passCount }, input);
   return refused;
 }

@@ -133,7 +133,7 @@ export async function answerRequestAt(
   });
 }
 
-/** The condition `Failed`, with the reason that Kubernetes' own signer gives. */
+/** The condition `Failed`, with the same `reason` that Kubernetes' own signer uses. */
 const failedCondition = (message: string) => ({
   type: 'Failed',
   status: 'True',

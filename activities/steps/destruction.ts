@@ -32,8 +32,8 @@ const stopSeconds = 30;
 const maxAttempts = 10;
 
 /**
- * Activities on the nodes of a cluster that is being destroyed. They can't touch a live cluster: `places.departed` refuses a declared
- * node unless a request to destroy the cluster is recorded.
+ * Activities on the nodes of a cluster that is being destroyed. They can't touch a live cluster: they reach a node only through
+ * `places.departed`, which refuses a declared node unless a request to destroy the cluster is recorded.
  */
 export function destructionActivities(ports: DestructionPorts): DestructionActivities {
   const { places, fence, declarations, store } = ports;
@@ -104,7 +104,7 @@ interface DataDisposal {
 
 /**
  * Moves an etcd member's data to the trash directory. If the request to destroy the cluster asks for a purge, deletes both the data and
- * the trash instead. The request must be recorded, and no container may be using the data (W-01, W-02).
+ * the trash instead. Throws if that request is not recorded, or if a container is using the data (W-01, W-02).
  */
 async function disposeOfData(ports: DestructionPorts, { mandate, place, membership }: DataDisposal): Promise<void> {
   const { docker, files, declaration } = place;

@@ -17,7 +17,7 @@ export interface ReissueOrderStore {
   ask(cluster: string, order: Omit<ReissueOrder, 'generation'>): Promise<number>;
 }
 
-const attempts = 10;
+const maxAttempts = 10;
 
 export function storeReissueOrders(connection: StoreConnection): ReissueOrderStore {
   const read = (cluster: string) => readValue(connection, clusterKeys(cluster).rotations, z.array(reissueOrderSchema));
@@ -25,7 +25,7 @@ export function storeReissueOrders(connection: StoreConnection): ReissueOrderSto
     list: async (cluster) => (await read(cluster))?.value ?? [],
     async ask(cluster, order) {
       const key = clusterKeys(cluster).rotations;
-      for (let attempt = 1; attempt <= attempts; attempt += 1) {
+      for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
         const found = await read(cluster);
         const orders = found?.value ?? [];
         const sameOrder = orders.find(({ id }) => id === order.id);

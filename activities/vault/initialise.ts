@@ -28,10 +28,7 @@ export interface InitialiseOptions extends VaultClientOptions {
   sshPrivateKeysByAddress?: Readonly<Record<string, string>>;
   /** Networks of the control planes (CIDRs), for the encryption provider `kms`. If absent, Vault's setup for `kms` is not changed. */
   kmsFrom?: readonly string[];
-  /**
-   * Networks (CIDRs) from which the manager (the machine that runs the worker) may log in to Vault. If absent, the networks are not
-   * changed.
-   */
+  /** Networks (CIDRs) from which the Temporal worker may log in to Vault. If absent, the networks are not changed. */
   boundCidrs?: readonly string[];
   /**
    * Returns the declared lifetime of the cluster's certificates in hours, or 0 if there is no declaration. Called after the other options
@@ -40,7 +37,7 @@ export interface InitialiseOptions extends VaultClientOptions {
   declaredLifetime?: () => Promise<number>;
   /** Set to take over the CAs and keys of a cluster that CKE (Cybozu Kubernetes Engine) manages. */
   importCke?: CkeImport;
-  /** The present content of the worker's credential files, if they exist. */
+  /** The current content of the Temporal worker's credential files, if they exist. */
   credentials?: AppRoleCredentials | undefined;
 }
 
@@ -89,7 +86,7 @@ export async function initialiseByCertificate(
   }
 }
 
-/** Prepares everything except the worker's login. */
+/** Prepares everything except the Temporal worker's login. */
 async function prepareCluster(options: InitialiseOptions): Promise<VaultSetupResult & { call: OperatorCall }> {
   const {
     cluster,
@@ -183,8 +180,8 @@ function nonPkcs8KeyAdvice(parsed: unknown): Pick<Complaint, 'got' | 'fix'> {
 }
 
 /**
- * Rewrites the advice in a VaultDenied error. The default advice is to run `init`, which helps when the worker is denied. An operator who
- * is denied needs a different token instead.
+ * Rewrites the advice in a VaultDenied error. The default advice is to run `init`, which helps when Vault denies the Temporal worker. An
+ * operator whom Vault denies needs a different token instead.
  */
 function withOperatorAdvice(error: unknown): unknown {
   if (!(error instanceof CkeError) || error.complaint.code !== 'VaultDenied') return error;

@@ -18,7 +18,7 @@ import { stderr } from '../terminal.ts';
 type SetOptions = ClusterOptions & OutputOptions & SourceOptions & WaitOptions & { prune?: true };
 
 /**
- * `cke-client resource set`: stores resource definitions. A reconcile applies them at once, and later reconciles keep them applied.
+ * `cke-client resource set`: stores resource definitions. An operation applies them right away, and later operations keep them applied.
  * Exits with 0 once the definitions are stored. With --wait, exits with 3 if any definition was not applied.
  */
 export async function setResources(session: Session, sources: string[], options: SetOptions): Promise<ExitCode> {

@@ -16,7 +16,7 @@ export function apiServerDowngradeBlocker(facts: Facts): Blocker | undefined {
   const { images, kubernetes_version: declared } = facts.declaration;
   const wanted = versionOfImage(images['kube-apiserver']);
   const all = placements(facts, 'kube-apiserver', controlPlanes(facts.declaration));
-  // A container with the wanted spec has the wanted image, so only the other containers are checked.
+  // A container with the wanted spec has the wanted image, so only containers with a different spec are checked.
   for (const { node, component, container } of all.filter((one) => !hasWantedSpec(one))) {
     const running = versionOfImage(imageOf(facts, container));
     if (running === undefined || !isOlderMinor(wanted, running)) continue;

@@ -25,8 +25,8 @@ export const kmsPlugins: PhaseRule = (facts) => {
 const asWait = ({ node = '', because }: Blocker): Wait => ({ on: `vault-kms on ${node}`, because });
 
 /**
- * An API server that uses the plugin is not started until the plugin on its node is healthy. Without the plugin it could not read any
- * Secret.
+ * An API server that uses the plugin is not started until the plugin on its node is healthy. Without the plugin, the API server
+ * could not read any Secret.
  */
 export const untilKmsPluginServes: Block = (facts) => (server) => {
   if (hasWantedSpec(server) || !doCiphersNeedPlugin(facts)) return undefined;

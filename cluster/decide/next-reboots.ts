@@ -28,7 +28,7 @@ export function whyNoRebootMayBegin(facts: Facts, otherSteps: readonly Step[]): 
   return `${unreachable.length} nodes can't be reached (${names.join(', ')}); constraints.maximum_unreachable_nodes_for_reboot is ${maxUnreachable}`;
 }
 
-/** Whether a machine is being repaired, or may be repaired now. */
+/** Whether a machine is being repaired, or its repair can start now. */
 function isRepairActive(facts: Facts, repair: RepairRecord, otherSteps: readonly Step[]): boolean {
   const { records } = facts.observation;
   const machine = machineName(facts.declaration, repair.address);
@@ -68,8 +68,8 @@ export function nextReboots(facts: Facts, requests: WantedReboot[]): { names: st
 }
 
 /**
- * Why a control plane must not be rebooted now. Either another control plane is already out of service, so that etcd or the Kubernetes
- * API might become unavailable (A-07), or clients are still sent to this node's API server.
+ * Why a control plane must not be rebooted now. Either the reboot might make etcd or the Kubernetes API unavailable (A-07), for
+ * example because another control plane is out of service, or clients are still sent to this node's API server.
  */
 export function whyNotRebootControlPlane(facts: Facts, name: string): string | undefined {
   const { etcd } = facts.observation;

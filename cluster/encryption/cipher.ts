@@ -27,7 +27,7 @@ export function splitCipher(cipher: Cipher): SplitCipher {
   return { provider: cipher.slice(0, space) as KeyedProvider, key: cipher.slice(space + 1) };
 }
 
-/** The provider of a cipher, under the name that a declaration uses: `identity` becomes `none`. */
+/** The provider of a cipher, as a declaration names it: `identity` becomes `none`. */
 export function providerOf(cipher: Cipher): EncryptionProvider {
   const { provider } = splitCipher(cipher);
   return provider === 'identity' ? 'none' : provider;
@@ -38,8 +38,8 @@ export function isCipher(text: string): text is Cipher {
 }
 
 /**
- * The name under which API servers know the KMS plugin. The name is part of every value that is written through the plugin, whatever the
- * key version.
+ * The name under which API servers know the KMS plugin. Every value that is encrypted through the plugin contains this name in
+ * etcd, whatever the key version.
  */
 export const kmsPluginName = 'vault';
 

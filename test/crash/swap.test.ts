@@ -22,7 +22,7 @@ describe('one declaration replaces all three control planes with other machines'
     for (const name of added) await lab.removeNode(name);
   });
 
-  test('even if the worker dies at every activity boundary', () =>
+  test('even if the Temporal worker dies at every activity boundary', () =>
     expectSurvivesEachDeath('three swapped', [...boundariesOf.additions, ...boundariesOf.removals], async () => {
       const declaration = withControlPlanes(after, { replaced: 'rolling' });
       await retryUntilDeclared(() => apply(declaration), { come: after, go: before });

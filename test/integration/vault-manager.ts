@@ -20,20 +20,20 @@ export const vaultPrograms: Record<'Vault' | 'OpenBao', () => Promise<string | u
 };
 
 /**
- * A manager without Temporal, for one declared and initialised cluster: Vault, a management etcd, and the worker's
- * files and settings.
+ * A manager for one declared and initialised cluster. It has Vault, a management etcd, and the Temporal worker's credential files and
+ * settings, but no Temporal server.
  */
 export interface TestManager {
   server: TestVault;
   cluster: string;
   /** The credentials currently in the worker's files. */
   credentials: () => Promise<AppRoleCredentials>;
-  /** A worker's Vault client. It uses this manager's credential files, or `copy` (older credentials) if given. */
+  /** Creates the Vault client of a Temporal worker. It uses this manager's credential files, or `copy` (older credentials) if given. */
   worker: (copy?: AppRoleCredentials) => Vault;
   /** Initialises the cluster in Vault, saves the worker's credentials, and returns the changes that were made. */
   init: (options?: Partial<InitialiseOptions>) => Promise<string[]>;
   /** Runs `cke-client` with the settings and an operator's token. `variables` are added to the environment. */
-  cke: (words: string[], variables?: Record<string, string>) => Promise<RunResult>;
+  cke: (args: string[], variables?: Record<string, string>) => Promise<RunResult>;
   stop: () => Promise<void>;
 }
 
@@ -81,8 +81,8 @@ export async function startManager(program: string): Promise<TestManager> {
         },
       });
     },
-    cke: (words, variables) =>
-      tryRun(execPath, [new URL('../../client/main.ts', import.meta.url).pathname, ...words], {
+    cke: (args, variables) =>
+      tryRun(execPath, [new URL('../../client/main.ts', import.meta.url).pathname, ...args], {
         cwd: home,
         env: { ...env, CKE_CONFIG: join(home, 'cke.yaml'), VAULT_TOKEN: token, XDG_CONFIG_HOME: home, ...variables },
       }),

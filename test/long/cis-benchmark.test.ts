@@ -11,7 +11,7 @@ import { shellBlocksOfChapter } from './guide.ts';
 import { moduleSources } from './sources.ts';
 
 const [command = ''] = shellBlocksOfChapter('cis-benchmark.md', 'CIS benchmark', 1);
-const skipped = /--skip (\S+)/.exec(command)?.[1]?.split(',') ?? [];
+const skippedChecks = /--skip (\S+)/.exec(command)?.[1]?.split(',') ?? [];
 
 interface Results {
   Controls: { tests: { results: { test_number: string; test_desc: string; status: string; scored: boolean }[] }[] }[];
@@ -54,10 +54,14 @@ describe('a new cluster', () => {
     cpSync(join(sources, 'cfg'), join(directory, 'cfg'), { recursive: true });
     copyFileSync((await resolveTools(['kube-bench'], new Progress()))('kube-bench'), join(directory, 'kube-bench'));
     copyFileSync(join(repository, 'docs', 'kube-bench.yaml'), join(directory, 'kube-bench.yaml'));
-    const wanted = name.startsWith('cp-') ? command : command.replace(/--targets \S+/, '--targets node');
-    const output = await node.exec(['sh', '-ec', `cd /var/lib/kube-bench && PATH=.:$PATH ${wanted.trim()} --json`]);
+    const nodeCommand = name.startsWith('cp-') ? command : command.replace(/--targets \S+/, '--targets node');
+    const output = await node.exec([
+      'sh',
+      '-ec',
+      `cd /var/lib/kube-bench && PATH=.:$PATH ${nodeCommand.trim()} --json`,
+    ]);
     const results = fromJson<Results>(output).Controls.flatMap(({ tests }) => tests.flatMap((group) => group.results));
-    const automated = results.filter(({ scored, test_number: id }) => scored && !skipped.includes(id));
+    const automated = results.filter(({ scored, test_number: id }) => scored && !skippedChecks.includes(id));
     const notPassed = automated.filter(({ status }) => status !== 'PASS');
     expect(notPassed.map(({ test_number, test_desc }) => `${test_number} ${test_desc}`)).toEqual([]);
     expect(automated.length).toBeGreaterThan(name.startsWith('cp-') ? 50 : 10);

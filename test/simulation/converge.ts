@@ -14,8 +14,8 @@ import type { OperatorBehaviour } from './event-profiles.ts';
 const convergenceLimitSeconds = 600;
 
 /**
- * Ends the faults and checks that the cluster converges. If a person rejected an approval request, all unrelated work must finish first.
- * A new revision then requests the approval again.
+ * Ends the faults and checks that the cluster converges. If a person rejected an approval request, first checks that all unrelated work
+ * finishes. Then adds a new revision, so that the approval is requested again.
  */
 export async function converge(simulation: Simulation, operatorBehaviour: OperatorBehaviour): Promise<void> {
   const { world } = simulation;
@@ -97,8 +97,8 @@ async function runOperationToEnd(simulation: Simulation, deadline: number): Prom
 }
 
 /**
- * Whether the last operation ran no step, and nothing is expected to change automatically (P14). A failed operation counts too if a
- * member has lost its data, because attempts to start that member fail.
+ * Whether the last operation ran no step, and nothing is expected to change automatically (P14). Also true after a failed operation
+ * if an etcd member has lost its data, because every attempt to start that member fails.
  */
 function isAtRest(simulation: Simulation, operatorBehaviour: OperatorBehaviour): boolean {
   const { lastReport, world } = simulation;

@@ -29,10 +29,10 @@ interface WorldOptions {
 export function freshWorld({ shape, seed, specCache }: WorldOptions): World {
   const declaration = specCache.declare(shape);
   const spareWorkers = Array.from({ length: shape.spares }, (_, index) => spareWorker(declaration, shape, index));
-  const spareMasters = Array.from({ length: shape.spareMasters }, (_, index) =>
+  const spareControlPlanes = Array.from({ length: shape.spareMasters }, (_, index) =>
     spareControlPlane(declaration, shape, index),
   );
-  const hosts = [...declaration.nodes, ...spareWorkers, ...spareMasters].map(
+  const hosts = [...declaration.nodes, ...spareWorkers, ...spareControlPlanes].map(
     ({ name, address }) => [name, bareHost(name, address)] as const,
   );
   return {
@@ -76,7 +76,7 @@ function bareHost(name: string, address: string): Host {
   };
 }
 
-/** A fleet that has converged and run for a while. */
+/** A world whose cluster has converged and has been running for a while. */
 export function convergedWorld(options: WorldOptions): World {
   const world = freshWorld(options);
   const [declaration] = world.declarations;

@@ -17,7 +17,7 @@ const startUpSeconds: Record<Component, number> = {
   'kube-proxy': 1,
 };
 
-/** What a probe from outside would find. */
+/** The result that a health probe of this component would have. */
 export function healthOf(world: World, host: Host, component: Component): Health {
   const container = host.containers.get(component);
   if (host.power === 'off' || container?.state !== 'running')
