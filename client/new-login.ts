@@ -43,7 +43,10 @@ export function newLogin({ context, certificate, credentials, ...connection }: N
   };
 }
 
-/** Builds the settings for the user's machine. Paths are relative to the settings file. Settings that only a worker needs are left out. */
+/**
+ * Builds the settings for the user's machine. Paths are relative to the settings file. Settings that only a Temporal worker needs are left
+ * out.
+ */
 function settingsFor({ settings, ssh, address }: Pick<NewLogin, 'settings' | 'ssh' | 'address'>): Settings {
   const { temporal, etcd, vault } = settings;
   const withHost = (text: string) =>

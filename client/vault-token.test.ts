@@ -24,8 +24,8 @@ test('a valid token is used unchanged', () => {
   expect(operatorToken()).toBe('hvs.CAESI-_x');
 });
 
-/** A program that reads the token and prints it reversed, so that its output can be told apart from the terminal's echo. */
-const program = (options: string): string[] => [
+/** Node.js arguments for a program that reads the token and prints it reversed, so that its output differs from the terminal's echo. */
+const tokenReaderArgs = (options: string): string[] => [
   '--input-type=module',
   '--eval',
   `import { vaultToken } from '${new URL('vault-token.ts', import.meta.url).href}';
@@ -45,21 +45,21 @@ test.each([
   ['VAULT_TOKEN', '{}', 'hvs.piped\n', 'hvs.set', 'tes.svh'],
   ['none; without a terminal for the prompt, this is an error', '{}', 'hvs.piped\n', '', 'VAULT_TOKEN is not set'],
 ])('token source: %s', async (_, options, input, token, expected) => {
-  const { stdout } = await tryRun(execPath, program(options), { input, env: { ...env, VAULT_TOKEN: token } });
+  const { stdout } = await tryRun(execPath, tokenReaderArgs(options), { input, env: { ...env, VAULT_TOKEN: token } });
   expect(stdout).toBe(`${expected}\n`);
 });
 
 test('using VAULT_TOKEN prints a warning that Docker stores environment variables on disk', async () => {
   const stderrOf = async (options: string) => {
     const variables = { ...env, VAULT_TOKEN: 'hvs.set' };
-    return (await tryRun(execPath, program(options), { input: 'hvs.piped', env: variables })).stderr;
+    return (await tryRun(execPath, tokenReaderArgs(options), { input: 'hvs.piped', env: variables })).stderr;
   };
   expect(await stderrOf('{}')).toContain('Docker keeps a container’s variables on disk');
   expect(await stderrOf('{ vaultTokenStdin: true }')).toBe('');
 });
 
 test('on a terminal, the user is prompted for the token, and the input is not echoed', async () => {
-  const commandLine = [execPath, ...program('{}')]
+  const commandLine = [execPath, ...tokenReaderArgs('{}')]
     .map((word) => `'${word.replaceAll("'", String.raw`'\''`)}'`)
     .join(' ');
   const terminal = spawn('script', ['--quiet', '--command', commandLine, '/dev/null'], {

@@ -18,7 +18,7 @@ test.each<
     { workers: ['worker-1', 'worker-2'], controlPlanes: ['cp-1', 'cp-2', 'cp-3'] },
   ],
   [
-    'also a removed node that was never cleaned; a worker with an etcd member counts as a control plane',
+    'also a removed node that was never cleaned; a worker node with an etcd member counts as a control plane',
     { etcd: { state: 'done', token: 't', memberships: { 'worker-2': member } }, nodes: { old: removedNode } },
     undefined,
     { workers: ['worker-1', 'old'], controlPlanes: ['cp-1', 'cp-2', 'cp-3', 'worker-2'] },

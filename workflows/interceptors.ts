@@ -13,8 +13,8 @@ export function interceptors(): WorkflowInterceptors {
   let unencryptedCount = 0;
   /**
    * A workflow run that started before this check existed may have accepted unencrypted inputs, and must accept them again on replay.
-   * Each unencrypted input gets its own patch id, because `patched` caches its result per id. With one shared id, that run would also
-   * accept all later unencrypted inputs.
+   * `patched` returns false while such an input is replayed, and true for a new input. Each unencrypted input gets its own patch id,
+   * because `patched` caches its result per id. With one shared id, the old run would also accept all later unencrypted inputs.
    */
   const isRefused = (args: unknown[]): boolean => {
     if (args.length > 0 && args.every(isFromManager)) return false;

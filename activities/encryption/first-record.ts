@@ -45,7 +45,7 @@ async function initialLocalCiphers(
 
 /**
  * Returns a cipher with the same key and the declared provider.
- * Any provider is safe: `cke-client init` created the key, and nothing has used it yet.
+ * Changing the provider is safe: `cke-client init` created the key, and nothing has used it yet.
  */
 function withDeclaredProvider(cipher: Cipher, provider: LocalProvider | 'none' = 'none'): Cipher {
   const parts = splitCipher(cipher);
@@ -67,8 +67,8 @@ export async function ensureEncryptionRecord(
 }
 
 /**
- * Sets `generation` to the highest N among the keys named `key-N`, so that new keys get higher numbers. Keys that were created by the
- * original CKE are named by a timestamp, and don't count.
+ * Sets `generation` to the highest N among the keys named `key-N`, so that new keys get higher numbers. Keys that were created by
+ * Cybozu's CKE are named by a timestamp, and don't count.
  */
 function firstRecord(settled: Cipher[]): EncryptionRecord {
   const numbers = settled.map((cipher) => Number(/ key-(\d{1,6})$/.exec(cipher)?.[1] ?? 0));

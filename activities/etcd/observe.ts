@@ -10,8 +10,8 @@ import type { Probe, Prober } from './probe.ts';
 
 export interface EtcdTargetWithKnownMembers extends EtcdTarget {
   /**
-   * The member ids in our records. A cluster that has none of these members is not ours. Such a cluster appears when someone starts a
-   * wiped member by hand: the member bootstraps a new, empty cluster that looks healthy.
+   * The member ids in our records. An etcd cluster that has none of these members is not ours. Such a cluster appears when someone starts
+   * a wiped member by hand: the member bootstraps a new, empty cluster that looks healthy.
    */
   knownMembers?: readonly string[] | undefined;
 }

@@ -56,10 +56,10 @@ beforeAll(async () => {
     );
   const validLeaf = { by: 'ca', names: 'DNS:localhost,IP:127.0.0.1', user: 'system:kube-scheduler' };
   for (const name of ['ca', 'other-ca']) await createCertificate(name, '/CN=kubernetes CA');
-  await issueLeaf('right', validLeaf);
-  await issueLeaf('names', { ...validLeaf, names: 'DNS:localhost,IP:10.0.0.66' });
-  await issueLeaf('user', { ...validLeaf, user: 'system:masters' });
-  await issueLeaf('stranger', { ...validLeaf, by: 'other-ca' });
+  await issueLeaf('valid', validLeaf);
+  await issueLeaf('wrong-address', { ...validLeaf, names: 'DNS:localhost,IP:10.0.0.66' });
+  await issueLeaf('wrong-user', { ...validLeaf, user: 'system:masters' });
+  await issueLeaf('wrong-issuer', { ...validLeaf, by: 'other-ca' });
 });
 afterAll(() => rmSync(directory, { recursive: true }));
 
@@ -76,14 +76,14 @@ async function damageMessage(name: string, days = 1): Promise<string | undefined
 }
 
 test.each([
-  ['the address of another machine', 'names', /^names others than it should: IP addresses: got .*want /],
+  ['the address of another machine', 'wrong-address', /^names others than it should: IP addresses: got .*want /],
   [
     'the name of another user',
-    'user',
+    'wrong-user',
     /^names others than it should: common name: got system:masters, want system:kube-/,
   ],
-  ['a foreign issuer that has the same name as our CA', 'stranger', /^was not issued by the kubernetes CA$/],
-  ['valid contents that this program did not install', 'right', /^is not the certificate that was/],
+  ['a foreign issuer that has the same name as our CA', 'wrong-issuer', /^was not issued by the kubernetes CA$/],
+  ['valid contents that this program did not install', 'valid', /^is not the certificate that was/],
 ])('the message for the operator describes a certificate with %s', async (_, name, expected) => {
   expect(await damageMessage(name)).toMatch(expected);
 });
@@ -94,6 +94,6 @@ test.each([
 ])(
   'a 30-day certificate that is checked %i days from now is reported as outside its validity period',
   async (days, expected) => {
-    expect(await damageMessage('right', days)).toMatch(expected);
+    expect(await damageMessage('valid', days)).toMatch(expected);
   },
 );

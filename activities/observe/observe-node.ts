@@ -24,8 +24,8 @@ import { explainDamage } from './damage.ts';
 const recentStartSeconds = 10;
 
 /**
- * Uptime in seconds after which a running component counts as healthy without a probe. From then on, Docker's restart policy and the
- * kubelet supervise the component.
+ * Uptime in seconds after which a running component counts as healthy without a probe (except etcd and kube-apiserver, which are always
+ * probed). A later exit still shows in Docker's container list.
  */
 export const assumeHealthySeconds = 60;
 
@@ -147,8 +147,8 @@ async function inspectInDetail(docker: NodeDocker, id: string): Promise<Partial<
 }
 
 /**
- * Reports damaged files. The file container checks the files, and Docker's container list already shows when it last exited and with which
- * code. So further requests are needed only if files are damaged, or if a new check is due.
+ * Reports damaged files. The file container checks the files and then exits. Docker's container list already shows the time and code of
+ * that exit, so further requests are needed only if files are damaged, or if a new check is due.
  */
 async function observeFiles(
   { declaration, node, files, fileCheck, authorityBundle }: NodeToObserve,

@@ -4,7 +4,7 @@ import type { NodeObservation } from '../../cluster/observation.ts';
 import { declareFleet } from '../../test/fleet/declare-fleet.ts';
 import { createQuietNodeCache, digestOfNode, type EventStream } from './quiet-nodes.ts';
 
-const large = converged(declareFleet(51));
+const largeCluster = converged(declareFleet(51));
 const unreachable: NodeObservation = { state: 'unreachable', code: 'NodeUnreachable', because: 'it is off' };
 
 const upFor = (upSeconds: number): NodeObservation => ({
@@ -17,66 +17,71 @@ const upFor = (upSeconds: number): NodeObservation => ({
 });
 
 /** Sets up a watched node that has been fully observed once. A node is "quiet" while its last observation can be reused. */
-async function watchedNode({ facts = large, name = 'worker-1', seen = upFor(60), stream = 'open' as EventStream }) {
+async function watchedNode({
+  facts = largeCluster,
+  name = 'worker-1',
+  seen = upFor(60),
+  stream = 'open' as EventStream,
+}) {
   const { declaration, observation } = facts;
   const node = declaration.nodes.find((one) => one.name === name) ?? expect.fail(`there is no ${name}`);
-  const about = { declaration, node, records: { ...observation.records } };
+  const query = { declaration, node, records: { ...observation.records } };
   const [clock, watch] = [{ now: 0 }, new AbortController()];
-  const quiet = createQuietNodeCache(() => clock.now);
-  const onChange = quiet.follow({ cluster: 'fleet', name }, watch.signal);
+  const cache = createQuietNodeCache(() => clock.now);
+  const onChange = cache.follow({ cluster: 'fleet', name }, watch.signal);
   onChange(stream);
-  await quiet.askAll(about, async () => seen);
-  const isAsked = async () => {
+  await cache.askAll(query, async () => seen);
+  const isQueriedAgain = async () => {
     const ask = vi.fn(async () => seen);
-    expect(await quiet.askChanged(about, ask)).toEqual(seen);
+    expect(await cache.askChanged(query, ask)).toEqual(seen);
     return ask.mock.calls.length > 0;
   };
-  return { quiet, about, clock, watch, onChange, isAsked };
+  return { cache, query, clock, watch, onChange, isQueriedAgain };
 }
 
 test.each([
-  ['a healthy worker', false, {}],
-  ['an unreachable worker whose event stream is broken too', false, { seen: unreachable, stream: 'broken' }],
-  ['an unreachable worker whose event stream is still open', true, { seen: unreachable }],
-  ['a worker without an event stream', true, { stream: 'broken' }],
-  ['a worker with a container that has just started', true, { seen: upFor(0) }],
+  ['a healthy worker node', false, {}],
+  ['an unreachable worker node whose event stream is broken too', false, { seen: unreachable, stream: 'broken' }],
+  ['an unreachable worker node whose event stream is still open', true, { seen: unreachable }],
+  ['a worker node without an event stream', true, { stream: 'broken' }],
+  ['a worker node with a container that has just started', true, { seen: upFor(0) }],
   ['a control plane', true, { name: 'cp-1' }],
-  ['a worker of a small cluster', true, { facts: converged(declareFleet(50)) }],
+  ['a worker node of a small cluster', true, { facts: converged(declareFleet(50)) }],
 ] as const)('without an event, is %s queried again? %s', async (_what, wanted, options) => {
-  expect(await (await watchedNode(options)).isAsked()).toBe(wanted);
+  expect(await (await watchedNode(options)).isQueriedAgain()).toBe(wanted);
 });
 
 test.each<[string, (node: Awaited<ReturnType<typeof watchedNode>>) => unknown]>([
   ['an event', ({ onChange }) => onChange('open')],
   [
     'an event during an observation',
-    ({ quiet, about, onChange }) => quiet.askAll(about, async () => (onChange('open'), upFor(60))),
+    ({ cache, query, onChange }) => cache.askAll(query, async () => (onChange('open'), upFor(60))),
   ],
-  ['a request to reboot another node', ({ about }) => (about.records.reboots = { 'worker-2': {} as never })],
-  ['a step on that worker', ({ quiet }) => quiet.forget('fleet', ['worker-1'])],
+  ['a request to reboot another node', ({ query }) => (query.records.reboots = { 'worker-2': {} as never })],
+  ['a step on that node', ({ cache }) => cache.forget('fleet', ['worker-1'])],
   ['the end of the watch', ({ watch }) => watch.abort()],
-  ['the reconcile interval', ({ clock, about }) => (clock.now = about.declaration.reconcile.interval_seconds * 1000)],
-  ['a new revision of the declaration', ({ about }) => (about.declaration = { ...about.declaration })],
-  ['the start of its repair', ({ about }) => (about.records.repairs = { [about.node.address]: {} as never })],
+  ['the reconcile interval', ({ clock, query }) => (clock.now = query.declaration.reconcile.interval_seconds * 1000)],
+  ['a new revision of the declaration', ({ query }) => (query.declaration = { ...query.declaration })],
+  ['the start of its repair', ({ query }) => (query.records.repairs = { [query.node.address]: {} as never })],
   [
     'the start of its drain',
-    ({ about }) => (about.records.drains = { 'worker-1': { since: '', at: '', refused: [] } }),
+    ({ query }) => (query.records.drains = { 'worker-1': { since: '', at: '', refused: [] } }),
   ],
-])('a quiet worker is queried again after %s', async (_what, trigger) => {
+])('a quiet worker node is queried again after %s', async (_what, trigger) => {
   const node = await watchedNode({});
   await trigger(node);
-  expect(await node.isAsked()).toBe(true);
+  expect(await node.isQueriedAgain()).toBe(true);
 });
 
-test('the uptime of a quiet worker’s containers keeps increasing', async () => {
-  const { quiet, about, clock } = await watchedNode({});
+test('the uptime of a quiet worker node’s containers keeps increasing', async () => {
+  const { cache, query, clock } = await watchedNode({});
   clock.now = 30_000;
-  expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(90));
+  expect(await cache.askChanged(query, async () => unreachable)).toEqual(upFor(90));
 });
 
 test('a worker node that was unreachable twice in a row is not queried again without an event', async () => {
   const node = await watchedNode({ seen: unreachable });
-  expect([await node.isAsked(), await node.isAsked()]).toEqual([true, false]);
+  expect([await node.isQueriedAgain(), await node.isQueriedAgain()]).toEqual([true, false]);
 });
 
 test.each([
@@ -84,47 +89,47 @@ test.each([
   ['a restarted container', true, upFor(20)],
   ['an unreachable node', true, unreachable],
 ])(
-  'another worker process has observed %s: is the quiet node queried again? %s',
+  'another Temporal worker has observed %s: is the quiet node queried again? %s',
   async (_what, wanted, otherObservation) => {
-    const { quiet, about } = await watchedNode({});
+    const { cache, query } = await watchedNode({});
     const ask = vi.fn(async () => otherObservation);
-    await quiet.askUnconfirmed([digestOfNode(about.node, otherObservation)])(about, ask);
+    await cache.askUnconfirmed([digestOfNode(query.node, otherObservation)])(query, ask);
     expect(ask.mock.calls.length > 0).toBe(wanted);
   },
 );
 
 test('a node is queried again if only another node’s digest is given, or if an event arrived after its digest was computed', async () => {
-  const { quiet, about, onChange } = await watchedNode({});
+  const { cache, query, onChange } = await watchedNode({});
   const ask = vi.fn(async () => upFor(60));
-  await quiet.askUnconfirmed([digestOfNode({ name: 'worker-2' }, upFor(60))])(about, ask);
+  await cache.askUnconfirmed([digestOfNode({ name: 'worker-2' }, upFor(60))])(query, ask);
   onChange('open');
-  await quiet.askUnconfirmed([digestOfNode(about.node, upFor(60))])(about, ask);
+  await cache.askUnconfirmed([digestOfNode(query.node, upFor(60))])(query, ask);
   expect(ask).toHaveBeenCalledTimes(2);
 });
 
 test('a matching digest keeps the cached observation valid for another reconcile interval', async () => {
-  const { quiet, about, clock } = await watchedNode({});
+  const { cache, query, clock } = await watchedNode({});
   clock.now = 59_000;
-  await quiet.askUnconfirmed([digestOfNode(about.node, upFor(119))])(about, async () => unreachable);
+  await cache.askUnconfirmed([digestOfNode(query.node, upFor(119))])(query, async () => unreachable);
   clock.now = 100_000;
-  expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(160));
+  expect(await cache.askChanged(query, async () => unreachable)).toEqual(upFor(160));
 });
 
 test.each([
   [5, 15],
   [30, 50],
 ])('a container that was healthy at an uptime of %i s is checked again at %i s', async (first, next) => {
-  const { quiet, about, clock } = await watchedNode({ seen: upFor(first) });
+  const { cache, query, clock } = await watchedNode({ seen: upFor(first) });
   clock.now = (next - first - 1) * 1000;
-  expect(await quiet.askChanged(about, async () => unreachable)).toEqual(upFor(next - 1));
+  expect(await cache.askChanged(query, async () => unreachable)).toEqual(upFor(next - 1));
   clock.now += 1000;
-  expect(await quiet.askChanged(about, async () => unreachable)).toEqual(unreachable);
+  expect(await cache.askChanged(query, async () => unreachable)).toEqual(unreachable);
 });
 
 test('a node stays quiet when an old watch ends after the new watch has begun', async () => {
-  const { quiet, about, watch, isAsked } = await watchedNode({});
-  quiet.follow({ cluster: 'fleet', name: 'worker-1' }, new AbortController().signal)('open');
-  await quiet.askAll(about, async () => upFor(60));
+  const { cache, query, watch, isQueriedAgain } = await watchedNode({});
+  cache.follow({ cluster: 'fleet', name: 'worker-1' }, new AbortController().signal)('open');
+  await cache.askAll(query, async () => upFor(60));
   watch.abort();
-  expect(await isAsked()).toBe(false);
+  expect(await isQueriedAgain()).toBe(false);
 });

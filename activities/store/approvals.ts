@@ -47,7 +47,7 @@ export interface ApprovalRecords {
   request(cluster: string, questions: PendingApproval[], options: ApprovalRequestOptions): Promise<ApprovalRecord[]>;
   /** Records a person's answer. @throws CkeError ApprovalRefused, which explains why the answer is not accepted */
   answer(cluster: string, input: AnswerInput): Promise<ApprovalRecord>;
-  /** Returns the recorded approval policy, if any. Recording begins when a cluster first requires approval by a second person. */
+  /** Returns the recorded approval policy. Undefined if the cluster has never required approval by a second person. */
   policy(cluster: string): Promise<ApprovalPolicy | undefined>;
   /** Replaces the recorded policy. @throws CkeError Fenced when the epoch is not the current one */
   putPolicy(cluster: string, policy: ApprovalPolicy, guard: { epoch: number }): Promise<void>;

@@ -45,7 +45,7 @@ const templateSchema = z.object({
 const text = z.string();
 const texts = z.array(text);
 const at = z.iso.datetime();
-const change = {
+const successfulRunShape = {
   at,
   machines: z.int(),
   reasons: texts,
@@ -54,7 +54,7 @@ const change = {
   withheld: z.object({ fingerprint: text, nodes: texts, because: texts }).exactOptional(),
 };
 const runSchema: z.ZodType<InventoryRun> = z.discriminatedUnion('outcome', [
-  z.object({ outcome: z.enum(['changed', 'unchanged']), ...change }),
+  z.object({ outcome: z.enum(['changed', 'unchanged']), ...successfulRunShape }),
   z.object({
     outcome: z.literal('refused'),
     at,

@@ -39,13 +39,13 @@ interface IssueContext {
   request: CertificateRequest;
   /** Cached PEM of issuers, by mount and name. Entries never go stale, because issuer names are never reused. */
   issuers: Map<string, string>;
-  /** Clusters for which `warnOfOldPolicy` has already logged its warning. */
+  /** Clusters for which `warnThatWorkerCanWriteRoles` has already logged its warning. */
   warned: Set<string>;
 }
 
 /**
  * Issues a certificate, and checks that it contains exactly what was requested. This normally takes one request to Vault. If the PKI role
- * is missing or wrong, the worker writes the role (if its policy allows that) and tries again.
+ * is missing or wrong, the Temporal worker writes the role (if its Vault policy allows that) and tries again.
  * @throws CkeError VaultFailed when Vault does not issue the certificate; also VaultSealed, VaultUnreachable, VaultDenied
  */
 export function createIssueCertificate({ client, withToken }: { client: VaultClient; withToken: WithToken }) {
@@ -59,20 +59,20 @@ async function issue(context: IssueContext): Promise<IssuedPair> {
   const { issuer, authority } = request;
   const [mount, role] = [authorityMount(cluster, authority), roleName(request)];
   const first = await tryOnce(context, issuer === undefined ? `issue/${role}` : `issuer/${issuer}/issue/${role}`);
-  if (first.state === 'right') return first.pair;
+  if (first.state === 'issued') return first.pair;
   try {
     await writeRoleOf({ client, token, path: `${mount}/roles/${role}` }, request);
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    throw first.error.complaint.code === 'VaultDenied' ? first.error : roleMissing(context, first.error);
+    throw first.error.complaint.code === 'VaultDenied' ? first.error : roleNotWritableError(context, first.error);
   }
-  if (!role.startsWith(kubeconfigRolePrefix)) warnOfOldPolicy(context);
+  if (!role.startsWith(kubeconfigRolePrefix)) warnThatWorkerCanWriteRoles(context);
   const second = await tryOnce(context, `issue/${role}`);
-  if (second.state === 'right') return second.pair;
+  if (second.state === 'issued') return second.pair;
   throw second.error;
 }
 
-function warnOfOldPolicy({ cluster, warned }: IssueContext): void {
+function warnThatWorkerCanWriteRoles({ cluster, warned }: IssueContext): void {
   if (warned.has(cluster)) return;
   warned.add(cluster);
   console.warn(
@@ -81,9 +81,12 @@ function warnOfOldPolicy({ cluster, warned }: IssueContext): void {
   );
 }
 
-type Outcome = { state: 'right'; pair: IssuedPair } | { state: 'wrong'; error: CkeError };
+type Outcome = { state: 'issued'; pair: IssuedPair } | { state: 'failed'; error: CkeError };
 
-/** Requests a certificate once. `path` is the issue endpoint below the mount. Returns `wrong` if Vault refuses or the result differs. */
+/**
+ * Requests a certificate once. `path` is the issue endpoint below the mount. Returns `failed` if Vault refuses, or if the certificate
+ * differs from the request.
+ */
 async function tryOnce(context: IssueContext, path: string): Promise<Outcome> {
   const { client, token, cluster, request } = context;
   try {
@@ -96,10 +99,10 @@ async function tryOnce(context: IssueContext, path: string): Promise<Outcome> {
     const pair = pairOf(data, request);
     const differences = [...differencesFromRequest(pair, request), ...(await issuerMismatch(context, pair))];
     return differences.length === 0
-      ? { state: 'right', pair }
-      : { state: 'wrong', error: differsFromRequest(context, differences) };
+      ? { state: 'issued', pair }
+      : { state: 'failed', error: differsFromRequestError(context, differences) };
   } catch (error) {
-    if (isRefusal(error)) return { state: 'wrong', error };
+    if (isRefusal(error)) return { state: 'failed', error };
     throw error;
   }
 }
@@ -148,7 +151,7 @@ function pairOf(
   };
 }
 
-function differsFromRequest({ cluster, request }: IssueContext, differences: string[]): CkeError {
+function differsFromRequestError({ cluster, request }: IssueContext, differences: string[]): CkeError {
   return new CkeError({
     code: 'VaultFailed',
     message: `the certificate that Vault issued with the role ${roleName(request)} differs from the request`,
@@ -158,7 +161,7 @@ function differsFromRequest({ cluster, request }: IssueContext, differences: str
   });
 }
 
-function roleMissing({ cluster, request }: IssueContext, { complaint }: CkeError): CkeError {
+function roleNotWritableError({ cluster, request }: IssueContext, { complaint }: CkeError): CkeError {
   if (request.authority === kmsPluginAuthority) return new CkeError(kmsNotPrepared(cluster));
   if (complaint.remedy === 'retry') return new CkeError(complaint);
   return new CkeError({

@@ -33,17 +33,17 @@ import { tidyAuthority } from './tidy.ts';
 import { dropVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from './transit.ts';
 
 export interface VaultOptions extends VaultClientOptions {
-  /** The person who logs in; absent for the worker. */
+  /** The person who logs in; absent for the Temporal worker. */
   person?: Person | undefined;
   /** Reads the AppRole credentials of a cluster, for each login. Not called if the login is by client certificate. */
   credentials: (cluster: string) => Promise<AppRoleCredentials>;
-  /** Stores replaced credentials. */
+  /** Stores the new credentials when the secret-id is renewed. */
   saveCredentials?: (cluster: string, credentials: AppRoleCredentials) => Promise<void>;
 }
 
 /**
- * The worker's interface to Vault, with one AppRole per cluster. Every method throws CkeError VaultSealed, VaultUnreachable, VaultDenied,
- * VaultFailed, NotInitialised or SettingsInvalid. The results of these methods must never be put into a Temporal payload.
+ * This program's interface to Vault, with one AppRole per cluster. Every method can throw CkeError VaultSealed, VaultUnreachable,
+ * VaultDenied, VaultFailed, NotInitialised or SettingsInvalid. Never put the results of these methods into a Temporal payload.
  */
 export interface Vault {
   issue(request: IssueRequest): Promise<IssuedPair>;
@@ -72,18 +72,18 @@ export interface Vault {
    * created.
    */
   encryptionConfiguration(request: { cluster: string; ciphers?: readonly Cipher[] | undefined }): Promise<string>;
-  /** Names of the ciphers that existed when the cluster was created. */
+  /** The ciphers (provider and key name) that existed when the cluster was created. */
   firstCiphers(request: { cluster: string }): Promise<Cipher[]>;
   /** Creates an encryption key for Secrets, unless it exists. */
   ensureEncryptionKey(request: { cluster: string; key: string }): Promise<void>;
   /** Versions of the transit key, never the key itself. */
   transitKey(request: { cluster: string }): Promise<TransitKey>;
   /**
-   * Compares the CAs trusted by the vault-kms login with `issuers` (by default all issuers). Returns the difference as a sentence, or
-   * undefined if they match.
+   * The KMS plugin (vault-kms) logs in to Vault with a certificate. Compares the CAs that Vault trusts for this login with `issuers` (by
+   * default all issuers). Returns the difference as a sentence, or undefined if they match.
    */
   kmsLoginDrift(request: { cluster: string; issuers?: readonly string[] }): Promise<string | undefined>;
-  /** Makes the login of vault-kms trust exactly these issuers. */
+  /** Makes Vault trust exactly these issuers for the KMS plugin's login. */
   ensureKmsLoginTrust(request: { cluster: string; issuers: readonly string[] }): Promise<void>;
   /** Adds a version to the transit key, unless the key already has a version above `than`. Returns the newest version. */
   ensureTransitVersionAfter(request: { cluster: string; than: number }): Promise<number>;
@@ -106,7 +106,7 @@ export interface Vault {
   /** Stores the data of a user's Secret. Returns the version number in Vault. */
   storeResourceSecret(request: { cluster: string; data: Record<string, string> } & SecretRef): Promise<number>;
   removeResourceSecret(request: { cluster: string } & SecretRef): Promise<void>;
-  /** Payload keys of a Temporal namespace; undefined before the first init. */
+  /** The keys that encrypt the payloads of a Temporal namespace; undefined before the first `cke-client init`. */
   payloadKeys(request: { cluster: string; namespace: string }): Promise<PayloadKeys | undefined>;
   /** Makes Vault delete expired certificates of an authority. */
   tidy(request: { cluster: string; authority: Authority }): Promise<void>;
@@ -114,10 +114,7 @@ export interface Vault {
   renewSecretId(request: { cluster: string; when: RenewSecretIdRequest['when'] }): Promise<'kept' | 'renewed'>;
 }
 
-/**
- * Creates the worker's interface to Vault, which connects on first use. Throws CkeError SettingsInvalid for unusable addresses or CA
- * files.
- */
+/** Creates the interface to Vault, which connects on first use. Throws CkeError SettingsInvalid for unusable addresses or CA files. */
 export function createVault({
   credentials,
   saveCredentials = refuseToSaveCredentials,
@@ -164,12 +161,12 @@ export function createVault({
       withToken(cluster, (token) => readRegistryLogin({ client, token, cluster }, entry)),
     bucketCredentials: ({ cluster, entry }) =>
       withToken(cluster, (token) => readBucketSecret({ client, token, cluster }, entry)),
-    resourceSecret: ({ cluster, ...place }) =>
-      withToken(cluster, (token) => readResourceSecret({ client, token, cluster }, place)),
-    storeResourceSecret: ({ cluster, data, ...place }) =>
-      withToken(cluster, (token) => writeResourceSecret({ client, token, cluster }, place, data)),
-    removeResourceSecret: ({ cluster, ...place }) =>
-      withToken(cluster, (token) => removeResourceSecret({ client, token, cluster }, place)),
+    resourceSecret: ({ cluster, ...secretRef }) =>
+      withToken(cluster, (token) => readResourceSecret({ client, token, cluster }, secretRef)),
+    storeResourceSecret: ({ cluster, data, ...secretRef }) =>
+      withToken(cluster, (token) => writeResourceSecret({ client, token, cluster }, secretRef, data)),
+    removeResourceSecret: ({ cluster, ...secretRef }) =>
+      withToken(cluster, (token) => removeResourceSecret({ client, token, cluster }, secretRef)),
     payloadKeys: ({ cluster, namespace }) =>
       withToken(cluster, (token) => readPayloadKeys({ client, token, namespace })),
     tidy: ({ cluster, authority }) =>

@@ -53,7 +53,7 @@ describe('a voter whose data directory was emptied (W-05)', () => {
     ['another member is down too, so the removal could not be committed', unsynced('cp-1')],
     ['its data directory is intact again', etcdDirectory('intact', 'cp-2')],
     ['its data directory could not be inspected', etcdDirectory('unknown', 'cp-2')],
-  ])('stays when %s', (_, change) => {
+  ])('is not removed when %s', (_, change) => {
     const { pending = [], steps } = decide(factsWithEmptiedVoter(all(withPolicy([]), change)));
     expect(steps.filter(({ kind }) => kind === 'remove-etcd-member')).toEqual([]);
     expect(pending).toEqual([]);

@@ -73,13 +73,15 @@ describe('user-defined Kubernetes objects', () => {
     expect(blockers.at(-1)?.because).toBe('80 more resources are refused');
   });
 
-  test('objects without a definition are deleted in reverse order, once nothing is left to apply', () => {
+  test('objects that are no longer defined are deleted, dependent objects first, and only when nothing is left to apply', () => {
     const gone = [unwanted(configMap), unwanted(deployment)];
     expect(decide(factsWithFindings({ unwanted: gone })).steps).toMatchObject([
       { kind: 'delete-resources', keys: [deployment, configMap] },
     ]);
-    const busy = decide(factsWithFindings({ unwanted: gone, outdated: [{ key: '-/ConfigMap/web/b', because }] }));
-    expect(busy.steps.map(({ kind }) => kind)).toEqual(['apply-resources']);
+    const planWithOutdated = decide(
+      factsWithFindings({ unwanted: gone, outdated: [{ key: '-/ConfigMap/web/b', because }] }),
+    );
+    expect(planWithOutdated.steps.map(({ kind }) => kind)).toEqual(['apply-resources']);
   });
 
   test('a namespace is deleted only after an approval', () => {

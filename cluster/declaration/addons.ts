@@ -3,11 +3,11 @@ import { ownEntry } from './mapping.ts';
 /** Third-party manifests that belong to a cluster. They are fetched when the declaration is applied, and pinned by their SHA-256. */
 export interface Addon {
   name: string;
-  /** `https://…` (or `http://…`), or a file on the machine that runs apply. */
+  /** `https://…` (or `http://…`), or a file on the machine that runs `cke-client apply`. */
   source: string;
   /** SHA-256 of the manifests, in hexadecimal digits. */
   sha256: string;
-  /** Images that replace those in the manifests. */
+  /** Maps an image in the manifests to the image that replaces it. */
   images: Record<string, string>;
 }
 

@@ -21,7 +21,7 @@ const rocky = { id: 'rocky', like: ['rhel', 'centos', 'fedora'] };
 const suse = { id: 'opensuse-leap', like: ['suse'] };
 const withoutDocker: Partial<NodeFacts> = { docker: { state: 'silent' }, programs: [], sockets: [] };
 const bridgeNetfilter = { name: 'net/bridge/bridge-nf-call-iptables', wanted: '1', module: 'br_netfilter' };
-const restart = 'systemctl restart containerd';
+const restartContainerd = 'systemctl restart containerd';
 
 test.each<Case>([
   { node: 'has all it needs', lacks: [] },
@@ -116,10 +116,10 @@ test.each<Case>([
   },
   { node: 'has its runtime’s socket elsewhere', requirements: { criSocket: '/opt/cri.sock' }, lacks: [] },
   {
-    node: 'has Docker’s package containerd.io',
+    node: 'has Docker’s package containerd.io, which disables the CRI plugin',
     containerd: { disabledPlugins: '["cri"]' },
     lacks: [
-      String.raw`containerd runs without its CRI plugin: sed -i.before-cke 's/^disabled_plugins = \["cri"]/disabled_plugins = []/' /etc/containerd/config.toml && ${restart}`,
+      String.raw`containerd runs without its CRI plugin: sed -i.before-cke 's/^disabled_plugins = \["cri"]/disabled_plugins = []/' /etc/containerd/config.toml && ${restartContainerd}`,
     ],
   },
   { node: 'has a containerd plugin other than CRI disabled', containerd: { disabledPlugins: '["aufs"]' }, lacks: [] },
@@ -156,7 +156,7 @@ test.each<Case>([
   {
     node: 'has not restarted containerd since its configuration changed',
     containerd: { configuration: 'newer than the process' },
-    lacks: [`/etc/containerd/config.toml was changed after containerd had started: ${restart}`],
+    lacks: [`/etc/containerd/config.toml was changed after containerd had started: ${restartContainerd}`],
   },
   {
     node: 'has Debian’s containerd',
@@ -277,7 +277,7 @@ test.each<Case>([
     ],
   },
   {
-    node: 'runs this cluster already',
+    node: 'already runs this cluster’s kube-apiserver on port 6443',
     facts: { listening: [6443], running: ['kube-apiserver'] },
     lacks: [],
   },

@@ -5,7 +5,7 @@ import { apply, printMeasurement, seconds, untilConverged } from './story.ts';
 export const otherSpare = 'spare-2';
 
 interface ControlPlaneOptions {
-  /** `rolling` sets `update_strategy.rolling_replace`, which allows a change that keeps no majority of the current control planes. */
+  /** `rolling` sets `update_strategy.rolling_replace`, which allows one change to remove half or more of the control planes. */
   readonly replaced?: 'rolling';
 }
 

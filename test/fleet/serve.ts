@@ -1,4 +1,4 @@
-/** Runs a simulated fleet in its own process, to keep its CPU time separate from the worker's. Started by `npm run bench:scale`. */
+/** Runs a simulated fleet for `npm run bench:scale`, in its own process, so that its CPU time is not counted as the Temporal worker's. */
 import process from 'node:process';
 import { startHollowNodes, type Counts } from './hollow-nodes.ts';
 import { fleetFixture, type FleetOptions } from './look-at-fleet.ts';

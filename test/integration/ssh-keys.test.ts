@@ -50,9 +50,9 @@ async function resetToOldKey(sshdFile: string): Promise<void> {
 }
 
 describe.each([
-  ['the home directory', '.ssh/authorized_keys', '.ssh/authorized_keys'],
+  ['its default path', '.ssh/authorized_keys', '.ssh/authorized_keys'],
   ['a declared path', '/etc/ssh/authorized_keys/%u', '/etc/ssh/authorized_keys/%u'],
-])('a node’s SSH key is rotated in %s', (_what, sshdFile, declared) => {
+])('the SSH login key is rotated, with authorized_keys at %s', (_what, sshdFile, declared) => {
   beforeEach(() => resetToOldKey(sshdFile));
 
   test('both keys work at first, then only the new key; another person’s key is kept', async () => {
@@ -88,7 +88,7 @@ test('if our user cannot write authorized_keys, the error names the node, the fi
   expect(complaint.fix).toContain('ssh.authorized_keys_file');
 });
 
-test('a reinstalled machine is quarantined until a person accepts its new host key', async () => {
+test('no connection is made to a reinstalled machine until a person accepts its new host key', async () => {
   await resetToOldKey('/etc/ssh/authorized_keys/%u');
   const listContainers = () => testNode.open().docker(testNode.target).list();
   await listContainers();

@@ -44,7 +44,7 @@ test('history keeps the latest 1000 operations, newest first', async () => {
   expect(await store.history.list(cluster, 3)).toHaveLength(3);
 });
 
-test('history drops `until: started` from a wait, because an older worker could not read that value', async () => {
+test('history drops `until: started` from a wait, because an older release could not read that value', async () => {
   const cluster = uniqueClusterName();
   const starting = { on: 'etcd on cp-1', because: 'it has just started' };
   const approval = { on: 'kubelet on cp-1', because: 'alice is asked', until: 'approval' as const };
@@ -54,7 +54,7 @@ test('history drops `until: started` from a wait, because an older worker could 
   expect(listed?.report.waits).toEqual([starting, approval]);
 });
 
-describe('access granted to people', () => {
+describe('a certificate that was issued to a person', () => {
   test('is recorded for a year, in time order, and only for its own cluster', async () => {
     const cluster = uniqueClusterName();
     const issuedRecord = (at: string, serial: string) => ({

@@ -31,14 +31,14 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
   afterAll(() => lab.endWorkers('kill'));
 
   test('a worker frozen during an activity does no harm when it wakes after another worker has run a newer operation', async () => {
-    const [firstWorker = 0] = await lab.startWorkers();
-    const { applied } = await applyAndFreeze(firstWorker);
+    const [firstWorkerPid = 0] = await lab.startWorkers();
+    const { applied } = await applyAndFreeze(firstWorkerPid);
     await lab.startWorkers({ from: 2 });
     expect(await applied).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     const epoch = await lastEpoch();
-    expect(await apply(withFlags(9))).toMatchObject({ outcome: 'converged', failed: [] });
+    expect(await apply(declarationWithFlags(9))).toMatchObject({ outcome: 'converged', failed: [] });
     expect(await lastEpoch(), 'a newer epoch').toBeGreaterThan(epoch);
-    await expectHarmless([firstWorker]);
+    await expectHarmless([firstWorkerPid]);
   });
 
   test('a worker frozen before adding a member does no harm if it wakes in the same operation, after the member was added', async () => {
@@ -82,19 +82,20 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
 const etcdChangeActivities = ['startLearner', 'promoteLearner', 'removeMember', 'trashDirectory'];
 
 /** Applies new flags repeatedly, until the single Temporal worker has been frozen during an activity that changes a node. */
-async function applyAndFreeze(worker: number): Promise<{ applied: Promise<OperationReport> }> {
+async function applyAndFreeze(workerPid: number): Promise<{ applied: Promise<OperationReport> }> {
   for (let verbosity = 3; verbosity < 9; verbosity += 1) {
     let isApplyDone = false;
-    const applied = apply(withFlags(verbosity)).finally(() => (isApplyDone = true));
+    const applied = apply(declarationWithFlags(verbosity)).finally(() => (isApplyDone = true));
     applied.catch(() => undefined);
-    if (await freezeDuringActivity(['installFiles', 'replaceContainer'], worker, () => isApplyDone)) return { applied };
+    if (await freezeDuringActivity(['installFiles', 'replaceContainer'], workerPid, () => isApplyDone))
+      return { applied };
     await applied;
   }
   throw new Error('the worker was never caught in the middle of a change');
 }
 
 /** Writes a declaration that causes every scheduler and kubelet container to be recreated. */
-function withFlags(verbosity: number): string {
+function declarationWithFlags(verbosity: number): string {
   return writeDeclaration((document) => {
     document.setIn(['options', 'kube-scheduler', 'extra_args'], [`--v=${verbosity}`]);
     document.setIn(['options', 'kubelet', 'config', 'maxPods'], 70 + verbosity);

@@ -14,7 +14,7 @@ const page = 'getting-started.md';
 const progress = new Progress();
 const lab = openLab({ name: 'guide', progress });
 const servers = ['server-1', 'server-2', 'server-3'];
-const asInstalled = { system: 'trixie', setup: 'as-installed' } as const;
+const freshDebian = { system: 'trixie', setup: 'as-installed' } as const;
 let stopDns: (() => Promise<void>) | undefined;
 
 /** Runs the commands of a chapter, starting in the directory in which the previous chapter ended. */
@@ -56,7 +56,7 @@ END
 beforeAll(async () => {
   await lab.down();
   await lab.up({ controlPlanes: 0, workers: 0 });
-  for (const name of ['manager', ...servers]) await lab.addNode(name, asInstalled);
+  for (const name of ['manager', ...servers]) await lab.addNode(name, freshDebian);
   // Containers wait for the upstream DNS server to answer, even when they only look up each other's names.
   stopDns = await startUpstreamDns(lab.record().gateway, lab.record().gateway);
   const manager = lab.node('manager');
@@ -92,18 +92,21 @@ test(
   'following docs/getting-started.md word for word turns three servers into a cluster that serves a page',
   { retry: 0 },
   async () => {
-    const [onDebian = '', , groups = ''] = shellBlocksOfChapter(page, '1.');
-    await runOnManager(onDebian + groups);
+    const [installOnDebian = '', , joinDockerGroup = ''] = shellBlocksOfChapter(page, '1.');
+    await runOnManager(installOnDebian + joinDockerGroup);
     const doctor = await runChapter('2.', '~/cke', [
       { guide: 'compose exec', here: 'compose exec -T' },
       { guide: '-key-threshold=1', here: '-key-threshold=1 -format=json >~/vault.json' },
       { guide: 'operator unseal', here: `operator unseal "${vaultInitField('unseal_keys_b64')}"` },
     ]);
     expect(doctor).toContain('All is well.');
-    const token = { guide: 'cke-client init', here: `VAULT_TOKEN="${vaultInitField('root_token')}" cke-client init` };
+    const setVaultToken = {
+      guide: 'cke-client init',
+      here: `VAULT_TOKEN="${vaultInitField('root_token')}" cke-client init`,
+    };
     const saveInitOutput = { guide: /init first$/gm, here: 'init first >~/init' };
     const pasteSshKey = { guide: /^read .*$/gm, here: "key=$(grep '^ssh-ed25519 ' ~/init)" };
-    await runChapter('3.', '~', [token, saveInitOutput, pasteSshKey, ...addressSubstitutions()]);
+    await runChapter('3.', '~', [setVaultToken, saveInitOutput, pasteSshKey, ...addressSubstitutions()]);
     await runChapter('4.', '~/cluster', [
       ...addressSubstitutions(),
       { guide: /^curl .*?^END\n/gms, here: networkSetupScript },

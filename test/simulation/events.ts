@@ -21,6 +21,7 @@ export interface EventContext {
  */
 export async function playEvent({ simulation, shape, profile }: EventContext, entry: number): Promise<void> {
   const kind = pick(profile.kinds, entry);
+  // A profile lists 24 kinds. The remainder of `entry / 24` picks the kind, and the quotient picks the details, such as the node.
   const choice = Math.floor(entry / 24);
   switch (kind) {
     case 'go on':
@@ -48,9 +49,10 @@ export async function playEvent({ simulation, shape, profile }: EventContext, en
 function isIdle({ run, lastReport, blindSpots, world }: Simulation): boolean {
   if (run !== undefined || lastReport === undefined || blindSpots.length > 0) return false;
   const { outcome, done, waits, at } = lastReport;
-  const waitsForPeople = outcome === 'waiting' && waits.every(({ until }) => until === 'approval');
-  const isAtRest = outcome === 'converged' || outcome === 'blocked' || waitsForPeople;
-  return isAtRest && done.length === 0 && world.now - 5 < at;
+  const waitsOnlyForApprovals = outcome === 'waiting' && waits.every(({ until }) => until === 'approval');
+  const isAtRest = outcome === 'converged' || outcome === 'blocked' || waitsOnlyForApprovals;
+  const reportAgeSeconds = world.now - at;
+  return isAtRest && done.length === 0 && reportAgeSeconds < 5;
 }
 
 /** Completes the next few pending calls, or advances the clock if no call is pending. */

@@ -5,27 +5,27 @@ import { judge, type Judgement } from './mutation/judge.ts';
 import { mutants } from './mutation/mutants.ts';
 import { failsWhenMutated } from './mutation/named-test.ts';
 
-/** `npm run simulate:mutants [-- --only I-03] [--lanes CORES]`: removes one guard at a time, and prints which check caught it. */
+/** `npm run simulate:mutants [-- --only I-03] [--lanes CORES]`: removes one guard at a time, and prints which check noticed. */
 const { values } = parseArgs({
   options: { only: { type: 'string' }, lanes: { type: 'string', default: String(availableParallelism()) } },
 });
 
 const chosen = mutants.filter(({ rule }) => values.only === undefined || rule === values.only);
-const rows: (readonly [rule: string, removes: string, by: string, after: string])[] = [];
+const rows: (readonly [rule: string, removes: string, caughtBy: string, effort: string])[] = [];
 const queue = chosen.entries();
 let uncaughtCount = 0;
 
 async function judgeQueuedMutants(): Promise<void> {
-  for (const [at, mutant] of queue) {
+  for (const [index, mutant] of queue) {
     const { rule, removes } = mutant;
     const judgement = await judge(mutant);
     if (judgement.kind !== 'caught') uncaughtCount += 1;
-    rows[at] = [rule, removes, ...columns(judgement)];
-    console.log(`${at + 1}/${chosen.length} ${rows[at].join(' | ')}`);
+    rows[index] = [rule, removes, ...columns(judgement)];
+    console.log(`${index + 1}/${chosen.length} ${rows[index].join(' | ')}`);
   }
 }
 
-function columns(judgement: Judgement): [by: string, after: string] {
+function columns(judgement: Judgement): [caughtBy: string, effort: string] {
   return judgement.kind === 'caught' ? [judgement.by.property, judgement.by.after] : ['NOTHING', judgement.kind];
 }
 

@@ -40,7 +40,7 @@ const stateOf = async ({ client }: TestCluster, id: string) =>
   (await client.workflow.getHandle(id).describe()).status.name;
 
 describe('destroying a cluster', () => {
-  test('cancels the cluster workflow and the watch, and cleans the workers before the control planes', async () => {
+  test('cancels the cluster workflow and the watch, and cleans the worker nodes before the control planes', async () => {
     const scripted = scriptDestruction();
     await withTestCluster('given-up', scripted, async (testCluster) => {
       await testCluster.waitForTicket(await testCluster.request());
@@ -50,9 +50,9 @@ describe('destroying a cluster', () => {
         await until(`${id} has ended`, async () =>
           (await stateOf(testCluster, id)) === 'CANCELLED' ? true : undefined,
         );
-      const onControlPlane = scripted.calls.findIndex((call) => call.endsWith(' cp-1'));
-      const onWorkers = scripted.calls.findLastIndex((call) => call.includes(' w-'));
-      expect(onControlPlane).toBeGreaterThan(onWorkers);
+      const firstControlPlaneCall = scripted.calls.findIndex((call) => call.endsWith(' cp-1'));
+      const lastWorkerNodeCall = scripted.calls.findLastIndex((call) => call.includes(' w-'));
+      expect(firstControlPlaneCall).toBeGreaterThan(lastWorkerNodeCall);
       expect(scripted.calls.filter((call) => call.endsWith(' cp-1')).slice(-6)).toEqual(
         ['stopCondemnedMember', 'giveUpData', 'removeFiles', 'removeFileContainer', 'confirmClean', 'forgetNode'].map(
           (name) => `${name} cp-1`,

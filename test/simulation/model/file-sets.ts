@@ -1,7 +1,7 @@
 import type { FileSet } from '../../../activities/node/file-set.ts';
 import type { IssuedCertificate } from '../../../cluster/certificates/certificate.ts';
 
-/** An installed file set, as a process reads it. In the model, files hold only the names of issuers and keys, not real PEM data. */
+/** A component's installed files, as its process reads them. In the model, files hold only the names of issuers and keys, not PEM data. */
 export interface InstalledSet {
   digest: string;
   certificates: IssuedCertificate[];
