@@ -47,8 +47,8 @@ export function certificateViewActivities({
 }
 
 /**
- * Checks a node's files, and stores the findings on the node, where every worker can read them. If the check could not run, `because`
- * holds the reason.
+ * Checks a node's files, and stores the findings on the node, where every Temporal worker can read them. If the check could not run,
+ * `because` holds the reason.
  */
 async function checkNodeFiles(
   { nodes }: ObservePorts,

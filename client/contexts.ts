@@ -28,7 +28,7 @@ export type Context = {
   name: string;
   /** Whether commands use this context by default. */
   current: boolean;
-  /** The settings file, for `--config` and CKE_CONFIG. */
+  /** Path of the context's settings file, which can be given to `--config` or CKE_CONFIG. */
   settings: string;
 } & (
   | {

@@ -73,8 +73,8 @@ export function createDrainPorts(session: Session, declaration: Declaration): Om
 const maxAttempts = 5;
 
 /**
- * Calls `write` with the newest fencing epoch, and retries if the write is fenced. That happens when an operation starts meanwhile,
- * because it takes a new epoch. Retrying is safe, because operations do not touch a paused node.
+ * Calls `write` with the newest fencing epoch. An operation that starts meanwhile takes a newer epoch, so the write fails with `Fenced`
+ * and is retried. Retrying is safe, because operations do not touch a paused node.
  */
 export async function underNewestEpoch<T>(
   currentEpoch: () => Promise<number>,
@@ -90,12 +90,12 @@ export async function underNewestEpoch<T>(
   }
 }
 
-function alreadyPausedError(node: string, work: string): CkeError {
+function alreadyPausedError(node: string, pauseReason: string): CkeError {
   return new CkeError({
     code: 'StoreConflict',
     message: `${node} is already paused for other work`,
     node,
-    got: work,
+    got: pauseReason,
     fix: `cke-client resume --node ${node}, once the work on the node is finished`,
     remedy: 'never',
   });

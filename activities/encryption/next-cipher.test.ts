@@ -9,7 +9,7 @@ import { ensureNextCipher } from './next-cipher.ts';
 function vaultWith(latest: number) {
   const requests: string[] = [];
   return {
-    asked: requests,
+    requests,
     transitKey: async () => ({ latest, oldest: 1 }),
     ensureTransitVersionAfter: async ({ than }: { than: number }) => {
       requests.push(`a version after ${than}`);
@@ -23,12 +23,12 @@ const secretbox = '{provider: secretbox}';
 
 test.each<
   [
-    question: string,
+    title: string,
     encryption: string,
-    settled: EncryptionRecord['settled'],
-    latest: number,
-    to: string,
-    asked: string[],
+    currentCiphers: EncryptionRecord['settled'],
+    latestTransitVersion: number,
+    expectedCipher: string,
+    expectedRequests: string[],
   ]
 >([
   ['from secretbox to KMS', vaultKmsEncryption, ['secretbox key-3'], 1, 'kms v1', []],
@@ -60,7 +60,7 @@ test.each<
     vault,
   });
   expect(next).toEqual({ to, generation: to.startsWith('secretbox') ? 4 : 3 });
-  expect(vault.asked).toEqual(expectedRequests);
+  expect(vault.requests).toEqual(expectedRequests);
 });
 
 test('rotating the transit key again during a key change restarts the change with the next key version', async () => {

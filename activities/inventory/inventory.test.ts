@@ -30,7 +30,7 @@ function setUp() {
     template: { text, replaces: 0 },
     lastRun: undefined as InventoryRun | undefined,
     recording: 'works' as 'works' | 'fails',
-    kubernetes: (seen: KubernetesObservation): KubernetesObservation => seen,
+    editObservation: (seen: KubernetesObservation): KubernetesObservation => seen,
   };
   const put = async (
     _cluster: string,
@@ -60,7 +60,7 @@ function setUp() {
     store,
     look: async (declaration: Parameters<InventoryPorts['look']>[0]) => {
       const { observation } = converged(declaration);
-      return { ...observation, kubernetes: state.kubernetes(observation.kubernetes) };
+      return { ...observation, kubernetes: state.editObservation(observation.kubernetes) };
     },
     machinesOf: async () => state.machines,
   };
@@ -173,17 +173,17 @@ test('a template can be previewed before it is set', async () => {
   const { activities, revisions, state } = setUp();
   await activities.applyInventory(manualRun);
   revisions.push({ revision: 2, text: revisions[0]!.text.replace('Generated', 'Edited'), by: 'bob', at: '' });
-  const before = structuredClone({ ...state, kubernetes: undefined });
+  const before = structuredClone({ ...state, editObservation: undefined });
   const editedTemplate = text.replace('{user: cke}', '{user: cke, labels: {tier: gold}}');
   expect(await activities.planFromTemplate({ ...manualRun, text: editedTemplate })).toMatchObject({
     outcome: 'changed',
     reasons: [expect.stringMatching(/^update 10\.0\.0\.4, .* and 4 more: add label tier=gold$/u)],
   });
-  expect({ ...state, kubernetes: undefined }).toEqual(before);
+  expect({ ...state, editObservation: undefined }).toEqual(before);
   expect(revisions).toHaveLength(2);
 });
 
-test('a worker with a third-party taint is not promoted to control plane; if taints can’t be read, no worker is promoted', async () => {
+test('a worker node with a third-party taint is not promoted to control plane; if taints can’t be read, no node is promoted', async () => {
   const { activities, state } = setUp();
   await activities.applyInventory(manualRun);
   state.machines = machines(10).slice(1);
@@ -192,13 +192,13 @@ test('a worker with a third-party taint is not promoted to control plane; if tai
     return 'reasons' in run ? run.reasons.find((reason) => reason.startsWith('promote worker')) : run;
   };
   expect(await promoted()).toContain('10.0.0.4 ');
-  state.kubernetes = (seen) => {
+  state.editObservation = (seen) => {
     if (seen.state !== 'observed') return seen;
     const taints = [{ key: 'team.example/reserved', value: '', effect: 'NoSchedule' as const }];
     return { ...seen, nodes: seen.nodes.map((node) => (node.name === '10.0.0.4' ? { ...node, taints } : node)) };
   };
   expect(await promoted()).not.toContain('10.0.0.4 ');
-  state.kubernetes = () => ({ state: 'unobservable', because: 'no API server answers' });
+  state.editObservation = () => ({ state: 'unobservable', because: 'no API server answers' });
   await expect(promoted()).rejects.toThrow('can’t choose control planes, because the node taints can’t be read');
 });
 
@@ -251,9 +251,9 @@ test('the error names the machine that makes the declaration invalid', async () 
 
 test('an unreadable inventory is reported once, and again only after a successful run in between', async () => {
   const { activities } = setUp();
-  const failed = () => activities.recordFailedInventory({ cluster, because: 'ECONNREFUSED' });
-  expect((await failed()).stories).toMatchObject([{ event: 'failed', lines: ['ECONNREFUSED'] }]);
-  expect((await failed()).stories).toEqual([]);
+  const recordFailure = () => activities.recordFailedInventory({ cluster, because: 'ECONNREFUSED' });
+  expect((await recordFailure()).stories).toMatchObject([{ event: 'failed', lines: ['ECONNREFUSED'] }]);
+  expect((await recordFailure()).stories).toEqual([]);
   await activities.applyInventory(manualRun);
-  expect((await failed()).stories).toHaveLength(1);
+  expect((await recordFailure()).stories).toHaveLength(1);
 });

@@ -5,7 +5,7 @@ import type { AsJson, Event, Pod } from './core.ts';
 import { unreadyCachePods, explainUnreadyPod, mostRelevantPod, missingPodFromEvents } from './unready-pods.ts';
 
 const created = '2026-01-01T00:00:00Z';
-const stopped = '2026-01-01T01:00:00Z';
+const unreadySince = '2026-01-01T01:00:00Z';
 
 function podWith(state: AsJson<V1ContainerState>, lastState: AsJson<V1ContainerState> = {}): Pod {
   const container = { name: 'coredns', ready: false, state, lastState } as AsJson<V1ContainerStatus>;
@@ -13,7 +13,7 @@ function podWith(state: AsJson<V1ContainerState>, lastState: AsJson<V1ContainerS
     metadata: { name: 'cluster-dns-1', creationTimestamp: created },
     spec: { nodeName: 'worker-1', containers: [] },
     status: {
-      conditions: [{ type: 'Ready', status: 'False', lastTransitionTime: stopped }],
+      conditions: [{ type: 'Ready', status: 'False', lastTransitionTime: unreadySince }],
       containerStatuses: [container],
     },
   };
@@ -43,7 +43,7 @@ test.each<[string, AsJson<V1ContainerState>, AsJson<V1ContainerState>, string, s
 ])(
   'an unready pod reports the state and reason of a container that %s',
   (_, currentState, lastState, state, because) => {
-    const since = new Date(stopped).toISOString();
+    const since = new Date(unreadySince).toISOString();
     expect(explainUnreadyPod(podWith(currentState, lastState))).toEqual({
       name: 'cluster-dns-1',
       node: 'worker-1',
@@ -104,7 +104,7 @@ describe('finding DNS cache pods that should be ready but are not', () => {
     expect(unreadyNames([readyPod], ['cp-1', 'worker-1'])).toEqual([]));
 });
 
-test('a pod that can’t be created is reported as missing, with the time of the first refusal and the reason of the last', () => {
+test('a pod that can’t be created is reported as missing, with the time of its first event and the message of its last', () => {
   const event = (name: string, minute: number, message: string): Event => ({
     metadata: { creationTimestamp: `2026-01-01T00:0${minute}:00Z` },
     involvedObject: { name },

@@ -12,7 +12,7 @@ const penaltyMilliseconds = 5_000;
 /** Pause after a refused login before the next attempt. It is long enough for sshd's penalty to expire. */
 const pauseMilliseconds = 60_000;
 
-/** A login attempt. Two attempts count as the same login if server, cluster, user and both keys are the same. */
+/** A login attempt. Two attempts count as the same login if they have the same server, cluster, user, private key and host key. */
 export interface Attempt {
   target: NodeTarget;
   privateKey: string;
@@ -20,7 +20,7 @@ export interface Attempt {
   hostKey: string | undefined;
 }
 
-/** Remembers refused logins. All connections of a worker share this state, because sshd counts penalties per client address. */
+/** Remembers refused logins. All connections of a Temporal worker share this state, because sshd counts penalties per client address. */
 export interface RefusedLogins {
   /** Returns the error of the last attempt at the same login, if that attempt was refused. */
   lastError: (attempt: Attempt) => CkeError | undefined;
@@ -32,8 +32,8 @@ export interface RefusedLogins {
   /** Records the result of a login. */
   record: (attempt: Attempt, result: 'accepted' | CkeError) => void;
   /**
-   * Shortens the pause for this cluster's refused logins, because an operator may have fixed the cause. A retry is then allowed as soon as
-   * at most 5 s of sshd's penalty remain.
+   * Shortens the pause for this cluster's refused logins, because an operator may have fixed the cause. A retry is then allowed once
+   * sshd's remaining penalty is 5 s or less.
    */
   shortenBackoff: (cluster: string) => void;
 }
@@ -52,8 +52,8 @@ interface Refusal {
   /** Hash of the private key and the expected host key. */
   digest: string;
   error: CkeError;
-  /** `possible` if an operator may have fixed the cause since the refusal. */
-  cure: 'none known' | 'possible';
+  /** Whether an operator may have fixed the cause since the refusal. */
+  mayBeFixed: boolean;
 }
 
 /** Whether the server refused us, or we refused its host key. */
@@ -76,12 +76,11 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
       const found = find(attempt);
       if (found === undefined) return undefined;
       const { server, refusal } = found;
-      // If this attempt is refused too, at most two penalties are outstanding. That leaves room for one failed login by a person before
-      // sshd blocks the address.
-      const retryAt =
-        refusal.cure === 'possible'
-          ? server.penalisedUntil - penaltyMilliseconds
-          : server.refusedAt + pauseMilliseconds;
+      // An early retry waits until only one 5 s penalty remains. If the retry is refused too, the total is at most 10 s, so a person can
+      // still fail one login without sshd blocking the address.
+      const retryAt = refusal.mayBeFixed
+        ? server.penalisedUntil - penaltyMilliseconds
+        : server.refusedAt + pauseMilliseconds;
       return now() < retryAt ? refusal.error : undefined;
     },
     record(attempt, result) {
@@ -98,12 +97,12 @@ export function createRefusedLogins(now: () => number = Date.now): RefusedLogins
         cluster: target.cluster,
         digest: digestOf(attempt),
         error: result,
-        cure: 'none known',
+        mayBeFixed: false,
       });
     },
     shortenBackoff(cluster) {
       for (const { refusals } of servers.values())
-        for (const refusal of refusals.values()) if (refusal.cluster === cluster) refusal.cure = 'possible';
+        for (const refusal of refusals.values()) if (refusal.cluster === cluster) refusal.mayBeFixed = true;
     },
   };
 }

@@ -32,8 +32,8 @@ export function certificateActivities(ports: CertificatePorts): Pick<NodeActivit
       const certificates = manifest?.certificates ?? [];
       await awaitServedCertificates({ mandate, address: node.address, certificates });
       const container = await docker.inspect(mandate.component);
-      // If the container was replaced, there is nothing to record. The new container read the new files at startup, and its label already
-      // lists the certificates.
+      // Record which certificates the container has reloaded, unless the container was replaced meanwhile. A new container reads the new
+      // files at startup, and its Docker label already lists the certificates.
       if (container?.id !== mandate.containerId) return;
       await ports.fence.mayAct(mandate);
       await ports.store.records.putReloadedCertificates(

@@ -16,7 +16,7 @@ export function auditArgs({ audit_log_enabled, audit_log_path }: KubeApiOptions)
   ];
 }
 
-/** Returns the audit policy file. (CKE put a digest into the file name to detect changes. This program compares the file's content.) */
+/** Returns the audit policy file. Unlike in the original CKE, its name has no digest: changes are detected by comparing the content. */
 export function auditFiles({ audit_log_enabled, audit_log_policy }: KubeApiOptions): FileSpec[] {
   return audit_log_enabled ? [textFile(policyPath, audit_log_policy)] : [];
 }

@@ -5,8 +5,8 @@ import { configText } from './component-config.ts';
 import type { ComponentSpec, FileSpec } from './spec.ts';
 
 /**
- * Paths of the kubelet's files. Unlike in CKE, the kubelet's CA is not /etc/kubernetes/pki/ca.crt: that file belongs to the API server,
- * and components don't share files.
+ * Paths of the kubelet's files. Unlike in the original CKE, the kubelet's CA is not /etc/kubernetes/pki/ca.crt: that file belongs to the
+ * API server, and components don't share files.
  */
 export const kubeletPaths = {
   configuration: '/etc/kubernetes/kubelet/config.yml',
@@ -60,8 +60,7 @@ export function kubeletConfigText(options: KubeletOptions, node: NodeDeclaration
 export const detectedResolvConfComment = '# found on the node';
 
 /**
- * Returns the kubelet's files with `resolvConf` added to the configuration. The argument `resolvConf` is the detected path of the file
- * that lists the node's DNS resolvers.
+ * Returns the kubelet's files with `resolvConf` added to the configuration. `detectedPath` is the file that lists the node's DNS resolvers.
  *
  * A path that the user declared takes precedence. A path declared as a flag is also written into the configuration file, because
  * `check_resolvers` (publish-script.ts) reads only that file and would otherwise report the path as wrong.
@@ -71,11 +70,11 @@ export const detectedResolvConfComment = '# found on the node';
  */
 export function withResolvConf(
   { container, files }: Pick<ComponentSpec, 'container' | 'files'>,
-  resolvConf: string,
+  detectedPath: string,
 ): FileSpec[] {
   const flag = flagValue(container.command, 'resolv-conf');
-  if (flag === undefined && resolvConf === '/etc/resolv.conf') return files;
-  const value = flag === undefined ? `${resolvConf} ${detectedResolvConfComment}` : JSON.stringify(flag);
+  if (flag === undefined && detectedPath === '/etc/resolv.conf') return files;
+  const value = flag === undefined ? `${detectedPath} ${detectedResolvConfComment}` : JSON.stringify(flag);
   return files.map((file) =>
     file.path !== kubeletPaths.configuration || file.content !== 'text' || /^resolvConf:/mu.test(file.text)
       ? file
@@ -84,8 +83,8 @@ export function withResolvConf(
 }
 
 /**
- * Converts a CRI endpoint to a URL, since CKE accepted a bare socket path. /var/run is rewritten to /run: the kubelet's container mounts
- * the node's /run, and may have no /var/run.
+ * Converts a CRI endpoint to a URL, since the original CKE accepted a bare socket path. /var/run is rewritten to /run: the kubelet's
+ * container mounts the node's /run, and may have no /var/run.
  */
 export function runtimeUrl(criEndpoint: string): string {
   const url = criEndpoint.includes('://') ? criEndpoint : `unix://${criEndpoint}`;

@@ -11,8 +11,8 @@ export const crashLoopRestarts = 3;
 /** Seconds that a container may take to become healthy before it is reported: five minutes, since machines may be slow or busy. */
 export const startUpSeconds = 300;
 
-/** Seconds that a container with an outdated spec may take to become healthy before it is replaced. */
-const outdatedGraceSeconds = 20;
+/** Seconds of uptime after which an unhealthy container counts as `failing`. If its spec is outdated, it may then be replaced. */
+const failingAfterSeconds = 20;
 
 /** Condition of a container. */
 export type Condition =
@@ -43,7 +43,7 @@ export function conditionOf(container: ContainerObservation | undefined): Condit
   if (state !== 'running') return state;
   if (health.state === 'healthy') return 'healthy';
   if (health.state === 'unknown') return 'silent';
-  return upSeconds >= outdatedGraceSeconds || keepsCrashing(container) ? 'failing' : 'starting';
+  return upSeconds >= failingAfterSeconds || keepsCrashing(container) ? 'failing' : 'starting';
 }
 
 /** Whether the container's process is running, regardless of its health. */

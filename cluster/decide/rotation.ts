@@ -63,14 +63,14 @@ function obstaclesOnNode(facts: RotationFacts, node: NodeDeclaration): RotationO
     if (drift !== undefined) return obstacle(drift);
     return conditionOf(container) === 'healthy' ? [] : obstacle(describeContainerHealth({ container }));
   });
-  return [...obstacles, ...undeclaredKmsPlugin(facts, node)];
+  return [...obstacles, ...undeclaredKmsPluginObstacles(facts, node)];
 }
 
 /**
  * After vault-kms is removed from the declaration, it keeps running as long as API servers use it, but it gets no new certificate. So the
  * old CA must stay trusted until vault-kms is removed from the node (C-01).
  */
-function undeclaredKmsPlugin(
+function undeclaredKmsPluginObstacles(
   { declaration, observation, of }: RotationFacts,
   node: NodeDeclaration,
 ): RotationObstacle[] {

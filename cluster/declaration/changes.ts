@@ -56,39 +56,38 @@ export const downgradeCode = 'downgrade';
 export const minorSkippedCode = 'minor-skipped';
 
 interface ImmutableField {
-  /** Path of the field. */
-  steps: PathStep[];
+  path: PathStep[];
   value: (declaration: Declaration) => string | number | undefined;
   /** Why the field can't change. */
   why: string;
 }
 
 const immutable: ImmutableField[] = [
-  { steps: ['name'], value: ({ name }) => name, why: 'certificates, secrets and records are stored under this name' },
+  { path: ['name'], value: ({ name }) => name, why: 'certificates, secrets and records are stored under this name' },
   {
-    steps: ['service_subnet'],
+    path: ['service_subnet'],
     value: ({ service_subnet }) => service_subnet,
     why: 'existing Services keep their cluster IPs',
   },
   {
-    steps: ['cluster_dns_address'],
+    path: ['cluster_dns_address'],
     value: ({ cluster_dns_address }) => cluster_dns_address,
     why: 'running pods have this address in their resolv.conf',
   },
   {
-    steps: ['options', 'kubelet', 'config', 'clusterDomain'],
+    path: ['options', 'kubelet', 'config', 'clusterDomain'],
     value: clusterDomain,
     why: 'service account tokens and running pods contain this domain',
   },
   {
-    steps: ['options', 'etcd', 'volume_name'],
+    path: ['options', 'etcd', 'volume_name'],
     value: ({ options }) => options.etcd.volume_name,
     why: 'etcd would start without its data',
   },
 ];
 
 function immutableProblems(accepted: Declaration, desired: Declaration): Problem[] {
-  return [...immutable, ...podSubnetRules(accepted)].flatMap(({ steps, value, why }) => {
+  return [...immutable, ...podSubnetRules(accepted)].flatMap(({ path, value, why }) => {
     const [oldValue, newValue] = [value(accepted), value(desired)];
     if (oldValue === newValue) return [];
     const finding = {
@@ -96,7 +95,7 @@ function immutableProblems(accepted: Declaration, desired: Declaration): Problem
       want: String(oldValue),
       hint: `immutable field, ${oldValue ?? 'nothing'} → ${newValue ?? 'nothing'}: ${why}`,
     };
-    return [problemAt(steps, newValue, finding)];
+    return [problemAt(path, newValue, finding)];
   });
 }
 
@@ -105,33 +104,32 @@ function podSubnetRules({ pod_subnet }: Declaration): ImmutableField[] {
   if (pod_subnet === undefined) return [];
   const why = 'nodes and running pods keep their addresses';
   return [
-    { steps: ['pod_subnet'], value: (declaration) => declaration.pod_subnet, why },
-    { steps: ['node_cidr_mask_size'], value: ({ node_cidr_mask_size }) => node_cidr_mask_size, why },
+    { path: ['pod_subnet'], value: (declaration) => declaration.pod_subnet, why },
+    { path: ['node_cidr_mask_size'], value: ({ node_cidr_mask_size }) => node_cidr_mask_size, why },
   ];
 }
 
 interface VersionChange {
-  steps: PathStep[];
+  path: PathStep[];
   from: string;
   to: string;
-  /** Explains why a downgrade is refused. */
-  noWayBack: string;
+  whyNoDowngrade: string;
 }
 
 /** Kubernetes and etcd are upgraded one minor version at a time, and are never downgraded (D-09, S-03, S-04, S-05). */
 function upgradeProblems(accepted: Declaration, desired: Declaration): Problem[] {
   return [
     {
-      steps: ['kubernetes_version'],
+      path: ['kubernetes_version'],
       from: accepted.kubernetes_version,
       to: desired.kubernetes_version,
-      noWayBack: 'stored objects may not be readable by the older version',
+      whyNoDowngrade: 'stored objects may not be readable by the older version',
     },
     {
-      steps: ['images', 'etcd'],
+      path: ['images', 'etcd'],
       from: tagOf(accepted.images.etcd),
       to: tagOf(desired.images.etcd),
-      noWayBack: etcdDowngradeHint(accepted, desired),
+      whyNoDowngrade: etcdDowngradeHint(accepted, desired),
     },
   ].flatMap(versionProblem);
 }
@@ -153,12 +151,12 @@ function etcdDowngradeHint(accepted: Declaration, desired: Declaration): string 
   return `${keepVersionHint}. To downgrade, run ${command} (using the certificate from cke-client etcd root-cert), and apply again a minute later`;
 }
 
-function versionProblem({ steps, from, to, noWayBack }: VersionChange): Problem[] {
+function versionProblem({ path, from, to, whyNoDowngrade }: VersionChange): Problem[] {
   const [current, wanted] = [parseVersion(from), parseVersion(to)];
   if (current === undefined || wanted === undefined) return [];
-  const report = (code: string, want: string, hint: string) => [problemAt(steps, to, { code, want, hint })];
+  const report = (code: string, want: string, hint: string) => [problemAt(path, to, { code, want, hint })];
   if (compareVersions(wanted, current) < 0)
-    return report(downgradeCode, `${from} or later`, `downgrade refused, ${from} → ${to}: ${noWayBack}`);
+    return report(downgradeCode, `${from} or later`, `downgrade refused, ${from} → ${to}: ${whyNoDowngrade}`);
   if (wanted.major === current.major && wanted.minor <= current.minor + 1) return [];
   const next = minorOf({ ...current, minor: current.minor + 1 });
   const minors = Array.from({ length: wanted.minor - current.minor + 1 }, (_, offset) =>

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseDeclaration } from './parse.ts';
 
-/** A cluster.yml as a CKE operator would write it: every field that CKE documents, with CKE's names and types. */
+/** A cluster.yml for the original CKE: every field that CKE documents, with CKE's names and types. */
 const cluster = `
 name: tutorial
 nodes:
@@ -113,7 +113,7 @@ options:
     extra_env: {TZ: UTC}
 `;
 
-test('CKE’s cluster.yml is accepted unchanged, and keeps its meaning', () => {
+test('the original CKE’s cluster.yml is accepted unchanged, and keeps its meaning', () => {
   const result = parseDeclaration(cluster);
   if (result.outcome === 'refused') throw new Error(JSON.stringify(result.problems, null, 2));
   const { declaration, warnings } = result;

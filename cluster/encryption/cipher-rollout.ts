@@ -7,9 +7,9 @@ import type { Cipher } from './cipher.ts';
 interface CipherRolloutInput {
   declaration: Declaration;
   observation: Observation;
-  /** The ciphers that every API server should have. */
+  /** The ciphers (encryption provider and key) that every API server should have. */
   ciphers: Cipher[];
-  /** Nodes that a person has excluded from the key change. They never keep the stage incomplete. */
+  /** Nodes that a person has excluded from the key change. The check ignores these nodes. */
   without: readonly string[];
 }
 
@@ -73,13 +73,14 @@ function whyApiServerMayRemain(
   return { node, because: `${node} is no longer a control plane, and still has an API server` };
 }
 
+/** A node counts as a former control plane if an etcd membership is recorded for it. */
 function formerRole({ records: { etcd } }: Observation, node: string): 'control plane' | 'worker' {
   return etcd.state !== 'never' && etcd.memberships[node] !== undefined ? 'control plane' : 'worker';
 }
 
 /**
- * The ciphers in a container's label, joined by commas. Returns undefined if the container was created by an older release that did not
- * put ciphers into the label.
+ * The ciphers that an API server is configured with, joined by commas. They are read from the spec in the container's Docker label.
+ * Returns undefined if the container was created by an older release that did not put ciphers into the label.
  */
 export function configuredCiphers({ spec }: Pick<ContainerObservation, 'spec'>): string | undefined {
   const file = parseSpec(spec ?? '')?.files.find(({ content }) => content === 'encryption-configuration');

@@ -116,6 +116,12 @@ const table: Row[] = [
 
 const isWithinLimit = (down: number, limit: DownLimit) => limit !== 'never' && down <= limit;
 const syncedLearner = { sync: 'synced' as const };
+const actionText = {
+  commit: 'commit a write',
+  restart: 'restart a voter',
+  add: 'add a learner',
+  promote: 'promote a learner',
+};
 
 /** The verdict for each action when `down` of `n` voters are down. */
 function verdictsByAction(
@@ -154,23 +160,23 @@ describe.each(table)('$n voters', (row) => {
   for (let down = 0; down <= n; down++) {
     const verdicts = verdictsByAction(n, down);
     for (const action of ['commit', 'restart', 'add', 'promote'] as const)
-      test(`${down} down: may I ${action}?`, () =>
+      test(`${down} down: may I ${actionText[action]}?`, () =>
         expect(verdicts[action].kind === 'allowed').toBe(isWithinLimit(down, row[action])));
     if (down > 0)
       test(`${down} down: may I remove a dead voter?`, () =>
         expect(verdicts.removeDead.kind === 'allowed').toBe(isWithinLimit(down, row.removeDead)));
     if (down < n) {
       // Both limits assume that fewer members are declared than there are voters. Otherwise no voter is removed at all (I-18).
-      const [limitForThree, limitForFewer] = row.removeHealthy;
+      const [limitIfThreeDeclared, limitIfFewerDeclared] = row.removeHealthy;
       if (n > 3)
         test(`${down} down: may I remove a healthy voter?`, () =>
-          expect(removeHealthy(n, down, 3).kind === 'allowed').toBe(isWithinLimit(down, limitForThree)));
+          expect(removeHealthy(n, down, 3).kind === 'allowed').toBe(isWithinLimit(down, limitIfThreeDeclared)));
       if (n <= 3)
         test(`${down} down, 3 declared: may I remove a healthy voter?`, () =>
           expect(removeHealthy(n, down, 3).kind).not.toBe('allowed'));
       test(`${down} down, 1 declared: may I remove a healthy voter?`, () =>
         expect(removeHealthy(n, down, 1).kind === 'allowed').toBe(
-          isWithinLimit(down, n > 3 ? limitForThree : limitForFewer),
+          isWithinLimit(down, n > 3 ? limitIfThreeDeclared : limitIfFewerDeclared),
         ));
     }
   }

@@ -94,7 +94,7 @@ describe('the first start of etcd', () => {
     disruption: 'none',
   };
 
-  test('the bootstrap is recorded before any member starts, and each directory is created before its member starts (W-04)', async () => {
+  test('the bootstrap is recorded before any member starts, and each data directory exists before its member starts (W-04)', async () => {
     const calls = await callsOf(step);
     expect(calls[0]).toBe('recordBootstrap');
     expect(calls.at(-1)).toBe('concludeBootstrap');
@@ -116,7 +116,7 @@ describe('the first start of etcd', () => {
   });
 });
 
-test('a restore stops the whole old cluster, then restores every directory, and only then starts the members', async () => {
+test('a restore stops the whole old cluster, then restores every data directory, and only then starts the members', async () => {
   const step: Step = {
     kind: 'bootstrap-etcd',
     restore: 'bastion:/a.db',
@@ -161,7 +161,7 @@ describe('the input of every activity call', () => {
     expect(replacements.map((input) => input['containerId'])).toEqual(['c1', undefined]);
   });
 
-  test('names one node: each node has its own unit, which has the reason in its title and fails independently', async () => {
+  test('names one node: a step has one unit per node, and each unit has the reason in its title and fails independently', async () => {
     const units = unitsOf(step, mandate);
     expect(units.map(({ title }) => title)).toEqual([
       'run kube-proxy on cp-1: args',

@@ -67,8 +67,8 @@ const tries = 40;
  * A typical API client: it verifies the API server, presents a certificate, and retries. It reloads its kubeconfig when either side
  * rejects the other's certificate.
  */
-export function retryingApiClient(names: readonly string[], loadIdentity = newIdentity): ApiClient {
-  const urls = names.map((name) => `https://${lab.node(name).address}:6443/api/v1/namespaces/default`);
+export function retryingApiClient(nodeNames: readonly string[], loadIdentity = newIdentity): ApiClient {
+  const urls = nodeNames.map((name) => `https://${lab.node(name).address}:6443/api/v1/namespaces/default`);
   const failed: string[] = [];
   const stopped = new AbortController();
   let succeeded = 0;

@@ -10,7 +10,7 @@ import { startManager, type TestManager, vaultPrograms } from './vault-manager.t
 import { requestForKind } from './vault-requests.ts';
 
 const cluster = 'production';
-const anything = z.unknown();
+const anyResponse = z.unknown();
 const loginResponse = z.object({ auth: z.object({ client_token: z.string() }) });
 
 /** The certificate-related part of the policy of an older release, whose workers wrote all PKI roles themselves. */
@@ -35,7 +35,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       await body(manager);
     });
 
-  /** The token that somebody gets with a copy of the worker's login. */
+  /** The token that somebody gets with a copy of the Temporal worker's AppRole login. */
   async function stolenToken({ server, credentials }: TestManager): Promise<string> {
     const { roleId, secretId } = await credentials();
     const body = { role_id: roleId, secret_id: secretId };
@@ -43,13 +43,13 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   }
 
   testIfAvailable(
-    'a stolen worker login can write PKI roles only for 48-hour kubeconfigs and for non-administrator CSRs',
+    'a stolen Temporal worker login can write PKI roles only for 48-hour kubeconfigs and for non-administrator CSRs',
     async (setup) => {
       const token = await stolenToken(setup);
       const write = (role: string, body: Record<string, unknown>) => {
         const path = `cke/${cluster}/ca-kubernetes/roles/${role}`;
         return codeOf(
-          setup.server.operator.write({ path, token, body: { allow_any_name: true, ...body }, shape: anything }),
+          setup.server.operator.write({ path, token, body: { allow_any_name: true, ...body }, shape: anyResponse }),
         );
       };
       for (const role of ['mine', 'kubelet', 'admin-system-masters']) expect(await write(role, {})).toBe('VaultDenied');
@@ -64,7 +64,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   );
 
   testIfAvailable(
-    'a stolen worker login gets certificates valid for at most a year, or two days for administrator certificates',
+    'a stolen Temporal worker login gets certificates valid for at most a year, or two days for administrator certificates',
     async (setup) => {
       const token = await stolenToken(setup);
       const issueResponse = z.object({ data: z.object({ expiration: z.number() }) });
@@ -84,7 +84,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  testIfAvailable('kubeconfigs can still be issued for groups that were never used before', async ({ worker }) => {
+  testIfAvailable('kubeconfigs can be issued for groups that were never used before', async ({ worker }) => {
     for (const organizations of [['ops', 'dev'], ['system:masters', 'dev'], ['cke:administrators-eu']]) {
       const request = { ...requestForKind('admin'), commonName: 'alice', organizations };
       const { certificate } = await worker().issue({ cluster, request });
@@ -113,7 +113,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
           path: `cke/${cluster}/${path}`,
           token: server.rootToken,
           body: role,
-          shape: anything,
+          shape: anyResponse,
         });
       }
       expect(await init()).toEqual(['deleted other PKI roles: 5']);
@@ -143,14 +143,17 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  testIfAvailable('a CA is still valid for ten years, including a CA created by a rotation', async ({ worker }) => {
-    await worker().prepareIssuer({ cluster, of: 'etcd-peer', name: 'next' });
-    const bundle = await worker().authorityBundle({ cluster, authority: 'etcd-peer' });
-    const expiries = bundle
-      .split(/(?<=-----END CERTIFICATE-----\n)/u)
-      .map((pem) => new X509Certificate(pem).validToDate);
-    expect(expiries.map((end) => Math.round((end.getTime() - Date.now()) / 86_400_000))).toEqual([3650, 3650]);
-  });
+  testIfAvailable(
+    'the limit on certificate lifetimes does not apply to CAs: they are valid for ten years, also after a rotation',
+    async ({ worker }) => {
+      await worker().prepareIssuer({ cluster, of: 'etcd-peer', name: 'next' });
+      const bundle = await worker().authorityBundle({ cluster, authority: 'etcd-peer' });
+      const expiries = bundle
+        .split(/(?<=-----END CERTIFICATE-----\n)/u)
+        .map((pem) => new X509Certificate(pem).validToDate);
+      expect(expiries.map((end) => Math.round((end.getTime() - Date.now()) / 86_400_000))).toEqual([3650, 3650]);
+    },
+  );
 
   testIfAvailable(
     'a certificate lifetime over a year needs a new run of init, and the error says so',
@@ -164,10 +167,10 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
         got: expect.stringContaining(`want ${lifetimeHours}`) as string,
         fix: 'cke-client init production',
       });
-      const limited = (await init({ declaredLifetime: async () => lifetimeHours })).map((change) =>
+      const changes = (await init({ declaredLifetime: async () => lifetimeHours })).map((change) =>
         change.replace(/ of .* to /u, ' to '),
       );
-      expect(new Set(limited)).toEqual(new Set([`limited certificates to ${lifetimeHours} hours`]));
+      expect(new Set(changes)).toEqual(new Set([`limited certificates to ${lifetimeHours} hours`]));
       expect(await codeOf(worker().issue(input))).toBe('no error');
     },
   );
@@ -179,11 +182,11 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       const role = z.object({ data: z.object({ token_explicit_max_ttl: z.number() }) });
       const token = server.rootToken;
       expect((await server.operator.read({ path, token, shape: role }))?.data.token_explicit_max_ttl).toBe(86_400);
-      await server.operator.write({ path, token, body: { token_explicit_max_ttl: 8 }, shape: anything });
-      const running = worker();
+      await server.operator.write({ path, token, body: { token_explicit_max_ttl: 8 }, shape: anyResponse });
+      const runningWorker = worker();
       for (const seconds of [0, 3, 3, 3, 3]) {
         await sleep(seconds * 1000);
-        expect(await codeOf(running.firstCiphers({ cluster }))).toBe('no error');
+        expect(await codeOf(runningWorker.firstCiphers({ cluster }))).toBe('no error');
       }
       expect(await init()).toContain('wrote the AppRole cke-production');
     },
@@ -210,7 +213,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     async (setup) => {
       const { server, worker, init } = setup;
       const write = (path: string, body: Record<string, unknown>) =>
-        server.operator.write({ path, token: server.rootToken, body, shape: anything });
+        server.operator.write({ path, token: server.rootToken, body, shape: anyResponse });
       await write(`sys/policies/acl/cke-${cluster}`, { policy: olderPolicy });
       for (const { authority, name } of rolesWrittenByInit.filter((role) => role.authority !== 'vault-kms'))
         await server.operator.remove({ path: `cke/${cluster}/ca-${authority}/roles/${name}`, token: server.rootToken });

@@ -7,9 +7,12 @@ type Call = (...input: never[]) => Promise<unknown>;
 export interface KillableWorker {
   /** The names of the calls that have completed. */
   calls: string[];
-  /** Wraps a port so that the worker can be killed after any of its calls. The call takes effect, but never returns. */
+  /**
+   * Wraps a port (an object whose methods access the outside world), so that the worker can be killed after any method call. That call
+   * takes effect, but never returns.
+   */
   killable<T extends object>(port: T): T;
-  /** Wraps activities so that the next worker reruns an activity from the start if its worker is killed. */
+  /** Wraps activities. If the worker is killed during an activity, the next worker reruns that activity from the start. */
   withRetry<T extends object>(activities: T): T;
 }
 

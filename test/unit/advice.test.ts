@@ -8,7 +8,7 @@ const sources = globSync('{activities,client,cluster,worker,workflows}/**/*.ts',
   (file) => !file.endsWith('.test.ts'),
 );
 
-/** Words that follow `cke-client` where a text only mentions the program, as in "cke-client and worker". They are not commands. */
+/** Phrases that follow `cke-client` in prose, as in "cke-client and worker", and are not commands. `abcdef12` is a filled placeholder. */
 const nonCommandPhrases = new Set(['and worker', 'etcd', 'found', 'init', 'is version abcdef12', 'prints']);
 
 /** Each `cke-client …` command that the program recommends, up to the first punctuation that cannot be part of it. */
@@ -26,11 +26,11 @@ test('recommended commands are found in the sources', () => {
 
 test.each([...new Set(recommendedCommands)])('cke-client %s is a valid command', async (text) => {
   const words = text.match(/"[^"]*"|[^\s"]+/gu) ?? [];
-  // Prose may follow the command, so every prefix of the text that includes the last flag is tried.
+  // Prose may follow the command, so words are dropped from the end one at a time. A flag is never dropped.
   const minWords = Math.max(1, words.findLastIndex((word) => word.startsWith('-')) + 1);
   const lengths = Array.from({ length: words.length - minWords + 1 }, (_, index) => words.length - index);
-  const outcomes = await Promise.all(lengths.map((length) => outcomeOf(words.slice(0, length))));
-  expect(outcomes).toContain('understood');
+  const outcomes = await Promise.all(lengths.map((length) => tryParse(words.slice(0, length))));
+  expect(outcomes).toContain('valid');
 });
 
-const outcomeOf = (words: string[]): Promise<string> => parsedLine(words).then(() => 'understood', String);
+const tryParse = (words: string[]): Promise<string> => parsedLine(words).then(() => 'valid', String);

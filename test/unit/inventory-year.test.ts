@@ -11,7 +11,7 @@ import type { NodeEntry } from '../../cluster/inventory/node-of-machine.ts';
 import { facts, machine } from '../../cluster/inventory/testing/fleet-facts.ts';
 import { seededRandom } from '../simulation/model/world.ts';
 
-/** CKE_INVENTORY_MACHINES=100 CKE_INVENTORY_SEED=7 vitest run --project unit test/unit/inventory-year.test.ts */
+/** To override: CKE_INVENTORY_MACHINES=100 CKE_INVENTORY_SEED=7 vitest run --project unit test/unit/inventory-year.test.ts */
 const machineCount = Number(env['CKE_INVENTORY_MACHINES'] ?? 1000);
 const seed = Number(env['CKE_INVENTORY_SEED'] ?? 1);
 
@@ -31,17 +31,17 @@ nodes:
   - {user: cke}
 `;
 
-function fleetOf(template: string): FleetFacts['template'] {
+function parseFleetTemplate(template: string): FleetFacts['template'] {
   const parsing = parseTemplate(template);
   if (parsing.outcome === 'refused') throw new Error(JSON.stringify(parsing.problems));
   return parsing.template.fleet;
 }
-const template = fleetOf(templateText);
+const template = parseFleetTemplate(templateText);
 
 /** `secondsInState` of a machine that has just retired. After so short a time, the machine is not yet removed from the cluster. */
 const justRetiredSeconds = 100;
 
-/** Days between validations of the whole generated declaration, by the rules for a hand-written one. Daily would be too slow. */
+/** Every this many days, the generated declaration is validated like a hand-written declaration. Daily would be too slow. */
 const validateEveryDays = 120;
 
 const controlPlanes = (nodes: readonly NodeEntry[]) =>
@@ -83,32 +83,32 @@ const declarationOf = memoByIdentity((nodes: readonly NodeEntry[]) => accepted(g
 test(`a year of ${machineCount} machines, seed ${seed}: each change is valid, within its limits, and keeps etcd’s quorum`, () => {
   const simulateDay = createDaySimulator();
   let nodes: readonly NodeEntry[] = [];
-  const counts = { changes: 0, withheld: 0, replaced: 0, judged: 0 };
+  const counts = { changes: 0, withheld: 0, replacedControlPlanes: 0, validations: 0 };
 
   /** Applies the inventory once and checks the result. Withheld changes are treated as approved by a person. */
   const applyInventory = (fleetFacts: FleetFacts): 'changed' | 'unchanged' | 'refused' => {
     const before = controlPlanes(nodes);
-    const first = nextNodes(fleetFacts);
-    if (first.outcome === 'refused') {
+    const unapproved = nextNodes(fleetFacts);
+    if (unapproved.outcome === 'refused') {
       const found = new Set(fleetFacts.machines.map(({ address }) => address));
       const lost = before.filter((address) => !found.has(address)).length;
-      expect(lost, first.refusal.message).toBeGreaterThan(before.length / 2);
+      expect(lost, unapproved.refusal.message).toBeGreaterThan(before.length / 2);
       return 'refused';
     }
-    const next = first.withheld === undefined ? first : nextNodes(fleetFacts, first.withheld.nodes);
+    const next = unapproved.withheld === undefined ? unapproved : nextNodes(fleetFacts, unapproved.withheld.nodes);
     if (next.outcome === 'refused') throw new Error('an approval led to a refusal');
-    if (first.withheld !== undefined) counts.withheld += 1;
+    if (unapproved.withheld !== undefined) counts.withheld += 1;
     const isAsBefore = (node: NodeEntry, index: number) => textOf(node) === (nodes[index] && textOf(nodes[index]));
     if (next.nodes.length === nodes.length && next.nodes.every(isAsBefore)) return 'unchanged';
 
-    const listed = new Set(first.nodes.map(({ address }) => address));
+    const listed = new Set(unapproved.nodes.map(({ address }) => address));
     const after = controlPlanes(next.nodes);
     const removed = nodes.filter(({ address }) => !listed.has(address) && !before.includes(address));
     const staying = before.filter((address) => after.includes(address)).length;
     expect(removed.length).toBeLessThanOrEqual(limits.maximumRemovals);
     if (removed.length > 0) {
       const all = new Set([...fleetFacts.machines, ...nodes].map(({ address }) => address)).size;
-      const workers = first.nodes.length - wantedControlPlanes;
+      const workers = unapproved.nodes.length - wantedControlPlanes;
       expect((workers / all) * 100).toBeGreaterThanOrEqual(limits.minimumWorkersRate);
     }
     expect(after).toHaveLength(wantedControlPlanes);
@@ -117,11 +117,11 @@ test(`a year of ${machineCount} machines, seed ${seed}: each change is valid, wi
     expect(new Set(next.nodes.map(({ address }) => address)).size).toBe(next.nodes.length);
     if (nodes.length > 0 && ((fleetFacts.now.getTime() - begin) / dayMs) % validateEveryDays === 0) {
       expect(validateChange(declarationOf(nodes), declarationOf(next.nodes))).toEqual([]);
-      counts.judged += 1;
+      counts.validations += 1;
     }
 
     counts.changes += 1;
-    counts.replaced += before.length - staying;
+    counts.replacedControlPlanes += before.length - staying;
     nodes = next.nodes;
     return 'changed';
   };
@@ -143,7 +143,7 @@ test(`a year of ${machineCount} machines, seed ${seed}: each change is valid, wi
     expect([...before].filter((address) => kept.has(address) && !used.has(address))).toEqual([]);
   }
   expect(counts.changes).toBeGreaterThan(100);
-  expect(counts.replaced).toBeGreaterThan(0);
+  expect(counts.replacedControlPlanes).toBeGreaterThan(0);
   expect(counts.withheld).toBeGreaterThan(0);
-  expect(counts.judged).toBeGreaterThan(0);
+  expect(counts.validations).toBeGreaterThan(0);
 });

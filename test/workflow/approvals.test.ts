@@ -59,7 +59,9 @@ describe('a step that waits for approval', () => {
 
   test('does not hold up steps that need no approval', async () => {
     const scripted = scriptActivities({
-      look: (look) => ({ plan: { ...awaitingApproval.plan, steps: look === 1 ? [nodeAttributesStep(['cp-1'])] : [] } }),
+      look: (lookNumber) => ({
+        plan: { ...awaitingApproval.plan, steps: lookNumber === 1 ? [nodeAttributesStep(['cp-1'])] : [] },
+      }),
     });
     await withTestCluster('goes-on', scripted, async (testCluster) => {
       const { lastReport } = await testCluster.waitForTicket(await testCluster.request());
@@ -147,9 +149,9 @@ describe('an invalid answer to an approval request is refused, and the error nam
 });
 
 describe('an approval that was used', () => {
-  test('is reported to the next observation, so that it cannot be used twice', async () => {
+  test('is marked as spent in the next round, so that it cannot be used twice', async () => {
     const remove = { ...removal, kind: 'remove-node' as const, disruption: 'none' as const };
-    const scripted = scriptActivities({ look: (look) => (look === 1 ? decisionWithSteps(remove) : {}) });
+    const scripted = scriptActivities({ look: (lookNumber) => (lookNumber === 1 ? decisionWithSteps(remove) : {}) });
     await withTestCluster('spent', scripted, async (testCluster) => {
       await testCluster.waitForTicket(await testCluster.request());
       expect(scripted.looks.map(({ spent }) => spent)).toEqual([[], [pendingApproval.fingerprint]]);
@@ -159,7 +161,7 @@ describe('an approval that was used', () => {
   test('stays valid if its step failed', async () => {
     const remove = { ...removal, kind: 'remove-node' as const, disruption: 'none' as const };
     const scripted = scriptActivities({
-      look: (look) => (look === 1 ? decisionWithSteps(remove) : {}),
+      look: (lookNumber) => (lookNumber === 1 ? decisionWithSteps(remove) : {}),
       step: async () => {
         throw new CkeError({ code: 'NodeUnreachable', message: 'w-9 does not answer', remedy: 'never' });
       },
