@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { outputFormats } from './options.ts';
 
-/** Adds the flags that may also come before the command. */
+/** Adds the flags that may also come before the subcommand, as in `cke-client -c prod status`. */
 export function withGlobalFlags(program: Command): Command {
   return program
     .option('--config <file>', 'settings of the manager')
@@ -11,8 +11,8 @@ export function withGlobalFlags(program: Command): Command {
 }
 
 /**
- * Copies flags given before the command to the command itself. If a flag is also given after the command, that value wins. Every command
- * accepts `--config`, even if it needs no settings, because a shell alias may add this flag to all commands.
+ * Passes flags given before the subcommand on to the subcommand. If a flag is given both before and after it, the later value wins. Every
+ * subcommand accepts `--config`, even if it needs no settings, because a shell alias may add this flag to all commands.
  */
 function inheritFlags(command: Command): void {
   for (let ancestor = command.parent; ancestor !== null; ancestor = ancestor.parent) {

@@ -16,9 +16,9 @@ import type { Vault } from '../activities/vault/vault.ts';
 import { CkeError } from '../cluster/errors.ts';
 import { taskQueue } from '../workflows/contracts.ts';
 
-const CONNECT_MS = 3000;
+const CONNECT_TIMEOUT_MS = 3000;
 /** The default timeout of a call. It must exceed the 20 s for which Temporal holds a long poll. */
-const CALL_MS = 25_000;
+const CALL_TIMEOUT_MS = 25_000;
 
 const failureConverterPath = modulePath('../workflows/failure-converter', import.meta.url);
 
@@ -37,7 +37,7 @@ export async function connectTemporal(
   if (probeError !== undefined) throw unreachable(address, probeError);
   const options = {
     address,
-    connectTimeout: CONNECT_MS,
+    connectTimeout: CONNECT_TIMEOUT_MS,
     interceptors: [retryWithDeadline],
     ...(tls && { tls: temporalTls(tls) }),
   };
@@ -58,7 +58,7 @@ const retry = makeGrpcRetryInterceptor(defaultGrpcRetryOptions());
 
 /** The SDK's own retries, plus a deadline. Without a deadline, the SDK waits forever for a server that does not answer. */
 const retryWithDeadline: typeof retry = (options, next) =>
-  retry({ ...options, deadline: options.deadline ?? Date.now() + CALL_MS }, next);
+  retry({ ...options, deadline: options.deadline ?? Date.now() + CALL_TIMEOUT_MS }, next);
 
 /**
  * Tries a TCP connection to `address`. Returns why the connection failed, or undefined if it succeeded. The probe is needed because the
@@ -73,7 +73,7 @@ export async function probe(address: string): Promise<string | undefined> {
       socket.destroy();
       resolve(outcome);
     };
-    socket.setTimeout(CONNECT_MS, () => done(`no answer within ${CONNECT_MS / 1000} s`));
+    socket.setTimeout(CONNECT_TIMEOUT_MS, () => done(`no answer within ${CONNECT_TIMEOUT_MS / 1000} s`));
     socket.once('connect', () => done(undefined));
     socket.once('error', (error: NodeJS.ErrnoException) => done(reasonFor(error)));
   });
@@ -100,7 +100,7 @@ function unreachable(address: string, got: string): CkeError {
   });
 }
 
-/** Identities of the workers that polled for workflow tasks recently. Crashed workers stay listed for up to five minutes. */
+/** Identities of the Temporal workers that polled for workflow tasks recently. Crashed workers stay listed for up to five minutes. */
 export async function workersOf(client: Client): Promise<string[]> {
   const { pollers } = await client.workflowService.describeTaskQueue({
     namespace: client.options.namespace,

@@ -12,7 +12,7 @@ export interface ImageRecipe {
   readonly programs: Readonly<Record<string, ToolName>>;
   /** Directories to copy from a node's Debian root. Key: absolute path in the image. Value: path on the node. */
   readonly packaged?: Readonly<Record<string, string>>;
-  /** Shell commands that put Debian's packaged files where the published image has them. */
+  /** Shell commands that move files from Debian's packages to the paths that they have in the published image. */
   readonly arrange?: readonly string[];
   /** Whether pods run the image. If so, it is also imported into containerd. */
   readonly forPods: 'yes' | 'no';
@@ -114,8 +114,8 @@ const metricsServer: ImageRecipe = singleProgramRecipe(
 );
 
 /**
- * For labs whose Secrets are encrypted by Vault. The image holds our own plugin, which takes the same flags as the published plugin,
- * because the published plugin's Go module is not available.
+ * For labs whose Secrets are encrypted by Vault. The Go module of the published KMS plugin is not available, so the image holds our own
+ * plugin, which takes the same flags.
  */
 const vaultKms: ImageRecipe = publishedImageRecipe('vault-kms', {
   name: 'ghcr.io/falcosuessgott/vault-kubernetes-kms:v1.4.0',

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { LabPaths, LabRecord } from './state.ts';
 
-/** The text of cke.yaml, which client and worker read. Each worker gets its own ports. */
+/** The text of cke.yaml, which cke-client and the Temporal workers read. `worker` counts from 1; each worker gets its own ports. */
 export function settingsText(lab: Pick<LabRecord, 'ports'>, paths: LabPaths, worker = 1): string {
   const { ports } = lab;
   return stringify({

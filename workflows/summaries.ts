@@ -11,7 +11,7 @@ export interface ActivitySummaryInput {
   readonly authority?: string;
   readonly keys?: readonly string[];
   readonly names?: readonly string[];
-  /** Absent when the component does not run yet. */
+  /** The container to replace. Absent if the component has no container yet. */
   readonly containerId?: string;
   /** `of` names the CA or signing key that is being rotated, and `stage` is the stage of that rotation. */
   readonly of?: string;

@@ -59,8 +59,8 @@ const etcdCallTimeoutMs = 60_000;
 const walBytes = 256e6;
 
 /**
- * Restores the newest snapshot on this machine into a temporary etcd. Then compares the key counts with the counts that the cluster had
- * when the snapshot was taken.
+ * Picks the newest of the snapshots stored on this machine, and restores it into a temporary etcd. Then compares the key counts with
+ * the counts that the cluster had when the snapshot was taken.
  * @throws CkeError BackupFailed, or an error from Vault
  */
 async function drillNewestSnapshot(ports: DrillPorts, declaration: Declaration): Promise<Drill> {
@@ -116,10 +116,10 @@ async function resourceShortage(path: string, { bytes }: Backup): Promise<string
   );
 }
 
-/** The address that the drill's etcd listens on. The server certificate names this address, so it is valid for no real node. */
+/** The address that the drill's etcd listens on. The server certificate is issued for this address, so it can't impersonate a node. */
 const serverAddress = '127.0.0.1';
 
-/** Builds the request for the drill's server certificate. It has the kind of an etcd member's certificate, but is valid for two hours. */
+/** Builds the request for the drill's server certificate: like an etcd member's server certificate, but valid for only two hours. */
 export function drillCertificateRequest(declaration: Declaration): CertificateRequest {
   const [node] = controlPlanes(declaration);
   if (node === undefined) throw new RangeError('the declaration has no control plane');

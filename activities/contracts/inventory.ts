@@ -26,11 +26,11 @@ export interface InventoryRunResult {
 }
 
 export interface InventoryActivities {
-  /** Returns what `applyInventory` would change, and changes nothing. */
+  /** A dry run: returns what `applyInventory` would change. */
   planFromInventory(input: InventoryOrder): Promise<InventoryRun>;
   /**
-   * Like `planFromInventory`, but for a template that is not stored. Queries the inventory that the template names, which may involve
-   * running a command.
+   * Like `planFromInventory`, but for a template that is not stored. Reads the machines from the template's inventory source, which
+   * may be a command.
    */
   planFromTemplate(input: TemplateOrder): Promise<InventoryRun>;
   /**

@@ -15,7 +15,7 @@ import { hostPrefix } from './publish-script.ts';
 const containerName = 'cke-cni-programs';
 
 /** Time limit for copying the programs (about 80 MB). It allows for a slow disk. */
-const copyMilliseconds = 120_000;
+const copyTimeoutMs = 120_000;
 
 /**
  * Copies the programs that the node lacks. Each program is copied to a temporary name, synced, and then hard-linked to its final name.
@@ -45,7 +45,7 @@ export async function installCniPrograms(engine: Engine, image: string): Promise
   }
   try {
     await startContainer(engine, id);
-    const code = await awaitContainerExit(engine, id, copyMilliseconds);
+    const code = await awaitContainerExit(engine, id, copyTimeoutMs);
     if (code === 0) return;
     const logTail = await tailContainerLog(engine, id, 3);
     throw dockerFailed(engine.target, 'install CNI programs', `exit code ${code}: ${logTail.join(' | ')}`);

@@ -13,16 +13,16 @@ import { stopAndRemove } from './stop-and-remove.ts';
 
 /** Stops the node's API server and old etcd member, because the restore would discard any write that they accept from now on. */
 export async function stopForRestore({ places, store, fence }: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const place = await places.at(mandate);
+  const host = await places.at(mandate);
   await requireRestoreInProgress(store, mandate);
   for (const component of ['kube-apiserver', 'etcd'] as const) {
-    const existing = await place.docker.inspect(component);
+    const existing = await host.docker.inspect(component);
     if (existing === undefined) continue;
-    const wanted = await place.wanted(component);
+    const wanted = await host.wanted(component);
     if (component === 'etcd' && matchesSpec(wanted, existing)) continue;
     requireOwnedAndNotNewer({ ...mandate, component }, existing);
     const { stop_seconds: seconds } = wanted.container;
-    await stopAndRemove({ docker: place.docker, fence, mandate, containerId: existing.id, seconds });
+    await stopAndRemove({ docker: host.docker, fence, mandate, containerId: existing.id, seconds });
   }
 }
 
@@ -32,29 +32,33 @@ export async function stopForRestore({ places, store, fence }: EtcdPorts, mandat
  */
 export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
   const { places, store, fence } = ports;
-  const place = await places.at(mandate);
-  const { declaration, node, files } = place;
+  const host = await places.at(mandate);
+  const { declaration, node, files } = host;
   const { restore, records } = await requireRestoreInProgress(store, mandate);
   const membership = etcdMembershipOf({ declaration, observation: { records }, node });
   if (membership?.start !== 'first') throw staleMembershipError(mandate.node);
   const directory = etcdDataDirectory(declaration, membership.directory);
-  const { volume, snapshot: copy, unfinished } = restorePaths(declaration, membership.directory);
+  const {
+    volume,
+    snapshot: snapshotCopy,
+    unfinished: temporaryDirectory,
+  } = restorePaths(declaration, membership.directory);
   if ((await files.directoryState(directory)) === 'intact') {
     await fence.mayAct(mandate);
-    await files.removeTree(copy);
+    await files.removeTree(snapshotCopy);
     return;
   }
   const snapshot = await openVerifiedSnapshot(restore);
-  await removeLeftoverRestoreContainer(ports, place, mandate);
+  await removeLeftoverRestoreContainer(ports, host, mandate);
   await fence.mayAct(mandate);
   await files.makeDirectories([{ path: volume, mode: '0700' }]);
-  await files.removeTree(unfinished);
-  await files.uploadFile({ from: snapshot.path, bytes: snapshot.bytes, to: copy });
-  await runEtcdutlRestore(ports, place, { mandate, spec: etcdRestoreSpec({ declaration, node, membership }) });
+  await files.removeTree(temporaryDirectory);
+  await files.uploadFile({ from: snapshot.path, bytes: snapshot.bytes, to: snapshotCopy });
+  await runEtcdutlRestore(ports, host, { mandate, spec: etcdRestoreSpec({ declaration, node, membership }) });
   await fence.mayAct(mandate);
-  await files.renamePath({ from: unfinished, to: directory });
+  await files.renamePath({ from: temporaryDirectory, to: directory });
   if ((await files.directoryState(directory)) !== 'intact') throw emptyAfterRestore(mandate.node, directory);
-  await files.removeTree(copy);
+  await files.removeTree(snapshotCopy);
 }
 
 /** Returns the restore in progress, and the cluster's records. @throws CkeError StalePlan if no restore is in progress */
@@ -66,12 +70,12 @@ async function requireRestoreInProgress(store: EtcdPorts['store'], { cluster, no
 }
 
 /** Opens the snapshot and checks its digest, because all members must restore the same data. @throws CkeError BackupFailed */
-async function openVerifiedSnapshot({ place, digest }: EtcdRestore): Promise<SnapshotFile> {
-  const snapshot = await openSnapshotFile(place);
+async function openVerifiedSnapshot({ place: location, digest }: EtcdRestore): Promise<SnapshotFile> {
+  const snapshot = await openSnapshotFile(location);
   if (snapshot.digest === digest) return snapshot;
   throw new CkeError({
     code: 'BackupFailed',
-    message: `${place} has changed since the restore began`,
+    message: `${location} has changed since the restore began`,
     got: `SHA-256 ${snapshot.digest.slice(0, 16)}…`,
     want: `SHA-256 ${digest.slice(0, 16)}…`,
     fix: 'put the original snapshot back, or start over: cke-client etcd restore PLACE',
@@ -89,16 +93,16 @@ interface EtcdutlRestoreInput {
 
 async function runEtcdutlRestore(
   ports: EtcdPorts,
-  place: NodePlace,
+  host: NodePlace,
   { mandate, spec }: EtcdutlRestoreInput,
 ): Promise<void> {
-  const { docker, pull } = place;
+  const { docker, pull } = host;
   if (!(await docker.hasImage(spec.image))) await pull(spec.image);
   await ports.fence.mayAct(mandate);
   const labels = { 'cke.cluster': mandate.cluster, 'cke.component': etcdRestoreName };
   const { id } = await docker.create({ name: etcdRestoreName, spec, labels });
   await docker.start(id);
-  const code = await waitForExit(ports, place, id);
+  const code = await waitForExit(ports, host, id);
   const logLines = code === 0 ? [] : await docker.logs(id, 3);
   await docker.remove(id);
   if (code === 0) return;
@@ -112,12 +116,12 @@ async function runEtcdutlRestore(
 }
 
 /** If an interrupted attempt left its etcdutl container behind, waits for that container to exit and removes it. */
-async function removeLeftoverRestoreContainer(ports: EtcdPorts, place: NodePlace, mandate: NodeMandate): Promise<void> {
-  const leftover = await place.docker.inspect(etcdRestoreName);
+async function removeLeftoverRestoreContainer(ports: EtcdPorts, host: NodePlace, mandate: NodeMandate): Promise<void> {
+  const leftover = await host.docker.inspect(etcdRestoreName);
   if (leftover === undefined) return;
-  await waitForExit(ports, place, leftover.id);
+  await waitForExit(ports, host, leftover.id);
   await ports.fence.mayAct(mandate);
-  await place.docker.remove(leftover.id);
+  await host.docker.remove(leftover.id);
 }
 
 /** Waits for a container to exit, and returns its exit code. */

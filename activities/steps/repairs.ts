@@ -16,7 +16,7 @@ interface RepairPorts {
   store: Pick<Store, 'repairs'>;
 }
 
-/** Activities that repair machines with the declared commands. The commands run on the worker's machine. */
+/** Activities that repair machines with the declared commands. The commands run on the Temporal worker's machine. */
 export function repairActivities({ declarations, fence, store }: RepairPorts): RepairActivities {
   /**
    * Returns the repair's record and its declared repair operation. Returns undefined if the repair has ended, was deleted, or is no longer
@@ -64,8 +64,8 @@ export function repairActivities({ declarations, fence, store }: RepairPorts): R
       if (found === undefined || step === undefined) return;
       const { address, record } = found;
       await fence.mayAct(mandate);
-      // Record the command before running it. If the worker crashes during the command, the record makes the repair wait for the machine
-      // to recover before another command runs.
+      // Record the command before running it. If the Temporal worker crashes during the command, the repair then waits for the machine
+      // to recover before it runs another command.
       const begun = await updateRepair(mandate, address, (current) =>
         current.command === undefined && current.step === record.step
           ? { ...current, command: { at: now() } }
@@ -115,7 +115,7 @@ function postponeForUnrunnableCheck(record: RepairRecord, because: string): Repa
   return record.command ? { ...record, postponed } : requeuedRepairRecord(record, postponed);
 }
 
-/** Called once the health check can be run. Drops any postponement that was waiting for an operator. */
+/** Drops a postponement that was waiting for an operator to make the health check runnable. Call it after the check has run. */
 function clearOperatorPostponement(record: RepairRecord): RepairRecord {
   const { postponed, ...rest } = record;
   return postponed?.needs ? rest : record;
@@ -128,7 +128,7 @@ const describeError = (error: unknown): string =>
 
 /**
  * Runs the health check. If the check fails or hangs, the machine counts as unhealthy.
- * @throws CkeError if the worker can't run the command at all
+ * @throws CkeError if the Temporal worker can't run the command at all
  */
 async function isHealthy(operation: RepairOperation, address: string): Promise<boolean> {
   const output = await runCommand([...operation.health_check_command, address], {

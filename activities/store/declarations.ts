@@ -121,8 +121,8 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
       const next = { revision: latest + 1, text, ...versions, ...author, at: now().toISOString(), ...trust };
       return commitRevision(connection, cluster, {
         next,
-        version: pointer?.version ?? '0',
-        destruction: destruction?.version ?? '0',
+        pointerModRevision: pointer?.version ?? '0',
+        destructionModRevision: destruction?.version ?? '0',
       });
     },
     async putTrust(cluster, trust, { by, expectedRevision }) {
@@ -133,7 +133,11 @@ export function storeDeclarations(connection: StoreConnection, now: () => Date):
       if (pointer === undefined || previous === undefined) throw conflict(cluster, latest, expectedRevision);
       const appliedBy = previous.appliedBy ?? previous.by;
       const next = { ...previous, revision: latest + 1, by, appliedBy, at: now().toISOString(), trust };
-      return commitRevision(connection, cluster, { next, version: pointer.version, destruction: '0' });
+      return commitRevision(connection, cluster, {
+        next,
+        pointerModRevision: pointer.version,
+        destructionModRevision: '0',
+      });
     },
     async get(cluster, revision) {
       if (revision !== 'latest') return readRevision(connection, cluster, revision);
@@ -155,16 +159,16 @@ function etcdTagOf(kubernetesVersion: string, previous: StoredDeclaration | unde
 interface Commit {
   next: StoredDeclaration;
   /** Mod revision that the key `latestDeclaration` had when it was read. */
-  version: string;
+  pointerModRevision: string;
   /** Mod revision of the cluster's destruction record, or `0` if there is no record. Recreating the cluster deletes the record. */
-  destruction: string;
+  destructionModRevision: string;
 }
 
 /** Makes `next` the latest revision, or throws StoreConflict if another writer committed first. */
 async function commitRevision(
   connection: StoreConnection,
   cluster: string,
-  { next, version, destruction }: Commit,
+  { next, pointerModRevision, destructionModRevision }: Commit,
 ): Promise<number> {
   const { revision } = next;
   const value = serializeRevision(next);
@@ -172,8 +176,8 @@ async function commitRevision(
   const keys = clusterKeys(cluster);
   const done = await connection.commit((client) =>
     client
-      .if(keys.latestDeclaration, 'Mod', '==', version)
-      .and(keys.destruction, 'Mod', '==', destruction)
+      .if(keys.latestDeclaration, 'Mod', '==', pointerModRevision)
+      .and(keys.destruction, 'Mod', '==', destructionModRevision)
       .then(
         client.put(keys.declaration(revision)).value(value),
         client.put(keys.latestDeclaration).value(JSON.stringify({ revision })),
@@ -183,7 +187,9 @@ async function commitRevision(
             client.range({ start: keys.declarations, end: keys.declaration(Math.max(0, revision + 1 - maxRevisions)) }),
           ),
         // Records of the destroyed cluster don't apply to the new one.
-        ...(destruction === '0' ? [] : [client.delete().key(keys.destruction), client.delete().prefix(keys.records)]),
+        ...(destructionModRevision === '0'
+          ? []
+          : [client.delete().key(keys.destruction), client.delete().prefix(keys.records)]),
       ),
   );
   if (!done) throw conflict(cluster, revision, revision - 1);
@@ -211,7 +217,7 @@ async function readRevision(
   return (await readValue(connection, clusterKeys(cluster).declaration(revision), declarationSchema))?.value;
 }
 
-/** Skips from the first key of one cluster to the first key of the next, so the cost does not depend on how many keys a cluster has. */
+/** Lists the clusters by jumping from one cluster's key prefix to the next, so the cost does not depend on how many keys each has. */
 async function listClusters(connection: StoreConnection): Promise<string[]> {
   const clusters: string[] = [];
   let start = rootPrefix;

@@ -25,7 +25,7 @@ const keyList = z.object({
   }),
 });
 
-/** Name of the default issuer. Throws CkeError NotInitialised when there is none. */
+/** Name of the CA's default issuer, or of the first token signing key. Throws CkeError NotInitialised if the CA has no issuer. */
 export async function currentIssuer({ of, ...call }: RotationCall): Promise<string> {
   if (of === tokenSigner) return firstTokenKey;
   const [defaultIssuer] = await listIssuers({ ...call, authority: of });
@@ -84,7 +84,10 @@ async function addTokenKey(call: SecretCall, name: string): Promise<void> {
   });
 }
 
-/** Deletes a key pair. The first pair is stored unnamed at the top level of the secret, so it is overwritten with its successor. */
+/**
+ * Deletes a key pair that signs service account tokens. The cluster's first pair is stored at the top level of the Vault secret, not in
+ * `others`. It is deleted by overwriting it with the successor's pair.
+ */
 async function dropTokenKey(call: SecretCall, { name, successor }: Retirement): Promise<void> {
   await updateSecret(call, {
     name: 'service-account',

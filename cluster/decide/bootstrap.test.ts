@@ -4,24 +4,24 @@ import type { Facts } from './facts.ts';
 import { declare, prepared, requireObservedNode, untouched, converged } from './testing/fleet.ts';
 import { setAsideStep, summarizeSteps, unreachable } from './testing/situations.ts';
 
-const planOf = (facts: Facts) => ({ ...decide(facts), brief: summarizeSteps(decide(facts), facts) });
+const planOf = (facts: Facts) => ({ ...decide(facts), stepSummaries: summarizeSteps(decide(facts), facts) });
 
 describe('a new cluster', () => {
   test('new machines are prepared, and nothing else is done', () => {
-    expect(planOf(untouched()).brief).toEqual(['prepare-nodes cp-1 cp-2 cp-3 worker-1 worker-2 worker-3']);
+    expect(planOf(untouched()).stepSummaries).toEqual(['prepare-nodes cp-1 cp-2 cp-3 worker-1 worker-2 worker-3']);
   });
 
   test('all machines are prepared: the proxies start at the same time as etcd', () => {
-    expect(planOf(prepared()).brief).toEqual([
+    expect(planOf(prepared()).stepSummaries).toEqual([
       'run rivers on cp-1 cp-2 cp-3 worker-1 worker-2 worker-3',
       'run etcd-rivers on cp-1 cp-2 cp-3',
       'bootstrap-etcd cp-1 cp-2 cp-3',
     ]);
   });
 
-  test('a control plane and a worker are off: the other nodes get their proxies, and etcd waits for all control planes', () => {
+  test('a control plane and a worker node are off: the other nodes get their proxies, and etcd waits for all control planes', () => {
     const plan = planOf(unreachable('cp-1', 'worker-1')(prepared()));
-    expect(plan.brief).toEqual(['run rivers on cp-2 cp-3 worker-2 worker-3', 'run etcd-rivers on cp-2 cp-3']);
+    expect(plan.stepSummaries).toEqual(['run rivers on cp-2 cp-3 worker-2 worker-3', 'run etcd-rivers on cp-2 cp-3']);
     expect(plan.blockers.map(({ gate, node }) => [gate, node])).toEqual([
       ['node-unreachable', 'cp-1'],
       ['node-unreachable', 'worker-1'],
@@ -29,12 +29,12 @@ describe('a new cluster', () => {
     ]);
   });
 
-  test('a worker is broken (its preflight fails): it delays no other node', () => {
+  test('a worker node fails its preflight checks: no other node is delayed', () => {
     const facts = prepared();
     requireObservedNode(facts, 'worker-2').preflight = ['swap is on'];
     const plan = planOf(setAsideStep('prepare-nodes', 'worker-2', undefined, 'PreflightFailed')(facts));
-    expect(plan.brief).toContain('bootstrap-etcd cp-1 cp-2 cp-3');
-    expect(plan.brief.join()).not.toContain('worker-2');
+    expect(plan.stepSummaries).toContain('bootstrap-etcd cp-1 cp-2 cp-3');
+    expect(plan.stepSummaries.join()).not.toContain('worker-2');
     expect(plan.blockers.map(({ code, node }) => [code, node])).toEqual([['PreflightFailed', 'worker-2']]);
   });
 
@@ -42,7 +42,7 @@ describe('a new cluster', () => {
     const facts = prepared();
     requireObservedNode(facts, 'cp-3').preflight = 'unknown';
     const plan = planOf(facts);
-    expect(plan.brief.join()).not.toContain('bootstrap-etcd');
+    expect(plan.stepSummaries.join()).not.toContain('bootstrap-etcd');
     expect(plan.waits.map(({ on }) => on)).toContain('etcd on cp-3');
   });
 
@@ -83,12 +83,12 @@ describe('a new cluster', () => {
       because: 'cp-2 is not in sync',
     });
     const plan = planOf(facts);
-    expect(plan.brief.join()).not.toContain('bootstrap-etcd');
+    expect(plan.stepSummaries.join()).not.toContain('bootstrap-etcd');
     expect(plan.blockers.map(({ because }) => because)).toContain('cp-2 is not in sync');
   });
 
   test('only one control plane is declared: etcd starts on it', () => {
-    expect(planOf(prepared(declare({ controlPlanes: 1, workers: 0 }))).brief).toContain('bootstrap-etcd cp-1');
+    expect(planOf(prepared(declare({ controlPlanes: 1, workers: 0 }))).stepSummaries).toContain('bootstrap-etcd cp-1');
   });
 });
 
@@ -97,7 +97,7 @@ describe('an existing etcd cluster', () => {
     const facts = converged();
     facts.observation.records.etcd = { state: 'never' };
     const plan = planOf(facts);
-    expect(plan.brief.join()).not.toContain('etcd');
+    expect(plan.stepSummaries.join()).not.toContain('etcd');
     expect(plan.blockers).toMatchObject([{ gate: 'W-04', code: 'QuorumAtRisk' }]);
   });
 
@@ -107,7 +107,7 @@ describe('an existing etcd cluster', () => {
       const facts = prepared();
       requireObservedNode(facts, 'cp-2').etcdDirectory = state;
       const plan = planOf(facts);
-      expect(plan.brief.join()).not.toContain('bootstrap-etcd');
+      expect(plan.stepSummaries.join()).not.toContain('bootstrap-etcd');
       expect(plan.blockers.map(({ gate }) => gate)).toContain('W-04');
     },
   );
@@ -119,7 +119,7 @@ describe('an existing etcd cluster', () => {
     );
     facts.observation.records.etcd = { state: 'started', token: 't', memberships };
     const plan = planOf(facts);
-    expect(plan.brief.join()).not.toContain('bootstrap-etcd');
+    expect(plan.stepSummaries.join()).not.toContain('bootstrap-etcd');
     expect(plan.blockers.map(({ fix }) => fix)).toContain(
       'declare cp-1, cp-2, cp-3 as the control planes until etcd runs',
     );

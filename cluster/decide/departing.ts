@@ -31,8 +31,8 @@ export function isDeparted({ observation }: Pick<Facts, 'observation'>, node: st
 
 /**
  * Removes nodes that have left the declaration: drains them (respecting PodDisruptionBudgets), removes everything that this program
- * installed, and deletes their records. For an unreachable node, only the Node object is deleted. Its machine is cleaned up once it is
- * reachable again, and blocks no other work until then.
+ * installed, and deletes their records. For an unreachable node, only the Node object is deleted. Its machine is cleaned up when it
+ * becomes reachable again; other work does not wait for that.
  */
 export function departures(facts: Facts): Contribution & { notes: string[] } {
   const stages = Object.entries(facts.observation.departing ?? {}).map(([name, one]) =>
@@ -93,8 +93,8 @@ function nextDepartureStage(facts: Facts, name: string, { seen }: DepartingNode)
 }
 
 /**
- * Whether a drain can succeed. A kubelet that is only briefly down terminates the evicted pods when it comes back. If the kubelet is
- * permanently down or its machine is off, the pods are never terminated.
+ * Whether a drain can succeed, which needs a kubelet that terminates the evicted pods. True if the node is Ready. Also true if its machine
+ * is reachable and the node has been NotReady for at most five minutes, because the kubelet may still come back.
  */
 export function mayBeDrained(
   { at }: Observation,
@@ -128,14 +128,17 @@ export function nextDrainStage(
   const reason = `${podsLeft(pods)} to evict`;
   if (record === undefined || !cordoned) return { kind: 'drain-node', target: { node: name, because: reason } };
   if (pods.length === 0) return undefined;
-  const spent = secondsBetween(record.since, at);
-  const limit = drainTimeoutSeconds(limits);
-  const overdueBlockers = spent > limit ? [overdueDrainBlocker({ facts, name, pods, record, spent, limit })] : [];
-  const pause = Math.max(
+  const elapsedSeconds = secondsBetween(record.since, at);
+  const timeoutSeconds = drainTimeoutSeconds(limits);
+  const overdueBlockers =
+    elapsedSeconds > timeoutSeconds
+      ? [overdueDrainBlocker({ facts, name, pods, record, elapsedSeconds, timeoutSeconds })]
+      : [];
+  const pauseSeconds = Math.max(
     overdueBlockers.length > 0 ? overdueEvictionPauseSeconds : evictionPauseSeconds,
     limits?.evict_interval ?? 0,
   );
-  if (secondsBetween(record.at, at) >= pause)
+  if (secondsBetween(record.at, at) >= pauseSeconds)
     return { kind: 'drain-node', target: { node: name, because: reason }, blockers: overdueBlockers };
   const waits =
     overdueBlockers.length > 0
@@ -154,19 +157,18 @@ interface OverdueDrain {
   name: string;
   pods: string[];
   record: DrainRecord;
-  /** Seconds since the drain began. */
-  spent: number;
-  /** Seconds that the drain may take. */
-  limit: number;
+  elapsedSeconds: number;
+  timeoutSeconds: number;
 }
 
-function overdueDrainBlocker({ facts, name, pods, record, spent, limit }: OverdueDrain): Blocker {
+function overdueDrainBlocker({ facts, name, pods, record, elapsedSeconds, timeoutSeconds }: OverdueDrain): Blocker {
   const podReasons = pods.slice(0, 5).map((pod) => `${pod}: ${whyPodRemains(record, pod, name)}`);
+  const remainingPods = `${podsLeft(pods)} (${podReasons.join('; ')})`;
   return {
     gate: 'drain',
     code: 'NotHealthy',
     node: name,
-    because: `${name} is not drained after ${spent} s (the limit is ${limit} s): ${podsLeft(pods)} (${podReasons.join('; ')})`,
+    because: `${name} is not drained after ${elapsedSeconds} s (the limit is ${timeoutSeconds} s): ${remainingPods}`,
     fix:
       'make these pods evictable or delete them (relax their PodDisruptionBudget, add replicas, or run kubectl delete pod)' +
       (isDeparted(facts, name) ? `, or declare ${name} again` : ''),

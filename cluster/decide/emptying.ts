@@ -22,16 +22,17 @@ export type DrainDecision = { next: 'machine' } | { next: 'evict' | 'wait' | 'gi
 export function decideDrain(facts: Facts, name: string, { limits, whyNot }: DrainOptions): DrainDecision {
   const stage = nextDrainStage(facts, name, limits);
   const volumes = kubernetesNode(facts.observation, name)?.volumesInUse ?? 0;
+  // If no pods are left, `stage` is set only when the node is not cordoned or the drain has no record yet.
   const because =
     whyNotEmpty(facts, name) ??
     (volumes > 0 ? `${volumes} of its volumes are still attached` : undefined) ??
     whyNot ??
     (stage && 'it takes pods');
   if (because === undefined) return { next: 'machine' };
-  const { since = facts.observation.at, asked = 1 } = facts.observation.records.drains?.[name] ?? {};
+  const { since = facts.observation.at, asked: evictionAttempts = 1 } = facts.observation.records.drains?.[name] ?? {};
   const isOverdue = secondsBetween(since, facts.observation.at) > drainTimeoutSeconds(limits);
-  // Giving up deletes the drain's record, so the reason includes the drain's start time.
-  if (isOverdue && asked > (limits?.evict_retries ?? 0))
+  // The reason includes the drain's start time, which would otherwise be lost: giving up deletes the drain's record.
+  if (isOverdue && evictionAttempts > (limits?.evict_retries ?? 0))
     return { next: 'give up', because: `drained since ${since} without success: ${because}` };
   return stage && 'target' in stage ? { next: 'evict', because: stage.target.because } : { next: 'wait', because };
 }

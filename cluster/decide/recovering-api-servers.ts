@@ -7,7 +7,7 @@ import { whyNotWithdrawn } from './withdrawal.ts';
 
 /**
  * A-02: blocks the replacement of an API server while its etcd-rivers is unhealthy. Otherwise etcd-rivers could recover during the
- * replacement, and the API server would be stopped just as it serves again.
+ * replacement, and the API server would be stopped just when it has started to serve clients again.
  */
 export const untilEtcdRiversServes: Block =
   (facts) =>
@@ -18,7 +18,7 @@ export const untilEtcdRiversServes: Block =
 
 interface RecoveryInput {
   all: Placement[];
-  /** API servers that the caller does not replace now. */
+  /** Failing API servers that are already blocked by another rule. They are ignored here. */
   leftAlone: Placement[];
   blockNewSpec: ReturnType<Block>;
 }
@@ -42,10 +42,10 @@ export function delayFailingApiServers(facts: Facts, { all, leftAlone, blockNewS
   const [first] = replaceable.toSorted((a, b) => restarts(b) - restarts(a));
   const recovery: Recovery = { delayed: [], waits: [], held: [] };
   for (const one of recovering) {
-    const { as, because } = delayOf(facts, { one, first: first ?? one, all });
+    const { kind, because } = delayOf(facts, { one, first: first ?? one, all });
     if (because === undefined) continue;
     recovery.delayed.push(one);
-    if (as === 'wait') recovery.waits.push({ on: `kube-apiserver on ${one.node.name}`, because });
+    if (kind === 'wait') recovery.waits.push({ on: `kube-apiserver on ${one.node.name}`, because });
     else recovery.held.push({ ...holdBack(one, because), gate: 'A-01' });
   }
   return recovery;
@@ -59,19 +59,23 @@ interface DelayInput {
   all: Placement[];
 }
 
-function delayOf(facts: Facts, { one, first, all }: DelayInput): { as: 'wait' | 'hold'; because: string | undefined } {
+function delayOf(
+  facts: Facts,
+  { one, first, all }: DelayInput,
+): { kind: 'wait' | 'hold'; because: string | undefined } {
   const { name } = one.node;
   const isAnyHealthy = all.some(({ condition }) => condition === 'healthy');
   // A restart by Docker finishes without intervention, so it is reported as a wait and not as a blocker.
-  const as = !isAnyHealthy && mayRecover(one) ? 'wait' : 'hold';
+  const kind = !isAnyHealthy && mayRecover(one) ? 'wait' : 'hold';
   if (first !== one)
     return {
-      as,
+      kind,
       because: `the API server on ${first.node.name} is replaced first; the API server on ${name} may still recover`,
     };
   // No API server is healthy, so the endpoints can't be updated. Keep this API server, because it will probably recover first.
-  if (as === 'wait') return { as, because: `Docker is restarting the API server on ${name}, and no other is healthy` };
-  return { as, because: isAnyHealthy ? whyNotWithdrawn(facts, name) : undefined };
+  if (kind === 'wait')
+    return { kind, because: `Docker is restarting the API server on ${name}, and no other is healthy` };
+  return { kind, because: isAnyHealthy ? whyNotWithdrawn(facts, name) : undefined };
 }
 
 const restarts = ({ container }: Placement): number => container?.restarts ?? 0;

@@ -21,8 +21,8 @@ export interface Minor {
   supportedUntil: string;
   /**
    * Default image tags of etcd and CoreDNS. Later releases of the manager may change only the patch versions of these tags.
-   * Otherwise a manager upgrade would move existing clusters that use the defaults to another minor version of etcd or CoreDNS.
-   * For example, clusters built by release 0.1.0 have no stored etcd tag, so they use the default.
+   * Existing clusters use these defaults (for example, those built by release 0.1.0, which stored no etcd tag), and upgrading the manager
+   * must not move them to another minor version of etcd or CoreDNS.
    */
   etcd: string;
   coredns: string;
@@ -35,7 +35,7 @@ export interface Minor {
   cgroup1: 'yes' | 'if told so';
   /**
    * Whether kubelet works with container runtimes that don't report their cgroup driver, such as containerd 1. `loses support` means that
-   * they still work, but upstream has announced that a later minor version will refuse them.
+   * these runtimes still work, but upstream has announced that a later minor version will refuse them.
    */
   oldRuntime: 'works' | 'loses support' | 'refused';
   /** The admission plug-ins that the API server knows. The API server refuses to start if a flag names any other plug-in. */

@@ -9,7 +9,7 @@ import { serviceParams } from './service-schema.ts';
 
 const etcd = strict({
   ...serviceParams('etcd'),
-  /** Called `volume_name` because CKE kept etcd's data in a Docker volume. */
+  /** Called `volume_name` because Cybozu's CKE kept etcd's data in a Docker volume. */
   volume_name: patternSchema(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/, {
     want: 'letters, digits, _, . and -',
     hint: 'the name of a directory, not a path',
@@ -20,7 +20,7 @@ const etcd = strict({
 
 const etcdRivers = strict({
   ...serviceParams('etcd-rivers'),
-  /** The default matches CKE, which runs etcd-rivers on control planes only. */
+  /** The default matches Cybozu's CKE, which runs etcd-rivers on control planes only. */
   on_workers: z.boolean().default(false).describe('Whether worker nodes run etcd-rivers, too.'),
 });
 

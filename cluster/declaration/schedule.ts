@@ -3,24 +3,22 @@ import type { Finding } from './problem.ts';
 /** One of the five fields of a cron schedule, as Temporal parses it. */
 interface ScheduleField {
   /** Name of the field, for messages. */
-  what: string;
-  /** Smallest allowed value. */
-  least: number;
-  /** Largest allowed value. */
-  most: number;
-  /** Names that may replace numbers. The first name stands for `least`. Any prefix of at least `letters` characters is accepted. */
-  names?: { words: readonly string[]; letters: number };
+  label: string;
+  min: number;
+  max: number;
+  /** Names that may replace numbers. The first name stands for `min`. Any prefix of at least `minPrefixLength` characters is accepted. */
+  names?: { words: readonly string[]; minPrefixLength: number };
 }
 
 const months = 'january february march april may june july august september october november december'.split(' ');
 const weekdays = 'sunday monday tuesday wednesday thursday friday saturday'.split(' ');
 
 const scheduleFields: readonly ScheduleField[] = [
-  { what: 'minute', least: 0, most: 59 },
-  { what: 'hour', least: 0, most: 23 },
-  { what: 'day of month', least: 1, most: 31 },
-  { what: 'month', least: 1, most: 12, names: { words: months, letters: 3 } },
-  { what: 'day of week', least: 0, most: 7, names: { words: weekdays, letters: 2 } },
+  { label: 'minute', min: 0, max: 59 },
+  { label: 'hour', min: 0, max: 23 },
+  { label: 'day of month', min: 1, max: 31 },
+  { label: 'month', min: 1, max: 12, names: { words: months, minPrefixLength: 3 } },
+  { label: 'day of week', min: 0, max: 7, names: { words: weekdays, minPrefixLength: 2 } },
 ];
 
 /** Refuses any schedule that Temporal would refuse, because with such a schedule the cluster would get no backups. */
@@ -30,7 +28,7 @@ export function scheduleFinding(text: string): Finding | undefined {
   const invalidField = scheduleFields.find((field, index) => !isValidField(fieldTexts[index] ?? '', field));
   return (
     invalidField &&
-    invalidSchedule(`${invalidField.what} from ${invalidField.least} to ${invalidField.most}, such as 30 2 * * *`)
+    invalidSchedule(`${invalidField.label} from ${invalidField.min} to ${invalidField.max}, such as 30 2 * * *`)
   );
 }
 
@@ -50,13 +48,13 @@ function isRange(text: string, field: ScheduleField): boolean {
   if (range === '*') return true;
   const [first = '', last = first, ...moreEnds] = range.split('-');
   const [from, to] = [valueOf(first, field), valueOf(last, field)];
-  return moreEnds.length === 0 && field.least <= from && from <= to && to <= field.most;
+  return moreEnds.length === 0 && field.min <= from && from <= to && to <= field.max;
 }
 
-function valueOf(text: string, { least, names }: ScheduleField): number {
-  const isName = names !== undefined && text.length >= names.letters;
+function valueOf(text: string, { min, names }: ScheduleField): number {
+  const isName = names !== undefined && text.length >= names.minPrefixLength;
   const index = isName ? names.words.findIndex((word) => word.startsWith(text.toLowerCase())) : -1;
-  return index === -1 ? parseDigits(text) : least + index;
+  return index === -1 ? parseDigits(text) : min + index;
 }
 
 const parseDigits = (text: string): number => (/^\d+$/.test(text) ? Number(text) : Number.NaN);

@@ -4,7 +4,7 @@ export interface Backup {
   at: string;
   /** Cluster id, decimal; a restored cluster has a new one. */
   clusterId: string;
-  /** Revision, decimal. */
+  /** etcd revision of the snapshot, decimal. */
   revision: string;
   bytes: number;
   /** Location of the snapshot: `machine:/path` or `s3://bucket/key`. */
@@ -15,7 +15,7 @@ export interface Backup {
 export interface BackupRecord {
   /** The retained snapshots, newest first. */
   kept: Backup[];
-  /** The latest attempt, if it failed. */
+  /** The latest backup attempt, if it failed. */
   failed?: { at: string; because: string };
   /** Why copies beyond `retention` could not be deleted from the bucket. */
   undeleted?: string;
@@ -45,7 +45,7 @@ export interface TakenBackup {
   backup: Backup;
   /** Locations of older snapshots that were deleted to make room. */
   dropped: readonly string[];
-  /** Set for a snapshot that still has to be copied to a bucket. Until it is copied, an earlier failure stays on record. */
+  /** Set for a snapshot that still has to be copied to a bucket. Until it is copied, `failed` stays in the record. */
   copy?: 'to come';
   /** Why copies beyond `retention` could not be deleted from the bucket. */
   undeleted?: string;

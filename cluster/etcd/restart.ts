@@ -70,11 +70,11 @@ export function mayMoveLeader({ etcd, to }: MoveLeader): Verdict {
 }
 
 /**
- * Returns the id of the best new leader: the voter in sync with the highest applied index, other than the member `leaving`. Returns
- * undefined if there is no such voter.
+ * Returns the id of the best new leader: among the synced voters other than `currentLeaderId`, the one with the highest applied
+ * index. Returns undefined if there is no such voter.
  */
-export function nextLeader(etcd: ObservedEtcd, leaving: string): string | undefined {
-  const candidates = votersOf(etcd).filter(({ id, sync }) => id !== leaving && sync === 'synced');
+export function nextLeader(etcd: ObservedEtcd, currentLeaderId: string): string | undefined {
+  const candidates = votersOf(etcd).filter(({ id, sync }) => id !== currentLeaderId && sync === 'synced');
   const [best] = candidates.toSorted((a, b) => (appliedIndex(a) < appliedIndex(b) ? 1 : -1));
   return best?.id;
 }

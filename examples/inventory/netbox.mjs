@@ -1,4 +1,4 @@
-// Prints NetBox's devices as an inventory's list of machines. Use it in the template like this:
+// Prints NetBox's devices as a JSON list of machines. Use it in an inventory template like this:
 //   inventory: {command: [node, /etc/cke/netbox.mjs, 'https://netbox.example.com/api/dcim/devices/?tag=kubernetes', /etc/cke/netbox-token]}
 // A device's custom field ssh_host_key holds the fingerprint of the node's SSH host key (SHA256:…).
 import { readFileSync } from 'node:fs';

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Lab nodes have no systemd. This script implements the systemctl commands that an operator needs for the services that services.sh runs.
+# Lab nodes have no systemd. services.sh runs their services, and this script imitates the common systemctl commands for them.
 set -u
 
 usage() {
@@ -7,7 +7,7 @@ usage() {
   exit 1
 }
 
-name_of() {
+process_name_of() {
   case ${1%.service} in
     ssh | sshd) echo sshd ;;
     docker) echo dockerd ;;
@@ -17,15 +17,15 @@ name_of() {
   esac
 }
 
-runs() {
+is_running() {
   pid=$(cat "/run/lab/$1.pid" 2>/dev/null) && [ ! -e "/run/lab/stopped/$1" ] && [ -d "/proc/$pid" ]
 }
 
-answers() {
+responds() {
   case $1 in
     dockerd) docker version ;;
     containerd) ctr version ;;
-    *) runs "$1" ;;
+    *) is_running "$1" ;;
   esac >/dev/null 2>&1
 }
 
@@ -40,7 +40,7 @@ stop() {
 start() {
   rm -f "/run/lab/stopped/$1"
   waited=0
-  until runs "$1" && answers "$1"; do
+  until is_running "$1" && responds "$1"; do
     waited=$((waited + 1))
     if [ "$waited" -gt 600 ]; then
       echo "Job for $1 failed; see /var/log/lab/$1.log" >&2
@@ -73,7 +73,7 @@ esac
 
 status=0
 for unit in $units; do
-  name=$(name_of "$unit") || exit 5
+  name=$(process_name_of "$unit") || exit 5
   disabled=/etc/lab/disabled/$name
   case $verb in
     start) start "$name" || status=1 ;;
@@ -82,7 +82,7 @@ for unit in $units; do
     reload) kill -HUP "$(cat "/run/lab/$name.pid")" || status=1 ;;
     enable) rm -f "$disabled"; [ "$now" = no ] || start "$name" || status=1 ;;
     disable) mkdir -p /etc/lab/disabled; : >"$disabled"; [ "$now" = no ] || stop "$name" ;;
-    is-active) if runs "$name"; then word=active; else word=inactive status=3; fi ;;
+    is-active) if is_running "$name"; then word=active; else word=inactive status=3; fi ;;
     is-enabled) if [ -e "$disabled" ]; then word=disabled status=1; else word=enabled; fi ;;
   esac
   [ "$quiet" = yes ] || [ -z "${word:-}" ] || echo "$word"

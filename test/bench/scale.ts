@@ -8,8 +8,9 @@ import { printTable } from './scale/print-table.ts';
 import type { ProgramOptions } from './scale/program.ts';
 
 /**
- * `growth` measures a worker's computation. `looks` measures its observations and its watch over SSH. `program` measures everything from
- * `apply` on, with a real Temporal, Vault, etcd and API server, and needs root.
+ * - `growth` measures how a Temporal worker's CPU time grows with the number of nodes.
+ * - `looks` measures what it costs to observe and watch the nodes over SSH.
+ * - `program` measures the whole program, starting with `apply`, against a real Temporal, Vault, etcd and API server. It needs root.
  */
 const parts = ['growth', 'looks', 'program'] as const;
 type Part = (typeof parts)[number];

@@ -5,7 +5,7 @@ import { runningProcess } from '../../lab/processes.ts';
 import { acceptedDeclaration } from './servers.ts';
 import { lab, replaceNode } from './story.ts';
 
-/** A point where a worker dies: just before an activity starts, or after it has finished but before its result is reported. */
+/** Where a Temporal worker is killed: just before an activity starts, or between the activity's end and the report of its result. */
 export interface Boundary {
   readonly activity: string;
   readonly when: 'before' | 'after';
@@ -16,8 +16,8 @@ export interface Boundary {
 export const boundaryText = ({ activity, when }: Boundary): string => `${when} ${activity}`;
 
 /**
- * Runs `act` while workers die: the first worker at the first of `boundaries`, its successor at the second, and so on. The last worker
- * survives. Returns when `act` has ended. Throws if a boundary was not reached, because the test would then prove nothing.
+ * Runs `act` and kills Temporal workers meanwhile: the first at the first of `boundaries`, its successor at the second, and so on. The last
+ * one survives. Returns when `act` has ended. Throws if a boundary was not reached, because the test would then prove nothing.
  */
 export async function withDeaths<T>(boundaries: readonly Boundary[], act: () => Promise<T>): Promise<T> {
   let died = 0;
@@ -54,7 +54,7 @@ async function whileWorkersDie<T>(act: () => Promise<T>, killAt: (deaths: number
   const running = act().finally(() => (finished = true));
   running.catch(() => undefined);
   while (!finished) {
-    if (isDead()) {
+    if (isWorkerDead()) {
       await lab.endWorkers('kill');
       await startDoomedWorker(killAt(++deaths));
     }
@@ -65,24 +65,24 @@ async function whileWorkersDie<T>(act: () => Promise<T>, killAt: (deaths: number
   return running;
 }
 
-const isDead = (): boolean => runningProcess(lab.paths.record('worker-1')) === undefined;
+const isWorkerDead = (): boolean => runningProcess(lab.paths.record('worker-1')) === undefined;
 
 /** Starts a worker that will die at `killAt`. A death during startup is not an error. */
 async function startDoomedWorker(killAt: string | undefined): Promise<void> {
   try {
     await lab.startWorkers({ environment: killAt === undefined ? {} : { CKE_TEST_KILL_AT: killAt } });
   } catch (error) {
-    if (killAt === undefined || !isDead()) throw error;
+    if (killAt === undefined || !isWorkerDead()) throw error;
   }
 }
 
-/** Requests the replacement of a node. Worker deaths can make the request fail, so it is repeated until it is accepted. */
+/** Requests the replacement of a node. The request can fail when a Temporal worker is killed, so it is repeated until it is accepted. */
 export const replaceDespiteDeaths = (oldNode: string, newNode: string): Promise<void> =>
   retryUntilDeclared(() => replaceNode(oldNode, newNode), { come: [newNode], go: [oldNode] });
 
 /**
- * Repeats a command that worker deaths can interrupt, as a person would, until the accepted declaration contains all nodes in `come` and
- * none in `go`. The manager then finishes the change by itself.
+ * Repeats a command until the accepted declaration contains all nodes in `come` and none in `go`. Killing a Temporal worker can interrupt
+ * the command, and a person would retry it too. Once the declaration is accepted, the manager finishes the change by itself.
  */
 export async function retryUntilDeclared(
   command: () => Promise<unknown>,

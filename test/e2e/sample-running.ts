@@ -7,15 +7,15 @@ export interface RunningSampler {
   stop(): Promise<string[][]>;
 }
 
-/** Repeatedly checks with each node's Docker whether a component is running. */
+/** Polls Docker on the named nodes, to detect whether a component is ever down on several of them at once. */
 export function sampleRunning(component: string, names: readonly string[]): RunningSampler {
   const stopped = new AbortController();
-  const overlaps: string[][] = [];
+  const simultaneousOutages: string[][] = [];
   const loop = (async () => {
     while (!stopped.signal.aborted) {
       const inspections = names.map(async (name) => ({ name, seen: await containerOn(lab.node(name), component) }));
       const downNodes = (await Promise.all(inspections)).filter(({ seen }) => !seen?.running).map(({ name }) => name);
-      if (downNodes.length > 1) overlaps.push(downNodes);
+      if (downNodes.length > 1) simultaneousOutages.push(downNodes);
       await sleep(150);
     }
   })();
@@ -23,7 +23,7 @@ export function sampleRunning(component: string, names: readonly string[]): Runn
     async stop() {
       stopped.abort();
       await loop;
-      return overlaps;
+      return simultaneousOutages;
     },
   };
 }

@@ -47,9 +47,9 @@ function cniSet(name: string): FileSet {
   };
 }
 
-async function installFourGenerations(worker: NodeFiles, component: string): Promise<void> {
+async function installFourGenerations(nodeFiles: NodeFiles, component: string): Promise<void> {
   for (let turn = 0; turn < 4; turn += 1)
-    await worker.installFileSet(certificateAndKeySet(component, `${component}-${turn}`));
+    await nodeFiles.installFileSet(certificateAndKeySet(component, `${component}-${turn}`));
 }
 
 describe('a set of files', () => {
@@ -76,7 +76,7 @@ describe('a set of files', () => {
 
   test('is switched atomically: no reader ever sees a key with the wrong certificate', async () => {
     await files.installFileSet(certificateAndKeySet('proxy', 'start'));
-    await inNode('rm -f /tmp/reading /tmp/enough');
+    await inNode('rm -f /tmp/reading /tmp/stop-reading');
     const reader = testNode.host.exec(['sh', '-c', pairReaderScript]);
     const durations: number[] = [];
     try {
@@ -89,7 +89,7 @@ describe('a set of files', () => {
         durations.push(performance.now() - start);
       }
     } finally {
-      await inNode(': >/tmp/enough');
+      await inNode(': >/tmp/stop-reading');
     }
     const lines = (await reader).trim().split('\n');
     expect(lines.filter((line) => line.startsWith('torn'))).toEqual([]);
@@ -144,7 +144,7 @@ describe('a set of files', () => {
     expect(await inNode('find /etc/cni/net.d -maxdepth 1 -type f')).toBe('/etc/cni/net.d/20-second.conflist\n');
   });
 
-  test('can be installed while another worker installs a different set', async () => {
+  test('can be installed while another Temporal worker installs a different set', async () => {
     const second = testNode.open().files(testNode.declaration, testNode.node);
     await Promise.all([
       installFourGenerations(files, 'left'),
@@ -170,7 +170,7 @@ describe('a set of files', () => {
     }
   });
 
-  test('can’t be replaced or removed by an operation with a lower epoch, unless the operation is another cluster’s', async () => {
+  test('can’t be replaced or removed by an operation with a lower epoch, unless that operation belongs to another cluster', async () => {
     const content = () => inNode('cat /etc/kubernetes/pki/fenced.key');
     await files.installFileSet({ ...certificateAndKeySet('fenced', 'newer'), by: operation(9) });
     expect(
@@ -193,9 +193,9 @@ describe('a set of files', () => {
   });
 });
 
-/** A script that reads the current certificate and key in a loop until /tmp/enough exists. Prints `torn` if they do not match. */
+/** A script that reads the current certificate and key in a loop until /tmp/stop-reading exists. Prints `torn` if they do not match. */
 const pairReaderScript = `cd /etc/kubernetes/.sets/proxy; : >/tmp/reading; read=0 different=0 last=
-while [ ! -e /tmp/enough ]; do
+while [ ! -e /tmp/stop-reading ]; do
   generation=$(readlink ..data) || { echo torn: no generation; continue; }
   IFS= read -r certificate <$generation/pki/proxy.crt; IFS= read -r key <$generation/pki/proxy.key
   [ "$certificate" = "$key" ] || echo "torn $certificate $key"

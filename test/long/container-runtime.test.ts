@@ -28,7 +28,7 @@ async function prepare(...options: string[]): Promise<PreparedNode[]> {
 
 const nodeField = (path: string) => run('kubectl', 'get', 'node', node, `--output=jsonpath={${path}}`);
 
-describe('a node in service runs containerd 1', () => {
+describe('a node with a running pod has containerd 1.x', () => {
   beforeAll(async () => {
     await ensureCluster();
     await lab.addNode(node, { system: 'trixie', setup: 'as-installed' });
@@ -54,7 +54,7 @@ describe('a node in service runs containerd 1', () => {
   });
 
   test('one command drains the node, upgrades containerd, and makes the node schedulable again', async () => {
-    const container = await run(
+    const containerId = await run(
       'kubectl',
       'get',
       'pod',
@@ -64,14 +64,14 @@ describe('a node in service runs containerd 1', () => {
     expect(await prepare('--upgrade-runtime')).toMatchObject([{ node, state: 'ready' }]);
     const tasksAtUpgrade = await lab.node(node).exec(['cat', '/root/tasks-at-upgrade']);
     expect(tasksAtUpgrade).toContain('RUNNING');
-    expect(tasksAtUpgrade).not.toContain(container.replace('containerd://', ''));
+    expect(tasksAtUpgrade).not.toContain(containerId.replace('containerd://', ''));
     expect(await nodeField('.status.nodeInfo.containerRuntimeVersion')).toMatch(/^containerd:\/\/v?2\./);
     expect(await nodeField('.spec.unschedulable')).toBe('');
     await run('kubectl', 'run', pod, '--image=cke.lab/echo:1', `--overrides=${JSON.stringify(overrides)}`);
     await kubectl('wait', `pod/${pod}`, '--for=condition=Ready', '--timeout=60s');
   });
 
-  test('a second nodes prepare changes nothing, and apply then runs no step', async () => {
+  test('a second `nodes prepare` changes nothing, and `apply` then runs no step', async () => {
     expect(await prepare('--upgrade-runtime')).toEqual([{ node, state: 'ready', ran: [] }]);
     expect(await apply(declarationWithOldNode())).toMatchObject({ outcome: 'converged', done: [] });
   });

@@ -2,11 +2,11 @@ import { parentPort } from 'node:worker_threads';
 import type { LaneMessage } from './lanes.ts';
 import { playSeeds, type Seeds } from './play-seeds.ts';
 
-/** A worker thread that runs the seeds it receives, batch by batch, and reports the results. */
+/** A lane is a Node.js worker thread. It receives batches of seeds, runs the simulation for each seed, and reports the results. */
 const port = parentPort;
 if (port === null) throw new Error('lanes are started by lanes.ts');
 
-/** Errors are common here and their stack traces are never read. Use `--replay` to see where an error came from. */
+/** Saves time: the simulation throws many errors, and nobody reads their stack traces. Use `--replay` to see where an error came from. */
 Error.stackTraceLimit = 0;
 
 const postToParent = (message: LaneMessage): void => port.postMessage(message);

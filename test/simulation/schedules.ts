@@ -1,6 +1,9 @@
 import { seededRandom } from './model/world.ts';
 
-/** A schedule is a seed followed by entries. Each entry is a number below this limit, and encodes a kind of event and a choice in it. */
+/**
+ * A schedule is a seed followed by entries. Each entry is a number below this limit. It encodes a kind of event and the event's
+ * parameter, such as which pending call fails.
+ */
 export const entryLimit = 24 * 4096;
 
 /** Picks an item using a number from a schedule. */
@@ -14,13 +17,13 @@ export function scheduleOf(seed: number, length: number): number[] {
 
 /** Deletes entries as long as the remaining schedule fails in the same way: large chunks first, then single entries. */
 export async function shrink(schedule: number[], fails: (shorter: number[]) => Promise<boolean>): Promise<number[]> {
-  let [first = 0, ...rest] = schedule;
+  let [seed = 0, ...rest] = schedule;
   for (let size = Math.ceil(rest.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     for (let at = 0; at < rest.length;) {
       const shorter = [...rest.slice(0, at), ...rest.slice(at + size)];
-      if (await fails([first, ...shorter])) rest = shorter;
+      if (await fails([seed, ...shorter])) rest = shorter;
       else at += size;
     }
   }
-  return [first, ...rest];
+  return [seed, ...rest];
 }

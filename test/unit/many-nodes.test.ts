@@ -26,7 +26,7 @@ const copyOf = ({ declaration, observation, setAside }: Facts): Facts => ({
   setAside,
 });
 
-const workersOf = ({ declaration }: Facts): string[] => declaration.nodes.slice(3).map(({ name }) => name);
+const workerNodesOf = ({ declaration }: Facts): string[] => declaration.nodes.slice(3).map(({ name }) => name);
 
 /**
  * Returns the lowest CPU time of three runs, in milliseconds. A warm-up run first compiles the code and fills caches. Only this thread is
@@ -45,15 +45,15 @@ function cpuMilliseconds(run: () => unknown): number {
 
 /** Returns the factor by which CPU time grows for eight times as many nodes: 8 if growth is linear, 64 if it is quadratic. */
 function cpuGrowthFactor<T>(prepare: (facts: Facts) => T, run: (prepared: T) => unknown): number {
-  const [a, b] = [prepare(few), prepare(many)];
+  const [small, large] = [prepare(few), prepare(many)];
   // Run the small case eight times, so that both measurements take about equally long and a busy machine disturbs both alike.
-  const eightSmallRuns = () => Array.from({ length: 8 }, () => run(a));
-  return (8 * cpuMilliseconds(() => run(b))) / cpuMilliseconds(eightSmallRuns);
+  const eightSmallRuns = () => Array.from({ length: 8 }, () => run(small));
+  return (8 * cpuMilliseconds(() => run(large))) / cpuMilliseconds(eightSmallRuns);
 }
 
-/** Makes a third of the workers unreachable, and records a failed step for another third. */
+/** Makes a third of the worker nodes unreachable, and records a failed step for another third. */
 function withFailingWorkers(facts: Facts): Facts {
-  const workers = workersOf(facts);
+  const workers = workerNodesOf(facts);
   const third = Math.floor(workers.length / 3);
   const setAside = workers.slice(-third).map((node): SetAside => {
     const because = `${node} (10.1.2.3): the image registry.example.com/kubernetes/kubelet:v1.34.4 cannot be pulled: i/o timeout`;
@@ -70,7 +70,7 @@ describe('run time grows at most linearly with the number of nodes', { retry: 2 
     expect(cpuGrowthFactor(withFailingWorkers, decide)).toBeLessThan(20);
   });
 
-  test('forecasting a plan: six rounds for the small cluster, two for the large cluster', () => {
+  test('forecasting a plan (limited to six rounds for the small cluster, and to two for the large cluster)', () => {
     expect(cpuGrowthFactor(withoutWorkerComponents, forecast)).toBeLessThan(15);
   });
 
@@ -90,22 +90,22 @@ describe('run time grows at most linearly with the number of nodes', { retry: 2 
 
 /** The canaries of kubelet and kube-proxy crash, so the rollout to all other nodes is held back. */
 function withCrashingCanaries(facts: Facts): Facts {
-  const [canary = '', ...workers] = workersOf(facts);
+  const [canary = '', ...workers] = workerNodesOf(facts);
   const others = ['cp-1', 'cp-2', 'cp-3', ...workers];
   const withOutdatedSpecs = outdated('kube-proxy', ...others)(outdated('kubelet', ...others)(copyOf(facts)));
   return crashLooping('kube-proxy', canary)(crashLooping('kubelet', canary)(withOutdatedSpecs));
 }
 
-/** rivers, kube-proxy and kubelet are missing on every worker. */
+/** rivers, kube-proxy and kubelet are missing on every worker node. */
 const withoutWorkerComponents = (facts: Facts): Facts =>
   missingContainer(
     'rivers',
-    ...workersOf(facts),
+    ...workerNodesOf(facts),
   )(
     missingContainer(
       'kube-proxy',
-      ...workersOf(facts),
-    )(missingContainer('kubelet', ...workersOf(facts))(copyOf(facts))),
+      ...workerNodesOf(facts),
+    )(missingContainer('kubelet', ...workerNodesOf(facts))(copyOf(facts))),
   );
 
 describe('5,000 nodes in the worst case', () => {
@@ -119,7 +119,7 @@ describe('5,000 nodes in the worst case', () => {
 
   test.each([
     ['canaries crash', withCrashingCanaries],
-    ['a third of the workers is unreachable, and a step failed on another third', withFailingWorkers],
+    ['a third of the worker nodes is unreachable, and a step failed on another third', withFailingWorkers],
     ['components are missing everywhere', withoutWorkerComponents],
   ])(
     '%s: the plan fits into a Temporal payload, and its blockers and waits fit into a stored record',

@@ -28,8 +28,8 @@ export async function lookAtRotation(
 }
 
 /**
- * Whether the stage can complete only after `settleHolders` has restarted pods, or has updated the CAs that Vault trusts for the logins of
- * KMS plugins. Reconciliation updates the CA neither in running pods nor in Vault's login settings.
+ * Whether the stage can't complete until `settleHolders` has run. Reconciliation does not update the copies of the CA in running pods, or
+ * in Vault's login settings for the KMS plugins. `settleHolders` restarts those pods and updates those settings.
  */
 const mustSettleHoldersFirst = (of: Rotatable, { pods, stage }: Rotation): boolean =>
   of === kmsPluginAuthority || (pods === 'restart' && stage === 'trust-both');

@@ -2,7 +2,7 @@ import type { ApprovalReason } from '../../../cluster/declaration/maintenance.ts
 import { parseDeclaration } from '../../../cluster/declaration/parse.ts';
 import type { Declaration, NodeDeclaration } from '../../../cluster/declaration/declaration.ts';
 
-/** How many nodes a model fleet has. Spare workers exist from the start, and may be added to the declaration later. */
+/** How many nodes a simulated cluster has. Spare machines exist from the start, and may be added to the declaration later. */
 export interface FleetShape {
   controlPlanes: number;
   workers: number;
@@ -10,8 +10,9 @@ export interface FleetShape {
   spares: number;
   /** Machines that may become control planes. */
   spareMasters: number;
-  /** The initial version of Kubernetes; `etcd` is the initial version of etcd. An omitted version has a default. */
+  /** The initial version of Kubernetes. */
   kubernetes?: string;
+  /** The initial version of etcd. Defaults to the etcd version for that Kubernetes version. */
   etcd?: string;
   /** How many nodes may be drained at the same time for a kubelet upgrade. */
   drains?: number;
@@ -58,7 +59,7 @@ function nodeLine(name: string, octet: number, extraFields: string): string {
   return `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${extraFields}}`;
 }
 
-/** The spare worker with this number, as a node of a declaration. */
+/** The declaration entry of a spare worker node. `number` counts from 0. */
 export function spareWorker(declaration: Declaration, shape: FleetShape, number: number): NodeDeclaration {
   const [template] = declaration.nodes;
   if (template === undefined) throw new Error('the declaration has no nodes');
@@ -75,7 +76,7 @@ export function spareWorker(declaration: Declaration, shape: FleetShape, number:
   };
 }
 
-/** The spare control plane with this number. */
+/** The declaration entry of a spare control plane. `number` counts from 0. */
 export function spareControlPlane(declaration: Declaration, shape: FleetShape, number: number): NodeDeclaration {
   const [template] = declaration.nodes;
   if (template === undefined) throw new Error('the declaration has no nodes');

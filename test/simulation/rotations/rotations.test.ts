@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createSpecCache } from '../spec-cache.ts';
 import { rotationScheduleOf, runRotationSchedule } from './run-rotation-schedule.ts';
 
-/** This test always plays the same schedules. Use `npm run simulate -- --about rotations` to try new ones. */
+/** The default seeds are fixed, so every run simulates the same events. `npm run simulate -- --about rotations` tries new seeds. */
 const firstSeed = Number(process.env['SIMULATION_SEED'] ?? 910_000);
 const maxSchedules = Number(process.env['SIMULATED_SCHEDULES'] ?? 60);
 
