@@ -4,7 +4,7 @@ import { specText, type ComponentSpec } from '../cluster/components/spec.ts';
 import { memoByIdentity } from '../cluster/memo.ts';
 import type { Mandate } from './contracts/mandates.ts';
 
-/** The labels on each of our containers. Operators read them, and we compare them with the desired spec. They contain no secrets. */
+/** The Docker labels on our containers. Operators read them, and we compare them with the desired spec. They contain no secrets. */
 const label = {
   cluster: 'cke.cluster',
   component: 'cke.component',

@@ -41,7 +41,7 @@ beforeEach(() => {
   vi.mocked(canAsk).mockReturnValue(true);
   vi.mocked(askPlan).mockImplementation(async () => {
     pinned.add('10.0.0.2');
-    throw new Error('cp-3 is away');
+    throw new Error('cp-3 is unreachable');
   });
 });
 afterEach(() => vi.resetAllMocks());
@@ -97,7 +97,7 @@ describe('ssh.require_host_keys', () => {
     expect(askPerson).not.toHaveBeenCalled();
   });
 
-  test('the user can still confirm the keys that servers present', async () => {
+  test('on a terminal, the user can confirm host keys instead of declaring them', async () => {
     vi.mocked(askPerson).mockResolvedValue('yes');
     const known = controlPlane(3, `, ssh: { host_key: ${hostKey} }`);
     await confirm(declared([controlPlane(1), controlPlane(2), known], 'ssh: { require_host_keys: true }'));

@@ -6,7 +6,7 @@ import { writeAppRoleCredentials } from '../activities/vault/credentials.ts';
 import { checkInitialised } from './initialised.ts';
 import type { Session } from './session.ts';
 
-test('a new cluster is refused if init has never run; if init ran only for another cluster, a warning suggests that name', async () => {
+test('a new cluster is refused if init has never run; if init ran only for another cluster, a warning names that cluster', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'cke-initialised-'));
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   onTestFinished(() => {

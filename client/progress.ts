@@ -33,6 +33,7 @@ export class ProgressView {
     this.#began = clock();
   }
 
+  /** Milliseconds since this view was created. */
   elapsed(): number {
     return this.#clock() - this.#began;
   }
@@ -106,9 +107,9 @@ export function progressLine(track: PhaseTrack, at: number): string {
 const MAX_STEPS_SHOWN = 2;
 const MAX_STEP_LENGTH = 100;
 
-/** The first few steps, shortened, followed by the number of remaining steps. */
+/** The first few steps, shortened, followed by the number of steps that are not shown. */
 function abbreviateSteps(steps: string[]): string {
-  // If the cut falls right after an ellipsis in the title, remove that ellipsis, so that the text does not end with two.
+  // A step's title may contain an ellipsis of its own. Make sure that a shortened title does not end with two ellipses.
   const shown = steps
     .slice(0, MAX_STEPS_SHOWN)
     .map((step) =>

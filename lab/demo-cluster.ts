@@ -11,7 +11,7 @@ const cluster = 'demo';
 /** Long enough for somebody who comes back to the demo in the evening. */
 const kubeconfigLifetime = '24h';
 
-/** Runs `cke-client init`: prepares Vault, the worker's credentials and Temporal for the demo's cluster. */
+/** Runs `cke-client init`: prepares Vault, Temporal and the Temporal worker's credentials for the demo's cluster. */
 export async function initialise(lab: Lab): Promise<void> {
   const { code, stdout } = await runShowingStderr(lab, 'cke-client', 'init', cluster, '--ssh-key', lab.paths.sshKey);
   if (code !== 0) throw demoCommandError(lab, `cke-client init ${cluster}`, stdout.trim() || `exit code ${code}`);
@@ -35,7 +35,7 @@ export interface Operation {
   readonly milliseconds: number;
 }
 
-/** Leftovers of a killed demo may make the first operation fail. The next operation adopts them, so the demo tries again. */
+/** Leftovers of a killed demo may make the first operation fail. The next operation reuses the leftovers, so the demo tries again. */
 const maxAttempts = 3;
 
 /** Applies the declaration, showing cke-client's progress on the terminal. Throws LabError unless the cluster converges. */

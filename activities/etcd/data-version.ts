@@ -11,7 +11,7 @@ interface MemberConnection {
 
 /**
  * Returns the member's storage version, such as `3.7.0`: the oldest etcd version that can read its data. Returns undefined if the member
- * reports none. The value comes from `/version`, because the etcd library drops this field from a member's status.
+ * reports none or can't be reached. The value comes from `/version`, because the etcd library drops this field from a member's status.
  */
 export async function dataVersionOf({
   endpoint,

@@ -8,7 +8,7 @@ import type { ApiServer } from './servers.ts';
 /** The ConfigMap from which pods read the API servers' CA. The controller-manager maintains it in each namespace. */
 const rootCaConfigMapName = 'kube-root-ca.crt';
 
-/** Seconds that a ConfigMap change takes to reach every running pod that mounts the ConfigMap. */
+/** Seconds that a ConfigMap change may take to reach every running pod that mounts the ConfigMap. */
 const configMapSyncSeconds = 120;
 
 const pageSize = '500';
@@ -76,16 +76,16 @@ function publishedAt({ metadata }: ConfigMap): number {
   return Math.max(0, ...times);
 }
 
-function isStale({ metadata, spec, status }: Pod, published: number): boolean {
+function isStale({ metadata, spec, status }: Pod, publishedMs: number): boolean {
   const mountsRootCa = (spec?.volumes ?? []).some(({ projected }) =>
     projected?.sources?.some(({ configMap }) => configMap?.name === rootCaConfigMapName),
   );
   const ended = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-  const created = new Date(metadata?.creationTimestamp ?? 0).getTime();
-  if (!mountsRootCa || ended || created > published) return false;
+  const createdMs = new Date(metadata?.creationTimestamp ?? 0).getTime();
+  if (!mountsRootCa || ended || createdMs > publishedMs) return false;
   return (status?.containerStatuses ?? []).some(({ state }) => {
     const startedAt = state?.running?.startedAt;
-    return startedAt !== undefined && new Date(startedAt).getTime() < published + configMapSyncSeconds * 1000;
+    return startedAt !== undefined && new Date(startedAt).getTime() < publishedMs + configMapSyncSeconds * 1000;
   });
 }
 

@@ -35,8 +35,8 @@ export interface NodePlace {
   /** Unmet requirements of the node, as sentences. */
   preflight: () => Promise<string[]>;
   /**
-   * The wanted spec of a component on this node. etcd's spec includes the recorded membership, and the API server's spec includes the
-   * recorded Secret encryption keys.
+   * The wanted spec of a component on this node. Two specs also depend on records in the management etcd: etcd's spec on the node's
+   * membership, and the API server's spec on the encryption keys for Secrets.
    */
   wanted: (component: Component) => Promise<ComponentSpec>;
 }
@@ -61,15 +61,15 @@ export interface Places {
   ofMember(mandate: NodeMandate): Promise<NodePlace>;
 }
 
-interface PlacePorts {
+interface Dependencies {
   declarations: AcceptedDeclarations;
   nodes: Nodes;
   store: Pick<Store, 'records' | 'destructions'>;
   vault: Pick<Vault, 'registryLogin'>;
 }
 
-export function createPlaces({ declarations, nodes, store, vault }: PlacePorts): Places {
-  const barePlace = (declaration: Declaration, node: NodeDeclaration): BarePlace => ({
+export function createPlaces({ declarations, nodes, store, vault }: Dependencies): Places {
+  const limitedAccess = (declaration: Declaration, node: NodeDeclaration): BarePlace => ({
     declaration,
     node,
     docker: nodes.docker(nodeTarget(declaration, node)),
@@ -81,19 +81,19 @@ export function createPlaces({ declarations, nodes, store, vault }: PlacePorts):
     const { cluster, revision, node: name } = mandate;
     const { declaration } = await declarations.get(cluster, revision);
     const declared = nodeNamed(declaration, name);
-    if (declared !== undefined && (await isBeingDestroyed(mandate))) return barePlace(declaration, declared);
-    const { enrolled: known } = await store.records.ofNode(cluster, name);
-    if (known === undefined) throw stalePlanError(name, `${name} is not on record`);
-    const stillDeclared = declared ?? nodeAt(declaration, known.address);
+    if (declared !== undefined && (await isBeingDestroyed(mandate))) return limitedAccess(declaration, declared);
+    const { enrolled } = await store.records.ofNode(cluster, name);
+    if (enrolled === undefined) throw stalePlanError(name, `${name} is not on record`);
+    const stillDeclared = declared ?? nodeAt(declaration, enrolled.address);
     if (stillDeclared !== undefined)
       throw stalePlanError(
         name,
         `${stillDeclared.name} (${stillDeclared.address}) is declared, so it can't be cleaned up`,
       );
-    return barePlace(declaration, departedNode(name, known));
+    return limitedAccess(declaration, departedNode(name, enrolled));
   };
-  const fullPlace = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
-    const base = barePlace(declaration, node);
+  const fullAccess = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
+    const base = limitedAccess(declaration, node);
     const pull = async (image: string) => base.docker.pull(image, await pullOptions(vault, declaration, image));
     return {
       ...base,
@@ -116,17 +116,17 @@ export function createPlaces({ declarations, nodes, store, vault }: PlacePorts):
       const { declaration } = await declarations.get(cluster, revision);
       const node = nodeNamed(declaration, name);
       if (node === undefined) throw notDeclared(name, revision);
-      return fullPlace(declaration, node);
+      return fullAccess(declaration, node);
     },
     async ofMember(mandate) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
-      return fullPlace(declaration, nodeNamed(declaration, mandate.node) ?? (await departed(mandate)).node);
+      return fullAccess(declaration, nodeNamed(declaration, mandate.node) ?? (await departed(mandate)).node);
     },
     departed,
     async anywhere(mandate) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
       const node = nodeNamed(declaration, mandate.node);
-      return node === undefined ? departed(mandate) : barePlace(declaration, node);
+      return node === undefined ? departed(mandate) : limitedAccess(declaration, node);
     },
   };
 }

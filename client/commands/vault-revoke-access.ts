@@ -17,8 +17,8 @@ import { vaultToken, type VaultTokenOptions } from '../vault-token.ts';
 type RevokeOptions = ClusterOptions & VaultTokenOptions & YesOptions & { login?: string };
 
 /**
- * `cke-client vault revoke-access`: revokes all secret-ids and tokens of the worker's AppRole. Use it after somebody has copied the
- * worker's login.
+ * `cke-client vault revoke-access`: revokes all secret-ids and tokens of the Temporal worker's AppRole. Use it after somebody has
+ * copied that AppRole's credentials.
  */
 export async function revokeAccess(session: Session, options: RevokeOptions): Promise<void> {
   const { vault, credentials_directory: directory } = session.settings;
@@ -45,11 +45,11 @@ async function revokePersonLogins(session: Session, person: string, options: Rev
   const vaultAccess = { client: createVaultClient(vaultClientOptionsOf(session.settings.vault)), token };
   const named = namedCluster(options);
   const clusters = named === undefined ? await clustersOfPerson(vaultAccess, person) : [named];
-  let found = 0;
+  let clustersWithLogin = 0;
   for (const cluster of clusters) {
     const revoked = await revokePersonLogin({ ...vaultAccess, cluster }, person);
     if (revoked === undefined) continue;
-    found += 1;
+    clustersWithLogin += 1;
     stdout.write(`${cluster}: ended ${revoked.secretIds} secret-ids and ${revoked.tokens} tokens of ${person}\n`);
   }
   const userOutcome = named === undefined ? await session.store().access.revoke(person) : 'unknown';
@@ -58,7 +58,7 @@ async function revokePersonLogins(session: Session, person: string, options: Rev
   const isLockedOut =
     userOutcome === 'ended' || (userOutcome === 'open' && session.settings.vault.cert_file !== undefined);
   if (isLockedOut) stdout.write(`management etcd and Temporal: deleted the user ${person}\n`);
-  if (found === 0) throw noPersonalLoginError(person, isLockedOut ? '' : 'nothing was changed: ');
+  if (clustersWithLogin === 0) throw noPersonalLoginError(person, isLockedOut ? '' : 'nothing was changed: ');
   if (!isLockedOut) stdout.write(`${person}'s login file still gives access to Temporal and the management etcd.\n`);
 }
 
@@ -94,7 +94,7 @@ Certificates issued with a revoked login stay valid. If an attacker may have one
 `;
 }
 
-/** The command writes the new secret-id to a local file for the worker to read, so it must run on the manager. */
+/** The command writes the new secret-id to a local file for the Temporal worker to read, so it must run on the manager. */
 function notOnTheManager(): CkeError {
   return new CkeError({
     code: 'InvalidRequest',

@@ -21,8 +21,8 @@ type TargetApproval =
   | { answer: 'no'; blocker: Blocker };
 
 /**
- * Removes from each step the targets that still need approval; all other targets stay in the plan (D-17). Each remaining step is annotated
- * with its risk and with the approvals that allow it.
+ * Removes from each step the targets that still need approval; all other targets stay in the plan (D-17 in docs/rules.md). Each remaining
+ * step is annotated with its risk and with the approvals that allow it.
  */
 export function askForApproval(facts: Facts, steps: Step[]): ApprovalCheck {
   const checks = steps.map((step) => checkStepApproval(facts, step));
@@ -74,7 +74,7 @@ function answerFor(facts: Facts, step: Step, target: Target): TargetApproval {
 }
 
 /**
- * The approval policy in force. If the old policy sets `by_another_person`, a weaker policy needs another person's approval, too.
+ * The approval policy in force. If the old policy sets `by_another_person`, another person must approve a change to a weaker policy.
  * Until that approval, the old requirements apply, together with any that the new policy adds.
  */
 export function policyInForce(facts: Pick<Facts, 'declaration' | 'approvals'>): ApprovalPolicy {

@@ -26,7 +26,7 @@ export function memberLabel({ node, name, id }: Pick<EtcdMember, 'node' | 'name'
 export interface VoterCount {
   total: number;
   synced: number;
-  /** Labels of the voters that can't be observed. */
+  /** Display names of the voters that can't be observed. */
   unobserved: string[];
 }
 
@@ -84,7 +84,7 @@ export function leaderOf({ members }: Pick<ObservedEtcd, 'members'>): EtcdMember
   return members.find(({ leader }) => leader === 'leader');
 }
 
-/** I-04: seconds since the last voter came into sync; 0 if any voter is not in sync. */
+/** I-04: seconds for which all voters have been in sync; 0 if any voter is not in sync. */
 export function stableSeconds(etcd: ObservedEtcd): number {
   const syncedSeconds = votersOf(etcd).map(({ sync, sinceSeconds = 0 }) => (sync === 'synced' ? sinceSeconds : 0));
   return Math.floor(Math.min(...syncedSeconds));

@@ -2,7 +2,7 @@ import type { NodeDeclaration } from '../declaration/declaration.ts';
 import type { Taint } from '../declaration/service-options.ts';
 import type { OwnedAttributes } from '../observation.ts';
 
-/** Key of the label and the taint that mark control planes, as in CKE. */
+/** Key of the label and the taint that mark control planes, as in Cybozu's CKE. */
 export const masterKey = 'cke.cybozu.com/master';
 
 /** The label that Kubernetes' own tools show as the role of a node. */
@@ -14,9 +14,9 @@ export function taintId({ key, effect }: Pick<Taint, 'key' | 'effect'>): string 
 }
 
 /**
- * Whether a key is reserved for this program, regardless of who set it. A reserved key is removed when it is not declared, even if we have
- * no record of setting it (for example on clusters that CKE built). `cke.cybozu.com/reboot` is not removed, because it marks a reboot in
- * progress.
+ * Whether the key of a label, annotation or taint is reserved for this program, regardless of who set it. A reserved key is removed when it
+ * is not declared, even if we have no record of setting it (for example on clusters that Cybozu's CKE built). `cke.cybozu.com/reboot` is
+ * not removed, because it marks a reboot in progress.
  */
 export function isReserved(key: string, node: NodeDeclaration): boolean {
   if (key === 'cke.cybozu.com/reboot') return false;

@@ -14,7 +14,7 @@ export interface NodeFacts {
   listening: number[];
   /** Components of this cluster that already run on the node. Their ports are expected to be in use. */
   running: string[];
-  /** File system types that the kernel supports. Only `overlay` is checked. */
+  /** Contains `overlay` if the kernel supports that file system. Other file systems are not checked. */
   filesystems: string[];
   /** Kernel settings by their path below /proc/sys. */
   settings: Record<string, string>;
@@ -26,7 +26,7 @@ export interface NodeFacts {
   /** File names in /etc/cni/net.d. */
   cniFiles: string[];
   containerd: ContainerdFacts;
-  /** Addresses in firewalld's zone `trusted`, and ports that are open in any zone. */
+  /** `off` if firewalld does not run or trusts an interface. Otherwise the addresses in zone `trusted`, and the ports open in any zone. */
   firewalld: 'off' | { trusted: string[]; open: number[] };
 }
 

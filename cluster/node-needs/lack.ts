@@ -7,7 +7,7 @@ export interface Lack {
 
 /**
  * How an unmet requirement is fixed.
- * - `commands`: a program can run the commands as root, in this order, and may repeat them.
+ * - `commands`: this program can run the commands as root, in the given order. They are safe to repeat.
  * - `commands on a drained node`: like `commands`, but the node must be drained first, because the commands restart all its containers.
  * - `person`: advice for an operator, with a command. Advice is used for a fix that may lose data, or that needs a reboot or a decision.
  */
@@ -36,7 +36,7 @@ export function lackText({ what, cure }: Lack): string {
   return `${what}: ${cureText(cure)}`;
 }
 
-/** Turns the commands of a fix into advice, so that no program runs them. */
+/** Turns the commands of a fix into advice, so that this program does not run them. */
 export function withManualCure({ what, cure }: Lack): Lack {
   return { what, cure: advice(cureText(cure)) };
 }

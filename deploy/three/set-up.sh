@@ -17,10 +17,10 @@ on() {
 # retry MACHINE COMMAND…: retries a command on the machine, because the servers that the command needs may still be starting.
 retry() {
   for _ in $(seq 40); do
-    if said=$(on "$@" 2>&1); then return; fi
+    if output=$(on "$@" 2>&1); then return; fi
     sleep 3
   done
-  printf '%s\nset-up.sh: failed 40 times on %s\n' "$said" "$*" >&2
+  printf '%s\nset-up.sh: failed 40 times on %s\n' "$output" "$*" >&2
   exit 1
 }
 
@@ -47,7 +47,7 @@ done
 
 first=$1
 up='docker compose --progress quiet up --detach --quiet-pull'
-once='docker compose --progress quiet run --rm --no-TTY'
+run_once='docker compose --progress quiet run --rm --no-TTY'
 
 # If etcd already runs, a replacement machine must join it. etcd reads the initial cluster state only if it has no data yet.
 etcd_state=new
@@ -56,10 +56,10 @@ for each; do
 done
 
 # While one Vault restarts, the other two must be unsealed. So if any Vault is unsealed, wait until every running Vault is unsealed.
-serving=
-for each; do ! vault_is_unsealed "$each" || serving=yes; done
+any_unsealed=
+for each; do ! vault_is_unsealed "$each" || any_unsealed=yes; done
 for each; do
-  [ -z "$serving" ] || [ -z "$(on "$each" docker compose ps --quiet vault 2> /dev/null)" ] ||
+  [ -z "$any_unsealed" ] || [ -z "$(on "$each" docker compose ps --quiet vault 2> /dev/null)" ] ||
     wait_until_unsealed "$each" 'its Vault is sealed, so the other Vault servers cannot restart safely'
 done
 
@@ -72,8 +72,8 @@ for each; do
   number=$((number + 1))
   has_data='docker volume inspect cke-three_etcd > /dev/null 2>&1'
   state=$(on "$each" "$has_data && grep -s ^ETCD_CLUSTER_STATE= .env" || echo "ETCD_CLUSTER_STATE=$etcd_state")
-  backups=$(on "$each" 'grep -s ^BACKUP_PASSWORD= .env' || true)
-  printf '%s\n' "$settings" "$backups" "COMPOSE_PROFILES=$profiles" "$state" "MACHINE=manager-$number" "ADDRESS=${each#*@}" |
+  backup_password=$(on "$each" 'grep -s ^BACKUP_PASSWORD= .env' || true)
+  printf '%s\n' "$settings" "$backup_password" "COMPOSE_PROFILES=$profiles" "$state" "MACHINE=manager-$number" "ADDRESS=${each#*@}" |
     on "$each" 'umask 077 && { cat && echo "CKE_UID=$(id -u)"; } > .env.new && mv .env.new .env'
   # Overwrite `hosts` in place, so that running containers see a new address immediately.
   printf '%s\n' '127.0.0.1 localhost' '::1 localhost' "${1#*@} manager-1" "${2#*@} manager-2" "${3#*@} manager-3" |
@@ -83,24 +83,24 @@ done
 echo 'Building the images'
 on "$first" docker compose build --quiet
 images=$(on "$first" docker compose config --images | grep '^cke-' | sort -u | xargs)
-ids="docker image inspect --format '{{.Id}}' $images 2>/dev/null"
+list_image_ids="docker image inspect --format '{{.Id}}' $images 2>/dev/null"
 for each; do
-  [ "$(on "$each" "$ids")" = "$(on "$first" "$ids")" ] ||
+  [ "$(on "$each" "$list_image_ids")" = "$(on "$first" "$list_image_ids")" ] ||
     on "$first" docker save "$images" | on "$each" docker load --quiet
 done
 
 # Find the machine that holds the CA. If no machine has a CA yet, use the first machine.
-authority=$first
+ca_machine=$first
 for each; do
-  [ "$(on "$each" "$once certificates has-ca")" = no ] || authority=$each
+  [ "$(on "$each" "$run_once certificates has-ca")" = no ] || ca_machine=$each
 done
 
 # Install the certificates on all machines before any server restarts, because an upgraded server may reject older certificates.
 number=0
 for each; do
   number=$((number + 1))
-  on "$authority" "$once certificates make manager-$number" | on "$each" "$once certificates install"
-  # PostgreSQL and Vault reload their certificates on SIGHUP, and the proxy needs a restart. The other programs pick up new
+  on "$ca_machine" "$run_once certificates make manager-$number" | on "$each" "$run_once certificates install"
+  # PostgreSQL and Vault reload their certificates on SIGHUP, and HAProxy (`proxy`) needs a restart. The other programs pick up new
   # certificates automatically.
   on "$each" 'for program in $(docker compose ps --services | grep -xE "postgres|vault"); do
     docker compose exec -T $program sh -c "kill -HUP 1"
@@ -113,28 +113,28 @@ number=0
 for each; do
   number=$((number + 1))
   echo "manager-$number: $each"
-  before=sealed
-  ! vault_is_unsealed "$each" || before=unsealed
-  running=$(on "$each" docker compose ps --quiet etcd)
+  vault_was=sealed
+  ! vault_is_unsealed "$each" || vault_was=unsealed
+  running_etcd=$(on "$each" docker compose ps --quiet etcd)
   on "$each" "$up \$(docker compose config --services | grep -vE '^(proxy|temporal|logins|worker)')"
-  [ $before = sealed ] || wait_until_unsealed "$each" 'its Vault has restarted, and must be unsealed before the next machine is updated'
+  [ $vault_was = sealed ] || wait_until_unsealed "$each" 'its Vault has restarted, and must be unsealed before the next machine is updated'
   # Wait for this machine's etcd and PostgreSQL: the next machine may restart its servers only while the other two machines are serving.
-  if [ -n "$running" ]; then
+  if [ -n "$running_etcd" ]; then
     retry "$each" docker compose exec -T etcd etcdctl endpoint health
     [ -z "$profiles" ] || retry "$each" "docker compose exec -T postgres patronictl list | grep 'Sync Standby'"
   fi
 done
 
-# Migrate the tables before a new release of Temporal starts.
+# Migrate Temporal's database schema before a new release of Temporal starts.
 echo 'Temporal'
-retry "$first" "$once temporal-schema"
+retry "$first" "$run_once temporal-schema"
 for each; do
   on "$each" "$up temporal"
   retry "$each" docker compose exec -T temporal nc -z "${each#*@}" 7233
 done
-retry "$first" "$once temporal-namespace"
+retry "$first" "$run_once temporal-namespace"
 
-# Stop all workers before starting any, so that workers of two releases never run at the same time.
+# Stop all Temporal workers before starting any, so that workers of two releases never run at the same time.
 echo 'Workers'
 stopping=
 for each; do

@@ -16,7 +16,7 @@ export function measureCommands(): Figure[] {
   });
 }
 
-/** In milliseconds. The last line of the shell's `times` output is the CPU time of the shell's child processes. */
+/** CPU time of one command, in milliseconds. The last line that the shell's `times` prints is the CPU time of its child processes. */
 function processorTimeOf(line: string): number {
   const script = `"$0" client/main.ts ${line} >/dev/null && times`;
   const output = execFileSync('sh', ['-c', script, execPath], { cwd: repository, encoding: 'utf8' });

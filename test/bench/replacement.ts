@@ -7,34 +7,34 @@ import { secondsText, type Figure } from './figures.ts';
 import { operationsSince } from './operation-history.ts';
 import type { BenchLab } from './site.ts';
 
-const [member, newcomer] = ['cp-3', 'spare-1'];
+const [originalName, spareName] = ['cp-3', 'spare-1'];
 
-const originalCkeResult = '36–39 s, without stopping the old machine';
+const cybozuCkeResult = '36–39 s, without stopping the old machine';
 
 /** Replaces a healthy control plane with a spare machine. Then powers the spare off and replaces it with the original machine. */
-export async function measureReplacement(site: BenchLab): Promise<Figure[]> {
-  const { lab } = site;
-  const [original, spare] = [lab.node(member), await lab.addNode(newcomer)];
-  await site.waitUntilConverged();
-  // The worker only considers the etcd members stable after it has observed them for a while.
-  await site.reconcile();
-  const healthyReplaceMs = await replaceAndClean(site, original, spare);
+export async function measureReplacement(bench: BenchLab): Promise<Figure[]> {
+  const { lab } = bench;
+  const [original, spare] = [lab.node(originalName), await lab.addNode(spareName)];
+  await bench.waitUntilConverged();
+  // The Temporal worker considers the etcd members stable only after it has observed them for a while.
+  await bench.reconcile();
+  const healthyReplaceMs = await timeReplacement(bench, original, spare);
   await spare.powerOff();
-  const detectionMs = await timeUntilFailureShown(site);
-  const deadReplaceMs = await replaceAndClean(site, spare, original);
-  const cleanupMs = await timeCleanupAfterPowerOn(site, spare);
+  const detectionMs = await timeUntilFailureShown(bench);
+  const deadReplaceMs = await timeReplacement(bench, spare, original);
+  const cleanupMs = await timeCleanupAfterPowerOn(bench, spare);
   return [
     {
       what: 'replacement of a healthy control plane, old machine drained and cleaned',
       ours: secondsText(healthyReplaceMs),
-      cke: originalCkeResult,
+      cke: cybozuCkeResult,
       goal: '< 30 s',
     },
     { what: 'from a control plane’s power loss until status shows the failure', ours: secondsText(detectionMs) },
     {
       what: 'replacement of a dead control plane, ordered once status shows the failure',
       ours: secondsText(deadReplaceMs),
-      cke: originalCkeResult,
+      cke: cybozuCkeResult,
       goal: '< 40 s',
     },
     { what: '… then from the dead machine’s power-on until its containers are removed', ours: secondsText(cleanupMs) },
@@ -49,7 +49,7 @@ async function timeUntilFailureShown({ client, cluster }: BenchLab): Promise<num
 }
 
 /** Milliseconds that `cke-client replace` takes. Throws if the cluster does not converge. */
-async function replaceAndClean(
+async function timeReplacement(
   { lab, client, cluster }: BenchLab,
   oldNode: LabNode,
   newNode: LabNode,

@@ -18,17 +18,17 @@ export interface BenchLab {
   cluster: string;
   settings: Settings;
   client: Client;
-  /** PID of the worker. */
+  /** PID of the Temporal worker. */
   workerPid(): number;
   /** Reconciles once and returns the milliseconds from the request to its completion. */
   reconcile(): Promise<number>;
-  /** Reconciles once and returns the milliseconds of CPU time that the worker took for it. */
+  /** Reconciles once and returns the milliseconds of CPU time that the Temporal worker used. */
   costOfReconcile(): Promise<number>;
   /** Waits until no operation runs and the last one has converged. */
   waitUntilConverged(): Promise<ClusterStatus>;
 }
 
-/** Brings up a lab with nodes for 3 control planes and 2 workers. This setup is not measured. */
+/** Brings up a lab with nodes for 3 control planes and 2 worker nodes. This setup is not measured. */
 export async function openBenchLab(name: string, options: UpOptions = {}): Promise<BenchLab> {
   const progress = new Progress();
   const lab = openLab({ name, progress });

@@ -12,7 +12,7 @@ const directory = mkdtempSync(join(tmpdir(), 'cke-e2e-'));
 
 /**
  * All e2e tests share one lab. The first test that needs it brings it up, and it is taken down after the last test. The workflow code is
- * bundled once for all workers.
+ * bundled once for all Temporal workers.
  */
 export async function setup(): Promise<void> {
   if (!keep) await lab.down();

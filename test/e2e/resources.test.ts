@@ -78,8 +78,9 @@ describe('user-defined Kubernetes objects', () => {
   const objects = manyObjects();
   beforeAll(ensureCluster);
   afterAll(async () => {
-    await cke('resource', 'set', writeManifestFile([configMap('last', {})]), '--prune', '--cluster', cluster);
-    await cke('resource', 'delete', 'configmap', 'last', '--cluster', cluster);
+    // `resource set` refuses an empty file, so prune everything except one placeholder, and then delete the placeholder.
+    await cke('resource', 'set', writeManifestFile([configMap('placeholder', {})]), '--prune', '--cluster', cluster);
+    await cke('resource', 'delete', 'configmap', 'placeholder', '--cluster', cluster);
     await until(
       'the test’s objects are deleted',
       async () => {
@@ -105,7 +106,7 @@ describe('user-defined Kubernetes objects', () => {
     );
   });
 
-  test('the content of Secrets is not in the management etcd, nor printed by get', async () => {
+  test('the content of Secrets is not in the management etcd, nor printed by `resource get`', async () => {
     const dump = await run('etcdctl', 'get', `cke/${cluster}/`, '--prefix');
     expect(dump).toContain('Secret/shop-b/web-7');
     expect(dump).not.toContain('a-password-of-the-story');
@@ -128,7 +129,7 @@ describe('user-defined Kubernetes objects', () => {
     expect(versions(after)).toEqual(versions(before));
   });
 
-  test('manual changes to fields that CKE manages are reverted, and other fields are kept', async () => {
+  test('manual changes to fields that the manifest sets are reverted, and other fields are kept', async () => {
     const manualPatch = '{"data":{"key":"changed by hand","theirs":"stays"}}';
     await kubectl('patch', 'configmap', 'web-4', '-n', 'shop-a', '--type=merge', '-p', manualPatch);
     await kubectl('delete', 'configmap', 'web-6', '-n', 'shop-a');
@@ -171,7 +172,7 @@ describe('user-defined Kubernetes objects', () => {
   test('a certificate request for an invalid Service name is refused before anything is stored', async () => {
     const invalidSecret = {
       ...webhookSecret,
-      metadata: { name: 'wish', annotations: { 'cke.cybozu.com/issue-cert': 'a,b' } },
+      metadata: { name: 'invalid', annotations: { 'cke.cybozu.com/issue-cert': 'a,b' } },
     };
     const { code, stderr } = await cke('resource', 'set', writeManifestFile([invalidSecret]), '--cluster', cluster);
     expect([code, stderr]).toEqual([1, expect.stringContaining('want the name of a Service, got "a,b"')]);

@@ -14,7 +14,7 @@ import { waitingActivities } from './waiting.ts';
 import { hostOf } from './model/world.ts';
 
 /**
- * The activities of one run. Containers, etcd members and departing nodes are handled by the real code, running against the model's
+ * The activities of one simulated operation. The real code handles containers, etcd members and departing nodes, against the model's
  * Docker, records and member list. Activities that only wait, or that need more detail than the model has, are fakes.
  */
 export function modelActivities(simulation: Simulation, run: Run): StepActivities {

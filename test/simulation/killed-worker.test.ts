@@ -47,7 +47,7 @@ const repair: Repair = {
   ],
 };
 
-const at = new Date(0).toISOString();
+const requestedAt = new Date(0).toISOString();
 const shape = { controlPlanes: 3, workers: 2, spares: 0, spareMasters: 0 };
 const specCache = createSpecCache();
 
@@ -68,7 +68,8 @@ interface Scenario {
 }
 
 /**
- * Runs until no reboot, repair or drain is pending. `killAfterCall` is the number of the call after which the Temporal worker is killed.
+ * Runs until no reboot, repair or drain is pending. The Temporal worker is killed once its activities have made `killAfterCall`
+ * external calls, such as running a command.
  */
 async function runScenario(scenario: Scenario, killAfterCall = Infinity) {
   const { node, wanted, cordoned, reboot, failures = 0, volumesUntil = 0, goesDownAfter = 15 } = scenario;
@@ -77,7 +78,7 @@ async function runScenario(scenario: Scenario, killAfterCall = Infinity) {
   world.declarations = [{ ...specCache.declare(shape), repair, ...(reboot && { reboot }) }];
   const host = hostOf(world, node);
   const { address } = host;
-  const request = { by: 'alice', at };
+  const request = { by: 'alice', at: requestedAt };
   const repairRecord = {
     ...request,
     address,
@@ -101,8 +102,8 @@ async function runScenario(scenario: Scenario, killAfterCall = Infinity) {
     'is-healthy': () => String(machines.rebootRequests.length > 0 && host.power === 'on'),
     'close-ticket': () => '',
     'power-cycle': () => {
-      if (Date.parse(postponed()?.until ?? at) > Date.now())
-        recordViolation(world, 'postponed', 'it is tried again too soon');
+      if (Date.parse(postponed()?.until ?? requestedAt) > Date.now())
+        recordViolation(world, 'postponed', 'the power cycle is retried before the postponement has ended');
       powerCycleAttempts += 1;
       if (powerCycleAttempts <= failures)
         throw new CkeError({ code: 'NotHealthy', message: 'no power', remedy: 'retry' });
@@ -138,17 +139,17 @@ async function runScenario(scenario: Scenario, killAfterCall = Infinity) {
     await settle(simulation);
   }
   const { nodes } = world.kubernetes;
-  const end = {
+  const endState = {
     rebootRequests: machines.rebootRequests,
     cordoned: [...nodes.values()].filter(({ schedulable }) => schedulable === 'no').map(({ name }) => name),
     repairs: Object.values(world.records.repairs ?? {}).map(({ over }) => over?.result),
     violations: world.violations,
     isOver: isOver(),
   };
-  return { calls: worker.calls, trace: world.trace, end };
+  return { calls: worker.calls, trace: world.trace, endState };
 }
 
-test.each<[what: string, story: Scenario]>([
+test.each<[what: string, scenario: Scenario]>([
   ['the reboot of a worker node', { node: 'worker-1', wanted: 'reboot' }],
   ['the reboot of a node that a person had cordoned', { node: 'worker-1', wanted: 'reboot', cordoned: true }],
   ['the reboot of a control plane', { node: 'cp-1', wanted: 'reboot' }],
@@ -170,9 +171,9 @@ test.each<[what: string, story: Scenario]>([
 ])(
   '%s: no matter when the Temporal worker is killed, the machine reboots once, and the node stays cordoned only if it began cordoned',
   async (_what, scenario) => {
-    const { calls, end } = await runScenario(scenario);
+    const { calls, endState } = await runScenario(scenario);
     const repairs = scenario.wanted === 'repair' ? ['succeeded'] : [];
-    expect(end).toEqual({
+    expect(endState).toEqual({
       rebootRequests: [scenario.node],
       cordoned: scenario.cordoned ? [scenario.node] : [],
       repairs,
@@ -181,7 +182,9 @@ test.each<[what: string, story: Scenario]>([
     });
     for (const [index, call] of calls.entries()) {
       const killed = await runScenario(scenario, index + 1);
-      expect.soft(killed.end, `killed after call ${index + 1}, ${call}\n${killed.trace.join('\n')}`).toEqual(end);
+      expect
+        .soft(killed.endState, `killed after call ${index + 1}, ${call}\n${killed.trace.join('\n')}`)
+        .toEqual(endState);
     }
   },
 );

@@ -21,8 +21,8 @@ function pathsOf(kind: CertificateKind): string[] {
     const membership = { start: 'settled' as const, directory: 'm-1' };
     return componentSpec({ declaration, node: node!, component, ...(component === 'etcd' && { membership }) }).files;
   });
-  const ours = files.filter((file) => 'certificate' in file && file.certificate.kind === kind);
-  return [...new Set(ours.map(({ path }) => path.replace(/\.(crt|key)$/u, '')))].sort();
+  const filesOfKind = files.filter((file) => 'certificate' in file && file.certificate.kind === kind);
+  return [...new Set(filesOfKind.map(({ path }) => path.replace(/\.(crt|key)$/u, '')))].sort();
 }
 
 test.each(certificateKinds)('a certificate of kind %s is installed at the paths listed in the catalogue', (kind) => {

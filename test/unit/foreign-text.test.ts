@@ -196,7 +196,7 @@ describe('untrusted text is escaped on a terminal', () => {
   });
 });
 
-describe('untrusted text is escaped in the Web UI', () => {
+describe('untrusted text is escaped in Temporal’s Web UI', () => {
   /** Matches a Markdown link character that is not escaped with a backslash. */
   const link = /(?<!\\)(?:\\\\)*[[\]<>]/u;
 
@@ -247,8 +247,8 @@ describe('untrusted text in a notification', () => {
     const declaration = { notifications: { webhooks: [{ name: 'chat', url, events: ['blocked'] }] } };
     const declarations = { get: async () => ({ declaration }) } as unknown as AcceptedDeclarations;
     const activities = notifyActivities({ declarations, vault: { notificationSecrets: async () => ({}) } });
-    const story = { event: 'blocked' as const, keys: [], title: hostile, lines: [hostile] };
-    await activities.tellWebhook({ cluster: 'prod', webhook: 'chat', story, at: '2026-01-01T00:00:00Z' });
+    const notification = { event: 'blocked' as const, keys: [], title: hostile, lines: [hostile] };
+    await activities.tellWebhook({ cluster: 'prod', webhook: 'chat', story: notification, at: '2026-01-01T00:00:00Z' });
     expect(JSON.parse(body)).toMatchObject({ title: escaped, lines: [escaped] });
   });
 });
@@ -281,7 +281,7 @@ describe('no output bypasses the escaping', () => {
     expect(matchingLines(streams, ['client'], ['client/terminal.ts', 'client/paint.ts'])).toEqual([]);
   });
 
-  test('a worker writes to stdout and stderr only through its logger and a few known files', () => {
+  test('the Temporal worker writes to stdout and stderr only through its logger and a few known files', () => {
     const streams = /\bconsole\.\w+\(|\bstd(?:out|err)\.write/u;
     const known = [
       'worker/logger.ts',

@@ -4,7 +4,10 @@ import { NativeConnection } from '@temporalio/worker';
 import { createWorker } from '../../worker/temporal.ts';
 import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
 
-/** A worker that starts a step and never finishes it, so that the test can kill it mid-step. Arguments: address, task queue, bundle. */
+/**
+ * A Temporal worker that starts a step and never finishes, so that the test can kill the worker in the middle of the step.
+ * Arguments: Temporal's address, the task queue, the path of the workflow bundle.
+ */
 const [, , address = '', taskQueue = '', bundle = ''] = argv;
 const { activities } = scriptActivities({
   look: () => decisionWithSteps(nodeAttributesStep(['cp-1'])),

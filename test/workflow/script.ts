@@ -6,8 +6,8 @@ import type { OperationReport, Plan } from '../../cluster/plan.ts';
 import type { UpdateNodeAttributes } from '../../cluster/steps/node-steps.ts';
 
 export interface Script {
-  /** Returns the result of observation number `look` (1, 2, …). A result without a plan means that there is nothing to do. */
-  look?: (look: number, round: Round) => Partial<Decision>;
+  /** Returns the result of each observation, numbered from 1. A result without a plan means that there is nothing to do. */
+  look?: (lookNumber: number, round: Round) => Partial<Decision>;
   /** Runs as the activity of every step. By default, steps do nothing. */
   step?: (at: { node: string }) => Promise<void>;
   /** Further activities. They override the default activities of operations and of the watch. */

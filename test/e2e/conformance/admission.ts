@@ -21,7 +21,7 @@ export const configMapCreateRule = {
 
 export const admission: Check[] = [
   {
-    what: 'a namespace that enforces the restricted standard admits only restricted pods',
+    what: 'a namespace that enforces the restricted Pod Security Standard admits only restricted pods',
     labels: { 'pod-security.kubernetes.io/enforce': 'restricted' },
     run: async (ns) => {
       const refused = await ns.createExpectingRefusal('Pod', 'plain', { spec: pod([sleepContainer()]) });
@@ -41,7 +41,7 @@ export const admission: Check[] = [
         pod([sleepContainer()], { hostNetwork: true }),
         pod([sleepContainer({ securityContext: { privileged: true } })]),
       ])
-        expect((await ns.createExpectingRefusal('Pod', 'near', { spec })).message).toContain(
+        expect((await ns.createExpectingRefusal('Pod', 'host-access', { spec })).message).toContain(
           'violates PodSecurity "baseline:latest"',
         );
       const body = { metadata: { name: 'plain' }, spec: pod([sleepContainer()]) };
@@ -128,7 +128,7 @@ export const admission: Check[] = [
   {
     what: 'a Service with externalIPs is refused',
     run: async (ns) => {
-      const refused = await ns.createExpectingRefusal('Service', 'greedy', {
+      const refused = await ns.createExpectingRefusal('Service', 'external-ips', {
         spec: { externalIPs: ['192.0.2.1'], ports: [{ port: 80 }] },
       });
       expect(refused.message).toContain('Use of external IPs is denied');

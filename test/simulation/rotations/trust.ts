@@ -15,7 +15,10 @@ interface RunningCredentials {
   trusts: InstalledSet[];
 }
 
-/** Running processes on nodes that are declared or still on record. Ignores nodes that an operator told the manager not to wait for. */
+/**
+ * The credentials of the running processes on all nodes that are declared or still recorded in the management etcd. Ignores nodes that an
+ * operator has excluded from a key change.
+ */
 function runningCredentials(world: World): RunningCredentials[] {
   const isTracked = (name: string) =>
     !world.leftOut.has(name) &&
@@ -40,35 +43,35 @@ function runningCredentials(world: World): RunningCredentials[] {
 }
 
 /**
- * P9: every certificate that a process presents is trusted by all processes that verify that authority's certificates. Every token
- * in use is accepted by every API server.
+ * P9 in docs/rules.md: every certificate that a process presents is trusted by all processes that verify certificates of that CA.
+ * Every service account token in use is accepted by every API server.
  */
 export function checkTrust(world: World, { tokens, vault }: RotationState): void {
   const runningProcesses = runningCredentials(world);
   const presented = new Map<string, Map<string, RunningCredentials>>();
   const signerByTokenKey = new Map<string, RunningCredentials | undefined>(tokens.map(({ key }) => [key, undefined]));
   for (const presenter of runningProcesses)
-    for (const { leaves, tokens: own } of presenter.presents) {
+    for (const { leaves, tokens: tokenKeys } of presenter.presents) {
       for (const [authority, issuers] of leaves) recordPresentedIssuers(presented, { authority, issuers, presenter });
-      for (const key of own.signs) signerByTokenKey.set(key, presenter);
+      for (const key of tokenKeys.signs) signerByTokenKey.set(key, presenter);
     }
-  for (const [issuer, one] of presented.get(kmsPluginAuthority) ?? [])
+  for (const [issuer, presenter] of presented.get(kmsPluginAuthority) ?? [])
     if (!vault.login.includes(issuer))
       return recordViolation(
         world,
         'P9',
-        `Vault refuses the login of ${processLabel(one)}, which presents ${kmsPluginAuthority} ${issuer}`,
+        `Vault refuses the login of ${processLabel(presenter)}, which presents ${kmsPluginAuthority} ${issuer}`,
       );
   for (const verifier of runningProcesses)
     for (const set of verifier.trusts) {
       for (const [authority, issuers] of set.trusted)
-        for (const [issuer, one] of presented.get(authority) ?? [])
+        for (const [issuer, presenter] of presented.get(authority) ?? [])
           if (!issuers.includes(issuer))
-            return recordViolation(world, 'P9', untrustedMessage(verifier, `${authority} ${issuer}`, one));
+            return recordViolation(world, 'P9', untrustedMessage(verifier, `${authority} ${issuer}`, presenter));
       if (verifier.component !== 'kube-apiserver') continue;
-      for (const [key, one] of signerByTokenKey)
+      for (const [key, signer] of signerByTokenKey)
         if (!set.tokens.verifies.includes(key))
-          return recordViolation(world, 'P9', untrustedMessage(verifier, `tokens of ${key}`, one));
+          return recordViolation(world, 'P9', untrustedMessage(verifier, `tokens of ${key}`, signer));
     }
 }
 

@@ -3,8 +3,8 @@ import type { EtcdRecord } from '../../../cluster/observation.ts';
 import { etcdStates, peerUrlOf, type EtcdState } from './etcd-states.ts';
 
 /**
- * For every enumerated etcd state, asks whether a data directory may be trashed and whether etcd may start without data. Returns how
- * many cases were checked (`states`) and allowed, and the ids of the rules that the allowed actions would break.
+ * For every enumerated etcd state, asks whether a data directory may be wiped and whether etcd may start without data. Returns how
+ * many cases were checked (`states`) and allowed, and the ids of the rules in docs/rules.md that the allowed actions would break.
  */
 export function brokenDirectoryRules(): { states: number; allowed: number; broken: string[] } {
   const broken = new Set<string>();
@@ -35,7 +35,7 @@ const records: EtcdRecord[] = [
   { state: 'done', token: 't', memberships: {} },
 ];
 
-/** States with at most three members are enough. The directory rules do not depend on alarms or on the cluster size. */
+/** States with at most three members are enough. The directory rules do not depend on the wanted size or on elapsed time. */
 function* statesUpToThreeMembers(): Generator<EtcdState> {
   for (const state of etcdStates())
     if (state.etcd.members.length <= 3 && state.wantedSize === 3 && state.seconds === 0) yield state;
@@ -56,7 +56,7 @@ function* wipeCasesFor({ etcd }: EtcdState): Generator<WipeFacts> {
             };
 }
 
-/** Returns the id of the rule that trashing this directory would break (W-01, W-03 or W-07), or undefined if trashing is safe. */
+/** Returns the id of the rule that wiping this directory would break (W-01, W-03 or W-07), or undefined if wiping is safe. */
 function ruleBrokenByWiping({ directory, container, etcd, peerUrl, condemned }: WipeFacts): string | undefined {
   if (container === 'running' || container === 'unknown') return 'W-07';
   const { memberId, clusterId } = directory;
