@@ -74,9 +74,10 @@ export async function replaceContainer({ place, fence, mandate }: Replacement): 
     return manifest;
   };
   if (existing !== undefined) {
+    requireOwnedAndNotNewer(mandate, existing);
     // Check the files before the old container is stopped, too, so that stale files don't leave the node without an API server.
     if (spec.component === 'kube-apiserver') await readAndCheckManifest();
-    await removeOldContainer({ place, fence, mandate, spec, existing });
+    await stopAndRemove({ docker, fence, mandate, containerId: existing.id, seconds: spec.container.stop_seconds });
   }
   await fence.mayAct(mandate);
   const manifest = await readAndCheckManifest();
@@ -102,15 +103,6 @@ export async function pullImageIfMissing({ place, fence, mandate }: Replacement)
   if (await place.docker.hasImage(image)) return;
   await fence.mayAct(mandate);
   await place.pull(image);
-}
-
-async function removeOldContainer(
-  input: Replacement & { spec: ComponentSpec; existing: InspectedContainer },
-): Promise<void> {
-  const { place, fence, mandate, spec, existing } = input;
-  requireOwnedAndNotNewer(mandate, existing);
-  const { stop_seconds: seconds } = spec.container;
-  await stopAndRemove({ docker: place.docker, fence, mandate, containerId: existing.id, seconds });
 }
 
 /** Whether a container was created from exactly this spec. */
