@@ -1,6 +1,6 @@
 import { componentsOf } from '../../cluster/components/component-spec.ts';
 import type { Component } from '../../cluster/components/component.ts';
-import { controlPlaneNames, isControlPlane } from '../../cluster/declaration/nodes.ts';
+import { controlPlaneNames } from '../../cluster/declaration/nodes.ts';
 import { wantedSpec } from '../../cluster/decide/wanted-spec.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { nodesOf, type Step } from '../../cluster/steps/step.ts';
@@ -127,8 +127,9 @@ export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): str
   const declaration = newestDeclaration(world);
   const down = voters(world).find(({ node }) => isNeedlesslyDown(world, hostOf(world, node), 'etcd'));
   if (down) return `the voter on ${down.node} does not serve`;
-  // Until a declared control plane has joined etcd, there is no declared API server, which rivers, kubelets and labels wait for.
-  if (!voters(world).some(({ node }) => isControlPlane(declaration, node))) return undefined;
+  // When all control planes are replaced, the first new API server may depend on the rejected change. Everything else waits for it.
+  if (!controlPlaneNames(declaration).some((name) => hostOf(world, name).containers.has('kube-apiserver')))
+    return undefined;
   for (const node of declaration.nodes) {
     const host = hostOf(world, node.name);
     if (host.containers.get('rivers')?.spec !== specCache.textOf({ declaration, node, component: 'rivers' }))
