@@ -34,7 +34,7 @@ const temporalFile = (field: string, path: string): Buffer => Buffer.from(readPe
  * @throws CkeError SettingsInvalid when the file cannot be read, or lacks the expected private key or certificate
  */
 export function readPemFile(field: string, path: string): string {
-  const text = textOf(field, path);
+  const text = readConfiguredFile(field, path);
   const wanted = field.endsWith('key_file') ? 'private key' : 'certificate';
   if (hasPemBlock(text, wanted)) return text;
   throw new CkeError({
@@ -55,7 +55,7 @@ const pemBlockTypes = ['private key', 'certificate'] as const;
 const hasPemBlock = (text: string, blockType: (typeof pemBlockTypes)[number]): boolean =>
   new RegExp(`^-----BEGIN ([A-Z0-9]+ )*${blockType.toUpperCase()}-----`, 'm').test(text);
 
-function textOf(field: string, path: string): string {
+function readConfiguredFile(field: string, path: string): string {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {

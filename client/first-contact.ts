@@ -21,8 +21,8 @@ interface HostKeyConfirmation {
 /**
  * Control planes receive the cluster's keys. So a person has to confirm the SSH host keys of new control planes that declare no key.
  * Without a terminal, or with `--yes`, nobody is asked, and the first key that each server presents is accepted.
- * If `ssh.require_host_keys` is set, the command fails when nobody is asked. It also fails when a server does not answer, because nobody
- * can confirm a key that was not displayed.
+ * If `ssh.require_host_keys` is set, the command fails instead. With that setting it also fails when a server does not answer, because
+ * nobody can confirm a key that was not displayed.
  * @throws CkeError InvalidRequest when the answer is not yes, or when a required host key is missing
  */
 export async function confirmHostKeys(
@@ -57,7 +57,7 @@ async function pinNewHostKeys(
   const known = await pinnedHostKeys(session, cluster, nodes);
   if (known.size === nodes.length) return known;
   stderr.write(`${cluster}: asking new control planes for their SSH host keys\n`);
-  // Requesting a plan makes the worker contact these servers and pin their host keys. From then on, only the pinned keys are accepted.
+  // Requesting a plan makes the Temporal worker contact these servers and pin their host keys. From then on, only those keys are accepted.
   await askPlan(await session.temporal(), { cluster, text }).catch(() => undefined);
   return pinnedHostKeys(session, cluster, nodes);
 }

@@ -13,7 +13,7 @@ export function withFile(command: Command): Command {
 /** The file given as the argument or with `-f`; undefined when neither is given. @throws CkeError InvalidRequest when both are given */
 export function givenFile(argument: string | undefined, { file }: FileOptions): string | undefined {
   if (argument === undefined || file === undefined) return argument ?? file;
-  throw refused(`two files are named: ${argument} and ${file}`, `leave out one of them`);
+  throw invalidRequest(`two files are named: ${argument} and ${file}`, `leave out one of them`);
 }
 
 /**
@@ -25,10 +25,10 @@ export function requireFile(argument: string | undefined, options: FileOptions, 
 }
 
 export function throwMissingFile(example = 'cluster.yaml'): never {
-  throw refused('a file is needed', `name the file, e.g. ${example}, or - for standard input`);
+  throw invalidRequest('a file is needed', `name the file, e.g. ${example}, or - for standard input`);
 }
 
-function refused(message: string, fix: string): CkeError {
+function invalidRequest(message: string, fix: string): CkeError {
   return new CkeError({ code: 'InvalidRequest', message, fix, remedy: 'never' });
 }
 

@@ -23,12 +23,12 @@ import type { StepActivities } from '../activities/contracts/steps.ts';
 import { watchQueue } from './contracts.ts';
 import { summaryOf, type ActivitySummaryInput } from './summaries.ts';
 
-/** Time without a heartbeat after which a worker counts as crashed. Every activity sends a heartbeat every two seconds. */
+/** Time without a heartbeat after which a Temporal worker counts as crashed. Activities send a heartbeat every two seconds. */
 const heartbeatTimeout = '10 seconds';
 
 /**
  * The retry policy of activities. `maximumAttempts` is high because a worker crash also uses up an attempt. If the activity itself
- * throws, `asActivities` stops the retries much sooner. Errors with the remedy `never` are not retried at all.
+ * throws, the wrapper in activities/activity.ts allows far fewer attempts. Errors with the remedy `never` are not retried at all.
  */
 const retry = {
   initialInterval: '500 ms',
@@ -45,7 +45,7 @@ type GeneralActivities = OperationActivities &
   VaultUpkeepActivities &
   Pick<DismantlingActivities, 'beginDestruction' | 'concludeDestruction'>;
 
-/** The timeout allows for a new worker's first observation of 5,000 nodes, which takes about a minute, mostly for SSH logins. */
+/** The timeout allows for observing 5,000 nodes after a Temporal worker has started. That takes about a minute, mostly for SSH logins. */
 const generalProxy = proxyActivities<GeneralActivities>({
   startToCloseTimeout: '5 minutes',
   heartbeatTimeout,
@@ -120,13 +120,13 @@ function withSummaries<T extends object>(proxyFor: (name: string) => object, opt
 
 export const generalActivities = withSummaries<GeneralActivities>(() => generalProxy);
 
-/** Runs `observeAndDecide` on the worker that watches a large cluster. Times out (SCHEDULE_TO_START) if there is no such worker. */
+/** Runs `observeAndDecide` on the Temporal worker that watches a large cluster. Times out (SCHEDULE_TO_START) if there is none. */
 export const onWatchingWorker = (cluster: string): Pick<OperationActivities, 'observeAndDecide'> =>
   withSummaries(() => generalProxy, { taskQueue: watchQueue(cluster), scheduleToStartTimeout: '3 seconds' });
 
 /**
- * The observation of a share (a subset of the nodes) is not retried. If it fails, the worker that plans the round queries those nodes
- * itself.
+ * The observation of a share (a subset of the nodes) is not retried. If it fails, the Temporal worker that plans the round queries
+ * those nodes itself.
  */
 export const shareActivities = withSummaries<Pick<OperationActivities, 'lookAtShare'>>(() => generalProxy, {
   retry: { maximumAttempts: 1 },

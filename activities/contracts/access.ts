@@ -5,7 +5,7 @@ export interface EtcdUserActivities {
   ensureEtcdUser(input: { cluster: string } & EtcdUser): Promise<void>;
 }
 
-/** Activities that change the servers during an SSH key rotation. They read the keys from Vault, so no key is passed. */
+/** Activities that edit `authorized_keys` on the nodes and the bastion during an SSH key rotation. They read the keys from Vault. */
 export interface SshKeyActivities {
   /** Lists the nodes and the bastion in two groups: `servers` (they use the cluster's shared key) and `own` (each has its own key). */
   serversOfSshKey(input: { cluster: string }): Promise<{ servers: string[]; own: string[] }>;

@@ -17,7 +17,7 @@ export interface Round {
   cluster: string;
   /**
    * The fencing epoch. Absent in an operation's first round. That round acquires the next epoch, which locks out earlier operations
-   * (E-03).
+   * (rule E-03 in docs/rules.md).
    */
   epoch?: number;
   /** Steps that have failed in this operation. The rest of the operation skips them. */
@@ -28,7 +28,10 @@ export interface Round {
   requestedBy?: string;
   /** Fingerprints of the approvals that were used up: their steps have run since the last round. */
   spent?: string[];
-  /** Digests from `lookAtShare`, passed only in the first round. A node's cached observation is reused if its digest is listed. */
+  /**
+   * Digests of the node observations that `lookAtShare` has just made; passed only in the first round. If a node's cached observation has
+   * one of these digests, the node is not queried again.
+   */
   nodeDigests?: string[];
 }
 
@@ -40,7 +43,7 @@ export interface Decision {
   revision: number;
   /** Seconds until the next periodic reconcile. */
   intervalSeconds: number;
-  /** How many nodes a batch may change at the same time. */
+  /** Maximum number of nodes that one batch workflow changes at the same time. */
   lanes: number;
   /** The nodes of a large cluster are observed in groups, called shares. This is the number of shares; absent for a small cluster. */
   shares?: number;
@@ -125,15 +128,15 @@ export type BackupOutcome = { outcome: 'kept'; backup: Backup; copy?: 'to come' 
 
 /** Backups of a cluster's etcd. Nothing in the cluster is changed. */
 export interface BackupActivities {
-  /** Takes a snapshot, verifies it and keeps it on the worker's machine. */
+  /** Takes a snapshot, verifies it and stores it on the Temporal worker's machine. */
   backUpEtcd(input: { cluster: string }): Promise<BackupOutcome>;
-  /** Copies a snapshot from this worker's machine to the declared bucket, and returns the record of the copy. Throws BackupFailed. */
+  /** Copies a snapshot from the Temporal worker's machine to the declared bucket. Returns the copy's record. Throws BackupFailed. */
   copyBackup(input: { cluster: string; backup: Backup }): Promise<Backup>;
   /** Records a failed backup; returns the webhooks to notify. */
   recordFailedBackup(input: { cluster: string; because: string }): Promise<Subscription[]>;
 }
 
-/** Restore drills: snapshots are restored on the worker's machine, as a test. */
+/** Restore drills: snapshots are restored on the Temporal worker's machine, as a test. */
 export interface DrillActivities {
   /** Restores the newest snapshot and records the result. If the activity throws, nothing is recorded. @throws CkeError BackupFailed */
   restoreForTest(input: { cluster: string }): Promise<Drill>;
@@ -143,11 +146,11 @@ export interface DrillActivities {
 
 export interface RestoreOrder {
   cluster: string;
-  /** The snapshot's location: `machine:/path` on the worker's machine, or `s3://bucket/key` in the declared bucket. */
+  /** The snapshot's location: `machine:/path` on the Temporal worker's machine, or `s3://bucket/key` in the declared bucket. */
   place: string;
   /** Whether a person has accepted that writes after the snapshot are lost. */
   loss: 'accepted' | 'not accepted';
-  /** Former control planes whose machines are permanently lost. Their etcd members count as lost if they don't answer. */
+  /** Former control planes that a person reports as permanently lost. The etcd member of such a node counts as lost unless it answers. */
   lost?: string[];
   by: string;
 }
@@ -162,7 +165,7 @@ export interface RestoreActivities {
 
 /**
  * The input of `lookAtSurvivors`. For a restore from a snapshot, `place` is the snapshot's location. For a recovery from a surviving
- * member, `from` is the node whose data are used.
+ * member, `from` is that member's node.
  */
 export interface SurvivorsQuery extends Pick<RestoreOrder, 'cluster' | 'lost' | 'by'> {
   from?: string;
@@ -178,12 +181,12 @@ export interface RecoveryActivities {
   /**
    * Reports which data each etcd member still has.
    * @throws CkeError NodeUnreachable
-   * @throws CkeError QuorumAtRisk if the quorum is not lost, or if the member `from` must not be used
+   * @throws CkeError QuorumAtRisk if the quorum is not lost, or if recovering from the member on the node `from` is not allowed
    * @throws CkeError BackupFailed if there is no snapshot at `place`
    */
   lookAtSurvivors(input: SurvivorsQuery): Promise<Survivor[]>;
   /**
-   * Copies the data of the member `from` to the worker's machine, and requests a restore from that copy.
+   * Copies etcd's data from the node `from` to the Temporal worker's machine, and requests a restore from that copy.
    * @throws the errors of `lookAtSurvivors` and `beginRestore`
    */
   beginRecovery(input: RecoveryOrder): Promise<void>;
@@ -207,8 +210,8 @@ export type WatchStartKind = 'at first' | 'again';
 export interface WatchActivities {
   /**
    * Watches the management etcd and the nodes' Docker events, and wakes the cluster's workflow on a change. Runs until the activity is
-   * cancelled or its worker stops. `begun: 'again'` means that an earlier watch was interrupted. Events may have been missed, so the
-   * workflow is woken at once.
+   * cancelled or its Temporal worker stops. `begun: 'again'` means that an earlier watch was interrupted. In that case events may have
+   * been missed, so the workflow is woken at once.
    */
   watchCluster(input: { cluster: string; begun: WatchStartKind }): Promise<void>;
 }

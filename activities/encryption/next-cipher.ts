@@ -27,7 +27,7 @@ export async function ensureNextCipher(
   return { generation: generation + 1, to: `${provider} ${key}` };
 }
 
-/** Rotates the transit key and returns its new version. A cluster that is switching to kms gets the newest version, without a rotation. */
+/** Rotates the transit key and returns its new version. If the cluster does not use kms yet, only returns the key's newest version. */
 async function ensureNextTransitVersion({
   declaration: { name: cluster },
   record,

@@ -41,7 +41,7 @@ export interface Proposal {
   run: InventoryRun;
   /** The next declaration. Absent if nothing changes, or if the change is refused. */
   accept?: { text: string; judged: Required<Omit<PutDeclarationOptions, 'by'>> };
-  /** The inventory's machines, and the declaration part of the template. Absent if the inventory was not queried. */
+  /** The inventory's machines, and the cluster settings from the template. Absent if the inventory was not queried. */
   fleet?: { machines: Machine[]; declaration: Declaration };
 }
 
@@ -83,18 +83,18 @@ export async function proposeDeclaration(ports: InventoryPorts, order: Inventory
   if (text === latest?.text && appliedRemovals)
     return { run: { ...runSummary, outcome: 'changed', reasons: appliedRemovals, revision: latest.revision }, fleet };
   if (text === latest?.text) return { run: { ...runSummary, outcome: 'unchanged', reasons: [] }, fleet };
-  const judged = await judgeCandidate(store, { cluster, latest, text, look: observe, inventory: template.inventory });
-  if ('refusal' in judged) return refuse(judged.refusal);
+  const checked = await checkCandidate(store, { cluster, latest, text, observe, inventory: template.inventory });
+  if ('refusal' in checked) return refuse(checked.refusal);
   // List added nodes last: there may be hundreds of them, and only the first 30 changes are displayed.
-  const changes = [...judged.updates, ...reasons];
+  const changes = [...checked.updates, ...reasons];
   return {
     run: { ...runSummary, outcome: 'changed', reasons: changes.length > 0 ? changes : [textOnlyChangeReason] },
     accept: {
       text,
       judged: {
         templateBy: stored.by,
-        kubernetesVersion: judged.declaration.kubernetes_version,
-        defaults: judged.declaration.defaults,
+        kubernetesVersion: checked.declaration.kubernetes_version,
+        defaults: checked.declaration.defaults,
         expectedRevision: latest?.revision ?? 0,
       },
     },
@@ -176,8 +176,8 @@ function observeLazily(
 /** Adds the taints of the live Node objects to `facts`, but only if the control planes would change. No other decision uses the taints. */
 async function withNodeTaints(facts: FleetFacts, observe: () => Promise<ObservedCluster>): Promise<FleetFacts> {
   const next = nextNodes(facts);
-  const before = joinedControlPlaneAddresses(facts.nodes);
-  if (facts.nodes.length === 0 || next.outcome === 'refused' || joinedControlPlaneAddresses(next.nodes) === before)
+  const before = controlPlaneAddressesText(facts.nodes);
+  if (facts.nodes.length === 0 || next.outcome === 'refused' || controlPlaneAddressesText(next.nodes) === before)
     return facts;
   const { declaration, observation } = await observe();
   const { kubernetes } = observation;
@@ -197,7 +197,7 @@ async function withNodeTaints(facts: FleetFacts, observe: () => Promise<Observed
   return { ...facts, nodeTaints: Object.fromEntries(nodeTaints) };
 }
 
-const joinedControlPlaneAddresses = (nodes: FleetFacts['nodes']): string =>
+const controlPlaneAddressesText = (nodes: FleetFacts['nodes']): string =>
   nodes
     .filter((node) => node.control_plane === true)
     .map(({ address }) => address)
@@ -205,8 +205,8 @@ const joinedControlPlaneAddresses = (nodes: FleetFacts['nodes']): string =>
     .join();
 
 /**
- * Detects whether the latest revision has already removed exactly the approved workers. That happens if an earlier attempt of this run
- * stored the revision and then failed. Returns one description per removal in that case, and undefined otherwise.
+ * Detects whether the latest revision has already removed exactly the worker nodes whose removal was approved. That happens if an earlier
+ * attempt of this run stored the revision and then failed. Returns one description per removal in that case, and undefined otherwise.
  */
 async function alreadyAppliedRemovals(
   { declarations }: InventoryPorts['store'],
@@ -247,23 +247,24 @@ interface Candidate {
   cluster: string;
   latest: StoredDeclaration | undefined;
   text: string;
-  look: () => Promise<ObservedCluster>;
+  observe: () => Promise<ObservedCluster>;
   inventory: InventorySettings;
 }
 
-async function judgeCandidate(
+async function checkCandidate(
   store: InventoryPorts['store'],
-  { cluster, latest, text, look, inventory }: Candidate,
+  { cluster, latest, text, observe, inventory }: Candidate,
 ): Promise<{ declaration: Declaration; updates: string[] } | { refusal: InventoryRefusal }> {
-  const declaration = judgeGeneratedText({ cluster, latest, text });
+  const declaration = parseGeneratedText({ cluster, latest, text });
   if ('refusal' in declaration) return declaration;
   const accepted = latest && declarationWithoutTrust(cluster, latest);
   const refusal = missingHostKeysRefusal({ accepted, wished: declaration, inventory });
   if (refusal !== undefined) return { refusal };
   const ports = {
     store,
-    view: async () => viewCluster(await look()),
-    // Report 'running' so that the change rules refuse every downgrade: an operation may start deploying the newer version at any moment.
+    view: async () => viewCluster(await observe()),
+    // Pretend that an operation is running, so that the change rules refuse every downgrade. A real operation may start deploying the
+    // newer version at any moment.
     operation: async () => 'running' as const,
   };
   const [problem] = await findChangeProblems(ports, { accepted, wished: declaration });
@@ -272,7 +273,7 @@ async function judgeCandidate(
   return { refusal: { message: 'a safety rule refuses the change', got, want, fix } };
 }
 
-function judgeGeneratedText(next: NextDeclaration): Declaration | { refusal: InventoryRefusal } {
+function parseGeneratedText(next: NextDeclaration): Declaration | { refusal: InventoryRefusal } {
   try {
     return requireValidEdit(next);
   } catch (error) {

@@ -23,7 +23,7 @@ export interface NodeTarget extends SshEndpoint {
 }
 
 /**
- * Keepalive interval for worker nodes of a large cluster. At the default of 5 s, this process would spend half of its time on
+ * Keepalive interval for worker nodes of a large cluster. At the default of 5 s, the Temporal worker would spend half of its time on
  * keepalives for 5,000 nodes.
  */
 const largeClusterKeepaliveSeconds = 20;

@@ -9,8 +9,8 @@ const hour = 3_600_000;
 function fakeVault() {
   const clock = { now: 1_000_000 };
   const calls: string[] = [];
-  const denied = new Set<string>();
-  const refusals: CkeError[] = [];
+  const deniedTokens = new Set<string>();
+  const loginErrors: CkeError[] = [];
   let logins = 0;
   const client: VaultClient = {
     read: async () => undefined,
@@ -18,24 +18,24 @@ function fakeVault() {
     remove: async () => undefined,
     async write({ path, token, shape }) {
       await Promise.resolve();
-      if (token !== undefined && denied.has(token)) throw deniedError();
+      if (token !== undefined && deniedTokens.has(token)) throw deniedError();
       calls.push(path.split('/').at(-1) ?? '');
-      const [refusal] = path.endsWith('login') ? refusals : [];
-      if (refusal !== undefined) throw refusal;
+      const [loginError] = path.endsWith('login') ? loginErrors : [];
+      if (loginError !== undefined) throw loginError;
       const newToken = path.endsWith('login') ? { client_token: `t${++logins}` } : {};
       return shape.parse({ auth: { ...newToken, lease_duration: 3600 } });
     },
   };
-  const pair = { secretId: 'a-secret' };
-  const credentials = async (cluster: string) => ({ roleId: cluster, ...pair });
+  const storedCredentials = { secretId: 'a-secret' };
+  const credentials = async (cluster: string) => ({ roleId: cluster, ...storedCredentials });
   const withToken = createLogin({ client, credentials, now: () => clock.now });
   const use = (cluster = 'demo') =>
     withToken(cluster, async (token) => {
       await Promise.resolve();
-      if (denied.has(token)) throw deniedError();
+      if (deniedTokens.has(token)) throw deniedError();
       return token;
     });
-  return { clock, calls, denied, refusals, pair, use };
+  return { clock, calls, deniedTokens, loginErrors, storedCredentials, use };
 }
 
 function deniedError() {
@@ -54,8 +54,8 @@ test('each cluster gets its own token', async () => {
 });
 
 test.each([
-  ['is reused before half of its lifetime', 0.49 * hour, [], 't1'],
-  ['is renewed once after half of its lifetime', 0.51 * hour, ['renew-self'], 't1'],
+  ['is reused during the first half of its lifetime', 0.49 * hour, [], 't1'],
+  ['is renewed only once in the second half of its lifetime', 0.51 * hour, ['renew-self'], 't1'],
   ['is replaced by one new login after it has expired', 1.01 * hour, ['login'], 't2'],
 ])('with ten concurrent callers, the token %s', async (_, elapsed, expected, token) => {
   const { clock, calls, use } = fakeVault();
@@ -76,24 +76,24 @@ test('one login lasts a whole day if the token is renewed in time', async () => 
 });
 
 test('after a token is revoked, ten callers share one new login', async () => {
-  const { calls, denied, use } = fakeVault();
+  const { calls, deniedTokens, use } = fakeVault();
   await use();
-  denied.add('t1');
+  deniedTokens.add('t1');
   expect(new Set(await Promise.all(Array.from({ length: 10 }, () => use())))).toEqual(new Set(['t2']));
   expect(calls).toEqual(['login', 'login']);
 });
 
 test('a token that turns out to be revoked at renewal is replaced by a new login', async () => {
-  const { clock, denied, use } = fakeVault();
+  const { clock, deniedTokens, use } = fakeVault();
   await use();
-  denied.add('t1');
+  deniedTokens.add('t1');
   clock.now += 0.6 * hour;
   expect(await use()).toBe('t2');
 });
 
 test('if a fresh token is denied too, there is no third attempt', async () => {
-  const { calls, denied, use } = fakeVault();
-  for (const token of ['t1', 't2', 't3']) denied.add(token);
+  const { calls, deniedTokens, use } = fakeVault();
+  for (const token of ['t1', 't2', 't3']) deniedTokens.add(token);
   await expect(use()).rejects.toMatchObject({ complaint: { code: 'VaultDenied' } });
   expect(calls).toEqual(['login', 'login']);
 });
@@ -101,8 +101,8 @@ test('if a fresh token is denied too, there is no third attempt', async () => {
 const badCredentialsError = new CkeError({ code: 'VaultFailed', message: 'HTTP 400', remedy: 'never' });
 
 test('refused AppRole credentials are tried only four times an hour, because five failures lock the role for everybody', async () => {
-  const { clock, calls, refusals, use } = fakeVault();
-  refusals.push(badCredentialsError);
+  const { clock, calls, loginErrors, use } = fakeVault();
+  loginErrors.push(badCredentialsError);
   for (let minute = 0; minute < 60; minute++) {
     await expect(use()).rejects.toMatchObject({ complaint: { code: 'VaultDenied', remedy: 'never' } });
     clock.now += 60_000;
@@ -110,21 +110,21 @@ test('refused AppRole credentials are tried only four times an hour, because fiv
   expect(calls).toHaveLength(4);
 });
 
-test('after a refused login, new credentials from init are tried at once', async () => {
-  const { pair, refusals, use } = fakeVault();
-  refusals.push(badCredentialsError);
+test('after a refused login, new credentials from cke-client init are tried at once', async () => {
+  const { storedCredentials, loginErrors, use } = fakeVault();
+  loginErrors.push(badCredentialsError);
   await use().catch(() => undefined);
-  refusals.pop();
-  pair.secretId = 'another-secret';
+  loginErrors.pop();
+  storedCredentials.secretId = 'another-secret';
   expect(await use()).toBe('t1');
 });
 
 test('HTTP 403 on login is reported as a temporary lockout', async () => {
-  const { refusals, use } = fakeVault();
-  refusals.push(deniedError());
+  const { loginErrors, use } = fakeVault();
+  loginErrors.push(deniedError());
   await expect(use()).rejects.toMatchObject({
     complaint: { message: expect.stringContaining('temporarily locked'), remedy: 'retry' },
   });
-  refusals.pop();
+  loginErrors.pop();
   expect(await use()).toBe('t1');
 });

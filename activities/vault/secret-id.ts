@@ -18,8 +18,8 @@ export interface RenewSecretIdRequest {
   /** Stores the new credentials for the next login. */
   save: (credentials: AppRoleCredentials) => Promise<void>;
   /**
-   * `due` renews only if the present secret-id expires soon. The old secret-id is left to expire, since another machine may still use
-   * it. `now` renews at once, and destroys the old secret-id.
+   * `due`: renew only if the current secret-id expires soon, and let the old secret-id expire, since another machine may still use it.
+   * `now`: renew at once, and destroy the old secret-id.
    */
   when: 'due' | 'now';
 }
@@ -32,7 +32,7 @@ const secretIdLookupAnswer = z.object({ data: z.object({ creation_time: z.string
  * Replaces the secret-id of a cluster's AppRole. Creates a new secret-id, tests it by logging in, and stores it. If `when` is `now`, also
  * destroys the old secret-id. The stored credentials stay valid if this is interrupted at any point. A new secret-id that was never stored
  * simply expires.
- * @throws CkeError Vault…, and VaultDenied for a cluster that was initialised by an older release
+ * @throws CkeError with one of the Vault error codes, such as VaultDenied if an older release of this program initialised the cluster
  */
 export async function renewSecretId(request: RenewSecretIdRequest): Promise<'kept' | 'renewed'> {
   const { client, token, cluster, credentials, save, when } = request;
@@ -59,11 +59,11 @@ async function isDue({ client, token, credentials }: RenewSecretIdRequest, path:
  * non-expiring secret-ids of older releases, because Vault reports their expiry as the year 1. Pure.
  */
 export function secretIdExpiresSoon(
-  { creation_time: made, expiration_time: end }: z.infer<typeof secretIdLookupAnswer>['data'],
+  { creation_time: createdAt, expiration_time: expiresAt }: z.infer<typeof secretIdLookupAnswer>['data'],
   now: number,
 ): boolean {
-  const lifetimeMs = Date.parse(end) - Date.parse(made);
-  return Date.parse(end) - now < Math.max(lifetimeMs / 3, 2 * secondsPerDay * 1000);
+  const lifetimeMs = Date.parse(expiresAt) - Date.parse(createdAt);
+  return Date.parse(expiresAt) - now < Math.max(lifetimeMs / 3, 2 * secondsPerDay * 1000);
 }
 
 /**

@@ -17,7 +17,8 @@ export async function showHistory(session: Session, options: HistoryOptions): Pr
   const { cluster } = await chosenClusterEvenIfDestroyed(session, options);
   const { history, approvals, issued, loginKeys } = session.store();
   const [latest, approvalRecords, issuedRecords, keys] = await Promise.all([
-    // The extra operation takes all older events, which would otherwise be shown with the first operation that is listed.
+    // Read one more operation than is shown. All older approvals, certificates and key rotations get attached to that hidden operation,
+    // instead of to the first operation that is shown.
     history.list(cluster, options.limit + 1),
     approvals.list(cluster),
     issued.list(cluster, maxIssuedCertificates),
@@ -45,7 +46,7 @@ const maxIssuedCertificates = 1_000;
 
 /** Attaches each approval or rejection to the first operation that ended after it, or else to the last operation. Pure. */
 export function withAnswers(entries: HistoryEntryWithEvents[], approvals: ApprovalRecord[]): HistoryEntryWithEvents[] {
-  const answered = approvals.flatMap((one) => (one.answer === undefined ? [] : [{ at: one.answer.at, one }]));
+  const answered = approvals.flatMap((event) => (event.answer === undefined ? [] : [{ at: event.answer.at, event }]));
   return attachEvents(entries, 'answers', answered);
 }
 
@@ -62,7 +63,7 @@ export function withLoginKeys(entries: HistoryEntryWithEvents[], keys: LoginKeyR
   return attachEvents(entries, 'loginKeys', keys.map(toTimedEvent));
 }
 
-const toTimedEvent = <T extends { at: string }>(one: T) => ({ at: one.at, one });
+const toTimedEvent = <T extends { at: string }>(event: T) => ({ at: event.at, event });
 
 /**
  * Attaches each event to the first operation that ended at or after the event. Events after the last operation are attached to the last
@@ -71,12 +72,12 @@ const toTimedEvent = <T extends { at: string }>(one: T) => ({ at: one.at, one })
 function attachEvents(
   entries: HistoryEntryWithEvents[],
   field: 'answers' | 'access' | 'loginKeys',
-  records: { at: string; one: unknown }[],
+  records: { at: string; event: unknown }[],
 ): HistoryEntryWithEvents[] {
   return entries.map((entry, index) => {
     // '9' sorts after every RFC 3339 timestamp.
     const [after, until] = [entries[index - 1]?.at ?? '', entries[index + 1] === undefined ? '9' : entry.at];
-    const events = records.filter(({ at }) => at > after && at <= until).map(({ one }) => one);
+    const events = records.filter(({ at }) => at > after && at <= until).map(({ event }) => event);
     return events.length === 0 ? entry : { ...entry, [field]: events };
   });
 }

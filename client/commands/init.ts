@@ -49,7 +49,7 @@ interface InitResult {
   codecServer?: string;
 }
 
-/** `cke-client init NAME`: prepares Vault, the worker's credentials and Temporal for a cluster. Idempotent. */
+/** `cke-client init NAME`: prepares Vault, Temporal and the Temporal worker's credentials for a cluster. Idempotent. */
 export async function init(name: string, options: InitOptions): Promise<ExitCode> {
   if (options.importCke !== undefined) throw cannotTakeOver(name);
   return inSession(options, (session) => prepareManager(session, name, options));
@@ -84,9 +84,9 @@ async function prepareManager(session: Session, cluster: string, options: InitOp
 }
 
 /**
- * `--import-cke` is always refused. `importFromCke` would move the CAs in Vault, so CKE could no longer manage the cluster. This program
- * could not manage it either: it has no records of the etcd members that CKE started, and can't plan without them (W-04). So the cluster
- * stays with CKE until taking over those members is implemented.
+ * `--import-cke` is always refused. `importFromCke` would move the CAs in Vault, so Cybozu's CKE could no longer manage the cluster. This
+ * program could not manage the cluster either: planning needs a record of each etcd member (W-04), and the members that CKE started have
+ * none. So the cluster stays with CKE until this program can take over those members.
  */
 function cannotTakeOver(cluster: string): CkeError {
   return new CkeError({

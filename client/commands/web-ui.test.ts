@@ -61,7 +61,7 @@ test('if the settings lack the codec server, the error names the missing setting
   expect(await codeOf(call)).toBe('SettingsInvalid');
 });
 
-test('on another machine, ssh forwards the ports that a browser needs', () => {
+test('for a user on another machine, the suggested ssh command forwards the ports that the browser needs', () => {
   const addresses = ['http://127.0.0.1:8080', 'http://127.0.0.1:9465'];
   expect(sshForwardCommand('alice@manager', addresses)).toBe(
     'ssh -N -L 8080:127.0.0.1:8080 -L 9465:127.0.0.1:9465 alice@manager',

@@ -16,7 +16,7 @@ export interface CommandWords {
   argument: 'file' | 'other';
 }
 
-/** The values that a flag accepts. A flag accepts the same values in every command. */
+/** The values that a flag accepts: a file name, any other text, or one of a list. They are the same in every command. */
 export interface FlagValue {
   flag: string;
   value: 'file' | 'other' | readonly string[];

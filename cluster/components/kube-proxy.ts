@@ -27,8 +27,8 @@ export const kubeProxy: ComponentDefinition = {
         args: [`--config=${configPath}`],
         mounts: [fileRootMount('/etc/kubernetes'), bind('/lib/modules', { access: 'ro', source_kind: 'created' })],
         tmpfs: ['/run'],
-        // In the published image `iptables` is a wrapper that writes to the root filesystem. On its first call, the wrapper points its
-        // symlinks to the iptables variant that the host uses.
+        // In the kube-proxy image, `iptables` is a wrapper that writes to the root filesystem: on its first call, the wrapper points the
+        // iptables symlinks to the variant that the host uses (legacy or nft).
         root_filesystem: 'writable',
         privilege: 'privileged',
       },

@@ -14,8 +14,8 @@ const oldKubelet = [
   'container_runtime_endpoint: unix:///var/run/k8s.sock, container_log_max_size: 1000, container_log_max_files: 3',
 ].join(', ');
 
-describe('syntax from older releases of CKE', () => {
-  test('nodes[].name is the host name', () => {
+describe('syntax from older releases of Cybozu’s CKE', () => {
+  test('nodes[].name is read as nodes[].hostname', () => {
     const { declaration, warnings } = acceptedWithWarnings(
       document(nodes('name: cp-1, address: 10.0.0.1, user: cybozu, control_plane: true')),
     );
@@ -40,18 +40,18 @@ describe('syntax from older releases of CKE', () => {
   });
 
   test.each([
-    { entry: '--disable-admission-plugins=Initializers', left: [] },
-    { entry: '--enable-admission-plugins=PodSecurityPolicy', left: [] },
+    { entry: '--disable-admission-plugins=Initializers', remaining: [] },
+    { entry: '--enable-admission-plugins=PodSecurityPolicy', remaining: [] },
     {
       entry: '--enable-admission-plugins=PodNodeSelector,PodSecurityPolicy',
-      left: ['--enable-admission-plugins=PodNodeSelector'],
+      remaining: ['--enable-admission-plugins=PodNodeSelector'],
     },
-    { entry: '--enable-admission-plugins=PodNodeSelector', left: ['--enable-admission-plugins=PodNodeSelector'] },
-  ])('$entry: only plug-ins that Kubernetes has removed are dropped, with a warning', ({ entry, left }) => {
+    { entry: '--enable-admission-plugins=PodNodeSelector', remaining: ['--enable-admission-plugins=PodNodeSelector'] },
+  ])('$entry: only plug-ins that Kubernetes has removed are dropped, with a warning', ({ entry, remaining }) => {
     const { declaration, warnings } = acceptedWithWarnings(document(options('kube-api', `extra_args: ['${entry}']`)));
     const args = declaration.options['kube-api'].extra_args.filter((text) => text.includes('admission-plugins'));
-    expect(args).toEqual(left);
-    expect(warnings.length).toBe(entry === left[0] ? 0 : 1);
+    expect(args).toEqual(remaining);
+    expect(warnings.length).toBe(entry === remaining[0] ? 0 : 1);
   });
 
   test.each([

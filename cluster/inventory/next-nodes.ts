@@ -6,9 +6,10 @@ import type { Machine } from './machine.ts';
 import { nodeOfMachine, type NodeEntry } from './node-of-machine.ts';
 
 /**
- * Seconds for which a machine must be `retired` before its worker is removed. Until then, the inventory (sabakan) may revert the state.
+ * Seconds for which a machine must be `retired` before its worker node is removed. Until then, the inventory (sabakan) may revert the
+ * state.
  */
-const retiredSeconds = 300;
+const minimumRetiredSeconds = 300;
 
 export interface FleetFacts extends CandidateFacts {
   template: FleetTemplate;
@@ -21,17 +22,17 @@ export interface FleetFacts extends CandidateFacts {
 }
 
 export interface RemovalLimits {
-  /** Maximum number of workers that one change may remove without approval. */
+  /** Maximum number of worker nodes that one change may remove without approval. */
   maximumRemovals: number;
-  /** Removals need approval if fewer than this percentage of all machines would remain as workers. */
+  /** Removals need approval if fewer than this percentage of all machines would remain as worker nodes. */
   minimumWorkersRate: number;
 }
 
-/** Removals of workers that wait for approval. */
+/** Worker node removals that are waiting for approval. */
 export interface WithheldRemovals {
   /** Addresses, sorted. */
   nodes: string[];
-  /** The limits that the removals exceed, with the numbers. */
+  /** One sentence for each limit that the removals exceed. */
   because: string[];
 }
 
@@ -55,7 +56,7 @@ export interface InventoryRefusal {
 
 /**
  * Computes the cluster's nodes from its inventory. Every healthy machine is used. A control plane is replaced only when the inventory no
- * longer lists it. The same facts always give the same nodes. `approved` lists the addresses of workers whose removal a person has
+ * longer lists it. The same facts always give the same nodes. `approved` lists the addresses of worker nodes whose removal a person has
  * approved.
  */
 export function nextNodes(facts: FleetFacts, approved: readonly string[] = []): NextNodes {
@@ -215,7 +216,7 @@ function workerOf(machine: Machine | undefined, fleet: FleetTemplate): NodeEntry
 }
 
 /**
- * Returns the workers to remove, as a map from address to reason. Each inventory run removes at most one worker for being `retired`.
+ * Returns the worker nodes to remove, as a map from address to reason. Each inventory run removes at most one `retired` machine.
  */
 function leavingWorkers(
   workers: readonly NodeEntry[],
@@ -229,7 +230,7 @@ function leavingWorkers(
     if (machine === undefined) leaving.set(address, 'the inventory no longer lists it');
     else if (workerTemplate(machine, template) === undefined)
       leaving.set(address, `the template has no worker of role ${machine.role ?? 'none'}`);
-    else if (machine.state === 'retired' && machine.secondsInState > retiredSeconds && retired++ === 0)
+    else if (machine.state === 'retired' && machine.secondsInState > minimumRetiredSeconds && retired++ === 0)
       leaving.set(address, 'the machine is retired');
   }
   return leaving;

@@ -13,7 +13,7 @@ function packageManagerOf({ id, like }: System): PackageManager {
   return isFamily('apt') ? 'apt' : isFamily('dnf') ? 'dnf' : 'unknown';
 }
 
-/** Whether we know the system's package manager. If we don't, all fixes are left to a person. */
+/** Whether the system uses apt or dnf. On any other system, a person has to fix all unmet requirements. */
 export function hasKnownPackageManager(system: System): boolean {
   return packageManagerOf(system) !== 'unknown';
 }

@@ -68,7 +68,7 @@ function inheritCpuset(parent: string, directory: string): void {
   }
 }
 
-/** Removes a group and the groups below it; returns the directories that are still busy after two seconds. */
+/** Removes a cgroup and the cgroups below it; returns the directories that are still busy after two seconds. */
 export async function removeCgroup(path: string): Promise<string[]> {
   let busy: string[] = [];
   for (let attempts = 0; attempts < 40; attempts++) {
@@ -93,7 +93,7 @@ function tryRemoveTree(directory: string): boolean {
   }
 }
 
-/** Processor time that a node has used so far, in milliseconds, or undefined when its group is gone. */
+/** Processor time that a node has used so far, in milliseconds, or undefined when its cgroup is gone. */
 export function processorMilliseconds(path: string): number | undefined {
   const v1 = join(cgroupMountPoint, 'cpuacct', path, 'cpuacct.usage');
   if (existsSync(v1)) return Number(readFileSync(v1, 'utf8')) / 1e6;

@@ -34,7 +34,7 @@ export function nodeFiles(options: NodeFilesOptions): NodeFile[] {
   const authorizedKey = `${options.authorizedKey.trim()}\n`;
   return [
     nodeFile('etc/hostname', `${node.name}\n`),
-    nodeFile('etc/hosts', hosts(lab.nodes, node)),
+    nodeFile('etc/hosts', etcHostsText(lab.nodes, node)),
     nodeFile('etc/machine-id', `${machineId}\n`),
     nodeFile(
       'etc/lab-node.env',
@@ -67,7 +67,7 @@ function nodeFile(path: string, text: string, mode = 0o644): NodeFile {
   return { path, text, mode };
 }
 
-function hosts(nodes: readonly NodeRecord[], self: NodeRecord): string {
+function etcHostsText(nodes: readonly NodeRecord[], self: NodeRecord): string {
   const lines = [...nodes.filter(({ name }) => name !== self.name), self].map(
     ({ address, name }) => `${address} ${name}`,
   );
@@ -115,8 +115,8 @@ ${runtime === 'wrapped-runc' ? `      BinaryName = "${runcWrapperPath}"\n` : ''}
 }
 
 /**
- * Edits the bundle's config (or the process spec of an `exec`), then runs runc. The edit removes CAP_SYS_RESOURCE and resets a negative
- * oomScoreAdj to 0, because the kernel refuses both if that capability is not available.
+ * Edits the bundle's config (or the process spec of an `exec`), then runs runc. The edit removes CAP_SYS_RESOURCE, which the host does not
+ * grant. It also resets a negative oomScoreAdj to 0, because a negative value needs that capability.
  */
 const runcWrapper = `#!/bin/sh
 verb=

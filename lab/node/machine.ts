@@ -9,7 +9,7 @@ import { exitsWithin, runningProcess, signalIfRunning, startProcess, stopProcess
 import type { NodeContext } from '../state.ts';
 import { makeCgroup, moveInitParentOut, removeCgroup } from './cgroups.ts';
 
-/** A set of namespaces with an init process, independent of any lab. */
+/** A simulated machine: a set of Linux namespaces with an init process. It does not have to be a node of a lab. */
 export interface Machine {
   /** The machine's directory. Must contain files/ at boot; upper/, work/ and disk/ are created in it. */
   readonly directory: string;
@@ -30,7 +30,7 @@ export async function bootMachine(machine: Machine): Promise<number> {
   const namespaces = ['--net', '--mount', '--uts', '--ipc', '--pid', '--cgroup', '--propagation', 'private'];
   const dieWithParent = machine.life === 'its own' ? [] : ['setpriv', '--pdeathsig', 'KILL'];
   const init = ['/bin/sh', join(import.meta.dirname, 'init.sh'), machine.directory, machine.lower];
-  const { pid: starter } = await startProcess(
+  const { pid: initParentPid } = await startProcess(
     [...dieWithParent, 'unshare', ...namespaces, '--fork', '--kill-child', ...init],
     {
       record: machine.record,
@@ -40,7 +40,7 @@ export async function bootMachine(machine: Machine): Promise<number> {
   );
   const waitOptions = { log: machine.log, record: machine.record };
   const pid = await waitUntil('the node’s init', async () => initPid(machine), waitOptions);
-  moveInitParentOut(machine.cgroup, starter);
+  moveInitParentOut(machine.cgroup, initParentPid);
   return pid;
 }
 

@@ -9,8 +9,8 @@ import type { OperationHistory } from './operation-history.ts';
 import type { BenchLab } from './site.ts';
 
 /**
- * Builds a cluster of 3 control planes and 2 workers at older versions. Then upgrades Kubernetes by one minor version, and then etcd,
- * while clients read and write.
+ * Builds a cluster of 3 control planes and 2 worker nodes at older versions. Then upgrades first Kubernetes and then etcd by one minor
+ * version, while clients read and write.
  */
 export async function upgrade(site: BenchLab): Promise<Figure[]> {
   const { lab, progress } = site;
@@ -37,6 +37,7 @@ export async function upgrade(site: BenchLab): Promise<Figure[]> {
     {
       what: '… time for all kubelets and kube-proxies; time for the slowest node',
       ours: `${secondsText(totalSpanMilliseconds(spans))}; ${secondsText(slowest)}`,
+      // The 5 nodes are updated up to 10 at a time (the default of max_concurrent_updates).
       goal: `⌈5/10⌉ × slowest + 10 s = ${secondsText(slowest + 10_000)}`,
     },
     {
@@ -53,7 +54,7 @@ export async function upgrade(site: BenchLab): Promise<Figure[]> {
     {
       what: '… time between an etcd client’s writes: p50 / p99 / longest',
       ours: [0.5, 0.99, 1]
-        .map((share) => roundedText(quantile(gapsBetweenWrites(etcdUpgrade.writes), share), 'ms'))
+        .map((fraction) => roundedText(quantile(gapsBetweenWrites(etcdUpgrade.writes), fraction), 'ms'))
         .join(' / '),
       goal: 'p99 < 250 ms',
     },

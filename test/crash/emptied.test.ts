@@ -15,7 +15,7 @@ describe('a member that lost its data is recreated when no approval is required'
     await apply(writeDeclaration((document) => document.setIn(['approvals', 'required_for'], [])));
   });
 
-  test('even if the worker dies at every activity boundary', () =>
+  test('even if the Temporal worker dies at every activity boundary', () =>
     expectSurvivesEachDeath('an emptied directory', boundariesOf.recreated, async (load) => {
       load.excuse(victim);
       const lostDirectory = await loseData(victim);

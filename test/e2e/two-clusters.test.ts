@@ -10,7 +10,7 @@ import { cke, cluster, lab, reconcile, run } from './story.ts';
 
 const other = 'neighbour';
 
-describe('two clusters managed by one worker', () => {
+describe('two clusters managed by one Temporal worker', () => {
   beforeAll(async () => {
     await ensureCluster();
     await run('cke-client', 'init', other, '--ssh-key', lab.paths.sshKey);
@@ -58,7 +58,7 @@ describe('two clusters managed by one worker', () => {
   });
 });
 
-/** Logs in to Vault as the worker does, with the role-id and secret-id from the files that `init` wrote. */
+/** Logs in to Vault as the Temporal worker does, with the role-id and secret-id from the files that `init` wrote. */
 async function login(name: string): Promise<string> {
   const readCredential = (file: string) => readFileSync(join(lab.paths.credentials, name, file), 'utf8').trim();
   const args = [

@@ -11,14 +11,14 @@ export interface Run {
   decision?: Decision;
 }
 
-/** The state of the world when a run made its decision. The run is not held responsible for later changes. */
+/** The state of the world when a run made its decision. The run's actions are checked against this state, not a later one. */
 export interface Decision {
   declaration: Declaration;
   revision: number;
   /** The approvals that were granted and still valid. */
   approved: ApprovalRecord[];
   /**
-   * The hosts that were powered on, and so could have been observed. The run is not responsible for the state of hosts that return
+   * The hosts that were powered on, and so could have been observed. The run can't know the state of a host that is powered on
    * later.
    */
   powered: Set<string>;
@@ -44,8 +44,8 @@ interface Sleep {
 export interface Calls {
   pending: Call[];
   /**
-   * An irreversible action on a host, or on a server if `host` is absent. With `delay: 'none'` the action happens immediately, so
-   * nothing can change between the preceding read and the action (E-04).
+   * An irreversible action on `host`, or on a service such as etcd if `host` is absent. With `delay: 'none'` the action happens
+   * immediately, so nothing can change between the preceding read and the action (E-04).
    */
   effect<T>(call: { what: string; run: Run; host?: Host; act: () => T; delay?: 'none' }): Promise<T>;
   /** A read-only call, which is answered immediately. */

@@ -4,7 +4,11 @@ import { isUpkeepSeed } from './fleets.ts';
 import { editableComponents, type EditableComponent } from './model/fleet.ts';
 import { pick } from './schedules.ts';
 
-/** `go on` completes pending calls, `blur` adds a blind spot to an observation, `harm` injects a fault, `heal` restores a host. */
+/**
+ * `go on` completes pending calls, `time` advances the clock, `break call` fails a pending call, and `crash` kills the manager's process.
+ * `edit` changes the declaration, and `answer` answers an approval request or lets it expire. `blur` hides part of the cluster from an
+ * observation, `harm` injects a fault, and `heal` restores a host.
+ */
 export type EventKind = 'go on' | 'time' | 'break call' | 'crash' | 'edit' | 'blur' | 'heal' | 'harm' | 'answer';
 
 /**
@@ -17,6 +21,7 @@ export interface EventProfile {
   edited: readonly EditableComponent[];
   /** The declaration edits to pick from. An edit is repeated to make it more likely. */
   edits: readonly EditKind[];
+  /** Decides whether an edited declaration is accepted. */
   isAccepted: Acceptance;
   people: OperatorBehaviour;
 }
@@ -81,8 +86,8 @@ const eventProfiles = withOperatorBehaviour({ isAccepted: keepsVoterQuorum, peop
   },
 ]);
 
-/** In these profiles, versions and roles change, operators answer approval requests, and every change is validated as in `apply`. */
-const upkeepEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyChecks, people: 'say yes in the end' }, [
+/** In these profiles, versions and node roles change, operators answer approval requests, and every change is validated as in `apply`. */
+const upgradeEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyChecks, people: 'say yes in the end' }, [
   {
     kinds: weightedKinds({ 'go on': 16, time: 2, 'break call': 1, crash: 1, edit: 2, answer: 1, harm: 1 }),
     edited: editableComponents,
@@ -130,7 +135,7 @@ const upkeepEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyCheck
   },
 ]);
 
-/** Gives several event profiles the same operator behaviour. */
+/** Gives several event profiles the same `isAccepted` and `people`. */
 function withOperatorBehaviour(
   shared: Pick<EventProfile, 'isAccepted' | 'people'>,
   profiles: Omit<EventProfile, 'isAccepted' | 'people'>[],
@@ -138,12 +143,12 @@ function withOperatorBehaviour(
   return profiles.map((one) => ({ ...one, ...shared }));
 }
 
-/** Lists each kind of event as many times as its share. The shares must add up to 24, because a schedule entry picks one of 24 slots. */
-function weightedKinds(shares: Partial<Record<EventKind, number>>): EventKind[] {
-  return (Object.entries(shares) as [EventKind, number][]).flatMap(([kind, share]) =>
-    Array.from({ length: share }, () => kind),
+/** Lists each kind of event as many times as its weight. The weights must add up to 24, because `playEvent` picks one of 24 slots. */
+function weightedKinds(weights: Partial<Record<EventKind, number>>): EventKind[] {
+  return (Object.entries(weights) as [EventKind, number][]).flatMap(([kind, weight]) =>
+    Array.from({ length: weight }, () => kind),
   );
 }
 
 export const eventProfileOf = (seed: number): EventProfile =>
-  pick(isUpkeepSeed(seed) ? upkeepEventProfiles : eventProfiles, Math.floor(seed / 7));
+  pick(isUpkeepSeed(seed) ? upgradeEventProfiles : eventProfiles, Math.floor(seed / 7));

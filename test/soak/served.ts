@@ -32,7 +32,10 @@ interface CertificateSamples {
   readonly serials: Map<string, Set<string>>;
 }
 
-/** Repeatedly samples certificates: those that components serve (by TLS handshake) and those they started with (by container label). */
+/**
+ * Repeatedly samples the certificates that components serve (read in a TLS handshake), and the certificates that components loaded at
+ * startup (read from their container labels).
+ */
 export function sampleCertificates(): CertificateSampler {
   const seen: CertificateSamples = { samples: 0, expired: new Set(), serials: new Map() };
   const record = (location: string, serial: string, expiresAt: number) => {

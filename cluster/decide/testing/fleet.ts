@@ -17,11 +17,18 @@ export const vaultKmsEncryption = '{provider: kms, vault: {address: "https://10.
  * Builds a declaration with the nodes cp-1, cp-2, … and worker-1, worker-2, …. `options` is the YAML to put under the `options` key, and
  * `encryption` is the value of `secrets_encryption`.
  */
-export function declare({ controlPlanes: masters = 3, workers = 3, options = '', encryption = '' } = {}): Declaration {
+export function declare({
+  controlPlanes: controlPlaneCount = 3,
+  workers = 3,
+  options = '',
+  encryption = '',
+} = {}): Declaration {
   const line = (name: string, octet: number, extraFields = '') =>
     `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${extraFields}}`;
   const nodes = [
-    ...Array.from({ length: masters }, (_, index) => line(`cp-${index + 1}`, 11 + index, ', control_plane: true')),
+    ...Array.from({ length: controlPlaneCount }, (_, index) =>
+      line(`cp-${index + 1}`, 11 + index, ', control_plane: true'),
+    ),
     ...Array.from({ length: workers }, (_, index) => line(`worker-${index + 1}`, 21 + index)),
   ];
   const parsed = parseDeclaration(`name: test
@@ -73,7 +80,7 @@ export function converged(declaration: Declaration = declare()): Facts {
   return { declaration, observation, setAside: [] };
 }
 
-/** Facts of new machines that are all reachable and not prepared yet. */
+/** Facts of new machines that are all reachable, but whose preflight checks have not run yet. */
 export function untouched(declaration: Declaration = declare()): Facts {
   const facts = converged(declaration);
   for (const { name } of declaration.nodes)
@@ -89,7 +96,7 @@ export function untouched(declaration: Declaration = declare()): Facts {
   return facts;
 }
 
-/** Facts of machines that are prepared but run no component yet. */
+/** Facts of machines that have passed the preflight checks, but run no component yet. */
 export function prepared(declaration: Declaration = declare()): Facts {
   const facts = untouched(declaration);
   for (const { name } of declaration.nodes) requireObservedNode(facts, name).preflight = 'passed';
