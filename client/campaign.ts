@@ -14,7 +14,7 @@ interface StartCampaignOptions<Input> {
   /**
    * What to do if a campaign with this id is already running: `found` (the default) reuses it, and `replaced` terminates it.
    * Use `replaced` for a campaign that records its request only once, at its start. The earlier campaign may still be running
-   * although its own request has ended. If it were reused, nothing would record the new request.
+   * after its reboot or repair has ended. Reusing that campaign would leave the new request unrecorded.
    */
   earlier?: 'found' | 'replaced';
 }

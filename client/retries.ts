@@ -15,7 +15,7 @@ export interface Retry {
   steps: number;
 }
 
-/** A large step runs each batch of nodes as a child workflow. The client reads at most this many child workflows. */
+/** A step with many nodes runs each batch of nodes as a child workflow. The client reads at most this many child workflows. */
 const MAX_BATCHES = 5;
 const DESCRIBE_TIMEOUT_MS = 5000;
 

@@ -45,8 +45,8 @@ export const currentRepairStep = (
 ): RepairStep | undefined => repairOperationOf(declaration, record)?.repair_steps[record.step];
 
 /**
- * Whether this repair has its turn, instead of waiting in the queue. The turn starts when a health check finds the machine unhealthy. It
- * ends when the repair finishes, or when the node's drain is abandoned.
+ * Whether this repair has its turn, that is, it no longer waits in the queue. The turn starts when a health check finds the machine
+ * unhealthy. It ends when the repair finishes, or when the node's drain is abandoned.
  */
 export const hasTurn = ({ over, unhealthyAt }: RepairRecord): boolean =>
   over === undefined && unhealthyAt !== undefined;
@@ -156,7 +156,7 @@ export function repairQueue({ repairs = {} }: Pick<ClusterRecords, 'repairs'>): 
   );
 }
 
-/** The repair's postponement, if it needs a person to act and has not expired. */
+/** The repair's postponement, if the postponement has not expired and a person must act. */
 function postponementNeedingPerson({ over, postponed }: RepairRecord, at: string): Postponement | undefined {
   return over === undefined && postponed?.needs && postponed.until > at ? postponed : undefined;
 }

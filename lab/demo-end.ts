@@ -15,11 +15,11 @@ export function resumeHintText(name: string): string {
 `;
 }
 
-/** Milliseconds to wait, so that cke-client, which gets the terminal's signal too, prints its "Detached" line first. */
+/** Delay before exiting. cke-client gets the terminal's signal too, and the delay lets it print its "Detached" line first. */
 const exitDelayMs = 300;
 
 /**
- * Ctrl-C, SIGTERM and SIGHUP end only this process: the next demo reuses everything created so far. The returned signal is aborted when
+ * Ctrl-C, SIGTERM and SIGHUP end only this process: the next demo reuses everything created so far. The returned AbortSignal fires when
  * the process begins to exit; errors after that are not reported.
  */
 export function exitOnSignal(lab: string): AbortSignal {

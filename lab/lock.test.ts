@@ -18,7 +18,7 @@ function lockOfDeadHolder(): string {
   return file;
 }
 
-test('two waiters that find the same dead holder take the lock one after the other', async () => {
+test('if the lock’s holder is dead, two waiters take the lock one after the other', async () => {
   const file = lockOfDeadHolder();
   const events: string[] = [];
   const runWaiter = () =>
@@ -44,7 +44,7 @@ test('two waiters that find the same dead holder take the lock one after the oth
   expect(events).toEqual(['begin', 'end', 'begin', 'end']);
 });
 
-test('a waiter that died during a takeover does not block the lock', async () => {
+test('a waiter that died while taking over a dead holder’s lock does not block the next waiter', async () => {
   const file = lockOfDeadHolder();
   symlinkSync(`${deadPid}-2`, `${file}.takeover`);
   await withLock(file, silentProgress(), () => Promise.resolve());

@@ -18,7 +18,7 @@ export interface WorkerOptions {
   readonly checkout?: string;
 }
 
-/** Starts workers `from` (default 1) to `count` unless they are running. Returns their PIDs once /healthz answers. Throws LabError. */
+/** Starts any stopped Temporal workers numbered `from` to `count`. Returns all their PIDs once /healthz answers. Throws LabError. */
 export async function startWorkers(lab: LabRecord, paths: LabPaths, options: WorkerOptions = {}): Promise<number[]> {
   const { from = 1, count = from, environment = {}, checkout = repository } = options;
   const pids: number[] = [];

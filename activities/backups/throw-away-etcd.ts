@@ -20,6 +20,7 @@ interface ThrowAwayEtcdInput {
   server: ServerCertificate;
 }
 
+/** A "drill" is a test restore of a snapshot. */
 const directoryPrefix = 'drill-';
 
 /** Time limit for the restore: enough for a database of several gigabytes on a slow disk. */
@@ -35,7 +36,7 @@ const killOnStdinClose = ['-c', '"$0" "$@" & cat; kill -KILL $!'];
 
 /**
  * Restores a snapshot into a temporary single-member etcd on a random port of 127.0.0.1, and calls `read` with its endpoint. Afterwards
- * etcd is stopped and its files are removed. If an attempt is killed, the next attempt removes the leftover files.
+ * etcd is stopped and its files are removed. If this process is killed, the next call removes the leftover files.
  * @throws CkeError BackupFailed
  */
 export async function inThrowAwayEtcd<T>(
@@ -59,7 +60,10 @@ async function restoreDataDirectory(path: string, directory: string): Promise<vo
   try {
     await promisify(execFile)('etcdutl', argv, { timeout: restoreTimeoutMs });
   } catch (error) {
-    throw drillFailedError(`etcdutl can't restore ${path}`, error instanceof Error ? error.message : 'unknown error');
+    throw testRestoreFailedError(
+      `etcdutl can't restore ${path}`,
+      error instanceof Error ? error.message : 'unknown error',
+    );
   }
 }
 
@@ -103,13 +107,13 @@ async function awaitListenAddress(log: string): Promise<string> {
     const [, address] = /"serving client traffic securely".*?"address":"([^"]+)"/u.exec(text) ?? [];
     if (address !== undefined) return address;
     const [, fatal] = /"level":"fatal".*?"error":"([^"]+)"/u.exec(text) ?? [];
-    if (fatal !== undefined) throw drillFailedError('etcd does not start on the restored data', fatal);
+    if (fatal !== undefined) throw testRestoreFailedError('etcd does not start on the restored data', fatal);
     if (Date.now() > deadline)
-      throw drillFailedError('etcd does not start on the restored data', `no answer in ${startTimeoutMs} ms`);
+      throw testRestoreFailedError('etcd does not start on the restored data', `no answer in ${startTimeoutMs} ms`);
     await sleep(pollMs);
   }
 }
 
-function drillFailedError(message: string, got: string): CkeError {
+function testRestoreFailedError(message: string, got: string): CkeError {
   return new CkeError({ code: 'BackupFailed', message, got: got.slice(0, 300), remedy: 'retry' });
 }

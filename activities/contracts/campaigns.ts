@@ -15,11 +15,11 @@ export interface DestructionActivities {
     by: string;
     data: EtcdDataPolicy;
   }): Promise<{ epoch: number; revision: number; data: EtcdDataPolicy } & NodesToClean>;
-  /** Stops and removes the container of the node's etcd member. */
+  /** Stops and removes the node's etcd container, because the cluster is being destroyed. */
   stopCondemnedMember(input: NodeMandate): Promise<void>;
   /**
-   * Moves the node's etcd data into the trash directory, or deletes both the data and the trash, depending on `data`. Then deletes the
-   * node's membership record (W-01, W-02).
+   * Moves the node's etcd data into the trash directory. If `data` is `purge`, deletes both the data and the trash instead. Then deletes
+   * the node's membership record (W-01, W-02).
    */
   giveUpData(input: NodeMandate & { data: EtcdDataPolicy }): Promise<void>;
   /** Throws NotHealthy if any container that this program created is still on the node. */
@@ -44,13 +44,15 @@ export interface CampaignActivities {
     baseRevision: number;
     by: string;
   }): Promise<{ revision: number }>;
-  /** Records that a person wants new certificates. Idempotent by `id`. */
+  /** Records that a person wants new certificates, and returns their generation number. Idempotent by `id`. */
   askForRenewal(input: { cluster: string; by: string; id: string } & CertificateScope): Promise<{ generation: number }>;
+  /** Reports the progress of renewing the certificates to `generation`. */
   lookAtRenewal(input: { cluster: string; generation: number } & CertificateScope): Promise<CampaignCheckResult>;
   /** Reports the progress of replacing the node `old` with the node `replacement`. */
   lookAtReplacement(input: { cluster: string; old: string; replacement: string }): Promise<CampaignCheckResult>;
   /** Adds a node to the reboot queue. Throws InvalidRequest for an undeclared node. */
   askForReboot(input: { cluster: string; node: string; by: string }): Promise<void>;
+  /** Reports the progress of a node's reboot. */
   lookAtReboot(input: { cluster: string; node: string }): Promise<RebootCheckResult>;
   /** Takes a node out of the reboot queue; the node becomes schedulable again. */
   cancelReboot(input: { cluster: string; node: string }): Promise<void>;
@@ -59,6 +61,7 @@ export interface CampaignActivities {
    * type, or if the machine has another unfinished repair.
    */
   askForRepair(input: RepairOrder): Promise<void>;
+  /** Reports the progress of a machine's repair. */
   lookAtRepair(input: MachineRef): Promise<RepairCheckResult>;
   /** Cancels an unfinished repair; the node becomes schedulable again. */
   cancelRepair(input: MachineRef & { by: string }): Promise<void>;
@@ -72,7 +75,7 @@ export interface MachineRef {
 
 /** A request to repair a machine. */
 export interface RepairOrder extends MachineRef {
-  /** Name of a repair operation in the declaration, such as `reset`. Not a reconcile run. */
+  /** Name of a repair operation in the declaration, such as `reset`. Here, "operation" does not mean a reconcile run. */
   operation: string;
   machineType: string;
   by: string;
@@ -101,7 +104,7 @@ export interface CampaignCheckResult {
 
 export interface RotationRef {
   cluster: string;
-  /** What is rotated. */
+  /** The CA or signing key that is rotated. */
   of: Rotatable;
 }
 
@@ -134,12 +137,13 @@ export interface RotationActivities {
   beginRotation(input: RotationRef & RotationInstructions & { to: string }): Promise<Rotation>;
   /** Applies a person's new instructions to a running rotation. */
   directRotation(input: RotationRef & RotationInstructions): Promise<Rotation>;
+  /** Reports whether the rotation's current stage is complete. */
   lookAtRotation(input: RotationRef): Promise<RotationCheckResult>;
   /** Enters the next stage if `stage` is complete, and deletes the old issuer after the last stage. Idempotent. */
   advanceRotation(input: RotationRef & { stage: RotationStage }): Promise<void>;
   /**
-   * Does one of three things, depending on the stage: restarts workloads, removes the old CA from the bundle that the API servers publish,
-   * or updates the CAs that Vault trusts when the KMS plugins log in.
+   * Updates the copies of the CA that reconciliation does not manage. Depending on the CA and the stage, it restarts pods, removes the old
+   * CA from the bundle that the API servers publish, or updates the CAs that Vault trusts when the KMS plugins log in.
    */
   settleHolders(input: RotationRef): Promise<void>;
 }
@@ -157,7 +161,7 @@ export interface KeyChangeCheckResult {
 
 export interface RewriteInput {
   cluster: string;
-  /** The last etcd key that was checked; absent at the beginning of a pass. */
+  /** The last etcd key that was checked; absent at the beginning of a pass over all Secrets. */
   after?: string;
   /** How many Secrets this pass has checked, and how many of them it rewrote. */
   looked: number;

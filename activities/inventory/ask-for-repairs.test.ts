@@ -12,9 +12,9 @@ const begun = { at: '2026-01-01T00:01:00Z', bootId: 'b-1' };
 /** Two nodes have been unreachable for a minute. The first has begun its reboot; the second is still queued for a reboot. */
 async function queueWithLimit(maxEntries: number) {
   const machines = [1, 2].map((number) => machine(number, { type: 'r640', state: 'unreachable', secondsInState: 60 }));
-  const [first = '', second = ''] = machines.map(({ address }) => address);
+  const [firstAddress = '', secondAddress = ''] = machines.map(({ address }) => address);
   const records = {
-    nodes: { 'worker-1': { address: first }, 'worker-2': { address: second } },
+    nodes: { 'worker-1': { address: firstAddress }, 'worker-2': { address: secondAddress } },
     reboots: { 'worker-1': { ...rebootRequest, begun }, 'worker-2': rebootRequest },
   };
   const requestedAddresses: string[] = [];
@@ -26,16 +26,16 @@ async function queueWithLimit(maxEntries: number) {
   const declaration = accepted(document({ constraints, repair }));
   const store = { records: { all: async () => records }, repairs: { askForInventory } } as never;
   const { orders } = (await queueRepairs(store, 'prod', { machines, declaration })) ?? {};
-  return { wishes: requestedAddresses, second, orders };
+  return { requestedAddresses, secondAddress, orders };
 }
 
 test('a rebooting node gets a grace period before a repair; a node that is only queued for a reboot does not', async () => {
-  const { wishes, second, orders } = await queueWithLimit(5);
-  expect(wishes).toEqual([second]);
+  const { requestedAddresses, secondAddress, orders } = await queueWithLimit(5);
+  expect(requestedAddresses).toEqual([secondAddress]);
   const order = { machine: 'worker-2', operation: 'unreachable', machineType: 'r640', by: 'inventory' };
   expect(orders).toEqual([{ cluster: 'prod', ...order }]);
 });
 
 test('with maximum_repair_queue_entries 0, no repair is ever requested', async () => {
-  expect((await queueWithLimit(0)).wishes).toEqual([]);
+  expect((await queueWithLimit(0)).requestedAddresses).toEqual([]);
 });

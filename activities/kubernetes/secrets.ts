@@ -4,7 +4,7 @@ import { metadataOnlyAccept } from './listed-resources.ts';
 import type { ApiServer } from './servers.ts';
 
 /** Attempts per Secret. A concurrent writer can cause a conflict, even though the API server itself retries five times. */
-const attempts = 10;
+const maxAttempts = 10;
 
 /**
  * Sends an empty patch, so that the API server rewrites a Secret. The content stays the same, but a Secret that was encrypted with an
@@ -23,7 +23,7 @@ export async function rewriteSecretAt(
     } catch (error) {
       const { kind } = classifyKubernetesError(error);
       if (kind === 'missing') return;
-      if (kind !== 'conflict' || attempt === attempts) throw error;
+      if (kind !== 'conflict' || attempt === maxAttempts) throw error;
     }
   }
 }

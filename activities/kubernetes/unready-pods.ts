@@ -28,8 +28,8 @@ export async function explainDnsHealth(server: ApiServer, { health, readyNodes }
 }
 
 /**
- * Returns the pod that best explains why `app` is not ready. `selectUnready` picks the candidates from the app's pods. If it returns
- * undefined, the app is healthy and no pod is returned.
+ * Returns the pod that best explains why `app` is not ready. `selectUnready` picks the candidates from the app's pods. If
+ * `selectUnready` returns undefined, the app is healthy and no pod is returned.
  */
 async function findUnreadyPod(
   server: ApiServer,
@@ -58,11 +58,11 @@ export function unreadyCachePods(pods: readonly Pod[], readyNodes: readonly stri
 }
 
 const isReady = ({ status }: Pod): boolean =>
-  status?.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
+  status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') === true;
 
 /**
- * Explains why a pod was never created, e.g. because of a webhook or a quota. Only the workload's events show the reason, and they expire
- * after an hour.
+ * Explains why a pod was never created, e.g. because of a webhook or a quota. Only the events of the pod's controller show the
+ * reason, and they expire after an hour.
  */
 async function missingPod(server: ApiServer, app: string): Promise<UnreadyPod> {
   const { items } = await listCore(server, 'events', { namespace, fieldSelector: 'reason=FailedCreate,type=Warning' });

@@ -62,11 +62,11 @@ function send(
     body = '{"payloads":[]}',
     method = 'POST',
     headers = {},
-    at = port,
-  }: Partial<{ body: string; method: string; headers: Record<string, string>; at: number }> = {},
+    serverPort = port,
+  }: Partial<{ body: string; method: string; headers: Record<string, string>; serverPort: number }> = {},
 ) {
   return new Promise<CodecResponse>((resolve, reject) => {
-    const request = httpRequest({ host: '127.0.0.1', port: at, path, method, headers }, (response) => {
+    const request = httpRequest({ host: '127.0.0.1', port: serverPort, path, method, headers }, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
       response.on('end', () => resolve({ status: response.statusCode ?? 0, headers: response.headers, body: text }));
@@ -82,10 +82,10 @@ const asJson = ({ metadata, data }: Payload) => ({
 });
 
 test('for the Web UI, an encrypted payload is decrypted, and a payload with an unknown key is returned unchanged', async () => {
-  const clear = defaultPayloadConverter.toPayload('cp-1 is well') ?? {};
-  const [sealed] = await codec.encode([clear]);
-  const withUnknownKey = { ...sealed, metadata: { ...sealed?.metadata, 'encryption-key-id': Buffer.from('b') } };
-  const body = JSON.stringify({ payloads: [asJson(sealed ?? {}), asJson(withUnknownKey)] });
+  const plaintext = defaultPayloadConverter.toPayload('cp-1 is well') ?? {};
+  const [encrypted] = await codec.encode([plaintext]);
+  const withUnknownKey = { ...encrypted, metadata: { ...encrypted?.metadata, 'encryption-key-id': Buffer.from('b') } };
+  const body = JSON.stringify({ payloads: [asJson(encrypted ?? {}), asJson(withUnknownKey)] });
   const {
     status,
     headers,
@@ -93,11 +93,15 @@ test('for the Web UI, an encrypted payload is decrypted, and a payload with an u
   } = await send('/decode?namespace=default', { body, headers: { origin: ui } });
   expect(status).toBe(200);
   expect(headers['access-control-allow-origin']).toBe(ui);
-  expect(JSON.parse(responseBody)).toEqual({ payloads: [asJson(clear), asJson(withUnknownKey)] });
+  expect(JSON.parse(responseBody)).toEqual({ payloads: [asJson(plaintext), asJson(withUnknownKey)] });
 });
 
 test.each([
-  ['allows the Web UI under another name of this machine', { origin: 'http://localhost:8233' }, 204],
+  [
+    'allows the Web UI when it is opened under another host name of this machine',
+    { origin: 'http://localhost:8233' },
+    204,
+  ],
   ['refuses another site', { origin: 'https://evil.example.com' }, 403],
   ['refuses another program’s page on this machine', { origin: 'http://127.0.0.1:9999' }, 403],
   ['refuses a page whose Origin header is null', { origin: 'null' }, 403],
@@ -119,10 +123,10 @@ test.each([
 });
 
 test('a caller with the token may encrypt a payload; a local program without the token may not', async () => {
-  const clear = defaultPayloadConverter.toPayload({ cluster: 'demo' }) ?? {};
-  const body = JSON.stringify({ payloads: [asJson(clear)] });
-  const { body: sealed } = await send(`/${token}/encode?namespace=default`, { body, at: portWithToken });
-  expect(sealed).toContain(base64(Buffer.from('binary/encrypted')));
+  const plaintext = defaultPayloadConverter.toPayload({ cluster: 'demo' }) ?? {};
+  const body = JSON.stringify({ payloads: [asJson(plaintext)] });
+  const { body: encrypted } = await send(`/${token}/encode?namespace=default`, { body, serverPort: portWithToken });
+  expect(encrypted).toContain(base64(Buffer.from('binary/encrypted')));
   expect(await send('/encode', { body })).toMatchObject({
     status: 403,
     body: expect.stringContaining('cke-client web-ui'),
@@ -136,20 +140,20 @@ test.each<[string, string, Record<string, string>, number]>([
   ['a caller with a wrong token is refused', '/0123456789abcdeX/decode', { origin: ui }, 403],
   ['another site is refused even with the token', `/${token}/decode`, { origin: 'https://evil.example.com' }, 403],
 ])('when a token is set, %s', async (_who, path, headers, status) => {
-  const answer = await send(path, { headers, at: portWithToken });
+  const answer = await send(path, { headers, serverPort: portWithToken });
   expect(answer.status).toBe(status);
   if (status === 403) expect(answer.body).toMatch(/temporal\.\w+/u);
 });
 
 describe('when login is required', () => {
   const inOneMinute = () => Date.now() + 60_000;
-  /** Requests decoding of an encrypted payload. Returns 'clear' if it comes back decrypted, otherwise the response body. */
+  /** Requests decoding of an encrypted payload. Returns 'decrypted' if it comes back decrypted, otherwise the response body. */
   const tryDecode = async (path: string, headers: Record<string, string>, serverPort = portWithLogin) => {
-    const clear = defaultPayloadConverter.toPayload('cp-1 is well') ?? {};
-    const body = JSON.stringify({ payloads: await codec.encode([clear]).then((all) => all.map(asJson)) });
-    const answer = await send(path, { body, headers, at: serverPort });
-    return answer.status === 200 && answer.body.includes(base64(clear.data ?? new Uint8Array()))
-      ? 'clear'
+    const plaintext = defaultPayloadConverter.toPayload('cp-1 is well') ?? {};
+    const body = JSON.stringify({ payloads: await codec.encode([plaintext]).then((all) => all.map(asJson)) });
+    const answer = await send(path, { body, headers, serverPort });
+    return answer.status === 200 && answer.body.includes(base64(plaintext.data ?? new Uint8Array()))
+      ? 'decrypted'
       : answer.body;
   };
   const cookieOf = ({ headers }: CodecResponse) => String(headers['set-cookie']).split(';')[0] ?? '';
@@ -158,21 +162,23 @@ describe('when login is required', () => {
     const loginHint = expect.stringContaining('open the link that this command prints: cke-client web-ui');
     expect(await tryDecode('/decode', {})).toEqual(loginHint);
     expect(await tryDecode('/decode', { origin: ui })).toEqual(loginHint);
-    const page = await send('/', { method: 'GET', at: portWithLogin });
+    const page = await send('/', { method: 'GET', serverPort: portWithLogin });
     expect(page).toMatchObject({ status: 403, body: loginHint });
   });
 
   test('the login link redirects to the Web UI and sets a cookie that allows decoding', async () => {
     const link = `/${makePass({ use: 'link', until: inOneMinute() }, key)}`;
-    const opened = await send(link, { method: 'GET', at: portWithLogin });
+    const opened = await send(link, { method: 'GET', serverPort: portWithLogin });
     expect(opened).toMatchObject({ status: 303, headers: { location: ui } });
     for (const cookie of opened.headers['set-cookie'] as string[])
       expect(cookie).toMatch(/; Path=\/(de|en)code; .*HttpOnly; SameSite=Strict$/u);
     const cookie = cookieOf(opened);
-    expect(await tryDecode('/decode?preserveStorageRefs=true', { origin: ui, cookie: `a=b; ${cookie}` })).toBe('clear');
+    expect(await tryDecode('/decode?preserveStorageRefs=true', { origin: ui, cookie: `a=b; ${cookie}` })).toBe(
+      'decrypted',
+    );
     // The cookie is also valid on another worker that has the same keys.
     expect(await tryDecode('/decode', { origin: ui, cookie }, await startServer({ login: true }, keyringOf()))).toBe(
-      'clear',
+      'decrypted',
     );
     expect(await tryDecode('/decode', { origin: 'http://127.0.0.1:9999', cookie })).toContain(
       'may not call the codec server',
@@ -180,7 +186,7 @@ describe('when login is required', () => {
   });
 
   test('the temporal CLI can use the login link as its codec endpoint', async () => {
-    expect(await tryDecode(`/${makePass({ use: 'link', until: inOneMinute() }, key)}/decode`, {})).toBe('clear');
+    expect(await tryDecode(`/${makePass({ use: 'link', until: inOneMinute() }, key)}/decode`, {})).toBe('decrypted');
   });
 
   test.each([
@@ -191,36 +197,36 @@ describe('when login is required', () => {
       () => makePass({ use: 'link', until: inOneMinute() }, { ...key, secret: keyOf('b').secret }),
     ],
     ['names an unknown key', () => makePass({ use: 'link', until: inOneMinute() }, keyOf('c'))],
-    ['contains a pass issued for a cookie', () => makePass({ use: 'cookie', until: inOneMinute() }, key)],
+    ['contains a token that was issued for a cookie', () => makePass({ use: 'cookie', until: inOneMinute() }, key)],
   ])('a link that %s is refused', async (_what, make) => {
-    expect((await send(`/${make()}`, { method: 'GET', at: portWithLogin })).status).toBe(403);
+    expect((await send(`/${make()}`, { method: 'GET', serverPort: portWithLogin })).status).toBe(403);
     expect(await tryDecode(`/${make()}/decode`, {})).toContain('cke-client web-ui');
   });
 
   test('a worker that missed a payload key rotation accepts a new link, and from then on refuses old cookies', async () => {
     const serverPort = await startServer({ login: true }, keyringOf('b'));
     const oldCookie = cookieOf(
-      await send(`/${makePass({ use: 'link', until: inOneMinute() }, key)}`, { method: 'GET', at: serverPort }),
+      await send(`/${makePass({ use: 'link', until: inOneMinute() }, key)}`, { method: 'GET', serverPort }),
     );
-    expect(await tryDecode('/decode', { cookie: oldCookie }, serverPort)).toBe('clear');
+    expect(await tryDecode('/decode', { cookie: oldCookie }, serverPort)).toBe('decrypted');
     const opened = await send(`/${makePass({ use: 'link', until: inOneMinute() }, keyOf('b'))}`, {
       method: 'GET',
-      at: serverPort,
+      serverPort,
     });
-    expect(await tryDecode('/decode', { cookie: cookieOf(opened) }, serverPort)).toBe('clear');
+    expect(await tryDecode('/decode', { cookie: cookieOf(opened) }, serverPort)).toBe('decrypted');
     expect(await tryDecode('/decode', { cookie: oldCookie }, serverPort)).toContain('cke-client web-ui');
   });
 
   test('a token in the settings still works', async () => {
     const serverPort = await startServer({ login: true, token });
-    expect(await tryDecode(`/${token}/decode`, { origin: ui }, serverPort)).toBe('clear');
+    expect(await tryDecode(`/${token}/decode`, { origin: ui }, serverPort)).toBe('decrypted');
     expect(await tryDecode('/decode', {}, serverPort)).toContain('cke-client web-ui');
   });
 });
 
 test('a request with an unknown Host header is refused, and the error names the setting', async () => {
   const serverPort = await startServer({ address: 'localhost:0' });
-  expect((await send('/decode', { at: serverPort, headers: { host: 'manager.example.com' } })).body).toContain(
+  expect((await send('/decode', { serverPort, headers: { host: 'manager.example.com' } })).body).toContain(
     'temporal.codec_server',
   );
 });
@@ -235,7 +241,7 @@ test.each([
   ['127.0.0.1', 'this machine'],
   ['::ffff:127.0.0.1', 'this machine'],
   ['192.0.2.7', 'another machine'],
-])('without a login, a request from %s counts as coming from %s', async (remoteAddress, where) => {
+])('when login is not required, a request from %s counts as coming from %s', async (remoteAddress, where) => {
   const request = { headers: { host: '127.0.0.1:9465' }, method: 'POST', url: '/decode', socket: { remoteAddress } };
   const refusal = await codecRefusal(request as unknown as IncomingMessage, { address: '0.0.0.0:9465' }, keyring);
   expect(refusal).toEqual(

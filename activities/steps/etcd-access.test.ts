@@ -21,29 +21,32 @@ const mayRemove = (etcd: ObservedEtcd) =>
     graceSeconds: 10,
   });
 
-/** Simulates a worker that starts at second 0 and checks `rule` at once. Returns the seconds waited and the verdict. */
+/** Simulates a Temporal worker that starts at second 0 and polls `rule` from then on. Returns the seconds waited and the verdict. */
 async function simulatePolling(rule: (etcd: ObservedEtcd) => Verdict, etcdAt: (second: number) => ObservedEtcd) {
   let now = 0;
   const syncTracker = createSyncTracker(() => now * 1000);
-  const seen = await pollUntilAllowed({
+  const lastObservation = await pollUntilAllowed({
     observe: async () => syncTracker.note('demo', etcdAt(now)) as ObservedEtcd,
     may: rule,
     pause: async (seconds) => {
       now += seconds;
     },
   });
-  return { after: now, verdict: rule(seen) };
+  return { waitedSeconds: now, verdict: rule(lastObservation) };
 }
 
-describe('a worker that has just started, and has no earlier observations, must change etcd’s membership', () => {
+describe('when a Temporal worker has just started, has no earlier observations, and must change etcd’s membership', () => {
   const three = etcdWith({ synced: 3 });
   const oneDown = etcdWith({ synced: 2, down: 1 });
 
   test('adding a member waits until the voters have been observed to be stable', async () =>
-    expect(await simulatePolling(mayAdd, () => three)).toEqual({ after: 10, verdict: { kind: 'allowed' } }));
+    expect(await simulatePolling(mayAdd, () => three)).toEqual({ waitedSeconds: 10, verdict: { kind: 'allowed' } }));
 
   test('a member that is down may be removed only after its grace period', async () =>
-    expect(await simulatePolling(mayRemove, () => oneDown)).toEqual({ after: 10, verdict: { kind: 'allowed' } }));
+    expect(await simulatePolling(mayRemove, () => oneDown)).toEqual({
+      waitedSeconds: 10,
+      verdict: { kind: 'allowed' },
+    }));
 
   test('the wait ends even if the rule never allows the change', async () =>
     expect(
@@ -51,7 +54,7 @@ describe('a worker that has just started, and has no earlier observations, must 
         () => refusedForNow('I-04', 'not yet'),
         () => three,
       ),
-    ).toMatchObject({ after: 19 }));
+    ).toMatchObject({ waitedSeconds: 19 }));
 
   test('a refusal that waiting cannot change is returned at once', async () =>
     expect(
@@ -59,7 +62,7 @@ describe('a worker that has just started, and has no earlier observations, must 
         () => refused('I-12', 'it is there already'),
         () => three,
       ),
-    ).toMatchObject({ after: 0, verdict: { rule: 'I-12' } }));
+    ).toMatchObject({ waitedSeconds: 0, verdict: { rule: 'I-12' } }));
 });
 
 describe('other members are slow to answer just when a member is about to be restarted', () => {
@@ -69,13 +72,13 @@ describe('other members are slow to answer just when a member is about to be res
 
   test('the restart waits until the slow members answer', async () =>
     expect(await simulatePolling(mayRestart, (second) => (second < 3 ? twoDown : three))).toEqual({
-      after: 3,
+      waitedSeconds: 3,
       verdict: { kind: 'allowed' },
     }));
 
   test('the restart is refused if the slow members never answer', async () =>
     expect(await simulatePolling(mayRestart, () => twoDown)).toMatchObject({
-      after: 19,
+      waitedSeconds: 19,
       verdict: { kind: 'refused', rule: 'I-03' },
     }));
 });

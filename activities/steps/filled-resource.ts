@@ -24,8 +24,8 @@ interface FillContext {
 }
 
 /**
- * Completes an object with data from Vault. A Secret gets its data, and a new certificate if it requests one. An object with webhooks gets
- * the CA bundle if it requests the bundle.
+ * Completes an object with data from Vault. A Secret gets its data, plus a new certificate if the Secret requests one. An object with
+ * webhooks gets the CA bundle if the object requests CA injection.
  * @throws CkeError with one of the Vault codes; VaultFailed means that the failure concerns only this object
  */
 export async function fillFromVault(

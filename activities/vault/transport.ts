@@ -48,9 +48,9 @@ const tooLong = () => new TransportFailure('waiting', 'answer too long');
 const staleConnectionCodes = new Set(['ECONNRESET', 'EPIPE']);
 
 /**
- * Creates an HTTPS client for node-vault. The built-in client of node-vault sends the token along when it follows a redirect, and has no
- * timeout. This client does not follow redirects, and ignores proxies and environment variables. It always verifies certificates, and
- * aborts a request at its deadline.
+ * Creates an HTTPS client for node-vault. It does not follow redirects, and ignores proxies and environment variables. It always verifies
+ * certificates, and aborts a request at its deadline. node-vault's built-in client is not used, because it sends the token to the target
+ * of a redirect and has no timeout.
  */
 export function createTransport({ tls: files, deadline, connectDeadline }: TransportOptions) {
   const tls = { rejectUnauthorized: true, minVersion: 'TLSv1.2', ...files } as const;
@@ -60,7 +60,7 @@ export function createTransport({ tls: files, deadline, connectDeadline }: Trans
     try {
       return await exchange(options, { agent: keepAliveAgent, deadline, connectDeadline });
     } catch (error) {
-      // The server had just closed the idle connection that this request reused. It never received the request, so a retry is safe.
+      // The server had just closed the idle connection that this request reused. The request never arrived, so a retry is safe.
       if (error instanceof StaleConnection)
         return await exchange(options, { agent: singleUseAgent, deadline, connectDeadline });
       throw error;

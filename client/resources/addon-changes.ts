@@ -24,7 +24,7 @@ export interface PreparedAddons {
 
 /**
  * Fetches the declared add-ons whose pinned version is not stored, and compares them with the stored objects. Changes nothing yet.
- * @throws CkeError InvalidRequest on a SHA-256 mismatch, or if an object already belongs to a user or to another add-on
+ * @throws CkeError InvalidRequest on a SHA-256 mismatch, or if an object is already defined by a user or by another add-on
  */
 export async function prepareAddons(session: Session, { name: cluster, addons }: Declaration): Promise<PreparedAddons> {
   const stored = await session.store().resources.definitions(cluster);

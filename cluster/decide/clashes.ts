@@ -18,7 +18,7 @@ export const disruptsControlPlane = (facts: Facts, step: Step): boolean => rankO
 
 const sortKey = (facts: Facts, step: Step): number => rankOf(facts, step) ?? Infinity;
 
-/** These steps cause no disruption, but count as disruptive here, because etcd tolerates only one change at a time (E-06). */
+/** Membership changes count as disruptive here, because etcd tolerates only one change at a time (E-06). */
 const membershipChanges: readonly Step['kind'][] = [
   'add-etcd-member',
   'settle-etcd-member',

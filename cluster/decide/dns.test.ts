@@ -14,12 +14,16 @@ const pod = (change: Partial<UnreadyPod> = {}): UnreadyPod => ({
   ...change,
 });
 
-function factsWith(dns: Partial<DnsHealth>, ready: 'true' | 'false' = 'true') {
+function factsWith(dns: Partial<DnsHealth>, nodesReady: 'true' | 'false' = 'true') {
   const facts = converged();
   const { kubernetes } = facts.observation;
   if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');
   kubernetes.dns = { cluster: serving, nodes: serving, ...dns };
-  kubernetes.nodes = kubernetes.nodes.map((node) => ({ ...node, ready, readyMessage: 'cni plugin not initialized' }));
+  kubernetes.nodes = kubernetes.nodes.map((node) => ({
+    ...node,
+    ready: nodesReady,
+    readyMessage: 'cni plugin not initialized',
+  }));
   return { facts, kubernetes };
 }
 
@@ -90,7 +94,7 @@ test.each<[string, Partial<UnreadyPod>, RegExp]>([
   expect(blockers[0]?.fix).toMatch(fix);
 });
 
-test('an outdated DNS Deployment is updated before a blocker is reported, and the forecast ends converged', () => {
+test('an outdated DNS Deployment is updated before a blocker is reported, and the forecast is that the cluster converges', () => {
   const { facts, kubernetes } = factsWith({ cluster: { ready: 0, wanted: 2, idle: pod() } });
   kubernetes.outdatedObjects = [{ key: 'Deployment/kube-system/cluster-dns', because: 'capabilities' }];
   expect(decide(facts)).toMatchObject({ steps: [{ kind: 'apply-objects' }], blockers: [] });

@@ -22,8 +22,8 @@ export interface Draft extends PredictionInput {
 const effects = { ...nodes, ...etcd, ...kubernetes };
 
 /**
- * Functions that apply the predicted result of a step to a draft. They are passed to step definitions as an argument, because
- * workflows import the step definitions and would otherwise load all of these functions too.
+ * Functions that apply the predicted result of a step to a draft. Step definitions receive them as an argument instead of importing
+ * them. Otherwise the workflows, which import the step definitions, would load all of these functions too.
  */
 export type Effects = typeof effects;
 
@@ -38,13 +38,13 @@ export function predict(step: Step, input: PredictionInput): Observation {
 
 /** Copies each record that the `Effects` functions write to. The copies are shallow. */
 function draftOf({ declaration, observation }: PredictionInput): Draft {
-  const { nodes: seen, kubernetes: api, records, departing } = observation;
+  const { nodes: observedNodes, kubernetes: api, records, departing } = observation;
   const nodeObjects = api.state === 'observed' ? api.nodes : [];
   return {
     declaration,
     observation: {
       ...observation,
-      nodes: { ...seen },
+      nodes: { ...observedNodes },
       ...(departing && { departing: { ...departing } }),
       kubernetes: { ...api },
       records: {

@@ -74,7 +74,7 @@ export function vaultEntryNameSchema() {
   });
 }
 
-/** An argv: a list of words without control characters. */
+/** Schema of a command line: a list of arguments without control characters. */
 export const argv = z
   .array(
     withRule(z.string(), (word) =>

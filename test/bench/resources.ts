@@ -17,7 +17,7 @@ export async function resources(site: BenchLab, rounds: number): Promise<Figure[
   const { code, stderr } = await site.lab.run('cke-client', argv);
   const applyMs = performance.now() - began;
   if (code !== 0) throw new LabError({ what: 'the objects were not applied', why: stderr, cure: argv.join(' ') });
-  for (let warm = 0; warm < 3; warm++) await site.reconcile();
+  for (let warmUp = 0; warmUp < 3; warmUp++) await site.reconcile();
   const durations: number[] = [];
   for (let round = 0; round < rounds; round++) durations.push(await site.reconcile());
   return [

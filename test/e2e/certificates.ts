@@ -16,7 +16,7 @@ export interface Pair {
   readonly keyMatches: boolean;
 }
 
-/** Every pair on a node, whether in adjacent .crt and .key files or inside a kubeconfig. */
+/** Every certificate and key pair on a node, whether in adjacent .crt and .key files or inside a kubeconfig. */
 export async function pairsOn(node: LabNode): Promise<Pair[]> {
   const files = await filesOn(node);
   return [...files].flatMap(([path, text]) => {
@@ -25,7 +25,7 @@ export async function pairsOn(node: LabNode): Promise<Pair[]> {
   });
 }
 
-/** The current files in the directories that components read, without the generations stored under `.sets`. */
+/** The files that components read, by path. Skips the `.sets` directories, which store the versions that the symlinks point to. */
 async function filesOn(node: LabNode): Promise<Map<string, string>> {
   const script =
     'find -L /etc/kubernetes /etc/etcd /etc/rivers -path \'*/.sets\' -prune -o -type f -print | while read -r file; do printf \'@@%s\\n\' "$file"; cat "$file"; echo; done';
@@ -60,7 +60,7 @@ function pair(certificate: string, key: string): PairDetails {
 /** Normalises a serial number, which different tools format differently. */
 export const canonicalSerial = (serial: string): string => serial.replaceAll(':', '').toLowerCase().replace(/^0+/u, '');
 
-/** Serial numbers of the certificates that Vault issued for the nodes. Those of the CAs, the worker and users are left out. */
+/** Serial numbers of the certificates that Vault issued for the nodes. Omits those of the CAs, the Temporal worker and users. */
 export async function serialsForNodes(): Promise<string[]> {
   const perAuthority = await Promise.all(authorities.map(issuedBy));
   return perAuthority.flat();

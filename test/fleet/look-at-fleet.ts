@@ -40,18 +40,18 @@ export function fleetFixture({ nodes, silent, closed, ...timing }: FleetOptions)
 
 export interface FleetObserver {
   look: () => Promise<Observation>;
-  /** Observes the fleet the way a worker does after an event, or in a later round of an operation. */
+  /** Observes the fleet as a Temporal worker does after an event or in a later round: unchanged nodes come from the cache. */
   lookAtChanged: () => Promise<Observation>;
   /** Observes all worker nodes as a single share (the part of a fleet that one Temporal worker observes). Returns their digests. */
   lookAtShare: () => Promise<string[]>;
   /** Observes the fleet after Temporal workers have observed their shares. Skips the nodes that `digests` confirm as unchanged. */
   lookAtUnconfirmed: (digests: string[]) => Promise<Observation>;
-  /** Follows the events of all nodes until `close`, as a worker does in parallel with its observations. */
+  /** Follows the Docker events of all nodes until `close` is called, as a Temporal worker does in parallel with its observations. */
   watch: () => void;
   close: () => void;
 }
 
-/** Observes and watches a fleet as a worker does. The nodes are reached over SSH; everything else is faked in memory. */
+/** Observes and watches a fleet as a Temporal worker does. The nodes are reached over SSH; everything else is faked in memory. */
 export function createFleetObserver(
   { declaration: declared, observation, fleet }: Facts & { fleet: HollowFleet },
   port: number,

@@ -85,7 +85,7 @@ const complaintOf = (call: Promise<unknown>) =>
 
 const bundleOf = (authority: Authority) => vault.authorityBundle({ cluster, authority });
 
-describe('importing a cluster from CKE', () => {
+describe('importing a cluster from the original CKE', () => {
   test('a file that is not a service account key is refused, and the error says where to find the key', async () => {
     const complaint = await complaintOf(importCluster(cluster, 'no key'));
     expect(complaint).toMatchObject({
@@ -115,7 +115,7 @@ describe('importing a cluster from CKE', () => {
     },
   );
 
-  test('Secrets are read with CKE’s keys, and written with the first of those keys', async () => {
+  test('Secrets are decrypted with CKE’s keys, and encrypted with the first of those keys', async () => {
     expect(await vault.firstCiphers({ cluster })).toEqual(originalCkeKeys.aescbc.map(({ name }) => `aescbc ${name}`));
     const { resources }: { resources: { providers: object[] }[] } = parse(
       await vault.encryptionConfiguration({ cluster }),

@@ -43,7 +43,7 @@ async function startFakeServer(handler: Handler) {
   });
   return {
     address: `https://127.0.0.1:${await listen(server)}`,
-    asked: requests,
+    requests,
     closeConnections: () => server.closeAllConnections(),
   };
 }
@@ -88,8 +88,8 @@ describe('redirects', () => {
       expect(code).toBe('VaultFailed');
       expect(message).toMatch(/redirects/);
     }
-    expect(redirecting.asked).toHaveLength(2);
-    expect(elsewhere.asked).toHaveLength(0);
+    expect(redirecting.requests).toHaveLength(2);
+    expect(elsewhere.requests).toHaveLength(0);
   });
 
   test('if a standby redirects, the next server in the list is tried', async () => {
@@ -97,7 +97,7 @@ describe('redirects', () => {
     const client = clientOf([standby.address, vault.address]);
     await client.read({ ...mountsRequest, token: vault.rootToken });
     await client.read({ ...mountsRequest, token: vault.rootToken });
-    expect(standby.asked).toHaveLength(1);
+    expect(standby.requests).toHaveLength(1);
   });
 });
 
@@ -121,9 +121,9 @@ describe('deadlines', () => {
     expect((await complaintOf(client.write({ path: 'auth/approle/login', body, shape }))).code).toBe(
       'VaultUnreachable',
     );
-    expect([silent.asked.length, next.asked.length]).toEqual([1, 0]);
+    expect([silent.requests.length, next.requests.length]).toEqual([1, 0]);
     await client.read({ ...mountsRequest, token });
-    expect([silent.asked.length, next.asked.length]).toEqual([2, 1]);
+    expect([silent.requests.length, next.requests.length]).toEqual([2, 1]);
   });
 
   test('a call times out if the server’s response never ends', async () => {
@@ -161,11 +161,11 @@ describe('several servers', () => {
     const down = `https://127.0.0.1:${await freePort()}`;
     const withoutActive = '{"errors":["local node not active but active cluster node not found"]}';
     const standby = await startFakeServer((_, response) => {
-      if (standby.asked.length < 4) response.writeHead(500).end(withoutActive);
+      if (standby.requests.length < 4) response.writeHead(500).end(withoutActive);
       else response.end('{}');
     });
     await clientOf([down, standby.address]).write({ path: 'auth/approle/login', body, shape });
-    expect(standby.asked).toHaveLength(4);
+    expect(standby.requests).toHaveLength(4);
   });
 
   test('if one server is down and the other is sealed, the error reports that Vault is sealed', async () => {
@@ -187,7 +187,7 @@ describe('several servers', () => {
     await client.read({ ...mountsRequest, token });
     closing.closeConnections();
     await client.write({ path: 'auth/approle/login', body, shape });
-    expect(closing.asked).toHaveLength(2);
+    expect(closing.requests).toHaveLength(2);
   });
 });
 
@@ -202,7 +202,7 @@ describe('trust', () => {
     expect(complaint.fix).toMatch(/vault.ca_file/);
   });
 
-  test('the error reports that the server certificate is for other names', async () => {
+  test('if the server certificate is for other host names, the error says so', async () => {
     const elsewhere = vault.address.replace('127.0.0.1', '127.0.0.2');
     const server = createHttpsServer(vault.tls, (_, response) => response.end('{}'));
     fakeServers.push(server);
@@ -230,9 +230,9 @@ describe('trust', () => {
     vi.stubEnv('VAULT_PREFIX', '/elsewhere');
     const fake = await startFakeServer((_, response) => response.end('{}'));
     await clientOf([fake.address]).write({ path: 'auth/approle/login', body, shape });
-    expect(fake.asked[0]?.url).toBe('/v1/auth/approle/login');
-    expect(fake.asked[0]?.headers).not.toHaveProperty('x-vault-token');
-    expect(fake.asked[0]?.headers).not.toHaveProperty('x-vault-namespace');
+    expect(fake.requests[0]?.url).toBe('/v1/auth/approle/login');
+    expect(fake.requests[0]?.headers).not.toHaveProperty('x-vault-token');
+    expect(fake.requests[0]?.headers).not.toHaveProperty('x-vault-namespace');
     expect(proxied).toEqual([]);
     expect(env['VAULT_TOKEN']).toBe('hvs.from-the-environment');
   });
@@ -252,7 +252,7 @@ describe('trust', () => {
     async (path) => {
       const fake = await startFakeServer((_, response) => response.end('{}'));
       expect((await complaintOf(clientOf([fake.address]).read({ path, token, shape }))).code).toBe('InvalidRequest');
-      expect(fake.asked).toHaveLength(0);
+      expect(fake.requests).toHaveLength(0);
     },
   );
 

@@ -4,7 +4,7 @@ import { run } from '../../lab/command.ts';
 import { repository } from '../../lab/state.ts';
 import type { ModuleName } from '../../lab/versions.ts';
 
-/** Unpacks Debian packages into a directory. They are not installed, because some of them would then start services. */
+/** Unpacks Debian packages into a directory. The packages are not installed, because installing some of them starts services. */
 export async function unpackPackages(directory: string, packages: readonly string[]): Promise<void> {
   mkdirSync(directory, { recursive: true });
   const script = 'apt-get download -qq "$@" && for package in *.deb; do dpkg -x "$package" .; done';

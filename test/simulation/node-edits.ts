@@ -5,7 +5,10 @@ import { spareControlPlane, spareWorker, type FleetShape } from './model/fleet.t
 import { pick } from './schedules.ts';
 
 interface NodesChange {
-  /** `no worker` removes one worker node. `swap` and `swap all` replace control planes; `grow` adds two, and `shrink` removes two. */
+  /**
+   * `another worker` adds a worker node, and `no worker` removes one. `swap` replaces one control plane, and `swap all` replaces all of
+   * them. `grow` adds two control planes, and `shrink` removes two.
+   */
   kind: 'another worker' | 'no worker' | 'swap' | 'swap all' | 'grow' | 'shrink';
   shape: FleetShape;
   declaration: Declaration;
@@ -45,7 +48,8 @@ function freeMachines(shape: FleetShape, declaration: Declaration): NodeDeclarat
     ...Array.from({ length: shape.spares }, (_, index) => spareWorker(declaration, shape, index)),
     ...initialNodes(shape, declaration),
   ].filter(
-    (spare, at, all) => !nodeNamed(declaration, spare.name) && all.findIndex(({ name }) => name === spare.name) === at,
+    (spare, index, all) =>
+      !nodeNamed(declaration, spare.name) && all.findIndex(({ name }) => name === spare.name) === index,
   );
 }
 
@@ -72,7 +76,7 @@ function replaceNodesEdit(removed: NodeDeclaration[], added: NodeDeclaration[]):
   };
 }
 
-/** An edit that changes roles: a worker and a control plane swap roles, or two nodes with the same role both take the other role. */
+/** A role change: a worker node and a control plane swap roles, or two nodes with the same role both take the other role. */
 export function roleChange(declaration: Declaration, choice: number): DeclarationEdit | undefined {
   const [masters, workerNodes] = [controlPlanes(declaration), workers(declaration)];
   const [master, worker] = [masters[choice % masters.length], workerNodes[choice % Math.max(1, workerNodes.length)]];

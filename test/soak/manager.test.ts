@@ -45,7 +45,7 @@ beforeAll(async () => {
 });
 afterAll(async () => stopDns?.());
 
-test(`for ${minutes} minutes operations survive restarts of each manager container and of the manager’s machine`, async () => {
+test(`for ${minutes} minutes, operations survive restarts of each manager container and of the manager’s machine`, async () => {
   const begun = Date.now();
   const services = (await manager.run('docker compose ps --services')).trim().split('\n');
   const api = retryingApiClient(controlPlanes, identity);
@@ -104,7 +104,7 @@ async function isConverged(revision: number): Promise<true | undefined> {
 
 const identity = async () => identityOf(await manager.run('cke-client kubeconfig'));
 
-/** Starts API and etcd clients, whose writes must not be lost. Their appends make values grow, so each turn uses new objects. */
+/** Starts API and etcd clients, whose writes must not be lost. The clients append to values, so each call uses new objects. */
 async function startWriting(name: string): Promise<Workload> {
   const { ca, cert, key } = await identity();
   const etcd = fromJson<{ ca: string; cert: string; key: string }>(await manager.run('cke-client etcd root-cert'));
@@ -113,7 +113,7 @@ async function startWriting(name: string): Promise<Workload> {
     kubernetes: { ca, certificate: cert, privateKey: key },
     etcd: { ca: etcd.ca, certificate: etcd.cert, privateKey: etcd.key },
     name,
-    // The manager and three control planes share the processors of this machine with the clients.
+    // Slow the clients down: they share this machine's CPUs with the manager and three control planes.
     pauseFactor: 5,
   });
 }

@@ -17,26 +17,40 @@ import type { EventProfile } from '../event-profiles.ts';
 import { modelCampaignActivities } from './activities.ts';
 import type { RotationScene } from './scene.ts';
 
-/**
- * `fleet`: an ordinary cluster event. `harm`: a fault. `rotate`: a rotation starts. `back`: a rotation is rolled back. `leave out`:
- * unreachable nodes are excluded from a key change. `key`: the encryption key changes. `provider`: the encryption provider changes.
- * `crash`: the Temporal worker dies. `sweep`: all certificates are renewed.
- */
-type RotationEventKind = 'fleet' | 'harm' | 'rotate' | 'back' | 'leave out' | 'key' | 'provider' | 'crash' | 'sweep';
+/** `ordinary` is a cluster event that is unrelated to rotations. In a `crash`, the Temporal worker dies. */
+type RotationEventKind =
+  | 'ordinary'
+  | 'fault'
+  | 'start rotation'
+  | 'roll back'
+  | 'exclude nodes'
+  | 'change encryption key'
+  | 'change encryption provider'
+  | 'crash'
+  | 'renew certificates';
 
-const rareKinds: RotationEventKind[] = ['harm', 'rotate', 'back', 'leave out', 'key', 'provider', 'crash', 'sweep'];
+const rareKinds: RotationEventKind[] = [
+  'fault',
+  'start rotation',
+  'roll back',
+  'exclude nodes',
+  'change encryption key',
+  'change encryption provider',
+  'crash',
+  'renew certificates',
+];
 
-/** Returns 48 event kinds to pick from: each rare kind once, the `stressed` kinds again to make them likelier, and otherwise `fleet`. */
+/** Returns 48 event kinds to pick from: each rare kind once, the `stressed` kinds again to make them likelier, the rest `ordinary`. */
 const eventMix = (stressed: RotationEventKind[]): RotationEventKind[] => {
   const special = [...rareKinds, ...stressed];
-  return [...special, ...Array.from({ length: 48 - special.length }, () => 'fleet' as const)];
+  return [...special, ...Array.from({ length: 48 - special.length }, () => 'ordinary' as const)];
 };
 
 const rotationEventMixes = [
-  eventMix(['harm', 'harm', 'harm']),
-  eventMix(['crash', 'crash', 'back', 'back']),
-  eventMix(['harm', 'crash', 'key', 'provider']),
-  eventMix(['back', 'sweep', 'rotate']),
+  eventMix(['fault', 'fault', 'fault']),
+  eventMix(['crash', 'crash', 'roll back', 'roll back']),
+  eventMix(['fault', 'crash', 'change encryption key', 'change encryption provider']),
+  eventMix(['roll back', 'renew certificates', 'start rotation']),
   eventMix([]),
 ];
 
@@ -86,31 +100,31 @@ export async function playRotationEvent(scene: RotationScene, shape: FleetShape,
   const choice = Math.floor(entry / 48);
   const { simulation, campaigns } = scene;
   switch (kind) {
-    case 'fleet':
+    case 'ordinary':
       return playEvent({ simulation, shape, profile: pick(rotationEventProfiles, scene.seed) }, choice);
     // Skip fault 7, which empties an etcd directory: nothing would converge without an operator. Other schedules cover that fault.
-    case 'harm':
+    case 'fault':
       return injectFault(simulation.world, choice % 8 === 7 ? choice - 1 : choice);
-    case 'rotate':
+    case 'start rotation':
       return void campaigns.start(pick(rotatables, choice));
-    case 'back':
-      return reverseRotation(scene);
-    case 'leave out':
+    case 'roll back':
+      return rollBackRotation(scene);
+    case 'exclude nodes':
       return approveExclusions(scene);
-    case 'key':
+    case 'change encryption key':
       return void campaigns.start('secrets');
-    case 'provider':
+    case 'change encryption provider':
       return declareProvider(scene, choice);
     case 'crash':
       campaigns.crash();
       return crash(simulation);
-    case 'sweep':
+    case 'renew certificates':
       return askForRenewal(scene);
   }
 }
 
-/** An operator reverses the rotation in progress. */
-function reverseRotation({ simulation, rotationState }: RotationScene): void {
+/** An operator rolls back the rotation in progress. */
+function rollBackRotation({ simulation, rotationState }: RotationScene): void {
   const { world } = simulation;
   const [open] = openRotations(newestDeclaration(world).trust);
   if (open === undefined) return;
