@@ -35,25 +35,25 @@ describe('how soon an alarm wakes the cluster workflow', () => {
   });
 
   test('a crash loop wakes the workflow less and less often', () => {
-    const tracker = newAlarms();
-    const woke = Array.from({ length: 40 }, () => crashWakesWorkflow(tracker, 1));
+    const alarms = newAlarms();
+    const woke = Array.from({ length: 40 }, () => crashWakesWorkflow(alarms, 1));
     expect(woke.slice(0, 4)).toEqual([true, true, true, true]);
     expect(woke.slice(4).filter(Boolean).length, 'wake-ups after 36 crashes in a minute').toBeLessThan(8);
   });
 
   test('after a crash loop and a healthy run, the next crash wakes the workflow at once', () => {
-    const tracker = newAlarms();
-    for (let crash = 0; crash < 10; crash += 1) crashWakesWorkflow(tracker, 1);
+    const alarms = newAlarms();
+    for (let crash = 0; crash < 10; crash += 1) crashWakesWorkflow(alarms, 1);
     vi.advanceTimersByTime(60_000);
-    expect(crashWakesWorkflow(tracker, 20)).toBe(true);
+    expect(crashWakesWorkflow(alarms, 20)).toBe(true);
   });
 
-  test('after a crash loop, the next alarm is still delayed if the component’s last start was not reported', () => {
-    const tracker = newAlarms();
-    for (let crash = 0; crash < 10; crash += 1) crashWakesWorkflow(tracker, 1);
+  test('after a crash loop and 20 quiet seconds, the next alarm is still delayed if no container start was recorded', () => {
+    const alarms = newAlarms();
+    for (let crash = 0; crash < 10; crash += 1) crashWakesWorkflow(alarms, 1);
     vi.advanceTimersByTime(20_000);
     const before = wakeReasons.length;
-    tracker.raise({ key, because: `${key} died` });
+    alarms.raise({ key, because: `${key} died` });
     vi.advanceTimersByTime(500);
     expect(wakeReasons).toHaveLength(before);
   });

@@ -33,7 +33,7 @@ afterEach(async () => {
 
 interface Scenario {
   /** How the node's sshd treats the login. */
-  manner?: LoginBehaviour;
+  loginBehaviour?: LoginBehaviour;
   /** The HTTP status. If it is omitted, nothing listens on the port. */
   status?: number;
   /** The certificate that the component serves: its node's or another node's. Omitted for a kubelet, whose health port uses HTTP. */
@@ -43,9 +43,9 @@ interface Scenario {
 /** Probes a fake component whose health port listens on the node's loopback interface, and returns the reported health. */
 async function healthOf(
   component: 'kubelet' | 'kube-scheduler',
-  { manner = 'accepts', status, certificate }: Scenario,
+  { loginBehaviour = 'accepts', status, certificate }: Scenario,
 ) {
-  const sshd = await startSshd(manner);
+  const sshd = await startSshd(loginBehaviour);
   const nodes = createNodes({
     privateKey: async () => newSshKey('test'),
     hostKeys: { get: async () => undefined, pin: async (_cluster, _address, line) => line },
@@ -75,7 +75,7 @@ test.each([
   ['is healthy', { status: 200 }, { state: 'healthy' }],
   ['is unhealthy', { status: 500 }, { state: 'unhealthy', because: '/healthz answers 500' }],
   ['does not listen yet', {}, { state: 'unhealthy', because: 'nothing listens on port 10248 yet' }],
-  ['can’t be probed because sshd forwards no ports', { manner: 'accepts, without ports' }, { state: 'healthy' }],
+  ['counts as healthy if sshd forwards no ports', { loginBehaviour: 'accepts, without ports' }, { state: 'healthy' }],
 ] as const)('a probe through the node’s loopback interface: the kubelet %s', async (_, input, expected) => {
   expect(await healthOf('kubelet', input)).toEqual(expected);
 });

@@ -22,15 +22,15 @@ const bootstrappedRecord: EtcdRecord = {
 let record: EtcdRecord;
 beforeEach(() => void (record = bootstrappedRecord));
 
-interface Scene {
+interface Scenario {
   etcd?: EtcdObservation;
   /** Nodes that still have their etcd data and a running etcd process. */
   intact?: string[];
-  /** Whether something writes to the database. */
+  /** Set if the etcd database file changes while it is copied. */
   writes?: 'yes';
 }
 
-function activitiesFor({ etcd = unobservableEtcd, intact = ['cp-1'], writes }: Scene = {}) {
+function activitiesFor({ etcd = unobservableEtcd, intact = ['cp-1'], writes }: Scenario = {}) {
   let statCalls = 0;
   const filesOf = (name: string) => ({
     directoryState: async () => (intact.includes(name) ? 'intact' : 'empty'),
@@ -120,11 +120,11 @@ describe('etcd is restored from the data of the surviving member', () => {
   });
 });
 
-test.each<[string, Scene, string]>([
+test.each<[string, Scenario, string]>([
   ['the quorum is alive', { etcd: observation.etcd, intact: ['cp-1', 'cp-2', 'cp-3'] }, '3 of 3 voters are in sync'],
   ['the chosen member has no data', { intact: [] }, 'cp-1 has no data'],
   ['the chosen member’s database changes during the copy', { writes: 'yes' }, 'changes while it is copied'],
-])('no restore is recorded if %s', async (_, scene, because) => {
-  await expect(activitiesFor(scene).beginRecovery(request)).rejects.toThrow(because);
+])('no restore is recorded if %s', async (_, scenario, because) => {
+  await expect(activitiesFor(scenario).beginRecovery(request)).rejects.toThrow(because);
   expect(record).toBe(bootstrappedRecord);
 });

@@ -24,24 +24,24 @@ export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): S
     const target = targetsOf(declaration).find(({ name }) => name === server);
     if (target === undefined) throw unknownServer(cluster, server);
     const keys = await vault.sshKeys({ cluster });
-    return { target, keys, door: nodes.authorizedKeys(declaration, target) };
+    return { target, keys, authorizedKeys: nodes.authorizedKeys(declaration, target) };
   };
   return {
     async serversOfSshKey({ cluster }) {
       const { declaration } = await declarations.get(cluster, 'latest');
-      const { own } = await vault.sshKeys({ cluster });
+      const { own: addressesWithOwnKey } = await vault.sshKeys({ cluster });
       const targets = targetsOf(declaration);
       return {
-        servers: targets.flatMap(({ name, address }) => (own.includes(address) ? [] : [name])),
-        own: targets.flatMap(({ name, address }) => (own.includes(address) ? [name] : [])),
+        servers: targets.flatMap(({ name, address }) => (addressesWithOwnKey.includes(address) ? [] : [name])),
+        own: targets.flatMap(({ name, address }) => (addressesWithOwnKey.includes(address) ? [name] : [])),
       };
     },
 
     async authoriseNextKey({ cluster, node }) {
-      const { target, keys, door } = await getServer(cluster, node);
+      const { target, keys, authorizedKeys } = await getServer(cluster, node);
       if (keys.next === undefined) return;
-      await door.add(authorizedKeyLineOf(keys.next, `cke-${cluster}`));
-      if ((await door.tryKey(keys.next)) === 'is refused')
+      await authorizedKeys.add(authorizedKeyLineOf(keys.next, `cke-${cluster}`));
+      if ((await authorizedKeys.tryKey(keys.next)) === 'is refused')
         throw authorizedKeysFileError(
           target,
           'the new key was added, but sshd still refuses it: sshd reads a different authorized keys file',
@@ -49,12 +49,12 @@ export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): S
     },
 
     async withdrawPreviousKey({ cluster, node }) {
-      const { target, keys, door } = await getServer(cluster, node);
+      const { target, keys, authorizedKeys } = await getServer(cluster, node);
       if (keys.previous === undefined) return;
-      if ((await door.tryKey(keys.current)) === 'is refused')
+      if ((await authorizedKeys.tryKey(keys.current)) === 'is refused')
         throw authorizedKeysFileError(target, 'sshd refuses the new key, so the old key was not removed');
-      await door.remove(authorizedKeyLineOf(keys.previous, `cke-${cluster}`));
-      if ((await door.tryKey(keys.previous)) === 'opens')
+      await authorizedKeys.remove(authorizedKeyLineOf(keys.previous, `cke-${cluster}`));
+      if ((await authorizedKeys.tryKey(keys.previous)) === 'opens')
         throw authorizedKeysFileError(
           target,
           'the old key was removed, but sshd still accepts it: sshd also reads another authorized keys file',
@@ -67,7 +67,7 @@ interface SshServer {
   target: NodeTarget;
   keys: SshKeys;
   /** Edits the server's authorized keys file, and tests whether sshd accepts a key. */
-  door: AuthorizedKeys;
+  authorizedKeys: AuthorizedKeys;
 }
 
 /** The SSH targets of all nodes and of the bastion. The bastion accepts the same SSH key as the nodes. */

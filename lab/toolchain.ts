@@ -13,20 +13,20 @@ import type { ModuleName, ToolName } from './versions.ts';
 export type Toolchain<T extends ToolName> = (name: T) => string;
 
 /**
- * Finds each program: on PATH at the pinned version, else in the cache, else built from its pinned Go module into the cache.
+ * Looks for the pinned version of each program on PATH, then in the cache. Builds missing programs from their Go modules into the cache.
  * Throws LabError when Go is missing or a build fails.
  */
 export async function resolveTools<T extends ToolName>(names: readonly T[], progress: Progress): Promise<Toolchain<T>> {
   const found = await findTools(names);
   const missing = [...new Set(names)].filter((name) => !found.has(name));
-  if (missing.length === 0) return (name) => found.get(name) ?? notBuilt(name);
+  if (missing.length === 0) return (name) => found.get(name) ?? throwVersionMismatch(name);
   await withLock(join(cacheDirectory(), 'build.lock'), progress, async () => {
     const builtMeanwhile = await findTools(missing);
     const stillMissing = missing.filter((name) => !builtMeanwhile.has(name));
     if (stillMissing.length > 0) await build(stillMissing, progress);
   });
   const all = await findTools(names);
-  return (name) => all.get(name) ?? notBuilt(name);
+  return (name) => all.get(name) ?? throwVersionMismatch(name);
 }
 
 async function findTools(names: readonly ToolName[]): Promise<ReadonlyMap<ToolName, string>> {
@@ -34,7 +34,7 @@ async function findTools(names: readonly ToolName[]): Promise<ReadonlyMap<ToolNa
   return new Map(found.flatMap(([name, path]) => (path === undefined ? [] : [[name, path] as const])));
 }
 
-function notBuilt(name: ToolName): never {
+function throwVersionMismatch(name: ToolName): never {
   throw new LabError({
     what: `${name} is not available at version ${modules[tools[name].module].version}`,
     why: `lab/toolchain/${tools[name].module}/go.mod pins another version`,
@@ -111,7 +111,7 @@ function batchesOf(names: readonly ToolName[]): Batch[] {
   return batches;
 }
 
-/** The linker's `-w` would discard the debug information anyway. */
+/** Tells the compiler to generate no debug information, which the linker's `-w` would discard anyway. */
 const noDebugInformation = '-gcflags=all=-dwarf=false';
 
 /**
@@ -124,7 +124,7 @@ const goGcEnvironment = { GOGC: '400', GOMEMLIMIT: '2GiB' };
 function goInvocationOf({ module, programs }: Batch) {
   const { stamp, tags } = modules[module];
   return {
-    settings: ['-trimpath', noDebugInformation, `-ldflags=${['-s', '-w', ...stamp].join(' ')}`, `-tags=${tags}`],
+    flags: ['-trimpath', noDebugInformation, `-ldflags=${['-s', '-w', ...stamp].join(' ')}`, `-tags=${tags}`],
     packages: [...programs.values()].map((name) => tools[name].package),
     options: {
       cwd: join(repository, 'lab', 'toolchain', module),
@@ -138,19 +138,19 @@ function goInvocationOf({ module, programs }: Batch) {
  * once.
  */
 async function stalePackages(go: string, batch: Batch): Promise<string[]> {
-  const { settings, packages, options } = goInvocationOf(batch);
+  const { flags, packages, options } = goInvocationOf(batch);
   const format = '{{if .Stale}}{{.ImportPath}} {{with .Module}}{{.Version}}{{end}}{{end}}';
-  const listed = await run(go, ['list', '-deps', '-f', format, ...settings, ...packages], options);
+  const listed = await run(go, ['list', '-deps', '-f', format, ...flags, ...packages], options);
   return listed.split('\n').filter((line) => line !== '');
 }
 
 async function buildBatch(go: string, batch: Batch, onPackage: () => void): Promise<void> {
-  const { settings, packages, options } = goInvocationOf(batch);
+  const { flags, packages, options } = goInvocationOf(batch);
   const bin = join(cacheDirectory(), 'bin');
   mkdirSync(bin, { recursive: true });
   const staging = freshPartialPath(join(bin, `.${batch.module}`));
   mkdirSync(staging);
-  await run(go, ['build', '-v', ...settings, '-o', `${staging}/`, ...packages], { ...options, onErrorLine: onPackage });
+  await run(go, ['build', '-v', ...flags, '-o', `${staging}/`, ...packages], { ...options, onErrorLine: onPackage });
   for (const [program, name] of batch.programs) {
     chmodSync(join(staging, program), 0o755);
     renameSync(join(staging, program), join(bin, name));

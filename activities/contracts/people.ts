@@ -1,8 +1,8 @@
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 
 /**
- * Activities that write records to the management etcd on behalf of logged-in people. People's own etcd users may not write these
- * records: a person could then forge the author's name, on which approvals rely.
+ * Activities that write records to the management etcd on behalf of a logged-in person. The person's own etcd user may not write these
+ * records. Otherwise the person could forge the author's name, on which approvals rely.
  */
 export interface PeopleActivities {
   setInventoryTemplate(input: { cluster: string; text: string; replaces: number; by: string }): Promise<void>;

@@ -18,7 +18,7 @@ const parallelRewrites = 8;
 const timeBudgetMilliseconds = 10_000;
 
 /**
- * Rewrites the Secrets that are not encrypted with the new key yet, starting after the etcd key `after`. The pass can be interrupted
+ * Rewrites the Secrets that are not encrypted with the new key yet, starting after the etcd key `after`. The work can be interrupted
  * anywhere, because the values in etcd show which Secrets are left. The content of Secrets is never kept: a value is read only to find out
  * which key encrypted it. An empty patch then makes the API server rewrite the Secret.
  * @throws CkeError KubernetesRefused with the Secret's name, EtcdUnavailable and others
@@ -41,7 +41,7 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
       ...(after !== undefined && { after }),
     };
     const { entries, left, more } = await etcd.page({ ...access, query });
-    if (entries.some(({ mark }) => mark === 'torn')) {
+    if (entries.some(({ mark }) => mark === 'mislabelled')) {
       await rotateTransitKeyAgain(ports, cluster);
       return { cluster, looked, rewritten };
     }
@@ -57,27 +57,27 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
 }
 
 /**
- * Classifies a stored Secret: `new` if `to` encrypted it, otherwise `old`. `torn` means that the Secret has the key id of the new transit
- * key version, although the old version wrapped its data key. See `rotateTransitKeyAgain`.
+ * Classifies a stored Secret: `new` if `to` encrypted it, otherwise `old`. `mislabelled` means that the Secret has the key id of the new
+ * transit key version, although the old version wrapped its data key. See `rotateTransitKeyAgain`.
  */
 const encryptionClassifierFor = (to: Cipher) => (value: Uint8Array) =>
-  hasStaleWrappedKey(to, value) ? 'torn' : isWrittenWith(to, value) ? 'new' : 'old';
+  hasStaleWrappedKey(to, value) ? 'mislabelled' : isWrittenWith(to, value) ? 'new' : 'old';
 
 /**
- * Returns a function that rewrites Secrets through the API servers, several at a time. If a Secret fails, the error names the Secret, and
+ * Returns a function that rewrites Secrets through the API servers, several at a time. If a rewrite fails, the error names the Secret, and
  * the retry repeats the whole page.
  */
 async function rewriter({ kubernetes, credentials }: KeyChangePorts, declaration: Declaration) {
   const servers = await serversOf(credentials, declaration);
   return async (keys: string[]): Promise<void> => {
     const queue = keys.map((key) => key.slice(secretsKeyPrefix.length).split('/'));
-    const runWorker = async () => {
+    const rewriteUntilQueueIsEmpty = async () => {
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
         const [namespace = '', name = ''] = next;
         await kubernetes.rewriteSecret({ ...servers, namespace, name });
       }
     };
-    await Promise.all(Array.from({ length: Math.min(parallelRewrites, queue.length) }, runWorker));
+    await Promise.all(Array.from({ length: Math.min(parallelRewrites, queue.length) }, rewriteUntilQueueIsEmpty));
   };
 }
 

@@ -20,7 +20,7 @@ export interface ShellResult {
 }
 
 /** Time limit for one command. It is long because package managers download packages, and wait for one another. */
-const commandMilliseconds = 20 * 60_000;
+const commandTimeoutMilliseconds = 20 * 60_000;
 
 /** Gives commands the same environment for every user and distribution: system programs are in PATH, and nothing prompts for input. */
 const environment = `export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C DEBIAN_FRONTEND=noninteractive
@@ -60,7 +60,7 @@ export async function openRootShell(options: SshLoginOptions): Promise<RootShell
           channel.on('close', () => resolve({ exitCode, output: Buffer.concat(chunks).toString() }));
         });
       });
-      return awaitWithTimeout(commandMilliseconds, Promise.race([result, broken])).catch((error: unknown) => {
+      return awaitWithTimeout(commandTimeoutMilliseconds, Promise.race([result, broken])).catch((error: unknown) => {
         throw unreachable(target, asError(error).message);
       });
     },

@@ -17,6 +17,7 @@ export async function openAndAwaitBanner(
 ): Promise<Duplex> {
   const stream = await open();
   if (await sendsDataWithin(stream, bannerWaitMilliseconds)) return stream;
+  // Send our version to prompt an answer. The login sends its own version, so it then needs a new stream.
   stream.write('SSH-2.0-cke\r\n');
   const hasAnswered = await sendsDataWithin(stream, deadlines.handshake);
   stream.destroy();

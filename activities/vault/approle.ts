@@ -8,14 +8,14 @@ import { clusterPolicy } from './policy.ts';
 import { secretIdSeconds } from './secret-id.ts';
 
 const ignoredAnswer = z.unknown();
-const roleAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
+const secretIdLookupAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
 const roleIdAnswer = z.object({ data: z.object({ role_id: z.string() }) });
 const secretIdAnswer = z.object({ data: z.object({ secret_id: z.string() }) });
 
 /** Creates or updates the cluster's policy and AppRole. Returns a description of each change. */
 export async function ensureAppRole(
   call: OperatorCall,
-  { namespace, ...bound }: LoginNetworks & { namespace: string },
+  { namespace, ...networks }: LoginNetworks & { namespace: string },
 ): Promise<string[]> {
   const name = identityName(call.cluster);
   return [
@@ -26,13 +26,13 @@ export async function ensureAppRole(
     })),
     ...(await ensureWritten(call, {
       path: `auth/approle/role/${name}`,
-      body: { ...appRoleSettings(name), ...appRoleCidrSettings(bound) },
+      body: { ...appRoleSettings(name), ...appRoleCidrSettings(networks) },
       what: `wrote the AppRole ${name}`,
     })),
   ];
 }
 
-/** The worker's tokens are renewed each hour, and replaced after a day, so that a copied token expires. */
+/** The Temporal worker's Vault tokens expire unless renewed within an hour. They last a day at most, so that a stolen token expires. */
 export const workerTokenSettings = {
   token_no_default_policy: true,
   token_period: 3600,
@@ -52,7 +52,7 @@ function appRoleSettings(policy: string) {
 }
 
 export interface LoginNetworks {
-  /** Networks (CIDRs) from which the manager may log in to Vault. An empty list leaves Vault's current setting unchanged. */
+  /** Networks (CIDRs) from which this program may log in to Vault. An empty list leaves Vault's current setting unchanged. */
   boundCidrs: readonly string[];
 }
 
@@ -69,7 +69,7 @@ function appRoleCidrSettings({ boundCidrs }: LoginNetworks) {
 const authMethodsAnswer = z.object({ data: z.object({ 'approle/': z.object({ accessor: z.string() }) }) });
 
 /**
- * Unlocks the AppRole, which Vault locks after repeated failed logins. Does nothing if the token may not unlock it; the operator
+ * Unlocks the AppRole, which Vault locks after repeated failed logins. Does nothing if the token lacks the permission; the operator
  * then has to wait 15 minutes for the lock to expire.
  */
 export async function unlockAppRole({ client, token }: OperatorCall, roleId: string): Promise<void> {
@@ -87,18 +87,18 @@ export interface AppRoleAccess {
   secretId: 'kept' | 'new';
 }
 
-/** Returns credentials for the cluster's AppRole. Reuses `present` if Vault still accepts it, and otherwise creates a new secret-id. */
+/** Returns credentials for the cluster's AppRole. Reuses `existing` if Vault still accepts it, and otherwise creates a new secret-id. */
 export async function ensureCredentials(
   { client, token, cluster }: OperatorCall,
-  present: AppRoleCredentials | undefined,
+  existing: AppRoleCredentials | undefined,
 ): Promise<AppRoleAccess> {
   const rolePath = `auth/approle/role/${identityName(cluster)}`;
   const roleId = (await client.read({ path: `${rolePath}/role-id`, token, shape: roleIdAnswer }))?.data.role_id ?? '';
-  if (present?.roleId === roleId) {
+  if (existing?.roleId === roleId) {
     // Vault answers 204 without a body for an unknown secret-id.
-    const body = { secret_id: present.secretId };
+    const body = { secret_id: existing.secretId };
     const found = await client.write({ path: `${rolePath}/secret-id/lookup`, token, body, shape: ignoredAnswer });
-    if (roleAnswer.safeParse(found).success) return { credentials: present, secretId: 'kept' };
+    if (secretIdLookupAnswer.safeParse(found).success) return { credentials: existing, secretId: 'kept' };
   }
   const answer = await client.write({ path: `${rolePath}/secret-id`, token, body: {}, shape: secretIdAnswer });
   return { credentials: { roleId, secretId: answer.data.secret_id }, secretId: 'new' };

@@ -13,8 +13,9 @@ export interface SignRequest {
   cluster: string;
   /** The approved request, already checked against its signer's rules. */
   request: SigningRequest;
-  /** PEM of the PKCS #10 request, and its public key. */
+  /** The PKCS #10 request, as PEM. */
   csr: string;
+  /** The public key in `csr`. */
   publicKey: KeyObject;
   /** The certificate's lifetime. */
   seconds: number;
@@ -27,8 +28,8 @@ const signResponse = z.object({ data: z.object({ certificate: z.string() }) });
 /**
  * Signs a CertificateSigningRequest with the cluster's Kubernetes CA, and returns the certificate as PEM. Only the names are taken from
  * the request; everything else comes from a PKI role. A request therefore can't add other extensions or obtain a CA certificate.
- * @throws CkeError VaultFailed (not retried) when Vault refuses to sign this request, VaultDenied when an older release wrote the
- * worker's policy, or another Vault error code
+ * @throws CkeError VaultFailed (not retried) when Vault refuses to sign this request, VaultDenied when the Temporal worker's Vault policy
+ * comes from an older release and does not allow signing, or another Vault error code
  */
 export function createSign({ client, withToken }: { client: VaultClient; withToken: WithToken }) {
   return async (signRequest: SignRequest): Promise<string> => {
@@ -46,7 +47,7 @@ async function sign({ client, token, signRequest }: { client: VaultClient; token
   const adminGroup = request.organizations.find(containsAdminGroupName);
   if (adminGroup !== undefined) throw administratorGroupRefused(adminGroup);
   const groupWithComma = request.organizations.find((name) => name.includes(','));
-  if (groupWithComma !== undefined) throw unusableGroup(groupWithComma);
+  if (groupWithComma !== undefined) throw groupWithCommaRefused(groupWithComma);
   const mount = authorityMount(cluster, 'kubernetes');
   const role = roleParameters(signRequest);
   const name = `${signingRolePrefix}${createHash('sha256').update(canonicalJson(role)).digest('hex').slice(0, 16)}`;
@@ -127,7 +128,7 @@ function administratorGroupRefused(group: string): CkeError {
   });
 }
 
-function unusableGroup(name: string): CkeError {
+function groupWithCommaRefused(name: string): CkeError {
   return new CkeError({
     code: 'VaultFailed',
     message: 'Vault issues no certificate for a group whose name has a comma',

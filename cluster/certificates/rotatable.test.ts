@@ -15,14 +15,14 @@ function refusal(target: Rotatable, encryption: string): CkeError['complaint'] |
   }
 }
 
-test.each(rotatables)('with the provider kms, %s may be rotated', (of) => {
-  expect(refusal(of, vaultKmsEncryption)).toBeUndefined();
+test.each(rotatables)('with the provider kms, %s may be rotated', (target) => {
+  expect(refusal(target, vaultKmsEncryption)).toBeUndefined();
 });
 
 test.each(['', '{provider: secretbox}', '{provider: none}'])(
   'with secrets_encryption %j, everything except the KMS plugin’s CA may be rotated',
   (encryption) => {
-    expect(rotatables.filter((of) => refusal(of, encryption) !== undefined)).toEqual(['vault-kms']);
+    expect(rotatables.filter((target) => refusal(target, encryption) !== undefined)).toEqual(['vault-kms']);
   },
 );
 

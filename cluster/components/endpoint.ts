@@ -8,7 +8,7 @@ export function anyAddress(address: string): string {
   return address.includes(':') ? '::' : '0.0.0.0';
 }
 
-/** The ports of the components, which are the same as in CKE. rivers and etcd-rivers listen only on 127.0.0.1. */
+/** The ports of the components, which are the same as in Cybozu's CKE. rivers and etcd-rivers listen only on 127.0.0.1. */
 export const ports = {
   rivers: 16443,
   etcdRivers: 12379,

@@ -11,8 +11,8 @@ const declared = nodes(
 const kubelet = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration';
 const proxy = 'apiVersion: kubeproxy.config.k8s.io/v1alpha1, kind: KubeProxyConfiguration';
 
-/** Returns a component's spec as JSON, both for a node in the pool (`member`) and for a node outside it (`plain`). */
-function specs(component: Component, settings: string): { plain: string; member: string } {
+/** Returns a component's spec as JSON, both for a node in the pool and for a node outside it. */
+function specs(component: Component, settings: string): { outsidePool: string; inPool: string } {
   const key = component === 'kubelet' ? 'kubelet' : 'kube-proxy';
   const pools = `pools: [{name: gpu, ${key}: {${settings}}}]`;
   const declaration = accepted(document({ ...declared, pools }));
@@ -21,7 +21,7 @@ function specs(component: Component, settings: string): { plain: string; member:
     if (node === undefined) throw new Error(`no ${name}`);
     return JSON.stringify(componentSpec({ declaration, node, component }));
   };
-  return { plain: specOn('plain'), member: specOn('member') };
+  return { outsidePool: specOn('plain'), inPool: specOn('member') };
 }
 
 describe('a pool’s setting reaches the containers or files of that pool’s nodes only', () => {
@@ -38,14 +38,14 @@ describe('a pool’s setting reaches the containers or files of that pool’s no
     ['kube-proxy', 'extra_binds: [{source: /gpu, destination: /opt/gpu}]', /"source":"\/gpu"/],
     ['kube-proxy', `config: {${proxy}, mode: nftables}`, /mode: nftables/],
   ])('%s: %s', (component, settings, pattern) => {
-    const { plain, member } = specs(component, settings);
-    expect(member).toMatch(pattern);
-    expect(plain).not.toMatch(pattern);
+    const { outsidePool, inPool } = specs(component, settings);
+    expect(inPool).toMatch(pattern);
+    expect(outsidePool).not.toMatch(pattern);
   });
 
-  test('a pool cannot override forced values', () => {
-    const { member } = specs('kubelet', `config: {${kubelet}, tlsCertFile: /mine, readOnlyPort: 10255}`);
-    expect(member).toMatch(/tlsCertFile: \/etc\/kubernetes\/pki\/kubelet.crt/);
-    expect(member).toMatch(/readOnlyPort: 10255/);
+  test('a pool can override a default (readOnlyPort), but not a value that this program enforces (tlsCertFile)', () => {
+    const { inPool } = specs('kubelet', `config: {${kubelet}, tlsCertFile: /mine, readOnlyPort: 10255}`);
+    expect(inPool).toMatch(/tlsCertFile: \/etc\/kubernetes\/pki\/kubelet.crt/);
+    expect(inPool).toMatch(/readOnlyPort: 10255/);
   });
 });

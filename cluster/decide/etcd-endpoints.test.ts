@@ -6,8 +6,7 @@ import { converged } from './testing/fleet.ts';
 const [one, two, three, foreignAddress] = ['10.0.0.11', '10.0.0.12', '10.0.0.13', '10.0.0.21'];
 
 interface Case {
-  /** The title of the test. */
-  words: string;
+  title: string;
   /** Overrides by node name. By default the three members are voters and in sync. */
   members?: Record<string, Partial<EtcdMember>>;
   before: { ready: string[]; notReady: string[] };
@@ -19,61 +18,61 @@ interface Case {
 
 const cases: Case[] = [
   {
-    words: 'nothing changes when all members are in sync and listed',
+    title: 'nothing changes when all members are in sync and listed',
     before: { ready: [three, one, two], notReady: [] },
   },
   {
-    words: 'all members are added if the EndpointSlice is new or was deleted',
+    title: 'all members are added if the EndpointSlice is new or was deleted',
     before: { ready: [], notReady: [] },
     after: { ready: [one, two, three], notReady: [] },
   },
   {
-    words: 'a member that is out of sync is marked not ready',
+    title: 'a member that is out of sync is marked not ready',
     members: { 'cp-2': { sync: 'unsynced' } },
     before: { ready: [one, two, three], notReady: [] },
     after: { ready: [one, three], notReady: [two] },
   },
   {
-    words: 'a member that is back in sync is marked ready',
+    title: 'a member that is back in sync is marked ready',
     before: { ready: [one, three], notReady: [two] },
     after: { ready: [one, two, three], notReady: [] },
   },
   {
-    words: 'a member that can’t be observed is marked not ready while the others answer',
+    title: 'a member that can’t be observed is marked not ready while the others answer',
     members: { 'cp-2': { sync: 'unknown' } },
     before: { ready: [one, two, three], notReady: [] },
     after: { ready: [one, three], notReady: [two] },
   },
   {
-    words: 'a learner is marked not ready',
+    title: 'a learner is marked not ready',
     members: { 'cp-3': { role: 'learner' } },
     before: { ready: [one, two], notReady: [] },
     after: { ready: [one, two], notReady: [three] },
   },
   {
-    words: 'an address that somebody else added is removed',
+    title: 'an address that somebody else added is removed',
     before: { ready: [one, two, three, foreignAddress], notReady: [] },
     after: { ready: [one, two, three], notReady: [] },
   },
   {
-    words: 'a leaving member is marked as draining',
+    title: 'a leaving member is marked as draining',
     leaving: ['cp-2'],
     before: { ready: [one, two, three], notReady: [] },
     after: { ready: [one, three], notReady: [two], draining: [two] },
   },
   {
-    words: 'leaving members stay ready if they are the majority, because they are still needed',
+    title: 'leaving members stay ready if they are the majority, because they are still needed',
     leaving: ['cp-2', 'cp-3'],
     before: { ready: [one, two, three], notReady: [] },
   },
   {
-    words: 'nothing changes when no member is in sync, because there is no better address',
+    title: 'nothing changes when no member is in sync, because there is no better address',
     members: { 'cp-1': { sync: 'unsynced' }, 'cp-2': { sync: 'unsynced' }, 'cp-3': { sync: 'unsynced' } },
     before: { ready: [one, two, three], notReady: [] },
   },
 ];
 
-test.each(cases)('addresses of cke-etcd: $words', ({ members = {}, before, after, leaving = [] }) => {
+test.each(cases)('addresses of cke-etcd: $title', ({ members = {}, before, after, leaving = [] }) => {
   const facts = converged();
   for (const node of facts.declaration.nodes) if (leaving.includes(node.name)) node.control_plane = false;
   const { etcd, kubernetes } = facts.observation;

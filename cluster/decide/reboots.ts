@@ -18,7 +18,7 @@ import { conditionOf } from './placement.ts';
 import { secondsBetween } from './seconds-between.ts';
 import { withoutSetAside } from './set-aside.ts';
 
-/** Seconds between two checks of whether a rebooted machine is back. `absent` applies once the machine is overdue. */
+/** Seconds between two checks of whether a rebooted machine is back. `absent` applies once the reboot has exceeded its timeout. */
 const checkIntervalSeconds = { rebooting: 5, absent: 60 };
 
 export interface WantedReboot {
@@ -41,8 +41,8 @@ export function reboots(facts: Facts, otherSteps: Step[]): Contribution & { note
   });
   if (requests.length === 0) return { ...nothing, notes: [] };
   const blockedReason = whyNoRebootMayBegin(facts, runnableSteps(facts, otherSteps));
-  // A queued node can't be drained while it is paused, its drain is set aside, or an approval is missing. Later reboots skip ahead of it.
-  // The node still gets a drain step, so that decide() requests any missing approval. decide() then drops the step.
+  // A queued node can't be drained while it is paused, its drain is set aside, or an approval is missing. Later reboots go first.
+  // Such a node still gets a drain step, so that decide() requests any missing approval. decide() then drops the step.
   const undrainable = new Set(blockedReason === undefined ? undrainableNodes(facts, requests) : []);
   const eligible = requests.filter(({ name }) => !undrainable.has(name));
   const next = blockedReason === undefined ? nextReboots(facts, eligible) : { names: [], because: blockedReason };
@@ -53,7 +53,7 @@ export function reboots(facts: Facts, otherSteps: Step[]): Contribution & { note
     if (stage === 'draining') return continueRebootDrain(facts, one, blockedReason);
     if (stage === 'rebooting' || stage === 'absent') return awaitRebootedNode(facts, { ...one, stage });
     if (stage === 'postponed') return { notes: [`the reboot of ${name} is postponed: ${record.postponed?.because}`] };
-    return next.names.includes(name) || undrainable.has(name) ? { steps: [firstDrain(one)] } : {};
+    return next.names.includes(name) || undrainable.has(name) ? { steps: [firstDrainStep(one)] } : {};
   });
   const laterCount = eligible.filter(({ name, stage }) => stage === 'queued' && !next.names.includes(name)).length;
   const note = `${laterCount === 1 ? '1 node is' : `${laterCount} nodes are`} to be rebooted later: ${next.because}`;
@@ -73,11 +73,11 @@ const runnableSteps = (facts: Facts, steps: Step[]): Step[] =>
 /** Queued nodes whose drain can't begin now. */
 function undrainableNodes(facts: Facts, requests: WantedReboot[]): string[] {
   const queued = requests.filter(({ stage }) => stage === 'queued');
-  const drainable = new Set(runnableSteps(facts, queued.map(firstDrain)).flatMap(nodesOf));
+  const drainable = new Set(runnableSteps(facts, queued.map(firstDrainStep)).flatMap(nodesOf));
   return queued.map(({ name }) => name).filter((name) => !drainable.has(name));
 }
 
-const firstDrain = ({ name, record }: WantedReboot): Step => drainStep(name, `${record.by} wants it rebooted`);
+const firstDrainStep = ({ name, record }: WantedReboot): Step => drainStep(name, `${record.by} wants it rebooted`);
 
 const drainStep = (node: string, because: string): Step => ({
   kind: 'drain-node',

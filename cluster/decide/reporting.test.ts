@@ -19,8 +19,8 @@ describe('is everything as declared?', () => {
     expect(decide(converged())).toMatchObject({ phase: 'converged', steps: [], blockers: [], waits: [] });
   });
 
-  test.each<[question: string, change: Change]>([
-    ['a worker is off', unreachable('worker-1')],
+  test.each<[situation: string, change: Change]>([
+    ['a worker node is off', unreachable('worker-1')],
     ['a control plane is off', unreachable('cp-1')],
     ['the health of a kubelet is unknown', unknownHealth('kubelet', 'worker-1')],
     [
@@ -50,7 +50,7 @@ describe('is everything as declared?', () => {
     ],
     ['a step failed', setAsideStep('update-node-attributes', 'worker-1', undefined, 'KubernetesRefused')],
     [
-      'a member has raised an alarm',
+      'an etcd member has raised an alarm',
       (facts) => {
         if (facts.observation.etcd.state === 'observed') facts.observation.etcd.members[0]?.alarms.push('NOSPACE');
         return facts;
@@ -63,7 +63,7 @@ describe('is everything as declared?', () => {
         return facts;
       },
     ],
-  ])('%s: the cluster is not reported as converged', (_question, change) => {
+  ])('%s: the cluster is not reported as converged', (_situation, change) => {
     const plan = decide(change(converged()));
     expect(plan.phase).not.toBe('converged');
     expect(plan.blockers.length + plan.waits.length).toBeGreaterThan(0);
@@ -99,7 +99,7 @@ describe('what an operator reads', () => {
     ]);
   });
 
-  test('a step that failed on one node continues on the other nodes', () => {
+  test('a step that failed on one node still runs on the other nodes', () => {
     const facts = all(
       missingContainer('kube-proxy', 'worker-1', 'worker-2'),
       setAsideStep('run-component', 'worker-1', 'kube-proxy'),
@@ -157,7 +157,7 @@ describe('nodes in Kubernetes', () => {
       'failed to initialize CSINode: csinodes "worker-1" is forbidden',
       [],
     ],
-  ] as const)('a kubelet failed to prepare its CSINode, %s', (_, upSeconds, readyMessage, wanted) => {
+  ] as const)('a kubelet failed to initialize its CSINode %s', (_, upSeconds, readyMessage, wanted) => {
     const facts = patchContainers('kubelet', ['worker-1'], { upSeconds })(converged());
     Object.assign(nodeObject(facts, 'worker-1'), { ready: 'false', readyMessage });
     expect(steps(facts)).toEqual(wanted);
@@ -167,7 +167,7 @@ describe('nodes in Kubernetes', () => {
     [20, ['run kubelet on worker-1 (restart)']],
     [45, []],
   ])(
-    'a kubelet that failed to prepare its CSINode is restarted only once, soon after its node turns not Ready (%i s ago)',
+    'a kubelet that failed to initialize its CSINode is restarted only if its node has just become not Ready (not Ready for %i s)',
     (seconds, wanted) => {
       const facts = patchContainers('kubelet', ['worker-1'], { upSeconds: 40 })(converged());
       const readySince = new Date(Date.parse(facts.observation.at) - seconds * 1000).toISOString();

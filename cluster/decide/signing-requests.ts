@@ -6,7 +6,7 @@ const maxRequestsPerStep = 100;
 
 /**
  * Signs approved CertificateSigningRequests. kube-controller-manager can't sign them, because the CA's key is in Vault. If the declaration
- * gives kube-controller-manager a separate CA for a signer, this rule leaves that signer's requests to kube-controller-manager.
+ * gives kube-controller-manager a separate CA for a signerName, this rule skips the requests with that signerName.
  */
 export const signingRequests: PhaseRule = ({ declaration, observation: { kubernetes } }) => {
   if (kubernetes.state !== 'observed') return nothing;

@@ -57,8 +57,8 @@ export const reconcileSchema = strict({
 });
 
 /**
- * The longest lifetime is ten years, as in CKE. The shortest is 72 seconds, enough to renew all certificates one after the other. Such a
- * short lifetime is for tests, and causes a warning.
+ * The longest lifetime is ten years, as in Cybozu's CKE. The shortest is 72 seconds, enough to renew all certificates one after the other.
+ * Such a short lifetime is for tests, and causes a warning.
  */
 export const certificatesSchema = withPathRule(
   strict({
@@ -105,7 +105,7 @@ export const caRotationSchema = strict({
     ),
 });
 
-/** A truncated CA would make the KMS plugin crash on every control plane, with a cryptic message. */
+/** A truncated CA certificate would make the KMS plugin crash on every control plane, with a cryptic message. */
 function certificatesFinding(text: string): Finding | undefined {
   const beginLines = text.match(/-----BEGIN CERTIFICATE-----/g) ?? [];
   const certificates = text.match(/-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----/g) ?? [];
@@ -179,10 +179,11 @@ export const etcdBackupSchema = withPathRule(
       .exactOptional()
       .describe('S3 bucket.'),
   }),
-  ({ directory, s3 }) => ((directory === undefined) === (s3 === undefined) ? [{ at: [], finding: oneTarget }] : []),
+  ({ directory, s3 }) =>
+    (directory === undefined) === (s3 === undefined) ? [{ at: [], finding: needsExactlyOneDestination }] : [],
 );
 
-const oneTarget: Finding = {
+const needsExactlyOneDestination: Finding = {
   code: 'one-of',
   want: 'either directory or s3',
   hint: 'declare exactly one destination for the snapshots',
@@ -262,7 +263,7 @@ export const notificationsSchema = strict({
             .describe('Events that are sent to this webhook.'),
         }),
         ({ url, url_secret }) =>
-          (url === undefined) === (url_secret === undefined) ? [{ at: [], finding: oneUrl }] : [],
+          (url === undefined) === (url_secret === undefined) ? [{ at: [], finding: needsExactlyOneUrl }] : [],
       ),
     )
     .max(20)
@@ -270,7 +271,7 @@ export const notificationsSchema = strict({
     .describe('Webhooks, each with the events that it gets.'),
 });
 
-const oneUrl: Finding = {
+const needsExactlyOneUrl: Finding = {
   code: 'one-of',
   want: 'either url or url_secret',
   hint: 'if the URL contains a token, store it in Vault and use url_secret',

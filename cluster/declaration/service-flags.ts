@@ -5,7 +5,7 @@ import { ownEntry } from './mapping.ts';
  */
 export type ServiceName = keyof typeof managed;
 
-/** Flags that this program sets itself, by component. A user's value would contradict ours (D-11). */
+/** Flags that this program sets itself, by component. A user's value would contradict ours (rule D-11 in docs/rules.md). */
 const managed = {
   etcd: [
     'name',
@@ -157,7 +157,7 @@ const repeatable = new Set([
   'disable-admission-plugins',
 ]);
 
-/** Flags of the original CKE's rivers. This program runs HAProxy as rivers, and translates these flags into HAProxy settings. */
+/** Flags of rivers in Cybozu's CKE. This program runs HAProxy as rivers, and translates these flags into HAProxy settings. */
 export const riversFlags = ['check-interval', 'dial-timeout', 'dial-keep-alive', 'shutdown-timeout'];
 
 export type FlagRestriction = 'free' | 'managed' | 'forbidden';

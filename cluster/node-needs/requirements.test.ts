@@ -39,7 +39,7 @@ test('a firewall must let this program reach the components’ health ports', ()
 
 test.each([
   ['a node whose cni_conf_file uses the bridge plugin', 2, true, true],
-  ['a node whose network is an add-on, such as Flannel', 1, false, true],
+  ['a node whose pod network comes from an add-on, such as Flannel', 1, false, true],
 ])(
   'br_netfilter for %s: does "apply" require it, and does "nodes prepare" load it?',
   (_which, index, applyRequiresIt, prepareLoadsIt) => {

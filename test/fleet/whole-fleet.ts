@@ -1,7 +1,7 @@
 /**
- * The process that simulates a whole fleet. cp-1 runs a real etcd and a real API server, with the arguments and files that the program
- * sent. All other containers are faked in memory, and fake kubelets register their nodes. Needs its own network namespace, in which all
- * fleet addresses are local. Started by `openFleetSite`.
+ * The process that simulates a whole fleet. cp-1 runs a real etcd and a real API server, with the arguments and files that the
+ * Temporal worker sent. All other containers are faked in memory, and fake kubelets register their nodes. The process needs its own
+ * network namespace, in which all fleet addresses are local. Started by `openFleetSite`.
  */
 import { createServer as createHttpServer } from 'node:http';
 import { createServer, type Socket } from 'node:net';

@@ -130,13 +130,13 @@ describe('a container', () => {
   });
 });
 
-describe('a Docker call that arrives late', () => {
+describe('a delayed or repeated Docker call', () => {
   test('creates nothing if the name is taken, and returns the id of the existing container', async () => {
     const id = await run();
     expect(await docker.create({ name: 'rivers', spec, labels })).toEqual({ outcome: 'exists', id });
   });
 
-  test('does no harm by starting a running container or stopping a stopped container', async () => {
+  test('changes nothing if it starts a running container or stops a stopped container', async () => {
     const id = await run();
     expect(await docker.start(id)).toBe('already-running');
     await docker.stop(id, 1);

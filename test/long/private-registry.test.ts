@@ -65,7 +65,7 @@ describe('images come from a registry that requires a login', () => {
 
   test('with the right login every node pulls the image, and the password is in Vault but not in the management etcd', async () => {
     await storeLogin(registry.login);
-    // Docker gets the login with each pull. A kubelet gets it only when recreated, so rotate the kubelets' certificates.
+    // Docker gets the login with each pull. A kubelet gets it only when recreated, and rotating its certificate recreates the kubelet.
     await run('cke-client', 'certificates', 'rotate', '--kind', 'kubelet', '--cluster', cluster);
     const { stdout } = await cke('reconcile', '--wait', '--cluster', cluster, '--output', 'json');
     expect(JSON.parse(stdout)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });

@@ -16,7 +16,7 @@ const template = (app: string) => `
   template: {metadata: {labels: {app: ${app}}}, spec: {terminationGracePeriodSeconds: 1, containers: [{name: a, image: 'cke.lab/echo:1'}]}}`;
 
 /** A Deployment whose budget allows one unavailable pod, a StatefulSet, a DaemonSet, and a Job that fails if its pod is interrupted. */
-const workload = `
+const manifests = `
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web}
@@ -123,7 +123,7 @@ const onDeletePatch = {
 
 test('eight nodes reboot, control planes last and one by one; no disruption budget is violated, and a Job completes', async () => {
   poweredOnOrder.length = 0;
-  const { code, stderr: applyErrors } = await lab.run('kubectl', ['apply', '--filename=-'], workload);
+  const { code, stderr: applyErrors } = await lab.run('kubectl', ['apply', '--filename=-'], manifests);
   expect(code, applyErrors).toBe(0);
   for (const set of ['deployment/web', 'statefulset/db', 'daemonset/agent'])
     await kubectl('rollout', 'status', set, '--timeout=120s');
@@ -163,7 +163,7 @@ test('the Temporal worker dies before and after each activity of a reboot: the m
     expect(code, stderr).toBe(0);
     await untilAllUncordoned();
   });
-  printMeasurement('deaths of the worker during a reboot', deaths.length);
+  printMeasurement('deaths of the Temporal worker during a reboot', deaths.length);
   const rebootActivities = ['askForReboot', 'evictPods', 'rebootMachine', 'checkBoot', 'uncordonNode'];
   expect(deaths).toEqual(
     expect.arrayContaining(rebootActivities.flatMap((name) => [`before ${name}`, `after ${name}`])),
@@ -180,7 +180,7 @@ test('a machine that does not come back delays other reboots only until its time
   keptOff.add('worker-1');
   await cke('reboot', 'worker-1', 'worker-2', '--cluster', cluster);
   await until(
-    'a rebooted worker-2',
+    'worker-2 to finish rebooting',
     async () => (await reboots()).every(({ node }) => node !== 'worker-2') || undefined,
     {
       seconds: 300,
@@ -193,7 +193,7 @@ test('a machine that does not come back delays other reboots only until its time
     seconds: 120,
   });
   keptOff.clear();
-  await until('a worker-1 that is back', async () => (await reboots()).length === 0 || undefined, {
+  await until('worker-1 to come back', async () => (await reboots()).length === 0 || undefined, {
     seconds: 300,
     everyMilliseconds: 2000,
   });
@@ -208,12 +208,12 @@ test('after a power loss, boot taints are on the node before its kubelet is Read
   expect(await readyAndTaints(), 'replacing the kubelet without a reboot adds no boot taint').not.toContain(taint.key);
   keptOff.add('worker-2');
   await lab.node('worker-2').powerOff();
-  await until('a worker-2 that is not Ready', async () => (await readyAndTaints())[0] !== 'True' || undefined, {
+  await until('worker-2 to become not Ready', async () => (await readyAndTaints())[0] !== 'True' || undefined, {
     seconds: 120,
   });
   keptOff.delete('worker-2');
   const whenFirstReady = await until(
-    'a worker-2 that is Ready',
+    'worker-2 to become Ready',
     async () => {
       const now = await readyAndTaints();
       return now[0] === 'True' ? now : undefined;

@@ -44,7 +44,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
-  test('CA rotation: it waits at its current stage while Vault is sealed, and resumes from that stage', async () => {
+  test('a CA rotation waits at its current stage while Vault is sealed, and resumes from that stage', async () => {
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
     const rotating = rotate('server');

@@ -56,19 +56,19 @@ test.each([
     /^deb \[signed-by=\S+docker\.asc\] https:\S+ \w+ stable\n$/,
   ],
   ['apt offers containerd 2 from a mirror: its sources are unchanged', '2.2.1-1', /^$/],
-])('%s', (_which, candidate, written) => {
+])('%s', (_which, candidate, expectedContents) => {
   const directory = mkdtempSync(join(tmpdir(), 'apt-'));
   const list = join(directory, 'docker.list');
   writeFileSync(list, '');
   const { cure } =
     oldRuntimes([{ name: 'a', runtime: 'containerd://1.7.24', system: 'Debian GNU/Linux 13 (trixie)' }])[0] ?? {};
-  const [, repository = ''] = cure?.by === 'commands' ? cure.commands : [];
-  const command = repository
+  const [, addRepositoryCommand = ''] = cure?.by === 'commands' ? cure.commands : [];
+  const command = addRepositoryCommand
     .replace('apt-cache policy containerd.io', `echo '  Candidate: ${candidate}'`)
     .replace('/usr/lib/apt/apt-helper', 'true')
     .replace('/etc/apt/sources.list.d', directory);
   execFileSync('sh', ['-c', command]);
-  expect(readFileSync(list, 'utf8')).toMatch(written);
+  expect(readFileSync(list, 'utf8')).toMatch(expectedContents);
 });
 
 test.each([
@@ -78,13 +78,15 @@ test.each([
     /^\[docker-ce-stable\]\n.*baseurl=https:\S+\/\$releasever\/\$basearch\/stable\n/s,
   ],
   ['dnf offers Docker from a mirror: its repositories are unchanged', 'true', /^$/],
-])('%s', (_which, listCommand, written) => {
+])('%s', (_which, listCommand, expectedContents) => {
   const directory = mkdtempSync(join(tmpdir(), 'dnf-'));
   const file = join(directory, 'docker-ce.repo');
   writeFileSync(file, '');
   const cure = installDocker({ id: 'rocky', like: ['rhel', 'centos', 'fedora'] });
-  const [repository = ''] = cure.by === 'commands' ? cure.commands : [];
-  const command = repository.replace('dnf list docker-ce', listCommand).replace('/etc/yum.repos.d', directory);
+  const [addRepositoryCommand = ''] = cure.by === 'commands' ? cure.commands : [];
+  const command = addRepositoryCommand
+    .replace('dnf list docker-ce', listCommand)
+    .replace('/etc/yum.repos.d', directory);
   execFileSync('sh', ['-c', command]);
-  expect(readFileSync(file, 'utf8')).toMatch(written);
+  expect(readFileSync(file, 'utf8')).toMatch(expectedContents);
 });

@@ -34,7 +34,7 @@ export function checkRealTimeOrder(operations: readonly OrderedOperation[]): Vio
       violations.push({
         kind: 'stale',
         object: operation.object,
-        because: `${operation.description} (place ${operation.position}) began after ${highestEnded.description} (place ${highestEnded.position}) had ended`,
+        because: `${operation.description} (position ${operation.position}) began after ${highestEnded.description} (position ${highestEnded.position}) had ended`,
       });
   }
   return violations;
