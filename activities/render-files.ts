@@ -39,6 +39,7 @@ export async function renderFiles(input: {
   node: string;
   spec: ComponentSpec;
   vault: Vault;
+  /** Operators' requests to renew certificates. They determine each certificate's `generation`. */
   rotations: ReissueOrder[];
 }): Promise<RenderedSet> {
   const { cluster, node, spec, vault, rotations } = input;

@@ -9,7 +9,7 @@ let directory = '';
 beforeAll(() => (directory = mkdtempSync(join(tmpdir(), 'settings-'))));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const good = `
+const validSettings = `
 temporal: { address: 127.0.0.1:7233 }
 etcd: { endpoints: ['https://10.0.0.5:2379'], ca_file: tls/ca.crt, cert_file: tls/client.crt, key_file: /keys/client.key }
 vault: { address: 'https://10.0.0.5:8200', ca_file: tls/ca.crt }
@@ -22,25 +22,25 @@ function load(text: string) {
   return loadSettings(path);
 }
 
-function complaintOf(text: string): string {
+function errorTextOf(text: string): string {
   const path = join(directory, 'cke.yaml');
   writeFileSync(path, text);
-  return complaintOfFile(path);
+  return errorTextOfFile(path);
 }
 
-function complaintOfFile(path: string): string {
+function errorTextOfFile(path: string): string {
   try {
     loadSettings(path);
   } catch (error) {
     if (error instanceof CkeError) return describeComplaint(error.complaint);
     throw error;
   }
-  return 'no complaint';
+  return 'no error';
 }
 
 describe('valid settings', () => {
   test('file paths are relative to the settings file, one Vault address becomes a list', () => {
-    expect(load(good)).toEqual({
+    expect(load(validSettings)).toEqual({
       temporal: { address: '127.0.0.1:7233', namespace: 'default' },
       etcd: {
         endpoints: ['https://10.0.0.5:2379'],
@@ -58,25 +58,37 @@ describe('invalid settings are refused with a specific message', () => {
   test.each<[string, string, RegExp]>([
     [
       'a misspelt key',
-      good.replace('ca_file: tls/ca.crt, cert', 'cafile: tls/ca.crt, cert'),
+      validSettings.replace('ca_file: tls/ca.crt, cert', 'cafile: tls/ca.crt, cert'),
       /did you mean ca_file\?/u,
     ],
-    ['a missing section', good.replace(/credentials_directory.*/u, ''), /\/credentials_directory: is missing/u],
+    [
+      'a missing section',
+      validSettings.replace(/credentials_directory.*/u, ''),
+      /\/credentials_directory: is missing/u,
+    ],
     [
       'etcd in clear text',
-      good.replace('https://10.0.0.5:2379', 'http://10.0.0.5:2379'),
+      validSettings.replace('https://10.0.0.5:2379', 'http://10.0.0.5:2379'),
       /\/etcd\/endpoints\/0: want an https/u,
     ],
     [
       'a Vault address that is not a URL',
-      good.replace('https://10.0.0.5:8200', 'vault'),
+      validSettings.replace('https://10.0.0.5:8200', 'vault'),
       /\/vault\/address: want an https/u,
     ],
-    ['an address without port', good.replace('127.0.0.1:7233', 'temporal'), /\/temporal\/address: want host:port/u],
-    ['a port that is out of range', good.replace('7233', '99999'), /\/temporal\/address: want a port up to 65535/u],
     [
-      'both address and addresses',
-      good.replace("address: 'https", "addresses: ['https://v:1'], address: 'https"),
+      'an address without port',
+      validSettings.replace('127.0.0.1:7233', 'temporal'),
+      /\/temporal\/address: want host:port/u,
+    ],
+    [
+      'a port that is out of range',
+      validSettings.replace('7233', '99999'),
+      /\/temporal\/address: want a port up to 65535/u,
+    ],
+    [
+      'both vault.address and vault.addresses',
+      validSettings.replace("address: 'https", "addresses: ['https://v:1'], address: 'https"),
       /but not both/u,
     ],
     ['an alias without an anchor', 'temporal: *x', /put quotes around a value that begins with \*/u],
@@ -88,28 +100,28 @@ describe('invalid settings are refused with a specific message', () => {
     ],
     ['an empty file', '', /\/temporal: is missing/u],
   ])('%s', (_, text, wanted) => {
-    expect(complaintOf(text)).toMatch(wanted);
+    expect(errorTextOf(text)).toMatch(wanted);
   });
 
   test('all problems are reported at once', () => {
-    expect(complaintOf('temporal: { address: x }\nvault: {}\n')).toMatch(/have 4 problems/u);
+    expect(errorTextOf('temporal: { address: x }\nvault: {}\n')).toMatch(/have 4 problems/u);
   });
 
   test('an explicitly named file that does not exist', () => {
     const path = join(directory, 'absent.yaml');
     const expected =
       /absent\.yaml: .* cannot be read[^]*got +there is no such file\n[^]*fix +name the settings file with --config/u;
-    expect(complaintOfFile(path)).toMatch(expected);
+    expect(errorTextOfFile(path)).toMatch(expected);
   });
 
   test.skipIf(existsSync('/etc/cke/cke.yaml'))(
     'if the default file is missing, the first suggested fix is to log in',
     () => {
-      expect(complaintOfFile('/etc/cke/cke.yaml')).toMatch(/fix +cke-client login FILE/u);
+      expect(errorTextOfFile('/etc/cke/cke.yaml')).toMatch(/fix +cke-client login FILE/u);
     },
   );
 });
 
 test('a cluster.yaml given as settings is recognised as a cluster declaration', () => {
-  expect(complaintOf('name: prod\nnodes: []')).toContain('declares a cluster');
+  expect(errorTextOf('name: prod\nnodes: []')).toContain('declares a cluster');
 });

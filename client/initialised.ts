@@ -5,7 +5,7 @@ import { stderr } from './terminal.ts';
 
 /**
  * Called before a cluster's first declaration is applied. Warns if `cke-client init` has not run for the cluster on this machine. This is
- * only a warning, because the worker's machine may have the cluster's credentials.
+ * only a warning, because the Temporal worker's machine may have the cluster's credentials.
  * @throws CkeError NotInitialised if this machine has no key to encrypt Temporal payloads, and so can't send any request to the worker
  */
 export async function checkInitialised(session: Pick<Session, 'settings' | 'vault'>, cluster: string): Promise<void> {

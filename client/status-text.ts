@@ -161,7 +161,7 @@ export function nodeRow(node: NodeView, paint: Paint): string[] {
   ];
 }
 
-/** `all 7 as declared`, or the names and states of the components that need attention. */
+/** Returns a count such as `all 7 as declared`, or the names and states of the components that need attention. */
 function componentsCell({ components, reachable }: NodeView, paint: Paint): string {
   if (reachable !== 'yes') return paint.red(reachable.because);
   const needingAttention = components.filter((component) => !isHealthyAndUpToDate(component));
@@ -204,7 +204,7 @@ function dnsLine(dns: DnsHealth, paint: Paint): string {
 }
 
 function nextCommandHint({ status, view, paused, cluster, unknown, destruction }: ClusterSituation): string {
-  if (destruction) return nextForDestruction(cluster, destruction);
+  if (destruction) return hintForDestruction(cluster, destruction);
   const problemNode = view?.nodes.find(
     (node) => node.reachable !== 'yes' || node.components.some((one) => !isHealthyAndUpToDate(one)),
   );
@@ -213,22 +213,22 @@ function nextCommandHint({ status, view, paused, cluster, unknown, destruction }
   if (status === undefined) return 'Next: cke-client reconcile --wait';
   if (status.state === 'reconciling') return `Next: cke-client status --watch --cluster ${cluster}`;
   if (problemNode !== undefined) return `Next: cke-client why ${problemNode.name}`;
-  return (view && nextForFailedMachines(view)) ?? 'Next: cke-client history';
+  return (view && hintForFailedMachines(view)) ?? 'Next: cke-client history';
 }
 
-/** Suggests the command to run after a failed reboot or repair, once a person has fixed the cause. */
-function nextForFailedMachines({ cluster, reboots = [], repairs = [] }: ClusterView): string | undefined {
+/** Suggests the command that a person should run after fixing the cause of a failed reboot or repair. */
+function hintForFailedMachines({ cluster, reboots = [], repairs = [] }: ClusterView): string | undefined {
   const [repair, reboot] = [repairs.find(waitsForPerson), reboots.find(waitsForPerson)];
-  if (repair) return `Next: ${nextForRepair(repair)} --cluster ${cluster} (once the cause is fixed)`;
+  if (repair) return `Next: ${commandForRepair(repair)} --cluster ${cluster} (once the cause is fixed)`;
   return reboot && `Next: cke-client reboot ${reboot.node} --cluster ${cluster} (once the cause is fixed)`;
 }
 
-function nextForRepair({ machine, operation, machineType, stage }: RepairView): string {
+function commandForRepair({ machine, operation, machineType, stage }: RepairView): string {
   if (stage === 'failed') return `cke-client repair delete ${machine}`;
   return `cke-client repair add ${machine} --operation ${operation} --machine-type ${machineType}`;
 }
 
-function nextForDestruction(cluster: string, { finishedAt, left = [] }: Destruction): string {
+function hintForDestruction(cluster: string, { finishedAt, left = [] }: Destruction): string {
   if (finishedAt !== undefined && left.length === 0)
     return 'Next: cke-client apply cluster.yaml (builds a new cluster)';
   return `Next: cke-client destroy --cluster ${cluster}`;

@@ -3,8 +3,8 @@ import { describeDrain } from './drain.ts';
 import type { ClusterRecords, DrainRecord, RebootRecord } from './observation.ts';
 
 /**
- * The stage of a node's reboot. `absent` means that the machine got the reboot command and did not come back in time. Other reboots no
- * longer wait for such a node.
+ * The stage of a node's reboot. `absent` means that the machine got the reboot command and did not come back in time. The reboots of
+ * other nodes no longer wait for such a node.
  */
 export type RebootStage = 'queued' | 'postponed' | 'draining' | 'rebooting' | 'absent';
 
@@ -20,7 +20,7 @@ interface RebootInput {
   observation: { records: Pick<ClusterRecords, 'reboots' | 'rebootPause' | 'drains'>; at: string };
 }
 
-/** Returns the drain for the node's reboot. Ignores a drain for other work, such as an upgrade: that work ends before the reboot. */
+/** Returns the drain for the node's reboot. A drain for other work, such as an upgrade, is ignored, because that work finishes first. */
 function drainOf({ drains }: Pick<ClusterRecords, 'drains'>, node: string): DrainRecord | undefined {
   const drain = drains?.[node];
   return drain?.purpose === undefined || drain.purpose === 'reboot' ? drain : undefined;

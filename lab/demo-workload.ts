@@ -42,7 +42,7 @@ export interface PodAnswers {
   readonly answers: readonly string[];
 }
 
-/** Uses wget because `nc` would need a hand-written HTTP request, and `timeout` because the image's wget has no time limit of its own. */
+/** Uses wget, because `nc` would need a hand-written HTTP request. The image's wget has no time limit, so it runs under `timeout`. */
 const wgetScript = 'for url in "$@"; do timeout 3 wget -qO- "$url" || exit 1; done';
 
 /** From inside one pod, sends a request to each pod of the `echo` Deployment at its pod address, and then to the Service. */

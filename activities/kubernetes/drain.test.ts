@@ -23,7 +23,7 @@ function serverRefusingEvictions(pods: TestPod[], lists: Record<string, unknown[
     if (path in lists) return { items: lists[path] };
     if (query['labelSelector'] === 'tier=system') return { items: [{ metadata: { name: 'kube-system' } }] };
     if (query['labelSelector'] === 'keep=yes')
-      return { items: items.filter((_, at) => pods[at]?.labels?.['keep'] === 'yes') };
+      return { items: items.filter((_, index) => pods[index]?.labels?.['keep'] === 'yes') };
     return { items };
   };
   return { server: { send } as never, deleted };

@@ -19,7 +19,7 @@ const digest = createHash('sha256').update(file).digest('hex');
 const { declaration, observation } = converged(declare());
 const mandate = { cluster: declaration.name, revision: 1, epoch: 7, node: 'cp-1' };
 
-interface Scene {
+interface Scenario {
   digest?: string;
   directory?: ObservedNode['etcdDirectory'];
   exitCode?: number;
@@ -27,15 +27,15 @@ interface Scene {
   restoreRequested?: 'no';
 }
 
-function sceneWith(scene: Scene = {}) {
-  const happened: string[] = [];
+function fakePorts(scenario: Scenario = {}) {
+  const calls: string[] = [];
   const recordCall = (name: string) => async (what?: unknown) => {
-    happened.push(`${name} ${typeof what === 'string' ? what : JSON.stringify(what)}`);
+    calls.push(`${name} ${typeof what === 'string' ? what : JSON.stringify(what)}`);
   };
   const memberships = { 'cp-1': { directory: 'm-2', state: 'first-start' as const } };
   const restore = {
     place: snapshotPath,
-    digest: scene.digest ?? digest,
+    digest: scenario.digest ?? digest,
     by: 'alice',
     at: '',
     before: { 'cp-1': 'm-1' },
@@ -44,18 +44,18 @@ function sceneWith(scene: Scene = {}) {
     state: 'started',
     token: 't',
     memberships,
-    ...(scene.restoreRequested !== 'no' && { restore }),
+    ...(scenario.restoreRequested !== 'no' && { restore }),
   };
-  const labels = { 'cke.cluster': declaration.name, 'cke.epoch': '1', 'cke.spec': 'of before' };
+  const labels = { 'cke.cluster': declaration.name, 'cke.epoch': '1', 'cke.spec': 'old spec' };
   let isRestored = false;
   const docker = {
     inspect: async (name: string) => {
-      if (name === 'restore-id') return { id: name, state: 'exited', exitCode: scene.exitCode ?? 0, labels };
+      if (name === 'restore-id') return { id: name, state: 'exited', exitCode: scenario.exitCode ?? 0, labels };
       return name === 'cke-etcd-restore' ? undefined : { id: `${name}-id`, name, state: 'running', labels };
     },
     hasImage: async () => true,
     create: async ({ spec }: { spec: { command: string[] } }) => {
-      happened.push(`run ${spec.command.slice(0, 5).join(' ')}`);
+      calls.push(`run ${spec.command.slice(0, 5).join(' ')}`);
       isRestored = true;
       return { outcome: 'created', id: 'restore-id' };
     },
@@ -65,10 +65,10 @@ function sceneWith(scene: Scene = {}) {
     logs: async () => ['no space left'],
   };
   const files = {
-    directoryState: async () => scene.directory ?? (isRestored ? 'intact' : 'absent'),
+    directoryState: async () => scenario.directory ?? (isRestored ? 'intact' : 'absent'),
     makeDirectories: async () => undefined,
-    removeTree: recordCall('clear'),
-    uploadFile: recordCall('place'),
+    removeTree: recordCall('delete'),
+    uploadFile: recordCall('upload'),
     renamePath: recordCall('rename'),
   };
   const wanted = async () => ({ component: 'etcd', container: { stop_seconds: 30 } });
@@ -78,53 +78,53 @@ function sceneWith(scene: Scene = {}) {
     store: { records: { all: async () => ({ ...observation.records, etcd }) } },
     pause: async () => undefined,
   } as unknown as EtcdPorts;
-  return { ports, happened };
+  return { ports, calls };
 }
 
 const volume = '/var/lib/etcd-cke';
 
 describe('restoring a data directory from a snapshot', () => {
   test('the directory is built under a temporary name and renamed when complete; the previous directory is not touched (W-09)', async () => {
-    const { ports, happened } = sceneWith();
+    const { ports, calls } = fakePorts();
     await restoreDirectory(ports, mandate);
-    expect(happened).toEqual([
-      `clear ${volume}/m-2.unfinished`,
-      expect.stringMatching(/^place .*"to":".*m-2\.db"/u),
+    expect(calls).toEqual([
+      `delete ${volume}/m-2.unfinished`,
+      expect.stringMatching(/^upload .*"to":".*m-2\.db"/u),
       `run etcdutl snapshot restore ${volume}/m-2.db --data-dir=${volume}/m-2.unfinished`,
       'remove restore-id',
       `rename {"from":"${volume}/m-2.unfinished","to":"${volume}/m-2"}`,
-      `clear ${volume}/m-2.db`,
+      `delete ${volume}/m-2.db`,
     ]);
   });
 
   test('a retry that finds the directory complete only removes the copy of the snapshot', async () => {
-    const { ports, happened } = sceneWith({ directory: 'intact' });
+    const { ports, calls } = fakePorts({ directory: 'intact' });
     await restoreDirectory(ports, mandate);
-    expect(happened).toEqual([`clear ${volume}/m-2.db`]);
+    expect(calls).toEqual([`delete ${volume}/m-2.db`]);
   });
 
   test('a snapshot file is refused if the other members were restored from a different file', async () => {
-    const { ports, happened } = sceneWith({ digest: 'another' });
+    const { ports, calls } = fakePorts({ digest: 'another' });
     await expect(restoreDirectory(ports, mandate)).rejects.toThrow('has changed since the restore began');
-    expect(happened).toEqual([]);
+    expect(calls).toEqual([]);
   });
 
   test('if etcdutl fails, its output is reported and the directory is not renamed', async () => {
-    const { ports, happened } = sceneWith({ exitCode: 1 });
+    const { ports, calls } = fakePorts({ exitCode: 1 });
     await expect(restoreDirectory(ports, mandate)).rejects.toMatchObject({ complaint: { got: 'no space left' } });
-    expect(happened.join()).not.toContain('rename');
+    expect(calls.join()).not.toContain('rename');
   });
 
   test('nothing is stopped or restored unless an operator has requested the restore', async () => {
-    const { ports, happened } = sceneWith({ restoreRequested: 'no' });
+    const { ports, calls } = fakePorts({ restoreRequested: 'no' });
     await expect(restoreDirectory(ports, mandate)).rejects.toMatchObject({ complaint: { code: 'StalePlan' } });
     await expect(stopForRestore(ports, mandate)).rejects.toMatchObject({ complaint: { code: 'StalePlan' } });
-    expect(happened).toEqual([]);
+    expect(calls).toEqual([]);
   });
 });
 
 test('before a restore, the node’s old API server is stopped and removed, then its old etcd member', async () => {
-  const { ports, happened } = sceneWith();
+  const { ports, calls } = fakePorts();
   await stopForRestore(ports, mandate);
-  expect(happened).toEqual(['stop kube-apiserver-id', 'remove kube-apiserver-id', 'stop etcd-id', 'remove etcd-id']);
+  expect(calls).toEqual(['stop kube-apiserver-id', 'remove kube-apiserver-id', 'stop etcd-id', 'remove etcd-id']);
 });

@@ -25,13 +25,13 @@ export interface StoredResource {
 export interface ResourceChange {
   put: ReadonlyMap<ResourceKey, StoredResource>;
   remove: readonly ResourceKey[];
-  /** Who deletes the definitions. If deleting the objects themselves needs an approval, this person counts as the requester. */
+  /** Who deletes the definitions. If deleting the objects from Kubernetes needs approval, this person counts as the requester. */
   by?: string;
 }
 
 /** Stores users' definitions of Kubernetes objects, and the results of applying them to the cluster. */
 export interface Resources {
-  /** Revisions of all definitions, without their content. */
+  /** Returns the etcd revision (`mod_revision`) of each definition, without reading its content. */
   revisions(cluster: string): Promise<Map<ResourceKey, string>>;
   /** Returns the definitions named in `keys` with their revisions, or all definitions if `keys` is omitted. */
   definitions(
@@ -44,7 +44,7 @@ export interface Resources {
    * @throws CkeError ClusterDestroyed for a cluster that is being destroyed or was destroyed
    */
   change(cluster: string, change: ResourceChange): Promise<void>;
-  /** Returns the recorded result of applying each object and, if its definition was deleted since, who deleted it. */
+  /** Returns the recorded result of applying each object. If the definition was deleted afterwards, the result says by whom. */
   applied(cluster: string): Promise<Map<ResourceKey, AppliedResource>>;
   /** Records results of applying objects; `forget` deletes a record. @throws CkeError Fenced when the epoch is not the current one */
   putApplied(

@@ -51,7 +51,7 @@ async function showPlan(
   options: PlanOptions,
 ): Promise<ExitCode> {
   const proposed = given && (await checkProposed(session, given, options));
-  const request = proposed?.question ?? { cluster: await chosenCluster(session, options) };
+  const request = proposed?.planRequest ?? { cluster: await chosenCluster(session, options) };
   const temporal = await session.temporal();
   const [plan, prepared] = await Promise.all([
     askPlan(temporal, request),
@@ -90,8 +90,7 @@ async function savePlan(session: Session, { cluster, text, plan, file }: PlanToS
 }
 
 interface ProposedDeclaration {
-  /** The input for `askPlan`. */
-  question: { cluster: string; text: string };
+  planRequest: { cluster: string; text: string };
   declaration: Declaration;
   /** Whether `apply` would refuse the change. */
   isRefused: boolean;
@@ -105,7 +104,7 @@ async function checkProposed(
   const validated = await validateDeclarationFile(session, given);
   const isRefused = await warnOfRefusal(session, { ...validated, file: given.file, lost });
   const { declaration } = validated;
-  return { question: { cluster: declaration.name, text: given.text }, declaration, isRefused };
+  return { planRequest: { cluster: declaration.name, text: given.text }, declaration, isRefused };
 }
 
 interface FileToCheck extends ValidatedFile {
@@ -126,7 +125,7 @@ interface WithAddons {
 }
 
 interface WithSupport {
-  /** Support status of the declared Kubernetes version, which the cluster runs once the plan is carried out. */
+  /** Support status of the declared Kubernetes version. The cluster will run this version after the plan is carried out. */
   support?: Support;
 }
 
@@ -164,7 +163,7 @@ export function planText(
     .join('\n');
 }
 
-/** Formats the steps expected in later rounds, and why the forecast goes no further. */
+/** Formats the steps that are expected in later rounds, and the reason why the forecast ends there. */
 function forecastText({ rounds, ends }: Forecast): string[] {
   const lines = rounds.flatMap(({ phase, steps }, index) =>
     steps.map(({ title, disruption, risk }, stepIndex) => {

@@ -90,8 +90,8 @@ export function secondsToLive(
 }
 
 /**
- * Whether the declaration gives kube-controller-manager a CA for this signer. If so, kube-controller-manager signs the requests instead of
- * this program.
+ * Whether the declaration gives kube-controller-manager a CA for this signer. If so, kube-controller-manager signs the requests, and this
+ * program does not.
  */
 export function isSignedByControllerManager({ options }: Declaration, signer: string): boolean {
   const flags = options['kube-controller-manager'].extra_args.map((entry) => flagOf(entry)?.name);

@@ -12,7 +12,7 @@ export function certificatePair(path: string, certificate: CertificateRequest): 
   ];
 }
 
-/** The CA certificates of an authority. */
+/** A file with the trusted certificates of one of the cluster's CAs. */
 export function authorityFile(path: string, authority: Authority, { trust }: Pick<Declaration, 'trust'>): FileSpec {
   const issuers = trustedIssuers(trust, authority);
   return { path, mode: '0644', content: 'authority', authority, ...(issuers && { issuers }) };

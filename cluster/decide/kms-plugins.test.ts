@@ -28,10 +28,10 @@ const addingKms: EncryptionRecord = { ...onSecretbox, change: keyChange('kms v1'
 const droppingKms: EncryptionRecord = { ...onKms, change: keyChange('secretbox key-2', 'dropping') };
 
 /**
- * The facts of a cluster whose stored encryption record is `record`. `given` is the record whose ciphers the API servers run with.
+ * The facts of a cluster whose stored encryption record is `record`. The API servers run with the ciphers of the record `deployed`.
  * `encryption` is the declared encryption setting, as YAML.
  */
-function cluster(record: EncryptionRecord, { given = record, encryption = vaultKmsEncryption } = {}): Facts {
+function cluster(record: EncryptionRecord, { deployed = record, encryption = vaultKmsEncryption } = {}): Facts {
   const facts = converged(declare({ encryption: vaultKmsEncryption }));
   facts.observation.records.encryption = record;
   for (const name of controlPlanes) {
@@ -44,7 +44,7 @@ function cluster(record: EncryptionRecord, { given = record, encryption = vaultK
       declaration: facts.declaration,
       node,
       component: 'kube-apiserver',
-      ciphers: apiServerCiphers(given),
+      ciphers: apiServerCiphers(deployed),
     } as const;
     server.spec = canonicalJson(componentSpec(wanted));
   }
@@ -67,7 +67,7 @@ describe('the KMS plugin', () => {
     expect(steps(outdated('vault-kms', ...controlPlanes)(cluster(onKms)))).toEqual(['run vault-kms on cp-1 (restart)']);
   });
 
-  test('fails to log in to Vault: the plan waits without a blocker, and no API server is changed', () => {
+  test('causes a wait, but no blocker and no change to an API server, when it can’t log in to Vault', () => {
     const facts = crashLooping('vault-kms', 'cp-1')(cluster(onKms));
     const plan = decide(facts);
     expect(plan).toMatchObject({ steps: [], blockers: [] });
@@ -80,15 +80,15 @@ describe('the KMS plugin', () => {
 });
 
 describe('an API server that needs the KMS plugin', () => {
-  test('is replaced when the plugin of its node is logged in', () => {
-    const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1']);
-    expect(steps(withdrawn(cluster(addingKms, { given: onSecretbox })))).toEqual([
+  test('is replaced when the plugin on its node has logged in to Vault', () => {
+    const drainingCp1 = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1']);
+    expect(steps(drainingCp1(cluster(addingKms, { deployed: onSecretbox })))).toEqual([
       'run kube-apiserver on cp-1 (restart)',
     ]);
   });
 
   test('stays in the endpoints until the plugin is logged in, and the plan names the plugin', () => {
-    const facts = crashLooping('vault-kms', ...controlPlanes)(cluster(addingKms, { given: onSecretbox }));
+    const facts = crashLooping('vault-kms', ...controlPlanes)(cluster(addingKms, { deployed: onSecretbox }));
     expect(steps(facts)).toEqual([]);
     expect(planReasons(facts)).toContain(
       'waiting for vault-kms on cp-1: it is restarting; its last log line: Error: unknown flag',
@@ -97,7 +97,7 @@ describe('an API server that needs the KMS plugin', () => {
 
   test('is not replaced until the plugin is logged in, even if the API server is unhealthy', () => {
     const broken = all(unhealthy('kube-apiserver', ...controlPlanes), crashLooping('vault-kms', ...controlPlanes));
-    const facts = broken(cluster(addingKms, { given: onSecretbox }));
+    const facts = broken(cluster(addingKms, { deployed: onSecretbox }));
     expect(steps(facts).filter((line) => line.includes('run kube-apiserver'))).toEqual([]);
   });
 
@@ -108,16 +108,16 @@ describe('an API server that needs the KMS plugin', () => {
   });
 
   test('is started after the plugins in a new cluster, together with the other API servers', () => {
-    const bare = all(
+    const newCluster = all(
       missingContainer('kube-apiserver', ...controlPlanes),
       missingContainer('vault-kms', ...controlPlanes),
     )(cluster(onKms));
-    expect(steps(bare)).toEqual(['run vault-kms on cp-1 cp-2 cp-3']);
+    expect(steps(newCluster)).toEqual(['run vault-kms on cp-1 cp-2 cp-3']);
     const withPlugins = missingContainer('kube-apiserver', ...controlPlanes)(cluster(onKms));
     expect(steps(withPlugins)).toContain('run kube-apiserver on cp-1 cp-2 cp-3');
   });
 
-  test('keeps running while the plugin is down, because it already has its keys', () => {
+  test('keeps running while the plugin is down, because the API server already has its keys', () => {
     expect(steps(missingContainer('vault-kms', 'cp-2')(cluster(onKms)))).toEqual(['run vault-kms on cp-2']);
   });
 });
@@ -129,7 +129,7 @@ describe('switching away from the kms provider', () => {
     expect(planReasons(facts)).toContain('Secrets are still written with kms, and secretbox is declared');
   });
 
-  test('Vault was removed from the declaration too soon: missing containers can’t be recreated, and the plan says what to declare', () => {
+  test('if Vault is no longer declared but still in use, missing containers can’t be recreated, and the plan says what to declare', () => {
     const facts = all(
       missingContainer('vault-kms', 'cp-1'),
       missingContainer('kube-apiserver', 'cp-1'),
@@ -139,10 +139,10 @@ describe('switching away from the kms provider', () => {
   });
 
   test('the plugin stays while an API server is still configured to use it', () => {
-    const withdrawn = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1']);
-    const facts = withdrawn(
+    const drainingCp1 = endpoints(['cp-2', 'cp-3'], ['cp-1'], ['cp-1']);
+    const facts = drainingCp1(
       cluster(droppingKms, {
-        given: { ...droppingKms, change: keyChange('secretbox key-2', 'rewriting') },
+        deployed: { ...droppingKms, change: keyChange('secretbox key-2', 'rewriting') },
         encryption: secretboxEncryption,
       }),
     );

@@ -8,8 +8,8 @@ const yes = /^(y|yes|on)$/i;
 const no = /^(n|no|off)$/i;
 
 /**
- * Warns about unquoted words such as `yes` and `off`, which this program reads as strings. CKE uses YAML 1.1, so it reads these words as
- * booleans and writes them into labels as "true" and "false".
+ * Warns about unquoted words such as `yes` and `off`, which this program reads as strings. Cybozu's CKE uses YAML 1.1, so CKE reads these
+ * words as booleans and writes them into labels as "true" and "false".
  */
 export function yaml11BooleanWarnings(document: Document.Parsed, lines: LineCounter): Problem[] {
   const found = new Map<string, Problem>();

@@ -5,7 +5,7 @@ import { commands, shellWord, type Lack } from './lack.ts';
 
 /**
  * Reports cluster traffic that firewalld blocks. RHEL and its derivatives enable firewalld, which by default admits only SSH, so etcd
- * members could not reach each other. Closed health check ports only cause delays, so they are reported only if other
+ * members could not reach each other. A closed health-check port merely slows the check down, so the port is reported only if other
  * traffic is blocked too.
  */
 export function firewallLacks({ firewalld }: NodeFacts, { peers, publicPorts, healthPorts }: NodeRequirements): Lack[] {

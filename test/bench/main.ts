@@ -41,17 +41,17 @@ interface Options {
 
 const measure: Record<
   Exclude<Part, 'simulation' | 'commands'>,
-  (site: BenchLab, rounds: number) => Promise<Figure[]>
+  (benchLab: BenchLab, rounds: number) => Promise<Figure[]>
 > = {
   bootstrap,
   'no-op': measureNoOpReconcile,
   recovery: measureRecovery,
   restarts,
-  replacement: (site) => measureReplacement(site),
-  certificates: (site) => certificates(site),
-  memory: (site) => memory(site),
+  replacement: (benchLab) => measureReplacement(benchLab),
+  certificates: (benchLab) => certificates(benchLab),
+  memory: (benchLab) => memory(benchLab),
   resources,
-  upgrade: (site) => upgrade(site),
+  upgrade: (benchLab) => upgrade(benchLab),
 };
 
 const options = new Command('bench')
@@ -71,7 +71,7 @@ const options = new Command('bench')
 
 /**
  * `npm run bench`: runs the parts in order in a fresh lab and prints one table. The upgrade gets its own lab, whose nodes also have the
- * older images.
+ * images of the previous versions.
  */
 async function bench({ name, only = [...parts], rounds, keep }: Options): Promise<void> {
   const load = loadavg()[0] ?? 0;
@@ -90,12 +90,12 @@ async function bench({ name, only = [...parts], rounds, keep }: Options): Promis
     [`${name}-upgrade`, upgradeParts, 'older too'],
   ] as const) {
     if (chosen.length === 0) continue;
-    const site = await openBenchLab(lab, { images });
+    const benchLab = await openBenchLab(lab, { images });
     try {
-      for (const part of chosen) figures.push(...(await measure[part](site, rounds)));
+      for (const part of chosen) figures.push(...(await measure[part](benchLab, rounds)));
     } finally {
-      await site.client.connection.close();
-      if (!keep) await site.lab.down();
+      await benchLab.client.connection.close();
+      if (!keep) await benchLab.lab.down();
     }
   }
   const table = new Table({ head: ['what', 'here', 'CKE 1.35.4', 'goal'], style: { head: [], border: [] } });

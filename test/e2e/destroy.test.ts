@@ -13,7 +13,7 @@ import { expectClusterIntact } from './intact.ts';
 
 const managedDirectories = ['/etc/kubernetes', '/etc/etcd', '/etc/rivers', '/etc/cni/net.d'];
 
-/** Lists the files that CKE installed on a node, and the contents of the etcd volume except for the trash directory. */
+/** Lists the files that this program installed on a node, and the contents of the etcd volume except for the trash directory. */
 async function filesOn(node: LabNode): Promise<string[]> {
   const volume = 'find /var/lib/etcd-cke -mindepth 1 -maxdepth 1 ! -name trash 2>/dev/null';
   const output = await node.exec([

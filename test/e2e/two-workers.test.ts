@@ -14,7 +14,7 @@ describe('two Temporal workers run at once, and one is killed during an operatio
 
   test('no step is done twice', async () => {
     const controlPlanes = declaredNames.filter((name) => !workerNames.includes(name));
-    const wanted = [
+    const expectedRecreated = [
       ...controlPlanes.map((node) => `${node}/kube-scheduler`),
       ...declaredNames.map((node) => `${node}/kubelet`),
     ].sort();
@@ -35,17 +35,17 @@ describe('two Temporal workers run at once, and one is killed during an operatio
     const report = await applied;
     printMeasurement('two workers, one killed: apply', seconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    expect(changedContainers(before, await containerIds())).toEqual(wanted);
-    expect(await creations.end()).toEqual(Object.fromEntries(wanted.map((key) => [key, 1])));
+    expect(changedContainers(before, await containerIds())).toEqual(expectedRecreated);
+    expect(await creations.end()).toEqual(Object.fromEntries(expectedRecreated.map((key) => [key, 1])));
     expect(report.done.toSorted(), 'a step appears twice in the report').toEqual([...new Set(report.done)].sort());
   });
 
-  test('the remaining worker continues alone', async () => {
+  test('the remaining Temporal worker continues alone', async () => {
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
   test.each(['stop', 'kill'] as const)(
-    'a component that dies while no worker is running is repaired as soon as a worker starts (%s)',
+    'a component that dies while no Temporal worker is running is repaired as soon as one starts (%s)',
     async (how) => {
       await lab.endWorkers(how);
       const node = lab.node('worker-1');

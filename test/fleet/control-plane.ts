@@ -44,7 +44,7 @@ export function runProxy(configuration: string, stopped: AbortSignal): Promise<n
   return serveUntilStopped(server.listen(Number(port), '127.0.0.1'), stopped);
 }
 
-/** Fakes a program that only receives health checks. Answers them over TLS, with the program's own certificate. */
+/** Fakes kube-controller-manager or kube-scheduler: only answers health checks, over TLS with the component's own certificate. */
 export function runHealthPort(
   { container: { request }, files, port }: { container: HollowContainer; files: HollowFiles; port: number },
   stopped: AbortSignal,

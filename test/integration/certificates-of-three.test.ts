@@ -18,7 +18,7 @@ interface Services {
 
 const compose = readFileSync(new URL('../../deploy/three/docker-compose.yml', import.meta.url), 'utf8');
 const { services } = parse(compose) as { services: Services };
-/** Each program's certificate directory. etcdctl uses the directory `etcd`, Patroni uses `postgres`, and the worker uses `manager`. */
+/** The name of each program's certificate directory. etcdctl uses `etcd`, Patroni `postgres`, and the Temporal worker `manager`. */
 const programs = ['etcd', 'vault', 'postgres', 'temporal', 'manager'];
 const directory = mkdtempSync(join(tmpdir(), 'cke-three-'));
 const file = (program: string, name: string) => join(directory, program, name);
@@ -56,12 +56,12 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test('with three managers, the management etcd accepts only the certificates of the worker, Patroni and etcdctl', async () => {
+test('with three manager machines, the management etcd accepts only the certificates of the worker, Patroni and etcdctl', async () => {
   const accepted = await Promise.all(programs.map(isAccepted));
   expect(programs.filter((_, index) => accepted[index])).toEqual(['etcd', 'postgres', 'manager']);
 });
 
-test('with three managers, Temporal accepts only the certificates of the worker and of Temporal’s own services', async () => {
+test('with three manager machines, Temporal accepts only the certificates of the worker and of Temporal’s own services', async () => {
   const { TEMPORAL_TLS_SERVER_CA_CERT: serverCa, TEMPORAL_TLS_CLIENT1_CA_CERT: clientCa } =
     services.temporal.environment;
   for (const trustedCa of [serverCa, clientCa]) {

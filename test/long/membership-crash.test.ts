@@ -8,7 +8,7 @@ import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const killAfter = (activity: string): Boundary => ({ activity, when: 'after' });
 
-/** The worker is killed after each of these activities. The replacement of a control plane runs them in this order. */
+/** The Temporal worker is killed after each of these activities. The replacement of a control plane runs them in this order. */
 const killPoints: Boundary[] = [
   'recordMembership',
   'addLearner',
@@ -24,7 +24,7 @@ const killPoints: Boundary[] = [
 describe('the Temporal worker is killed right after it has made a change, before it can report the change', () => {
   beforeAll(ensureCluster);
 
-  test('new workers detect the changes already made, and finish replacing a control plane', async () => {
+  test('new Temporal workers detect the changes already made, and finish replacing a control plane', async () => {
     const { outgoing, remaining, incoming } = await pickReplacementNodes();
     await underLoad('replacement with the worker killed after each change', async () => {
       const begun = performance.now();

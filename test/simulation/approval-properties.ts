@@ -37,7 +37,7 @@ function checkApproved({ world, decision }: ActionContext, required: RequiredApp
   if (!allowed) recordViolation(world, 'P11', `${what}, but nobody has approved ${JSON.stringify(subject)}`);
 }
 
-/** D-05: removing a voter while one control plane is declared always needs approval, whatever the policy says. */
+/** D-05: removing a voter while only one control plane is declared always needs approval, whatever the policy says. */
 function policyRequiresApproval({ declaration }: Decision, { risk, removes }: RequiredApproval): boolean {
   const leavesOneControlPlane = removes === 'a voter' && controlPlanes(declaration).length === 1;
   return leavesOneControlPlane || declaration.approvals.required_for.includes(risk);
@@ -84,7 +84,7 @@ interface StopContext extends ActionContext {
   container: ModelContainer;
 }
 
-/** Called right before we stop a container. `newSpec` is the text of the replacement's spec, or undefined if there is no replacement. */
+/** Called right before a container is stopped. `newSpec` is the text of the replacement's spec, or undefined if there is no replacement. */
 export function checkStopApproved(context: StopContext, newSpec: string | undefined): void {
   const { host, container, world } = context;
   const { component } = container;
@@ -118,7 +118,7 @@ function checkUpgradeApproved(context: StopContext, newSpec: string): void {
 const productOf = (component: Component): string => (component.startsWith('kube') ? 'kubernetes' : component);
 
 /**
- * Whether stopping the container causes an outage: it is healthy, and is the only API server or one of at most two etcd members.
+ * Whether stopping the container causes an outage: the container is healthy, and is the only API server or one of at most two etcd members.
  * A container that started less than 10 s ago does not count, because the operation may not have seen it healthy yet.
  */
 function stopCausesOutage({ world, decision, host, container }: StopContext): boolean {

@@ -26,7 +26,7 @@ import { checkVersionSkew } from './version-properties.ts';
 /** Lets the real activities act on the model's hosts, through the same interfaces as on real hosts. */
 export function modelPlaces(simulation: Simulation, run: Run): Places {
   const { world, specCache } = simulation;
-  const barePlace = (
+  const limitedAccess = (
     declaration: Declaration,
     node: NodeDeclaration,
     specTextOf: (component: Component) => string,
@@ -46,21 +46,21 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
     if (known === undefined) throw stalePlanError(`${mandate.node} is not on record`);
     if (nodeNamed(declaration, mandate.node))
       throw stalePlanError(`${mandate.node} is still declared, so it must not be cleaned up`);
-    return barePlace(declaration, departedNode(mandate.node, known), throwNoSpecWanted);
+    return limitedAccess(declaration, departedNode(mandate.node, known), throwNoSpecWanted);
   };
-  const nodePlace = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
+  const fullAccess = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
     const wanted = (component: Component) => {
       const specInput = wantedSpec({ declaration, observation: world, node }, component);
       if (specInput === undefined) throw stalePlanError(`${node.name} has no membership`);
       return specInput;
     };
     return {
-      ...barePlace(declaration, node, (component) =>
+      ...limitedAccess(declaration, node, (component) =>
         shouldRunComponent(declaration, node, component) ? specCache.textOf(wanted(component)) : throwNoSpecWanted(),
       ),
       pull: async () => undefined,
       openLocalPort: async () => 'nobody listens',
-      // A stub, because no random schedule requests a reboot.
+      // A stub, because the simulation's random schedules never request a reboot.
       machine: { bootId: async () => 'b-1', reboot: async () => undefined },
       preflight: async () => [],
       wanted: async (component) => specCache.specOf(wanted(component)),
@@ -71,17 +71,17 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
     anywhere: async (mandate) => {
       const declaration = declarationOf(mandate);
       const node = nodeNamed(declaration, mandate.node);
-      return node === undefined ? departed(mandate) : barePlace(declaration, node, throwNoSpecWanted);
+      return node === undefined ? departed(mandate) : limitedAccess(declaration, node, throwNoSpecWanted);
     },
     ofMember: async (mandate) => {
       const declaration = declarationOf(mandate);
-      return nodePlace(declaration, nodeNamed(declaration, mandate.node) ?? (await departed(mandate)).node);
+      return fullAccess(declaration, nodeNamed(declaration, mandate.node) ?? (await departed(mandate)).node);
     },
     at: async (mandate) => {
       const declaration = declarationOf(mandate);
       const node = nodeNamed(declaration, mandate.node);
       if (node === undefined) throw stalePlanError(`${mandate.node} is not in revision ${mandate.revision}`);
-      return nodePlace(declaration, node);
+      return fullAccess(declaration, node);
     },
   };
 }
@@ -101,7 +101,7 @@ interface DockerInput {
   specTextOf: (component: Component) => string;
 }
 
-/** Docker on one host. Reads return immediately; each call that changes something waits for its turn in the schedule. */
+/** Docker on one host. Reads return immediately; a call that changes something waits until the simulation schedules it. */
 function modelDocker({ simulation, run, host, specTextOf }: DockerInput): Partial<NodeDocker> {
   const { world, safety, calls } = simulation;
   const find = (id: string) => findContainer(host, id);
@@ -286,7 +286,7 @@ function filesFencedError({ component, by }: FileSet): CkeError {
   return new CkeError({ code: 'Fenced', message, remedy: 'never' });
 }
 
-/** The fence of the management etcd: an older epoch is refused (E-02). */
+/** Models the fencing check against the management etcd: an activity with an older epoch is refused (E-02). */
 export function modelFence({ world }: Simulation): Fence {
   return {
     mayAct: async ({ epoch }) => {

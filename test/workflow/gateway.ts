@@ -9,7 +9,7 @@ import type { TestAuthority } from '../fixtures/etcd-certificates.ts';
 
 export interface TestGateway {
   address: string;
-  /** Connects with a client certificate issued for this name. */
+  /** Connects to the gateway with a client certificate whose common name is `person`. */
   clientOf(person: string): Promise<Client>;
   close(): Promise<void>;
 }

@@ -21,12 +21,12 @@ test('a client without the encryption key can neither start work nor affect a ru
   const body = async (testCluster: Parameters<Parameters<typeof withTestCluster>[2]>[0]) => {
     const { cluster, taskQueue } = testCluster;
     await testCluster.waitForTicket(await testCluster.request());
-    const stranger = await connectTestCluster(cluster);
-    const { workflow } = stranger.client;
+    const keyless = await connectTestCluster(cluster);
+    const { workflow } = keyless.client;
     const input = { cluster, old: 'cp-2', replacement: 'cp-7', text: 'evil', baseRevision: 1, by: 'alice' };
     const startOptions = { workflowId: replaceWorkflowId(cluster, 'cp-2'), taskQueue };
     for (const args of [[input], [], ['cp-2']]) {
-      // Only the manager can read why the workflow failed; the stranger can't.
+      // Only a client that has the key can read why the workflow failed.
       await workflow.start('replaceNode', { ...startOptions, args });
       const result = testCluster.client.workflow.getHandle(startOptions.workflowId).result();
       expect(await result.then(() => 'done', explainFailure)).toMatch(unencryptedRefusal);
@@ -36,9 +36,9 @@ test('a client without the encryption key can neither start work nor affect a ru
     await expect(
       entity.executeUpdate(requestReconcile, { args: [{ requestedBy: 'x', because: 'evil' }] }),
     ).rejects.toThrow();
-    await stranger.close();
+    await keyless.close();
     await testCluster.waitForTicket(await testCluster.request('the manager asked'));
-    expect(scripted.looks, 'only the manager’s requests cause observations').toHaveLength(2);
+    expect(scripted.looks, 'only encrypted requests cause observations').toHaveLength(2);
     expect(accepted).toEqual([]);
   };
   await withTestCluster('strangers', scripted, body, codec);

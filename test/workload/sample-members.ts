@@ -8,14 +8,14 @@ export interface Machine {
   readonly address: string;
   /** When the machine's etcd started, according to the container engine. Undefined if etcd is not running or the machine has no power. */
   etcdRunsSince(): Promise<string | undefined>;
-  /** Whether the test scenario, rather than CKE, took this machine out of service. */
+  /** Whether the test itself, rather than this program, took the machine out of service. */
   isExcused(): boolean;
 }
 
-const everyMilliseconds = 1_000;
+const intervalMs = 1_000;
 const timeoutMs = 2_000;
 
-/** Samples etcd from outside once a second until stopped. Each sample queries the container engines first, then every running member. */
+/** Samples the state of etcd once a second until stopped. Each sample queries the container engines first, then every running member. */
 export function sampleMembers(machines: readonly Machine[], credentials: ClientCredentials) {
   const probes = machines.map((machine) => ({
     machine,
@@ -30,7 +30,7 @@ export function sampleMembers(machines: readonly Machine[], credentials: ClientC
       machines.map(async (one) => [one.address, await one.etcdRunsSince()] as const),
     );
     const running = probes.filter(({ machine }) =>
-      startTimes.some(([address, from]) => address === machine.address && from),
+      startTimes.some(([address, startedAt]) => address === machine.address && startedAt),
     );
     const lists = await Promise.allSettled(running.map(({ gateway }) => gateway.members()));
     const list = lists.find((one) => one.status === 'fulfilled')?.value;
@@ -39,7 +39,7 @@ export function sampleMembers(machines: readonly Machine[], credentials: ClientC
       at,
       ...(list && { members: membersOf(list) }),
       runningSince: Object.fromEntries(
-        startTimes.flatMap(([address, from]) => (from === undefined ? [] : [[address, from]])),
+        startTimes.flatMap(([address, startedAt]) => (startedAt === undefined ? [] : [[address, startedAt]])),
       ),
       answering: running.flatMap(({ machine }, index) =>
         statuses[index]?.status === 'fulfilled' ? [machine.address] : [],
@@ -49,7 +49,7 @@ export function sampleMembers(machines: readonly Machine[], credentials: ClientC
   };
   const sampling = (async () => {
     while (!stopped.signal.aborted) {
-      const next = performance.now() + everyMilliseconds;
+      const next = performance.now() + intervalMs;
       await takeSample();
       await sleep(Math.max(0, next - performance.now()));
     }

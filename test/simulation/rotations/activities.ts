@@ -38,7 +38,7 @@ export function modelCampaignActivities(
 
 /**
  * File activities for simulations that check the contents of a node's files. `installFiles` is the real activity. `awaitCertificates` is
- * a stand-in that records at once that the component has reloaded its certificates.
+ * a fake: it does not wait, and records that the component has reloaded its certificates.
  */
 export function fileActivities(
   simulation: Simulation,
