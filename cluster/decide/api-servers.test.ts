@@ -111,7 +111,7 @@ test.each<[question: string, change: Change, expected: string[]]>([
     ['endpoints ready cp-1 cp-2 | not ready cp-3'],
   ],
   [
-    'an API server is outdated and unhealthy, and Kubernetes can’t be observed: it is left alone, since it may still get clients',
+    'an API server is outdated and unhealthy, and Kubernetes can’t be observed: it is left alone, since clients may still be sent to it',
     all(outdated('kube-apiserver', 'cp-3'), unhealthy('kube-apiserver', 'cp-3'), kubernetesUnobservable),
     [],
   ],
@@ -271,7 +271,7 @@ test('a control plane is lost for good: missing containers on other nodes are st
   expect(steps(facts).join()).toContain('run kubelet on worker-1');
 });
 
-test('the first kubelets wait for an unreachable control plane, whose API server may be of an earlier declaration (S-02)', () => {
+test('a new cluster gets no kubelets while a control plane is unreachable, since its API server may run an older version (S-02)', () => {
   const facts = unreachable('cp-3')(converged());
   const { kubernetes, records, nodes } = facts.observation;
   if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');
@@ -289,9 +289,12 @@ test('the first kubelets wait for an unreachable control plane, whose API server
 test.each([
   ['image: kubelet:v1.34.3 → kubelet:v1.34.4', []],
   ['args: --image-gc-high-threshold=80 added', ['run kubelet on worker-1 (restart)']],
-])('a control plane can’t be observed: only a change of the image waits (%s)', (drift, expected) => {
-  const facts = unreachable('cp-3')(converged());
-  const compare: CompareSpec = ({ component, node }) =>
-    component === 'kubelet' && node.name === 'worker-1' ? drift : undefined;
-  expect(steps({ ...facts, compare }).filter((step) => step.includes('kubelet'))).toEqual(expected);
-});
+])(
+  'a control plane can’t be observed: a new kubelet image has to wait, but a new kubelet flag does not (%s)',
+  (drift, expected) => {
+    const facts = unreachable('cp-3')(converged());
+    const compare: CompareSpec = ({ component, node }) =>
+      component === 'kubelet' && node.name === 'worker-1' ? drift : undefined;
+    expect(steps({ ...facts, compare }).filter((step) => step.includes('kubelet'))).toEqual(expected);
+  },
+);

@@ -32,7 +32,7 @@ import {
 import { apiServerDowngradeBlocker } from './api-server-downgrade.ts';
 
 /**
- * Starts all missing API servers at once. Recovers failed API servers one at a time, unless a rule in `blocks.recovery` forbids it.
+ * Starts all missing API servers at once. Replaces failing API servers one at a time, unless a rule in `blocks.recovery` forbids it.
  * Replaces healthy but outdated API servers one at a time, and withdraws each from the endpoints one round before replacing it (A-01,
  * A-02).
  */
@@ -118,16 +118,16 @@ export const untilKubernetesIsObserved: Block = (facts) => () =>
     : undefined;
 
 /**
- * S-01, S-02: blocks the first API server of a minor version that would leave a component too many minor versions behind. Once the
- * cluster has that minor version, waiting can't prevent the skew: the old component is upgraded only after the API servers.
+ * S-01, S-02: blocks the upgrade of the first API server if a component would then be too many minor versions behind. Once an API server
+ * has the new minor version, nothing is blocked: the skew already exists, and the old component is upgraded only after the API servers.
  */
 export const whileComponentsAreTooOld: Block = ({ declaration, observation, readImage }) => {
   const to = versionOfImage(declaration.images['kube-apiserver']);
   const existing = componentVersionsIn(observation, readImage);
   const servers = existing.filter(({ component }) => component === 'kube-apiserver');
   // If every API server's container is gone, the other components show which version the cluster has.
-  const witnesses = servers.length > 0 ? servers : existing;
-  if (to === undefined || witnesses.some(({ version }) => hasMinorOf(to, version))) return () => undefined;
+  const versionSources = servers.length > 0 ? servers : existing;
+  if (to === undefined || versionSources.some(({ version }) => hasMinorOf(to, version))) return () => undefined;
   const because = whySkewTooLarge(to, existing);
   return () => because && `${because}; declare a version of ${minorOf({ ...to, minor: to.minor - 1 })} first`;
 };

@@ -84,7 +84,7 @@ describe('a stopped voter whose node is leaving', () => {
     expect(memberSteps(facts)).toEqual(['restart-etcd-member cp-5']);
   });
 
-  test('is not recreated, because the declared etcd version may not be approved', () => {
+  test('is not recreated if its container is gone, because the declared etcd version might lack approval', () => {
     const facts = removalIs({ state: 'open' });
     const seen = facts.observation.departing?.['cp-5']?.seen;
     if (seen?.state === 'observed') delete seen.containers.etcd;
@@ -147,7 +147,7 @@ test.each([
   expect(memberSteps(facts)).toEqual(expected);
 });
 
-test('without a quorum, leaving voters are started too, but only if their data directory is intact', () => {
+test('without a quorum, voters whose nodes are leaving are started too, but only if their data directory is intact', () => {
   const facts = withoutQuorum(resized({ from: 3, to: 3, leaves: ['cp-2', 'cp-3'] }), ['cp-2', 'cp-3']);
   expect(memberSteps(facts)).toHaveLength(2);
   const seen = facts.observation.departing?.['cp-3']?.seen;

@@ -27,7 +27,7 @@ export function startStoppedMembers(facts: Facts, members: Placement[]): Contrib
   const directoryBlockers = down.flatMap((one) => dataDirectoryBlocker(facts, one, members) ?? []);
   const intact = down.filter((one) => dataDirectoryBlocker(facts, one, members) === undefined);
   const unproven = whyUnproven(members);
-  // While the wanted spec is failing on another node, a member keeps its old spec, which has worked.
+  // While the wanted spec is failing on another node, let Docker restart the member with its old spec.
   const isLeftToDocker = (one: Placement) => unproven !== undefined && mayRecover(one);
   const toStart = intact.filter(
     (one) => mayStartWithWantedSpec(one) && one.aside === undefined && !isLeftToDocker(one),
@@ -94,14 +94,14 @@ function dataDirectoryBlocker(facts: Facts, { node }: Placement, members: Placem
   if (verdict.kind === 'allowed') return undefined;
   const { etcd } = facts.observation.records;
   const directory = etcd.state === 'never' ? undefined : etcd.memberships[node.name]?.directory;
-  const where = `${etcdVolume(facts.declaration)}/${directory}`;
-  const what = seen.etcdDirectory === 'unknown' ? 'could not be inspected' : `is ${seen.etcdDirectory}`;
+  const path = `${etcdVolume(facts.declaration)}/${directory}`;
+  const state = seen.etcdDirectory === 'unknown' ? 'could not be inspected' : `is ${seen.etcdDirectory}`;
   return {
     gate: verdict.rule,
     code: 'QuorumAtRisk',
     node: node.name,
     component: 'etcd',
-    because: `the data directory ${where} of the etcd member on ${node.name} ${what}: the member is not started, since an empty voter could lose acknowledged writes`,
+    because: `the data directory ${path} of the etcd member on ${node.name} ${state}: the member is not started, since an empty voter could lose acknowledged writes`,
     fix: `put the directory back, or ${recoveryAdvice(facts, node.name, members)}`,
   };
 }
@@ -131,16 +131,16 @@ export function startUndeclaredMembers({ declaration, observation, setAside }: F
   const { departing = {}, nodes, records } = observation;
   if (records.etcd.state !== 'done') return [];
   const { memberships } = records.etcd;
-  const workers = declaration.nodes.filter(({ control_plane }) => !control_plane);
+  const workerNodes = declaration.nodes.filter(({ control_plane }) => !control_plane);
   const candidates = [
     ...Object.entries(departing).map(([name, one]) => ({ node: one.node, name, seen: one.seen })),
-    ...workers.map((node) => ({ node, name: node.name, seen: nodes[node.name] })),
+    ...workerNodes.map((node) => ({ node, name: node.name, seen: nodes[node.name] })),
   ];
-  return candidates.flatMap(({ node, name, seen: one }) => {
-    if (one?.state !== 'observed' || memberships[name]?.state !== 'settled') return [];
-    if (mayStartVoter({ directory: one.etcdDirectory, spec: 'settled' }).kind !== 'allowed') return [];
+  return candidates.flatMap(({ node, name, seen }) => {
+    if (seen?.state !== 'observed' || memberships[name]?.state !== 'settled') return [];
+    if (mayStartVoter({ directory: seen.etcdDirectory, spec: 'settled' }).kind !== 'allowed') return [];
     if (setAside.some((entry) => entry.node === name && entry.component === 'etcd')) return [];
-    const member = { node, container: one.containers.etcd };
+    const member = { node, container: seen.containers.etcd };
     if (!['absent', 'stopped'].includes(conditionOf(member.container))) return [];
     return [start(member, mayStartUnchanged(member) ? 'start' : 'settle')];
   });

@@ -44,9 +44,9 @@ export function removeFailedUndeclaredVoter(input: MembershipContext): Contribut
 }
 
 /**
- * Starts a stopped, undeclared voter while its removal is not approved, or waits for a paused control plane. It may keep its vote for
- * days, and while it is down etcd tolerates one failure less. It stays down if it has a CORRUPT alarm. It also stays down if its container
- * would have to be recreated, because the declared etcd version may not be approved.
+ * Starts a stopped, undeclared voter if its removal lacks approval or is delayed by a paused control plane. The delay may last for days,
+ * and etcd tolerates one failure less while the voter is down. The voter stays down if it has a CORRUPT alarm. It also stays down if its
+ * container would have to be recreated, because the declared etcd version might lack approval.
  */
 export function startVotersAwaitingRemoval(facts: Facts, etcd: ObservedEtcd): Step[] {
   const down = votersOf(etcd).filter(

@@ -268,7 +268,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      'a learner that this program did not add is not taken for an interrupted addition on another node (I-13)',
+      'a learner that this program did not add is not mistaken for an interrupted addition on another node (I-13)',
       {
         from: 3,
         to: 5,

@@ -17,7 +17,7 @@ import {
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
 
 describe('etcd-rivers, the proxy between an API server and etcd', () => {
-  test('etcd-rivers is outdated on all control planes: one is restarted at a time, and no API server in the same round', () => {
+  test('etcd-rivers is outdated on all control planes: only one is restarted in this round, and no API server is restarted', () => {
     const facts = all(
       outdated('etcd-rivers', ...controlPlanes),
       outdated('kube-apiserver', ...controlPlanes),

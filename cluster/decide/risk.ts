@@ -89,7 +89,7 @@ function removalRisks(step: Step, { node, because }: Target, { declaration, obse
 }
 
 /**
- * Whether the node has or may have an etcd voter. A control plane can be redeclared as a worker and then removed from the declaration
+ * Whether the node has or may have an etcd voter. A control plane can be redeclared as a worker node and then removed from the declaration
  * before its etcd member is removed. Such a node still counts as a control plane.
  */
 function mayVote({ etcd, records }: Observation, node: string): boolean {
@@ -129,7 +129,10 @@ function upgradeRisks(step: Step, { node }: Target, facts: Facts): Risk[] {
   return [{ risk: 'version-upgrade', subject, because: `${target} goes from ${from} to ${to}` }];
 }
 
-/** Former control planes count only if no declared control plane has the component, as when the only control plane is replaced. */
+/**
+ * Returns a version other than `to` that the component has on a control plane. Former control planes count only if no declared control
+ * plane has the component, as when the only control plane is replaced.
+ */
 function otherVersionOnControlPlanes(facts: Facts, component: Component, to: string | undefined): string | undefined {
   const versionsOn = (nodes: (ObservedNode | undefined)[]) =>
     nodes.flatMap((seen) => versionOf(imageOf(facts, seen?.containers[component])) ?? []);

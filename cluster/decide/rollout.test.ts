@@ -65,7 +65,7 @@ describe('kubelets', () => {
       ['run kubelet on cp-2 (restart)'],
     ],
     [
-      'a worker’s kubelet was already crashing: a healthy node is the canary, and the broken node does not delay the rollout',
+      'a worker node’s kubelet was already crashing: a healthy node is the canary, and the broken node does not delay the rollout',
       all(outdated('kubelet', ...allNodes), crashLooping('kubelet', 'worker-1')),
       ['run kubelet on cp-1 (restart)'],
     ],
@@ -242,7 +242,7 @@ describe('a component that has run for a while and is not healthy', () => {
   );
 });
 
-describe('the only control plane becomes a worker, and another node takes its place (A-04)', () => {
+describe('the only control plane becomes a worker node, and another node takes its place (A-04)', () => {
   function afterSwap(): Facts {
     const facts = converged(declare({ controlPlanes: 1, workers: 1 }));
     const nodes = facts.declaration.nodes.map((node) => ({ ...node, control_plane: !node.control_plane }));
@@ -258,7 +258,7 @@ describe('the only control plane becomes a worker, and another node takes its pl
     expect(steps(afterSwap()).join()).not.toContain('run rivers');
   });
 
-  test('the new control plane gets no other etcd version without an approval', () => {
+  test('adding the new control plane’s etcd member with a different version counts as an upgrade', () => {
     const facts = afterSwap();
     const { declaration } = facts;
     const images = { ...declaration.images, etcd: 'quay.io/coreos/etcd:v3.6.99' };
@@ -268,7 +268,7 @@ describe('the only control plane becomes a worker, and another node takes its pl
     ]);
   });
 
-  test('its scheduler is stopped once the new one is healthy', () => {
+  test('the old scheduler is stopped once the new one is healthy', () => {
     const facts = afterSwap();
     const scheduler = requireObservedNode(facts, 'cp-1').containers['kube-scheduler'];
     Object.assign(requireObservedNode(facts, 'worker-1').containers, { 'kube-scheduler': scheduler });

@@ -16,8 +16,8 @@ export interface RolloutLimits {
   /** How many running containers may be replaced at the same time, once the new spec is healthy on one node. */
   atOnce: number;
   /**
-   * How many containers may still be replaced when down containers have used up `atOnce`. Defaults to 1, so that a broken node can't
-   * stop a rollout.
+   * Containers that are already down count against `atOnce`. This many may be replaced even if no slot is left. Defaults to 1, so that a
+   * broken node can't stop a rollout.
    */
   atLeast?: 0 | 1;
   /** Why a running container may not be replaced now. Does not apply to missing or stopped containers. */
@@ -47,7 +47,7 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
   const failedCanaries = downWithOldSpec.filter((one) => !blocked.has(one) && isFailedCanary(one, placements));
   const replacements = selectReplacements({
     placements,
-    missing: [...missing, ...failedCanaries],
+    recreatedFirst: [...missing, ...failedCanaries],
     unproven,
     ...limits,
   });
@@ -93,8 +93,8 @@ const isDownWithOldSpec = (one: Placement): boolean =>
   one.drift !== undefined && !isRunning(one.condition) && one.condition !== 'dead';
 
 /**
- * Whether the container keeps crashing with an old spec that is healthy nowhere. It tries the next spec first, so that a second mistake in
- * the declaration does not break a second node. A container that crashes with the same spec as healthy ones has a fault of its own.
+ * Whether the container keeps crashing with an old spec that is healthy nowhere. Such a container gets the next spec first, so that a
+ * second mistake in the declaration does not break a second node. If the old spec is healthy on another node, the spec is not at fault.
  */
 const isFailedCanary = (one: Placement, all: Placement[]): boolean =>
   isCrashLoop(one) && !all.some(({ condition, drift }) => condition === 'healthy' && drift === one.drift);
@@ -135,7 +135,7 @@ const isHealthyWithWantedSpec = (one: Placement): boolean => hasWantedSpec(one) 
 interface ReplacementInput extends RolloutLimits {
   placements: Placement[];
   /** Containers that are recreated before any running one, because they don't work anyway. */
-  missing: Placement[];
+  recreatedFirst: Placement[];
   unproven: string | undefined;
 }
 
@@ -146,7 +146,7 @@ interface ReplacementInput extends RolloutLimits {
  */
 function selectReplacements({
   placements,
-  missing,
+  recreatedFirst,
   unproven,
   atOnce,
   atLeast = 1,
@@ -158,11 +158,11 @@ function selectReplacements({
 } {
   const outdated = placements.filter((one) => one.aside === undefined && isOutdated(one));
   const proven = placements.some(isHealthyWithWantedSpec);
-  const [missingCanary] = proven ? [] : missing;
+  const [pendingCanary] = proven ? [] : recreatedFirst;
   const whyHeld = (one: Placement) =>
     (one.condition === 'failing' ? withHealth(one, blockNewSpec?.(one)) : blockReplacement?.(one)) ??
     unproven ??
-    (missingCanary && waitingForText(missingCanary));
+    (pendingCanary && waitingForText(pendingCanary));
   const replaceable = outdated
     .filter((one) => whyHeld(one) === undefined)
     .toSorted((a, b) => Number(a.condition === 'healthy') - Number(b.condition === 'healthy'));

@@ -28,7 +28,10 @@ export function withoutSkewedStarts(facts: Facts, steps: Step[]): Contribution {
 
 const versionOf = (facts: Facts, { container }: Placement) => versionOfImage(imageOf(facts, container));
 
-/** An old API server stays stopped only while a newer one runs: an outage of the API is worse than the skew. */
+/**
+ * Why a stopped API server must stay stopped: another component has a newer minor version. This applies only while a newer API server
+ * runs, because an outage of the API is worse than the version skew.
+ */
 const whyApiServerIsTooOld = (facts: Facts) => (server: Placement) => {
   const version = versionOf(facts, server);
   const hasNewerPeer = apiServerPlacements(facts).some(

@@ -8,8 +8,8 @@ import { isPluginInUse } from './kms-plugins.ts';
 import { missingControlPlanes, nothing, placements, usableNode, type Facts, type PhaseRule } from './facts.ts';
 
 /**
- * Stops our containers that a node should not run, such as kube-proxy after it was disabled, or a control plane component on a worker.
- * etcd is excluded, because separate rules remove etcd members.
+ * Stops our containers that a node should not run, such as kube-proxy after it was disabled, or a control plane component on a worker
+ * node. etcd is excluded, because separate rules remove etcd members.
  */
 export const unexpectedComponents: PhaseRule = (facts) => ({
   ...nothing,

@@ -21,7 +21,7 @@ import {
 
 const [older, newer] = ['1.33.13', '1.34.4'];
 
-/** Declares three control planes and three workers at this version. Two kubelets are updated at a time. */
+/** Declares three control planes and three worker nodes at this version. Two kubelets are updated at a time. */
 function declareVersion(version: string, etcd = 'v3.6.16', drains = 0): Declaration {
   const machine = (name: string, octet: number, extraFields = '') =>
     `  - {address: 10.0.0.${octet}, hostname: ${name}, user: cke${extraFields}}`;
@@ -164,7 +164,7 @@ describe('a minor version upgrade of Kubernetes', () => {
     expect(rounds(stopped('kubelet', 'worker-1')(factsForUpgrade()))[0]).toContain('start kubelet on worker-1');
   });
 
-  test('a stopped kubelet is not started with an old spec that is newer than the API servers (S-02)', () => {
+  test('a stopped kubelet is not started with an old spec whose version is newer than the API servers (S-02)', () => {
     const facts = all(stopped('kubelet', 'worker-1'), runsVersion('kubelet', 'worker-1', '1.34.1'))(factsForUpgrade());
     const found = rounds(facts).map((round) => round.join());
     expect(found.findIndex((round) => /kubelet on worker-1/.test(round))).toBeGreaterThan(
@@ -172,7 +172,7 @@ describe('a minor version upgrade of Kubernetes', () => {
     );
   });
 
-  test('a stopped API server is not started with an old spec that is older than the kubelets (S-02)', () => {
+  test('a stopped API server is not started with an old spec whose version is older than the kubelets (S-02)', () => {
     const facts = all(
       stopped('kube-apiserver', 'cp-3'),
       runsVersion('kube-apiserver', 'cp-3', older),
@@ -181,7 +181,7 @@ describe('a minor version upgrade of Kubernetes', () => {
     expect(planReasons(awaitingApproval(facts))).toContain('its version 1.33 is older than');
   });
 
-  test('the only old API server stays stopped: stopped kubelets of the new minor are started all the same', () => {
+  test('an old API server that stays stopped does not delay the start of a stopped kubelet with a newer minor version', () => {
     const facts = all(
       stopped('kube-apiserver', 'cp-3'),
       runsVersion('kube-apiserver', 'cp-3', older),
@@ -224,7 +224,7 @@ describe('a minor version upgrade of Kubernetes', () => {
     expect(planReasons(facts)).toContain('declare a version of 1.34 first');
   });
 
-  test('a worker returns with a kubelet four minors behind: the API servers are still updated, and then the kubelet', () => {
+  test('a worker node returns with a kubelet four minors behind: the API servers are still updated, and then the kubelet', () => {
     const facts = all(
       outdated('kube-apiserver', 'cp-1'),
       runsVersion('kubelet', 'worker-1', '1.30.0'),

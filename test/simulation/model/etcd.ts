@@ -57,7 +57,7 @@ export function diskOf(world: World, host: Host): EtcdDisk | undefined {
   return directory === undefined ? undefined : host.directories.get(directory);
 }
 
-/** Called when an etcd process has ended, however it ended. */
+/** Simulates the exit of an etcd process: it loses the leadership, and its data if the directory was emptied while it ran. */
 export function endMember(world: World, host: Host): void {
   for (const disk of host.directories.values())
     if (disk.emptied === 'while running') Object.assign(disk, { content: 'empty', index: 0, emptied: 'no' });
@@ -138,8 +138,8 @@ function commitWrite(world: World, leader: string): void {
 }
 
 /**
- * A membership change is an entry in the Raft log, so a majority of the voters has all earlier entries once it is committed. The voters
- * that are furthest behind stay behind.
+ * Brings a majority of the voters up to date, as committing a membership change does: the change is an entry in the Raft log, so that
+ * majority has all earlier entries. The voters that are furthest behind stay behind.
  */
 export function replicateToMajority(world: World): void {
   const disks = liveVoters(world)

@@ -21,7 +21,7 @@ export const additions: Mutant[] = caughtBySmallStates([
   ['I-04', 'no addition while a learner exists', deletionEdit({ ...inMayAddLearner, find: 'hasNoLearner(etcd),' })],
   [
     'I-04',
-    'no addition before the last change has settled',
+    'no addition until all voters have been in sync for 10 s since the last change',
     deletionEdit({ ...inMayAddLearner, find: 'isStable(stableSeconds),' }),
   ],
   [
@@ -77,7 +77,7 @@ export const additions: Mutant[] = caughtBySmallStates([
   ],
   [
     'I-18',
-    'no more members than are wanted',
+    'no addition while there are more voters than declared',
     deletionEdit({ ...inMayAddLearner, find: 'isSizeWanted(votersOf(etcd), wantedSize, staying),' }),
   ],
   [
@@ -90,7 +90,7 @@ export const additions: Mutant[] = caughtBySmallStates([
     },
   ],
   [
-    'asked twice',
+    'checked twice',
     'the safety rules are checked again right before an addition',
     {
       file: members,
@@ -99,7 +99,7 @@ export const additions: Mutant[] = caughtBySmallStates([
     },
   ],
   [
-    'asked twice',
+    'checked twice',
     'the safety rules are checked again right before a promotion',
     {
       file: members,

@@ -39,7 +39,7 @@ export const approvalGuards: Mutant[] = caughtByUpkeep([
   ],
   [
     'P11',
-    'an answer expires',
+    'an answer to an approval request expires',
     {
       file: store,
       after: 'export function isOpen',
@@ -49,7 +49,7 @@ export const approvalGuards: Mutant[] = caughtByUpkeep([
   ],
   [
     'P11',
-    'removing a former control plane that is still an etcd voter needs the approval for a control plane, not for a worker',
+    'removing a former control plane that is still an etcd voter needs the approval for a control plane, not for a worker node',
     { file: 'cluster/decide/risk.ts', find: '|| mayVote(observation, node)', put: '' },
   ],
   [

@@ -78,7 +78,7 @@ export const dataSeenByTests: Mutant[] = [
   ...caughtByTest({ ...retireTests, name: 'its process is not stopped while the member is listed (W-08)' }, [
     [
       'W-08',
-      'the process of a listed member is not stopped',
+      'a member’s process is not stopped while the member is in etcd’s member list',
       {
         file: retire,
         after: 'export async function stopRemovedMember',
@@ -90,7 +90,7 @@ export const dataSeenByTests: Mutant[] = [
   ...caughtByTest({ ...retireTests, name: 'it is not recorded as removed while the member is listed (W-08)' }, [
     [
       'W-08',
-      'a listed member is not recorded as removed',
+      'a member is not recorded as removed while it is in etcd’s member list',
       {
         file: retire,
         find: 'checkMemberRemoved(etcd, mandate.node, membership),',

@@ -35,12 +35,12 @@ export const directories: Mutant[] = caughtBySmallStates([
   ],
   [
     'W-04',
-    'a member that was started before does not start empty',
+    'a member that was started before does not start on an empty directory',
     { file: directory, find: "member?.role === 'learner' && member.name === ''", put: "member?.role === 'learner'" },
   ],
   [
     'W-04',
-    'a voter does not start empty',
+    'a voter does not start on an empty directory',
     { file: directory, find: "member?.role === 'learner' && member.name === ''", put: 'member' },
   ],
   [

@@ -42,12 +42,12 @@ export const etcdMembers: Mutant[] = caughtBySchedules([
   ],
   [
     'W-10',
-    'a snapshot before a member is added',
+    'a snapshot is taken before a member is added',
     deletionEdit({ file: steps, find: 'await activities.takeEtcdSnapshot(nodeMandate);' }),
   ],
   [
     'W-10',
-    'a snapshot before a member is removed',
+    'a snapshot is taken before a member is removed',
     deletionEdit({ file: steps, find: 'await activities.takeEtcdSnapshot(removal);' }),
   ],
   [

@@ -3,8 +3,8 @@ import type { MutantSearch } from './search.ts';
 import { mutate } from './mutate.ts';
 
 /**
- * A worker thread that runs the code with a guard removed, and reports the first violation. The edits must be registered before the
- * code is imported.
+ * A Node.js worker thread that runs the code with a guard removed, and reports the first violation. The edits must be registered before
+ * the code is imported.
  */
 const { edits, search } = workerData as { edits: Parameters<typeof mutate>[0]; search: MutantSearch };
 mutate(edits);

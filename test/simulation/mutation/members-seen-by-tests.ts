@@ -4,18 +4,18 @@ const gateway = 'activities/etcd/gateway.ts';
 const observe = 'activities/etcd/observe.ts';
 const agreement = 'cluster/etcd/agreement.ts';
 const remove = 'activities/steps/membership/remove.ts';
-const calls = { project: 'unit', file: 'test/unit/etcd-calls.test.ts' } as const;
-const decisions = { project: 'unit', file: 'cluster/decide/membership.test.ts' } as const;
-const removals = { project: 'unit', file: 'activities/steps/membership/remove.test.ts' } as const;
-const rules = { project: 'unit', file: 'cluster/etcd/rules.test.ts' } as const;
+const etcdCallTests = { project: 'unit', file: 'test/unit/etcd-calls.test.ts' } as const;
+const membershipTests = { project: 'unit', file: 'cluster/decide/membership.test.ts' } as const;
+const removalTests = { project: 'unit', file: 'activities/steps/membership/remove.test.ts' } as const;
+const ruleTests = { project: 'unit', file: 'cluster/etcd/rules.test.ts' } as const;
 const observeTests = { project: 'unit', file: 'activities/etcd/observe.test.ts' } as const;
 
 /** Mutants of the membership guards that the model does not simulate: how etcd is called, and how its responses are interpreted. */
 export const membershipMutantsCaughtByTests: Mutant[] = [
-  ...caughtByTest({ ...calls, name: 'members are only ever added as learners (I-05)' }, [
+  ...caughtByTest({ ...etcdCallTests, name: 'members are only ever added as learners (I-05)' }, [
     ['I-05', 'nothing can add a voter', { file: gateway, find: 'isLearner: true', put: 'isLearner: false' }],
   ]),
-  ...caughtByTest({ ...removals, name: 'when its node is declared again (I-09)' }, [
+  ...caughtByTest({ ...removalTests, name: 'when its node is declared again (I-09)' }, [
     [
       'I-09',
       'a declared control plane’s member is not removed just for being down',
@@ -26,7 +26,7 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
       },
     ],
   ]),
-  ...caughtByTest({ ...removals, name: 'when the id belongs to a member on another node (I-11)' }, [
+  ...caughtByTest({ ...removalTests, name: 'when the id belongs to a member on another node (I-11)' }, [
     [
       'I-11',
       'the member to remove belongs to the intended node',
@@ -51,7 +51,7 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
       ],
     ],
   ),
-  ...caughtByTest({ ...decisions, name: 'a learner that this program did not add blocks every change (I-13)' }, [
+  ...caughtByTest({ ...membershipTests, name: 'a learner that this program did not add blocks every change (I-13)' }, [
     [
       'I-13',
       'decide() does not remove a learner that somebody else added: a person must handle it',
@@ -63,7 +63,7 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
       { file: 'cluster/etcd/removal.ts', find: 'isOurs(member, recorded), ', put: '' },
     ],
   ]),
-  ...caughtByTest({ ...decisions, name: 'a voter on an undeclared node is left for a person to handle (I-13)' }, [
+  ...caughtByTest({ ...membershipTests, name: 'a voter on an undeclared node is left for a person to handle (I-13)' }, [
     [
       'I-13',
       'decide() does not remove a voter that somebody else added: a person must handle it',
@@ -89,7 +89,7 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
   ...caughtByTest({ ...observeTests, name: 'two clusters have the same number of answering members' }, [
     [
       'I-14',
-      'if two clusters tie, neither counts as ours',
+      'if two etcd clusters have equally many responding members, neither counts as ours',
       { file: observe, find: 'if (rival === undefined)', put: 'if (best !== undefined)' },
     ],
   ]),
@@ -100,7 +100,7 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
       { file: observe, find: 'knownMembers === undefined || ', put: 'true || ' },
     ],
   ]),
-  ...caughtByTest({ ...rules, name: 'when one belongs to another cluster?' }, [
+  ...caughtByTest({ ...ruleTests, name: 'when one belongs to another cluster?' }, [
     [
       'I-14',
       'the cluster ids that etcd members report are compared',
@@ -109,7 +109,7 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
     ],
   ]),
   ...caughtByTest(
-    { ...calls, name: 'no member is defragmented, so no step has to wait for a defragmentation (I-15)' },
+    { ...etcdCallTests, name: 'no member is defragmented, so no step has to wait for a defragmentation (I-15)' },
     [
       [
         'I-15',
@@ -122,7 +122,7 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
       ],
     ],
   ),
-  ...caughtByTest({ ...calls, name: 'on older servers the change would promote a learner (I-16)' }, [
+  ...caughtByTest({ ...etcdCallTests, name: 'on older servers the change would promote a learner (I-16)' }, [
     [
       'I-16',
       'peer URLs are never updated (the mutant adds the call)',
@@ -133,7 +133,7 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
       },
     ],
   ]),
-  ...caughtByTest({ ...rules, name: 'may etcd end up with' }, [
+  ...caughtByTest({ ...ruleTests, name: 'may etcd end up with' }, [
     [
       'I-18',
       'etcd ends up only with 1, 3, 5 or 7 members',

@@ -65,7 +65,7 @@ export const concurrencyGuardMutants: Mutant[] = [
   ...caughtByTest({ project: 'workflow', file: 'test/workflow/entity.test.ts', name: 'a cancelled operation ends' }, [
     [
       'E-01',
-      'one operation per cluster: its fixed id is the lock',
+      'one operation per cluster: the operation’s fixed workflow id acts as a lock',
       {
         file: 'workflows/cluster.workflow.ts',
         find: 'workflowId: operationWorkflowId(cluster)',

@@ -9,7 +9,7 @@ const inFailedVoterGuard = { file: removalFile, after: 'export function mayRemov
 export const removals: Mutant[] = caughtBySmallStates([
   [
     'I-01',
-    'a quorum to commit the removal of a failed member',
+    'no removal of a failed member without a quorum',
     alwaysAllowEdit({
       ...inFailedVoterGuard,
       find: "hasQuorum({ members: [...otherVoters, { ...member, sync: 'unsynced' }] }),",
@@ -17,7 +17,7 @@ export const removals: Mutant[] = caughtBySmallStates([
   ],
   [
     'I-01',
-    'a quorum to commit the removal of a learner',
+    'no removal of a learner without a quorum',
     {
       file: removalFile,
       after: 'export function mayRemoveLearner',
@@ -27,7 +27,7 @@ export const removals: Mutant[] = caughtBySmallStates([
   ],
   [
     'I-02',
-    'a quorum after the removal of a healthy voter',
+    'a quorum remains after the removal of a healthy voter',
     alwaysAllowEdit({
       ...inHealthyVoterGuard,
       find: "hasSyncedVoters({ rule: 'I-02', voters: after, needed, when, otherwise: 'writes would stop' }),",
@@ -45,7 +45,7 @@ export const removals: Mutant[] = caughtBySmallStates([
   ],
   [
     'I-04',
-    'no removal of a healthy voter before the last change has settled',
+    'no removal of a healthy voter until all voters have been in sync for 10 s since the last change',
     deletionEdit({ ...inHealthyVoterGuard, find: 'isStable(stableSeconds),' }),
   ],
   ['I-08', 'no removal of the leader', deletionEdit({ ...inHealthyVoterGuard, find: 'doesNotLead(etcd, memberId),' })],
@@ -76,7 +76,7 @@ export const removals: Mutant[] = caughtBySmallStates([
   ],
   [
     'I-10',
-    'no removal of the last voter, and a quorum after the removal of a healthy voter (I-02)',
+    'no removal of the last voter, and a quorum remains after the removal of a healthy voter (I-02)',
     { ...inHealthyVoterGuard, find: 'voters.length < 2', put: 'voters.length < 1' },
     alwaysAllowEdit({
       ...inHealthyVoterGuard,
@@ -131,7 +131,7 @@ export const removals: Mutant[] = caughtBySmallStates([
     deletionEdit({ ...inHealthyVoterGuard, find: 'isSizeSurplus(voters.length, wantedSize),' }),
   ],
   [
-    'asked twice',
+    'checked twice',
     'the guards are checked again right before a removal',
     { file: membersFile, find: 'requireAllowed(mayRemove(before),', put: 'requireAllowed({ kind: "allowed" },' },
   ],

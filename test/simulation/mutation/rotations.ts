@@ -114,7 +114,7 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   ],
   [
     'C-05',
-    'all Secrets are rewritten before the old key goes',
+    'all Secrets are rewritten before the old key is dropped',
     {
       file: keyChangeFile,
       after: "case 'leading':\n      return { ...record",
@@ -124,7 +124,7 @@ export const rotationGuards: Mutant[] = caughtByRotations([
   ],
   [
     'C-05',
-    'API servers know of the new version of the transit key before the old one goes',
+    'API servers know of the new version of the transit key before the old version is dropped',
     { file: keyChangeFile, find: 'return kmsVersion(change.to);', put: 'return undefined;' },
     {
       file: 'cluster/encryption/cipher.ts',
