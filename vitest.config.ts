@@ -1,6 +1,6 @@
 import { env } from 'node:process';
 import { defineConfig } from 'vitest/config';
-import { ImmediateFailureReporter } from './test/run-all/failures-at-once.ts';
+import { ImmediateFailureReporter } from './test/run-all/immediate-failure-reporter.ts';
 import { Order } from './test/run-all/order.ts';
 
 /** The file to write the JSON report to. `npm test` sets this for each project. */

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import {
   describeSubject,
-  exclusionKind,
+  keyChangeWithoutNodeKind,
   rotationKind,
   subjectText,
   type ApprovalFacts,
@@ -16,7 +16,7 @@ import { CkeError } from '../cluster/errors.ts';
 import type { Plan } from '../cluster/plan.ts';
 import type { ApprovalActivities } from './contracts/operations.ts';
 import { declarationOf } from './declarations.ts';
-import { isOpen, type AnswerInput, type ApprovalRecord } from './store/approvals.ts';
+import { isApprovalValid, type AnswerInput, type ApprovalRecord } from './store/approvals.ts';
 import type { StoredDeclaration } from './store/declarations.ts';
 import type { Store } from './store/store.ts';
 
@@ -35,7 +35,7 @@ export function approvalFacts(
   now: Date,
   policy?: ApprovalPolicy,
 ): ApprovalFacts {
-  const open = new Map(records.filter((one) => isOpen(one, now)).map((one) => [one.fingerprint, one]));
+  const open = new Map(records.filter((one) => isApprovalValid(one, now)).map((one) => [one.fingerprint, one]));
   const ofCampaigns = [...open.values()].filter(({ kind, answer }) => kind === rotationKind && answer === undefined);
   return {
     revision,
@@ -59,13 +59,16 @@ export function pendingApprovalOf(record: ApprovalRecord): PendingApproval {
 }
 
 /** Approvals of these kinds are kept when the cluster converges, because their campaign (such as a CA rotation) continues. */
-const campaignApprovalKinds = [rotationKind, exclusionKind];
+const campaignApprovalKinds = [rotationKind, keyChangeWithoutNodeKind];
 
 /** Returns the fingerprints of granted approvals that are no longer needed because the cluster has converged. */
 export function obsoleteApprovals(records: ApprovalRecord[], { phase, pending = [] }: Plan, now: Date): string[] {
   if (phase !== 'converged' || pending.length > 0) return [];
   return records
-    .filter((one) => isOpen(one, now) && one.answer?.answer === 'approved' && !campaignApprovalKinds.includes(one.kind))
+    .filter(
+      (one) =>
+        isApprovalValid(one, now) && one.answer?.answer === 'approved' && !campaignApprovalKinds.includes(one.kind),
+    )
     .map(({ fingerprint }) => fingerprint);
 }
 

@@ -5,7 +5,12 @@ import { quorum } from '../cluster/etcd/quorum.ts';
 import { mayRestore, type RestoreFacts } from '../cluster/etcd/restore.ts';
 import type { EtcdMember, EtcdRecord, Membership } from '../cluster/observation.ts';
 import { downloadSnapshot, isInBucket, pathOfDownload, type DownloadPorts } from './backups/download.ts';
-import { dropDownload, openSnapshotFile, locationOfLocalPath, type SnapshotFile } from './backups/snapshot-file.ts';
+import {
+  removeDownloadedSnapshot,
+  openSnapshotFile,
+  locationOfLocalPath,
+  type SnapshotFile,
+} from './backups/snapshot-file.ts';
 import type { RestoreActivities, RestoreOrder } from './contracts/operations.ts';
 import type { OwnCredentials } from './credentials.ts';
 import type { AcceptedDeclarations } from './declarations.ts';
@@ -52,7 +57,7 @@ async function beginFromBucket(ports: RestorePorts, declaration: Declaration, or
   try {
     await recordRestoreRequest(ports, declaration, { order: { ...order, place }, snapshot });
   } catch (error) {
-    if (!isAlreadyRequested) await dropDownload(place);
+    if (!isAlreadyRequested) await removeDownloadedSnapshot(place);
     throw error;
   }
 }

@@ -23,7 +23,7 @@ test('a repair request is refused while a different repair of the same machine i
   const requestRepairDuring = (operation: string) => {
     const ports = {
       declarations: { get: async () => ({ declaration, revision: 1 }) },
-      store: { repairs: { ask: async () => ({ ...request, operation }) } },
+      store: { repairs: { enqueue: async () => ({ ...request, operation }) } },
     } as never;
     return campaignActivities(ports).askForRepair(request);
   };

@@ -49,7 +49,7 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
         ...(kind && { kind }),
         ...(node !== undefined && { node }),
       };
-      return { generation: await store.rotations.ask(cluster, request) };
+      return { generation: await store.rotations.add(cluster, request) };
     },
 
     async lookAtRenewal({ cluster, generation, ...scope }) {
@@ -76,7 +76,7 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
     async askForReboot({ cluster, node, by }) {
       const { declaration } = await declarations.get(cluster, 'latest');
       if (nodeNamed(declaration, node) === undefined) throw notDeclaredError(cluster, node);
-      await store.reboots.ask(cluster, node, by);
+      await store.reboots.enqueue(cluster, node, by);
     },
 
     async lookAtReboot({ cluster, node }) {
@@ -106,7 +106,7 @@ export function campaignActivities({ store, declarations, observe }: CampaignPor
           remedy: 'never',
         });
       const address = machineAddress(declaration, machine);
-      const queued = await store.repairs.ask(cluster, { ...request, address, source: 'person' });
+      const queued = await store.repairs.enqueue(cluster, { ...request, address, source: 'person' });
       requireSameRepair({ cluster, machine }, queued, request);
     },
 

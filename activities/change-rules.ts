@@ -1,5 +1,5 @@
 import { lostMachinesProblems, controlPlaneRemovalProblems } from '../cluster/decide/change-rules.ts';
-import { changesFrozenFields, judgeFrozenFields } from '../cluster/decide/frozen-kubelet.ts';
+import { changesFrozenFields, frozenFieldProblems } from '../cluster/decide/frozen-kubelet.ts';
 import {
   isMinorUpgrade,
   judgeObservedUpgrade,
@@ -21,7 +21,7 @@ export interface DeclarationChange {
   /** The current declaration; undefined if the cluster has none yet. */
   accepted: Declaration | undefined;
   /** The proposed declaration. */
-  wished: Declaration;
+  proposed: Declaration;
   /** Names of the control planes whose machines are permanently lost. Their loss has cost etcd its quorum. */
   lost?: readonly string[] | undefined;
 }
@@ -40,22 +40,25 @@ export interface ChangePorts {
  */
 export async function findChangeProblems(
   ports: ChangePorts,
-  { accepted, wished, lost }: DeclarationChange,
+  { accepted, proposed, lost }: DeclarationChange,
 ): Promise<Problem[]> {
-  const clusterConflicts = validateEnrolment(wished, await otherClusters(ports.store, wished.name));
+  const clusterConflicts = validateEnrolment(proposed, await otherClusters(ports.store, proposed.name));
   if (accepted === undefined) return clusterConflicts;
-  const staticProblems = [...validateChange(accepted, lost ? withRollingReplace(wished) : wished), ...clusterConflicts];
-  const remaining = await allowSafeVersionChanges(ports, staticProblems, { accepted, wished });
-  return [...remaining, ...(await observedProblems(ports, { accepted, wished, lost }))];
+  const staticProblems = [
+    ...validateChange(accepted, lost ? withRollingReplace(proposed) : proposed),
+    ...clusterConflicts,
+  ];
+  const remaining = await allowSafeVersionChanges(ports, staticProblems, { accepted, proposed });
+  return [...remaining, ...(await observedProblems(ports, { accepted, proposed, lost }))];
 }
 
 /** Returns the new control planes that have no declared SSH host key. This is a pure function. */
 export function newControlPlanesWithoutHostKey({
   accepted,
-  wished,
-}: Pick<DeclarationChange, 'accepted' | 'wished'>): NodeDeclaration[] {
+  proposed,
+}: Pick<DeclarationChange, 'accepted' | 'proposed'>): NodeDeclaration[] {
   const existingAddresses = new Set(accepted && controlPlanes(accepted).map(({ address }) => address));
-  return controlPlanes(wished).filter(
+  return controlPlanes(proposed).filter(
     ({ ssh, address }) => ssh.host_key === undefined && !existingAddresses.has(address),
   );
 }
@@ -75,14 +78,14 @@ function withRollingReplace(proposed: Declaration): Declaration {
 async function allowSafeVersionChanges(
   ports: ChangePorts,
   staticProblems: Problem[],
-  { accepted, wished }: { accepted: Declaration; wished: Declaration },
+  { accepted, proposed }: { accepted: Declaration; proposed: Declaration },
 ): Promise<Problem[]> {
   if (!staticProblems.some(({ code }) => code === downgradeCode || code === minorSkippedCode)) return staticProblems;
   const [operation, view] = await Promise.all([ports.operation(), ports.view()]);
-  const problems = allowSkipIfAlreadyUpgraded(staticProblems, { wished, view });
-  const remaining = allowSafeEtcdDowngrade(allowRevertOfUnusedVersion(problems, { wished, view }), {
+  const problems = allowSkipIfAlreadyUpgraded(staticProblems, { proposed, view });
+  const remaining = allowSafeEtcdDowngrade(allowRevertOfUnusedVersion(problems, { proposed, view }), {
     accepted,
-    wished,
+    proposed,
     view,
   });
   if (operation === 'none') return remaining;
@@ -99,19 +102,19 @@ const pauseFirstHint =
  */
 async function observedProblems(
   ports: ChangePorts,
-  { accepted, wished, lost }: DeclarationChange & { accepted: Declaration },
+  { accepted, proposed, lost }: DeclarationChange & { accepted: Declaration },
 ): Promise<Problem[]> {
-  const proposedControlPlanes = new Set(controlPlaneNames(wished));
+  const proposedControlPlanes = new Set(controlPlaneNames(proposed));
   const removesControlPlane = controlPlanes(accepted).some(({ name }) => !proposedControlPlanes.has(name));
-  if (!removesControlPlane && !isMinorUpgrade(accepted, wished) && !changesFrozenFields({ accepted, wished }))
+  if (!removesControlPlane && !isMinorUpgrade(accepted, proposed) && !changesFrozenFields({ accepted, proposed }))
     return [];
   const view = await ports.view();
   return [
     ...(lost
-      ? lostMachinesProblems({ accepted, wished, view, lost })
-      : controlPlaneRemovalProblems({ accepted, wished, etcd: view.etcd })),
-    ...judgeObservedUpgrade({ accepted, wished, view }),
-    ...judgeFrozenFields({ accepted, wished, view }),
+      ? lostMachinesProblems({ accepted, proposed, view, lost })
+      : controlPlaneRemovalProblems({ accepted, proposed, etcd: view.etcd })),
+    ...judgeObservedUpgrade({ accepted, proposed, view }),
+    ...frozenFieldProblems({ accepted, proposed, view }),
   ];
 }
 

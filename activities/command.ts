@@ -69,8 +69,8 @@ export async function requireProgram(
 }
 
 const spawnErrorTexts = {
-  ENOENT: 'the worker has no such program',
-  EACCES: 'the worker may not run this file',
+  ENOENT: 'the Temporal worker has no such program',
+  EACCES: 'the Temporal worker may not run this file',
 };
 
 function commandFailedError(argv: readonly string[], options: CommandOptions, error: unknown): CkeError {
@@ -87,7 +87,7 @@ function commandFailedError(argv: readonly string[], options: CommandOptions, er
     got: lastStderrLine === '' ? exitReason : `${exitReason}: ${lastStderrLine.slice(0, 200)}`,
     ...(timedOut && timeoutField && { fix: `make the command faster, or raise ${timeoutField}` }),
     ...(cannotRun && {
-      fix: `install the program where the worker runs (in its container), or correct ${field} and apply`,
+      fix: `install the program where the Temporal worker runs (in its container), or correct ${field} and apply`,
     }),
     remedy: cannotRun ? 'never' : 'retry',
   });

@@ -37,7 +37,7 @@ import { rebootActivities } from './steps/reboots.ts';
 import { repairActivities } from './steps/repairs.ts';
 import { resourceActivities } from './steps/resources.ts';
 import { signingActivities } from './steps/signing-requests.ts';
-import { createPlaces } from './steps/places.ts';
+import { createNodeLookup } from './steps/node-lookup.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { Observation } from '../cluster/observation.ts';
 import type { Store } from './store/store.ts';
@@ -58,28 +58,40 @@ export interface Ports {
   etcd: EtcdClusters;
   kubernetes: Kubernetes;
   /** Directory on this machine for etcd snapshots, unless a declaration sets `etcd_backup.directory`. */
-  snapshots: string;
+  snapshotDirectory: string;
   /** Called with each observation that an operation makes, to update the Temporal worker's metrics. */
-  seen?: (observed: { declaration: Declaration; observation: Observation }) => void;
+  onObservation?: (observed: { declaration: Declaration; observation: Observation }) => void;
   /** Signals a cluster's entity workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
   /** Makes this Temporal worker poll the cluster's own task queue, which holds the activities that observe the cluster. */
-  takeLooks: WatchPorts['takeLooks'];
+  pollClusterQueue: WatchPorts['pollClusterQueue'];
   /** Aborted when this Temporal worker shuts down. */
   stopping: WatchPorts['stopping'];
   /** Deletes the Temporal Schedules of a destroyed cluster; succeeds if there are none. */
-  endUpkeep: (cluster: string) => Promise<void>;
+  deleteSchedules: (cluster: string) => Promise<void>;
 }
 
 /** Creates all activities that a Temporal worker registers. */
 export function createActivities(ports: Ports): Activities {
-  const { store, vault, nodes, etcd, kubernetes, snapshots, seen, wake, takeLooks, stopping, endUpkeep } = ports;
+  const {
+    store,
+    vault,
+    nodes,
+    etcd,
+    kubernetes,
+    snapshotDirectory,
+    onObservation,
+    wake,
+    pollClusterQueue,
+    stopping,
+    deleteSchedules,
+  } = ports;
   const declarations = acceptedDeclarations(store.declarations);
   const credentials = ownCredentials(vault);
   const fence = createFence(store.epochs);
   const pause = (seconds: number) => sleep(seconds * 1000);
-  const places = createPlaces({ declarations, nodes, store, vault });
-  const etcdPorts = { places, fence, declarations, store, etcd, credentials, pause };
+  const nodeLookup = createNodeLookup({ declarations, nodes, store, vault });
+  const etcdPorts = { nodeLookup, fence, declarations, store, etcd, credentials, pause };
   const observe = { store, nodes, etcd, kubernetes, credentials, vault };
   const quietNodeCache = createQuietNodeCache();
   const observeWithUpgradeChecks = (declaration: Declaration) =>
@@ -94,11 +106,17 @@ export function createActivities(ports: Ports): Activities {
     now: () => new Date(),
   };
   const observingActivities = {
-    ...operationActivities({ store, declarations, observe, quiet: quietNodeCache, ...(seen && { seen }) }),
+    ...operationActivities({
+      store,
+      declarations,
+      observe,
+      quiet: quietNodeCache,
+      ...(onObservation && { seen: onObservation }),
+    }),
     ...viewActivities({ store, declarations, observe }),
     ...certificateViewActivities({ declarations, observe }),
   };
-  const followRequests: WatchPorts['followRequests'] = ({ cluster, ...rest }) =>
+  const watchSigningRequests: WatchPorts['watchSigningRequests'] = ({ cluster, ...rest }) =>
     followSigningRequests({
       ...rest,
       servers: async () => serversOf(credentials, (await declarations.get(cluster, 'latest')).declaration),
@@ -110,44 +128,58 @@ export function createActivities(ports: Ports): Activities {
     ...campaignActivities({ store, declarations, observe }),
     ...vaultUpkeepActivities({ vault, store }),
     ...etcdUserActivities({ declarations, store, etcd, credentials }),
-    ...restoreActivities({ store, declarations, etcd, nodes, credentials, vault, snapshots }),
+    ...restoreActivities({ store, declarations, etcd, nodes, credentials, vault, snapshots: snapshotDirectory }),
     ...sshKeyActivities({ declarations, nodes, vault }),
     ...rotationActivities(campaignPorts),
     ...keyChangeActivities({ ...campaignPorts, etcd }),
   };
   const steps = {
-    ...nodeFileActivities({ places, fence, vault, store }),
-    ...imageActivities({ places }),
-    ...containerActivities({ places, fence }),
-    ...awaitHealthyActivity({ places, credentials, kubernetes }),
-    ...certificateActivities({ places, fence, store }),
+    ...nodeFileActivities({ nodeLookup, fence, vault, store }),
+    ...imageActivities({ nodeLookup }),
+    ...containerActivities({ nodeLookup, fence }),
+    ...awaitHealthyActivity({ nodeLookup, credentials, kubernetes }),
+    ...certificateActivities({ nodeLookup, fence, store }),
     ...etcdActivities({
       ...etcdPorts,
       recordEncryption: (declaration) => recordEncryption({ store, vault }, declaration),
     }),
     ...membershipActivities({
       ...etcdPorts,
-      snapshotBeforeChange: (declaration) => snapshotBeforeChange({ store, etcd, credentials, snapshots }, declaration),
+      snapshotBeforeChange: (declaration) =>
+        snapshotBeforeChange({ store, etcd, credentials, snapshotDirectory }, declaration),
     }),
-    ...departureActivities({ places, fence, store, kubernetes, credentials }),
-    ...destructionActivities({ places, fence, declarations, store, endUpkeep }),
+    ...departureActivities({ nodeLookup, fence, store, kubernetes, credentials }),
+    ...destructionActivities({ nodeLookup, fence, declarations, store, deleteSchedules }),
     ...kubernetesActivities({ declarations, fence, store, kubernetes, credentials }),
     ...resourceActivities({ declarations, fence, store, kubernetes, credentials, vault }),
-    ...bootActivities({ places, fence, kubernetes, credentials }),
-    ...rebootActivities({ places, fence, store, kubernetes, credentials, pause }),
+    ...bootActivities({ nodeLookup, fence, kubernetes, credentials }),
+    ...rebootActivities({ nodeLookup, fence, store, kubernetes, credentials, pause }),
     ...repairActivities({ declarations, fence, store }),
     ...signingActivities({ declarations, fence, kubernetes, credentials, vault }),
   };
   return {
     ...asActivities(observingActivities, { attempts: 20, withoutVault: 4 }),
     ...asActivities(longRetryActivities, { attempts: 20 }),
-    ...asActivities(backupActivities({ declarations, store, etcd, vault, credentials, snapshots }), { attempts: 10 }),
-    ...asActivities(recoveryActivities({ store, declarations, etcd, nodes, credentials, vault, snapshots, pause })),
+    ...asActivities(backupActivities({ declarations, store, etcd, vault, credentials, snapshotDirectory }), {
+      attempts: 10,
+    }),
+    ...asActivities(
+      recoveryActivities({ store, declarations, etcd, nodes, credentials, vault, snapshots: snapshotDirectory, pause }),
+    ),
     ...asActivities(drillActivities({ declarations, store, vault, credentials })),
     ...asActivities(inventoryActivities({ store, look: observeWithUpgradeChecks }), { attempts: 3 }),
     ...asActivities(steps),
     ...asActivities(
-      watchActivities({ store, declarations, nodes, quiet: quietNodeCache, followRequests, takeLooks, stopping, wake }),
+      watchActivities({
+        store,
+        declarations,
+        nodes,
+        quiet: quietNodeCache,
+        watchSigningRequests,
+        pollClusterQueue,
+        stopping,
+        wake,
+      }),
       {
         attempts: Infinity,
       },

@@ -32,7 +32,7 @@ function throwIfAttemptOutdated(cluster: string): void {
     code: 'Fenced',
     message: `${cluster}: this attempt is outdated and stops without further changes`,
     got: `the attempt is ${Math.round(age / 1000)} s old`,
-    want: `at most ${Math.round((info.startToCloseTimeoutMs - marginMilliseconds) / 1000)} s old, not cancelled, and never frozen`,
+    want: `at most ${Math.round((info.startToCloseTimeoutMs - marginMilliseconds) / 1000)} s old, not cancelled, and without a long gap between heartbeats`,
     remedy: 'retry',
   });
 }

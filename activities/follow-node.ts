@@ -2,7 +2,7 @@ import type { Alarms } from './alarms.ts';
 import type { WatchStartKind } from './contracts/operations.ts';
 import type { ContainerEvent } from './node/container-events.ts';
 import type { NodeDocker } from './node/docker.ts';
-import { fileContainerName } from './node/our-names.ts';
+import { fileContainerName } from './node/container-names.ts';
 import { isLoginRefusal } from './node/refused-logins.ts';
 import { damagedExitCode } from './node/publish-script.ts';
 import type { EventStream } from './observe/quiet-nodes.ts';

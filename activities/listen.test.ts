@@ -13,7 +13,7 @@ test('the error for a port that is in use names the setting and the address', as
     complaint: {
       code: 'SettingsInvalid',
       message: `metrics.address: cannot listen at ${address}`,
-      got: 'another process listens there, maybe another worker',
+      got: 'another process listens there, maybe another Temporal worker',
     },
   });
 });

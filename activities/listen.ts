@@ -23,7 +23,7 @@ export async function listenAt<T extends Server>(server: T, { setting, address }
     throw new CkeError({
       code: 'SettingsInvalid',
       message: `${setting}: cannot listen at ${address}`,
-      got: isTaken ? 'another process listens there, maybe another worker' : String(error),
+      got: isTaken ? 'another process listens there, maybe another Temporal worker' : String(error),
       fix: `end the other process, or give ${setting} another address in the settings`,
       remedy: 'never',
     });

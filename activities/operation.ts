@@ -16,7 +16,7 @@ import { viewCluster } from '../cluster/view.ts';
 import { approvalFacts, obsoleteApprovals, pendingApprovalOf } from './approvals.ts';
 import type { Decision, OperationActivities, Round, ViewActivities } from './contracts/operations.ts';
 import { declarationMissingError, type AcceptedDeclarations } from './declarations.ts';
-import { identityOf } from './plan-identity.ts';
+import { planIdentityOf } from './plan-identity.ts';
 import { acceptSavedPlan, previewAcceptance } from './planned-change.ts';
 import { observeCluster, observeWorkerNodes } from './observe/observe-cluster.ts';
 import type { ObservePorts } from './observe/ports.ts';
@@ -209,7 +209,7 @@ export function viewActivities({ store, declarations, observe }: ViewPorts): Pic
       const approvals = approvalFacts(approvalRecords, revision, new Date(), policy);
       const facts = { declaration, observation, setAside: [], approvals };
       const plan = decide(facts);
-      const identity = identityOf({ plan, observation, revision, text });
+      const identity = planIdentityOf({ plan, observation, revision, text });
       const oldRuntimes = deprecatedRuntimes(facts);
       return {
         ...plan,

@@ -18,7 +18,7 @@ interface IdentityInput {
  * Computes fingerprints of everything that defines a plan: the declaration's text, the steps, and the observed facts. Timestamps and
  * measurements of load are left out.
  */
-export function identityOf({ plan, observation, revision, text }: IdentityInput): PlanIdentity {
+export function planIdentityOf({ plan, observation, revision, text }: IdentityInput): PlanIdentity {
   return {
     text: shortHashOf(text),
     steps: [

@@ -2,7 +2,7 @@ import type { Observation } from '../cluster/observation.ts';
 import type { Plan } from '../cluster/plan.ts';
 import { requireUnchanged, type PlannedChange } from '../cluster/saved-plan.ts';
 import { declarationOf, requireValidDeclaration, type AcceptedRevision, type NextDeclaration } from './declarations.ts';
-import { identityOf } from './plan-identity.ts';
+import { planIdentityOf } from './plan-identity.ts';
 import type { Store } from './store/store.ts';
 
 /** Parses a cluster.yaml and returns it with the revision it would get if accepted now. @throws CkeError DeclarationRefused */
@@ -38,7 +38,7 @@ export async function acceptSavedPlan({
   observation,
 }: AcceptSavedPlanInput): Promise<void> {
   const { cluster, declaration: text, by } = saved;
-  requireUnchanged(saved, { revision, identity: identityOf({ plan, observation, revision, text }) });
+  requireUnchanged(saved, { revision, identity: planIdentityOf({ plan, observation, revision, text }) });
   const { kubernetes_version: kubernetesVersion, defaults } = declaration;
   await store.declarations.put(cluster, text, { by, kubernetesVersion, defaults, expectedRevision: revision - 1 });
 }

@@ -26,7 +26,7 @@ interface Scenario {
   etcd?: EtcdObservation;
   /** Nodes that still have their etcd data and a running etcd process. */
   intact?: string[];
-  /** Set if the etcd database file changes while it is copied. */
+  /** Set if the etcd database file changed while it was being copied. */
   writes?: 'yes';
 }
 
@@ -123,7 +123,7 @@ describe('etcd is restored from the data of the surviving member', () => {
 test.each<[string, Scenario, string]>([
   ['the quorum is alive', { etcd: observation.etcd, intact: ['cp-1', 'cp-2', 'cp-3'] }, '3 of 3 voters are in sync'],
   ['the chosen member has no data', { intact: [] }, 'cp-1 has no data'],
-  ['the chosen member’s database changes during the copy', { writes: 'yes' }, 'changes while it is copied'],
+  ['the chosen member’s database changes during the copy', { writes: 'yes' }, 'changed while it was being copied'],
 ])('no restore is recorded if %s', async (_, scenario, because) => {
   await expect(activitiesFor(scenario).beginRecovery(request)).rejects.toThrow(because);
   expect(record).toBe(bootstrappedRecord);

@@ -151,7 +151,7 @@ async function copyMemberDatabase(ports: RecoveryPorts, declaration: Declaration
 function databaseChangedError(node: string, database: string): CkeError {
   return new CkeError({
     code: 'BackupFailed',
-    message: `${database} on ${node} changes while it is copied`,
+    message: `${database} on ${node} changed while it was being copied`,
     node,
     want: `no change for ${unchangedSeconds} s: a member without a quorum writes nothing`,
     remedy: 'retry',

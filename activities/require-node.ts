@@ -7,7 +7,7 @@ import satisfies from 'semver/functions/satisfies.js';
 const { engines } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
 if (!satisfies(versions.node, engines.node, { includePrerelease: true })) {
   stderr.write(
-    `error: Node ${versions.node} is too old\n  want  Node ${engines.node}\n  fix   install it: https://nodejs.org\n`,
+    `error: Node.js ${versions.node} is too old\n  want  Node.js ${engines.node}\n  fix   install it: https://nodejs.org\n`,
   );
   exit(1);
 }

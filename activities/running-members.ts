@@ -3,7 +3,7 @@ import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { knownNode } from '../cluster/declaration/enrolled.ts';
 import { controlPlaneNames } from '../cluster/declaration/nodes.ts';
 import { CkeError } from '../cluster/errors.ts';
-import { shellWord } from '../cluster/node-needs/lack.ts';
+import { shellWord } from '../cluster/node-needs/unmet-requirement.ts';
 import type { Nodes } from './node/nodes.ts';
 import { nodeTarget } from './node/target.ts';
 import type { Store } from './store/store.ts';

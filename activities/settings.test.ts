@@ -92,7 +92,7 @@ describe('invalid settings are refused with a specific message', () => {
       /but not both/u,
     ],
     ['an alias without an anchor', 'temporal: *x', /put quotes around a value that begins with \*/u],
-    ['not YAML', 'temporal: [', /the settings of cke have/u],
+    ['not YAML', 'temporal: [', /the settings file has/u],
     [
       'a Kubernetes manifest',
       'kind: Deployment\n---\nkind: Service\n',
@@ -104,7 +104,7 @@ describe('invalid settings are refused with a specific message', () => {
   });
 
   test('all problems are reported at once', () => {
-    expect(errorTextOf('temporal: { address: x }\nvault: {}\n')).toMatch(/have 4 problems/u);
+    expect(errorTextOf('temporal: { address: x }\nvault: {}\n')).toMatch(/has 4 problems/u);
   });
 
   test('an explicitly named file that does not exist', () => {

@@ -69,7 +69,7 @@ function textOf(path: string): string {
   } catch (error) {
     throw new CkeError({
       code: 'SettingsInvalid',
-      message: `${path}: the settings of cke cannot be read`,
+      message: `${path}: the settings file cannot be read`,
       got: describeFileError(error, 'read'),
       want: 'a YAML file with temporal, etcd, vault and credentials_directory',
       fix: path === DEFAULT_PATH ? missingSettingsFix : 'name the settings file with --config or CKE_CONFIG',
@@ -198,7 +198,7 @@ function unknownKey(key: string): string {
 function invalidSettingsError(path: string, problems: string[]): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
-    message: `${path}: the settings of cke have ${problems.length} ${problems.length === 1 ? 'problem' : 'problems'}`,
+    message: `${path}: the settings file has ${problems.length} ${problems.length === 1 ? 'problem' : 'problems'}`,
     got: problems.join('\n         '),
     fix: `correct ${path} (docs/settings.md explains each key), then run the command again`,
     remedy: 'never',

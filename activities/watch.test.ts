@@ -12,8 +12,8 @@ function startWatch(ports: Partial<WatchPorts>) {
     declarations: { get: () => Promise.reject(new Error('nothing is declared yet')) },
     nodes: {} as never,
     quiet: {} as never,
-    followRequests: async () => undefined,
-    takeLooks: async () => undefined,
+    watchSigningRequests: async () => undefined,
+    pollClusterQueue: async () => undefined,
     stopping: new AbortController().signal,
     wake: async () => undefined,
     ...ports,
@@ -25,7 +25,7 @@ test('a CertificateSigningRequest that awaits its certificate wakes the clusterâ
   const woken = Promise.withResolvers<string[]>();
   const because = 'CertificateSigningRequest alice awaits its certificate';
   const { environment, ended } = startWatch({
-    followRequests: async ({ alarms }) => alarms.raise({ key: because, because }),
+    watchSigningRequests: async ({ alarms }) => alarms.raise({ key: because, because }),
     wake: async (...args) => woken.resolve(args),
   });
   expect(await woken.promise).toEqual(['prod', because]);

@@ -19,11 +19,11 @@ export interface WatchPorts {
   /** Cached observations of nodes; a Docker event on a node invalidates that node's entry. */
   quiet: QuietNodeCache;
   /** Raises an alarm (a request to wake the cluster's workflow) when an approved CertificateSigningRequest awaits its certificate. */
-  followRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;
+  watchSigningRequests: (watched: { cluster: string; alarms: Alarms; signal: AbortSignal }) => Promise<void>;
   /**
    * Makes this Temporal worker poll the cluster's own task queue and run the cluster's observations, until `signal` aborts. Never throws.
    */
-  takeLooks: (cluster: string, signal: AbortSignal) => Promise<void>;
+  pollClusterQueue: (cluster: string, signal: AbortSignal) => Promise<void>;
   /** Aborts when this Temporal worker shuts down. The watch then ends without delaying the shutdown, and another worker takes over. */
   stopping: AbortSignal;
   /** Signals the cluster's long-running workflow. */
@@ -39,8 +39,8 @@ export function watchActivities({
   declarations,
   nodes,
   quiet,
-  followRequests,
-  takeLooks,
+  watchSigningRequests,
+  pollClusterQueue,
   stopping,
   wake,
 }: WatchPorts): WatchActivities {
@@ -62,14 +62,14 @@ export function watchActivities({
           const { declaration } = await declarations.get(cluster, 'latest');
           const { nodes: onRecord } = await store.records.all(cluster);
           updateFollowedNodes(declaration, [...declaration.nodes, ...departedNodes(declaration, onRecord)]);
-          if (isLargeCluster(declaration)) taskQueuePolling ??= takeLooks(cluster, signal);
+          if (isLargeCluster(declaration)) taskQueuePolling ??= pollClusterQueue(cluster, signal);
         } catch {
           // Nothing is declared yet, or the management etcd is down. `store.watch` below triggers another `refresh` when a declaration
           // is stored or etcd is back.
         }
       };
       await refresh();
-      void followRequests({ cluster, alarms, signal });
+      void watchSigningRequests({ cluster, alarms, signal });
       await store.watch({
         cluster,
         signal,

@@ -29,8 +29,8 @@ describe('finding a pending approval by the fingerprint that an operator types',
   test.each([
     ['a prefix that several fingerprints share', '3f9c2a71', [upgrade, other], 'match only one pending approval'],
     ['too few digits', '3f9c', [upgrade], 'match only one pending approval'],
-    ['an unknown fingerprint', '00000000000000000000', [upgrade], 'does not wait for an answer'],
-    ['no approval is pending', upgrade.fingerprint, [], 'does not wait for an answer'],
+    ['an unknown fingerprint', '00000000000000000000', [upgrade], 'matches no pending approval'],
+    ['no approval is pending', upgrade.fingerprint, [], 'matches no pending approval'],
   ])('refused: %s', (_case, given, pending, because) => {
     expect(() => expandFingerprint(given, pending)).toThrow(because);
   });

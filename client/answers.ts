@@ -55,7 +55,7 @@ export function expandFingerprint(prefix: string, pending: PendingApproval[]): s
   if (only !== undefined && found.length === 1 && prefix.length >= minFingerprintDigits) return only.fingerprint;
   throw new CkeError({
     code: 'ApprovalRefused',
-    message: `${prefix} ${found.length === 0 ? 'does not wait for an answer' : tooShort}`,
+    message: `${prefix} ${found.length === 0 ? 'matches no pending approval' : tooShort}`,
     got: pending.length === 0 ? 'no approval is pending' : pending.map(({ fingerprint }) => fingerprint).join(', '),
     fix: 'cke-client status lists the pending approvals, each with the command to answer it',
     remedy: 'never',

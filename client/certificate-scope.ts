@@ -14,7 +14,7 @@ const kinds = certificateKinds.filter((kind) =>
   components.some((component) => component === certificateLocations[kind].holder),
 );
 
-export function withScope(command: Command): Command {
+export function withScopeOptions(command: Command): Command {
   return command
     .addOption(new Option('--kind <kind>', 'only certificates of this kind').choices(kinds))
     .addOption(new Option('--node <name>', 'only certificates of this node'));

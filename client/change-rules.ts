@@ -1,6 +1,6 @@
 import { findChangeProblems, type DeclarationChange } from '../activities/change-rules.ts';
 import type { Problem } from '../cluster/declaration/problem.ts';
-import { askView } from './look.ts';
+import { askView } from './ask-worker.ts';
 import { askStatus } from './requests.ts';
 import type { Session } from './session.ts';
 
@@ -9,7 +9,7 @@ import type { Session } from './session.ts';
  * state of the cluster, a Temporal worker is asked to observe the cluster.
  */
 export function changeProblems(session: Session, change: DeclarationChange): Promise<Problem[]> {
-  const cluster = change.wished.name;
+  const cluster = change.proposed.name;
   const ports = {
     store: session.store(),
     view: async () => askView(await session.temporal(), cluster),

@@ -163,7 +163,7 @@ describe('several managers', () => {
     expect(clientSettings({}).ssh).toBe('alice@manager.example.com');
     vi.useFakeTimers({ now: Date.now() + 8 * 86_400_000 });
     const complaint: unknown = expect.objectContaining({
-      message: expect.stringMatching(/^your login to the manager ended at /u) as unknown,
+      message: expect.stringMatching(/^your login to the manager expired at /u) as unknown,
       fix: expect.stringContaining('login-file alice --role viewer ') as unknown,
     });
     expect(() => clientSettings({})).toThrow(expect.objectContaining({ complaint }));
@@ -171,7 +171,7 @@ describe('several managers', () => {
   });
 
   test.each([
-    ['client.crt', '', 'the certificate beside it can’t be read'],
+    ['client.crt', '', 'the login’s certificate can’t be read'],
     ['cke.yaml', 'temporal: {address: "manager:7233"}', '/etcd: is missing'],
   ])('a damaged %s is reported with its fix, and other logins are still listed', (file, text, got) => {
     writeFileSync(join(home, 'cke-client/contexts/staging', file), text);

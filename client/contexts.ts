@@ -83,7 +83,7 @@ export function clientSettings(options: ConnectionOptions): Settings {
   const login = openLogin(path);
   if ('complaint' in login) throw new CkeError(login.complaint);
   if (Date.parse(login.validUntil) > Date.now()) return login.settings;
-  const message = `your login to the manager ended at ${login.validUntil}`;
+  const message = `your login to the manager expired at ${login.validUntil}`;
   throw new CkeError(unusableLoginComplaint(message, path, personInCertificate(login.settings.etcd.cert_file)));
 }
 
@@ -95,7 +95,7 @@ function openLogin(path: string): { settings: Settings; validUntil: string } | {
     return { settings, validUntil: validToDate.toISOString() };
   } catch (error) {
     const { message, got } =
-      error instanceof CkeError ? error.complaint : { message: path, got: 'the certificate beside it can’t be read' };
+      error instanceof CkeError ? error.complaint : { message: path, got: 'the login’s certificate can’t be read' };
     return {
       complaint: unusableLoginComplaint(`your login to ${basename(dirname(path))} is damaged`, `${message}: ${got}`),
     };

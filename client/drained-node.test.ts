@@ -28,7 +28,7 @@ async function runScenario({ observations, waitReasons = [], upgradeError, uncor
       return seen;
     },
     uncordon: uncordon ?? recordCall('uncordon'),
-    tell: () => undefined,
+    print: () => undefined,
     drainSeconds: 0,
     pauseMilliseconds: 0,
   };

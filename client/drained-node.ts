@@ -29,7 +29,7 @@ export interface DrainPorts {
   observe: (node: string) => Promise<ObservedDrainNode>;
   uncordon: (node: string) => Promise<void>;
   /** Prints a line of progress. */
-  tell: (text: string) => void;
+  print: (text: string) => void;
   /** Seconds that a drain may take. */
   drainSeconds: number;
   /** Milliseconds between two checks. */
@@ -51,7 +51,7 @@ export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>
     pollUntilClear(() => ports.whyNotDrain(node), { ...recoveryLimits(ports, node), fix: 'cke-client status' });
   try {
     await waitUntilDrainable();
-    ports.tell(`${node}: draining`);
+    ports.print(`${node}: draining`);
     const fix =
       'make these pods evictable (relax their PodDisruptionBudget, or add replicas) or run kubectl delete pod; then repeat the command';
     await pollUntilClear(() => whyNotEmpty(node, ports), {
@@ -68,12 +68,12 @@ export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>
     throw error;
   }
   await upgrade();
-  ports.tell(`${node}: waiting until its kubelet is Ready with the new runtime`);
+  ports.print(`${node}: waiting until its kubelet is Ready with the new runtime`);
   const fix = `${node} stays drained. When it is Ready: cke-client resume --node ${node}`;
   await pollUntilClear(() => whyNotUpgradedAndReady(node, ports), { ...recoveryLimits(ports, node), fix });
   await ports.uncordon(node);
   await ports.resumeNode(node);
-  ports.tell(`${node}: is back in service`);
+  ports.print(`${node}: is back in service`);
 }
 
 const recoveryLimits = ({ pauseMilliseconds }: DrainPorts, node: string) => ({

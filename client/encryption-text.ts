@@ -1,7 +1,7 @@
 import {
   describeChange,
   describeCipher,
-  stageText,
+  keyChangeStageText,
   writingCipher,
   type EncryptionRecord,
   type KeyChange,
@@ -23,5 +23,5 @@ export function encryptionStateText(record: EncryptionRecord): string {
 /** One line about the stage of a key change: `rewriting (3 of 4): every Secret is rewritten, 312 of 500`. */
 export function stageLine({ stage, progress }: KeyChange): string {
   const progressText = progress === undefined ? '' : `, ${progress.done} of ${progress.of}`;
-  return `${stage} (${Object.keys(stageText).indexOf(stage) + 1} of 4): ${stageText[stage]}${progressText}`;
+  return `${stage} (${Object.keys(keyChangeStageText).indexOf(stage) + 1} of 4): ${keyChangeStageText[stage]}${progressText}`;
 }

@@ -17,7 +17,7 @@ import {
 import { type Complaint, CkeError, describeComplaint } from '../cluster/errors.ts';
 import { describeFileError } from '../cluster/file-errors.ts';
 import { noWorker } from './temporal.ts';
-import { complaintWithManagersAddresses } from './tunnel.ts';
+import { complaintWithManagerAddresses } from './tunnel.ts';
 
 /** Formats any error for a terminal: what happened, why, and how to fix it. Never includes a stack trace. */
 export function explainFailure(error: unknown): string {
@@ -28,7 +28,7 @@ export function explainFailure(error: unknown): string {
  * Converts any error to a Complaint (error code, message and fix). Finds a CkeError however deeply Temporal has wrapped it. Local
  * addresses of SSH tunnels are replaced with the servers' addresses from the settings.
  */
-export const complaintOf = (error: unknown): Complaint => complaintWithManagersAddresses(innermostComplaint(error));
+export const complaintOf = (error: unknown): Complaint => complaintWithManagerAddresses(innermostComplaint(error));
 
 function innermostComplaint(error: unknown): Complaint {
   if (error instanceof CkeError) return error.complaint;
@@ -79,7 +79,7 @@ function neverReconciled(): Complaint {
 function versionMismatchComplaint(error: Error): Complaint {
   return {
     code: 'InvalidRequest',
-    message: 'the worker does not support this query: its version differs from this cke-client’s',
+    message: 'the Temporal worker does not support this query: its version differs from this cke-client’s',
     got: firstLine(error.message),
     fix: 'run the same version of cke-client and worker',
     remedy: 'never',
@@ -90,7 +90,7 @@ function timedOut(): Complaint {
   return {
     code: 'TemporalUnavailable',
     message: 'the request to Temporal timed out',
-    got: 'a worker started the request and did not finish it, or no worker is running',
+    got: 'a Temporal worker started the request and did not finish it, or none is running',
     fix: 'cke-client doctor',
     remedy: 'retry',
   };

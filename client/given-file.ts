@@ -6,7 +6,7 @@ export interface FileOptions {
 }
 
 /** Adds `-f FILE` as an alternative to the argument `[file]`, as in kubectl. */
-export function withFile(command: Command): Command {
+export function withFileOption(command: Command): Command {
   return command.option('-f, --file <file>', 'alternative to giving the file as an argument');
 }
 
@@ -37,7 +37,7 @@ export interface SourceOptions {
 }
 
 /** Adds `-f FILE...` as an alternative to the arguments, for commands that take several files. */
-export function withSources(command: Command): Command {
+export function withSourcesOption(command: Command): Command {
   return command.option('-f, --file <source...>', 'alternative to giving the sources as arguments');
 }
 

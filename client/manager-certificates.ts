@@ -1,7 +1,7 @@
 import { type ManagerCertificate, managerCertificates } from '../activities/manager-certificates.ts';
 import type { CheckResult } from './checks.ts';
 import type { Session } from './session.ts';
-import { withManagersAddresses } from './tunnel.ts';
+import { withManagerAddresses } from './tunnel.ts';
 
 const check = 'certificates';
 
@@ -36,7 +36,7 @@ export function certificateExpiryCheck(certificates: readonly ManagerCertificate
   const expiry = `${remainingMs < 0 ? 'ended' : 'ends'} on ${earliest.notAfter.toISOString().slice(0, 10)}`;
   const detail = `the manager's own certificates are valid; the earliest ${expiry}`;
   if (remainingMs > renewalWindowMs) return { check, state: 'ok', detail };
-  const because = `the certificate of ${withManagersAddresses(earliest.owner)} ${expiry}`;
+  const because = `the certificate of ${withManagerAddresses(earliest.owner)} ${expiry}`;
   const fix = 'renew it on the manager: docs/manager-care.md, "Certificates of the manager"';
   return { check, state: 'ok', detail: because, warning: { because, fix } };
 }

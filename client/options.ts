@@ -71,10 +71,13 @@ export interface WaitOptions {
  * Adds `--wait` and `--no-wait`. `habit` says whether the command waits by default. The help shows only the flag that overrides this
  * default. If the command does not wait by default, `-w` is short for `--wait`.
  */
-export function withWait(command: Command, { habit, help }: { habit: 'waits' | 'returns'; help: string }): Command {
+export function withWait(
+  command: Command,
+  { byDefault, help }: { byDefault: 'waits' | 'returns'; help: string },
+): Command {
   const wait = new Option('--wait', help);
   const noWait = new Option('--no-wait', help);
-  if (habit === 'waits') return command.addOption(wait.default(true).hideHelp()).addOption(noWait);
+  if (byDefault === 'waits') return command.addOption(wait.default(true).hideHelp()).addOption(noWait);
   const short = new Option('-w').implies({ wait: true }).hideHelp();
   return command.addOption(wait).addOption(noWait.hideHelp()).addOption(short);
 }

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { ago, duration, rendered, table } from './output.ts';
+import { ago, duration, formatData, table } from './output.ts';
 import { colouredText, paintFor } from './paint.ts';
 
 test('a table has upper-case headers and no borders', () => {
@@ -60,7 +60,7 @@ const asText = () => 'for people';
 
 test('the json and yaml formats print the data, and the table format prints the text for people', () => {
   const data = { cluster: 'prod', changes: ['a', 'b'] };
-  expect(rendered({ data, format: 'json', asText })).toBe(`${JSON.stringify(data, null, 2)}\n`);
-  expect(rendered({ data, format: 'yaml', asText })).toBe('cluster: prod\nchanges:\n  - a\n  - b\n');
-  expect(rendered({ data, format: 'table', asText })).toBe('for people\n');
+  expect(formatData({ data, format: 'json', asText })).toBe(`${JSON.stringify(data, null, 2)}\n`);
+  expect(formatData({ data, format: 'yaml', asText })).toBe('cluster: prod\nchanges:\n  - a\n  - b\n');
+  expect(formatData({ data, format: 'table', asText })).toBe('for people\n');
 });

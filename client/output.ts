@@ -20,10 +20,10 @@ export function print<T>({
   format: OutputFormat;
   asText: (data: T) => string;
 }): void {
-  stdout.write(rendered({ data, format, asText }));
+  stdout.write(formatData({ data, format, asText }));
 }
 
-export function rendered<T>({
+export function formatData<T>({
   data,
   format,
   asText,

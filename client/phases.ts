@@ -11,7 +11,7 @@ export type ProgressSample =
   | { seen: 'silence'; because: string };
 
 /** The client's state while it follows an operation: the current phase, and what was already printed. */
-export interface PhaseTrack {
+export interface PhaseState {
   /** When the current phase began, in milliseconds since the client started following the operation. */
   since: number;
   phase: Phase | 'queued';
@@ -34,15 +34,15 @@ export interface PhaseTrack {
 
 /** An event to print, for example: a phase ended, a blocker appeared, or Temporal stopped answering. */
 export type ProgressEvent =
-  | { kind: 'phase-began'; phase: PhaseTrack['phase']; at: number; steps: string[] }
-  | { kind: 'phase-ended'; phase: PhaseTrack['phase']; took: number; steps: number }
+  | { kind: 'phase-began'; phase: PhaseState['phase']; at: number; steps: string[] }
+  | { kind: 'phase-ended'; phase: PhaseState['phase']; took: number; steps: number }
   | { kind: 'blocked'; blocker: Blocker }
   | { kind: 'retrying'; retry: Retry }
   | { kind: 'silent'; because: string }
   /** Temporal and the worker answer again, `after` milliseconds after they stopped. */
   | { kind: 'back'; after: number };
 
-export const initialPhaseTrack: PhaseTrack = {
+export const initialPhaseState: PhaseState = {
   since: 0,
   phase: 'queued',
   runningStep: 'not yet',
@@ -60,10 +60,10 @@ export const initialPhaseTrack: PhaseTrack = {
  * following the operation. Pure.
  */
 export function applySample(
-  track: PhaseTrack,
+  track: PhaseState,
   sample: ProgressSample,
   at: number,
-): { track: PhaseTrack; events: ProgressEvent[] } {
+): { track: PhaseState; events: ProgressEvent[] } {
   if (sample.seen === 'silence') return noteConnectionLost(track, sample.because, at);
   const { track: connectedTrack, events } = noteConnectionRestored(track, at);
   if (sample.seen === 'queued') return { track: connectedTrack, events };
@@ -73,28 +73,28 @@ export function applySample(
 }
 
 /** Emits one event for each distinct retry reason, however often the reason appears. */
-function noteRetries(track: PhaseTrack, retries: Retry[]): { track: PhaseTrack; events: ProgressEvent[] } {
+function noteRetries(track: PhaseState, retries: Retry[]): { track: PhaseState; events: ProgressEvent[] } {
   const newRetries = retries.filter(({ because }) => !track.printedRetries.includes(because));
   const printedRetries = [...track.printedRetries, ...newRetries.map(({ because }) => because)];
   return { track: { ...track, printedRetries }, events: newRetries.map((retry) => ({ kind: 'retrying', retry })) };
 }
 
-function noteConnectionLost(track: PhaseTrack, because: string, at: number) {
+function noteConnectionLost(track: PhaseState, because: string, at: number) {
   if (track.silentSince !== undefined) return { track, events: [] };
   return { track: { ...track, silentSince: at }, events: [{ kind: 'silent' as const, because }] };
 }
 
-function noteConnectionRestored(track: PhaseTrack, at: number): { track: PhaseTrack; events: ProgressEvent[] } {
+function noteConnectionRestored(track: PhaseState, at: number): { track: PhaseState; events: ProgressEvent[] } {
   const { silentSince, ...rest } = track;
   if (silentSince === undefined) return { track, events: [] };
   return { track: rest, events: [{ kind: 'back', after: at - silentSince }] };
 }
 
 function applyProgress(
-  before: PhaseTrack,
+  before: PhaseState,
   progress: OperationProgress,
   at: number,
-): { track: PhaseTrack; events: ProgressEvent[] } {
+): { track: PhaseState; events: ProgressEvent[] } {
   const { track, events } = switchPhase(before, progress, at);
   const newBlockers = progress.blockers.filter((blocker) => !track.printedBlockers.includes(blockerIdentity(blocker)));
   const stepFirstSeenAt = Object.fromEntries(
@@ -122,10 +122,10 @@ function applyProgress(
 
 /** Ends the current phase if a new phase or operation has begun. A new operation is detected by a drop in the count of finished steps. */
 function switchPhase(
-  track: PhaseTrack,
+  track: PhaseState,
   { phase, done, doneCount = done.length }: OperationProgress,
   at: number,
-): { track: PhaseTrack; events: ProgressEvent[] } {
+): { track: PhaseState; events: ProgressEvent[] } {
   const isNewOperation = doneCount < track.stepsDone;
   if (!isNewOperation && phase === track.phase) return { track, events: [] };
   const stepsDoneBefore = isNewOperation ? 0 : doneCount;
@@ -136,7 +136,7 @@ function switchPhase(
 }
 
 /** Returns the `phase-ended` event for the current phase, or no event if the phase had no steps. */
-export function phaseEndedEvents(track: PhaseTrack, stepsDone: number, at: number): ProgressEvent[] {
+export function phaseEndedEvents(track: PhaseState, stepsDone: number, at: number): ProgressEvent[] {
   const steps = stepsDone - track.stepsDoneBefore;
   if (track.phase === 'queued' || (steps === 0 && track.runningStep === 'not yet')) return [];
   return [{ kind: 'phase-ended', phase: track.phase, took: at - track.since, steps }];
@@ -150,7 +150,7 @@ function blockerIdentity({ gate, node, component }: Blocker): string {
  * Estimates the milliseconds until the running steps end, from the number of nodes that each has finished. Undefined until every
  * running step has finished at least one node.
  */
-export function timeLeft({ running, stepFirstSeenAt }: PhaseTrack, at: number): number | undefined {
+export function timeLeft({ running, stepFirstSeenAt }: PhaseState, at: number): number | undefined {
   const estimates = running.map(({ step, done, of }) => {
     const elapsed = at - (stepFirstSeenAt[step] ?? at);
     return done === 0 || elapsed === 0 ? undefined : (elapsed / done) * (of - done);

@@ -1,17 +1,20 @@
 import { expect, test } from 'vitest';
-import { advice, commands, type Lack } from '../cluster/node-needs/lack.ts';
+import { advice, commands, type UnmetRequirement } from '../cluster/node-needs/unmet-requirement.ts';
 import { prerequisitesText, prepareNodes, type PrerequisiteCheck, type PreparePorts } from './prepare-nodes.ts';
 
-const noDocker: Lack = {
+const noDocker: UnmetRequirement = {
   what: 'Docker is not installed',
   cure: commands('apt-get update', 'apt-get install docker.io'),
 };
-const noPlugin: Lack = { what: 'containerd runs without its CRI plugin', cure: commands('sed …', 'restart') };
-const lowMemory: Lack = { what: 'it has 1024 MiB of memory', cure: advice('give it 1536 MiB') };
+const noPlugin: UnmetRequirement = {
+  what: 'containerd runs without its CRI plugin',
+  cure: commands('sed …', 'restart'),
+};
+const lowMemory: UnmetRequirement = { what: 'it has 1024 MiB of memory', cure: advice('give it 1536 MiB') };
 
 interface Scenario {
   /** For each node, the missing prerequisites that successive inspections find. The last result repeats. */
-  inspections: Record<string, Lack[][]>;
+  inspections: Record<string, UnmetRequirement[][]>;
   /** The user’s answers to successive prompts. */
   answers?: ('yes' | 'no')[];
   failingCommand?: string;
@@ -22,7 +25,7 @@ async function runScenario({ inspections, answers = ['yes', 'yes', 'yes'], faili
   const output: string[] = [];
   const questions: string[] = [];
   const ports: PreparePorts = {
-    look: async (node) => {
+    check: async (node) => {
       const remaining = inspections[node] ?? [];
       const lacks = (remaining.length > 1 ? remaining.shift() : remaining[0]) ?? [];
       return lacks.length === 0 ? { state: 'ready' } : { state: 'lacking', lacks };
@@ -32,7 +35,7 @@ async function runScenario({ inspections, answers = ['yes', 'yes', 'yes'], faili
       return command === failingCommand ? 'exit code 100: no network' : undefined;
     },
     confirm: async (question) => (questions.push(question), answers.shift() === 'yes'),
-    tell: (text) => void output.push(text),
+    print: (text) => void output.push(text),
   };
   const nodes = await prepareNodes(Object.keys(inspections), ports);
   return { ran, printed: output.join('\n'), questions, states: nodes.map(({ state }) => state) };

@@ -1,22 +1,22 @@
 import { type Complaint, describeComplaint } from '../cluster/errors.ts';
-import { cureLines, type Cure, type Lack } from '../cluster/node-needs/lack.ts';
+import { fixLines, type RequirementFix, type UnmetRequirement } from '../cluster/node-needs/unmet-requirement.ts';
 import { count } from './output.ts';
 
 /** The result of checking a node's prerequisites. `unknown` means that the node could not be checked. */
 export type PrerequisiteCheck =
-  { state: 'ready' } | { state: 'lacking'; lacks: Lack[] } | { state: 'unknown'; error: Complaint };
+  { state: 'ready' } | { state: 'lacking'; lacks: UnmetRequirement[] } | { state: 'unknown'; error: Complaint };
 
 /** The result for one node, and the commands that ran there. */
 export type PreparedNode = { node: string; ran: string[] } & PrerequisiteCheck;
 
 export interface PreparePorts {
   /** Checks a node's prerequisites. */
-  look: (node: string) => Promise<PrerequisiteCheck>;
+  check: (node: string) => Promise<PrerequisiteCheck>;
   /** Runs a command as root on a node. Returns the error text if the command failed, otherwise undefined. */
   run: (node: string, command: string) => Promise<string | undefined>;
   confirm: (question: string) => Promise<boolean>;
   /** Prints a message for the user. */
-  tell: (text: string) => void;
+  print: (text: string) => void;
 }
 
 /**
@@ -26,12 +26,12 @@ export interface PreparePorts {
 export async function prepareNodes(
   names: string[],
   ports: PreparePorts,
-  fixKinds: readonly Cure['by'][] = ['commands'],
+  fixKinds: readonly RequirementFix['by'][] = ['commands'],
 ): Promise<PreparedNode[]> {
   const nodes = names.map((name) => ({ name, tried: new Set<string>(), ran: [] as string[] }));
   for (;;) {
-    const checks = await Promise.all(nodes.map(async (node) => ({ node, check: await ports.look(node.name) })));
-    ports.tell(prerequisitesText(checks.map(({ node, check }) => ({ node: node.name, ...check }))));
+    const checks = await Promise.all(nodes.map(async (node) => ({ node, check: await ports.check(node.name) })));
+    ports.print(prerequisitesText(checks.map(({ node, check }) => ({ node: node.name, ...check }))));
     const todo = checks
       .map(({ node, check }) => ({
         ...node,
@@ -55,21 +55,21 @@ interface NodeToFix {
 }
 
 /** Runs the fixes one after the other. A failed command aborts only the fix that it belongs to. */
-async function runNodeFixes({ name, tried, ran, fixes }: NodeToFix, { run, tell }: PreparePorts): Promise<void> {
+async function runNodeFixes({ name, tried, ran, fixes }: NodeToFix, { run, print }: PreparePorts): Promise<void> {
   for (const fixCommands of fixes) {
     tried.add(fixCommands.join('\n'));
     for (const command of fixCommands) {
-      tell(`${name} # ${command}`);
+      print(`${name} # ${command}`);
       ran.push(command);
       const failure = await run(name, command);
       if (failure === undefined) continue;
-      tell(`${name}: the command failed: ${failure}`);
+      print(`${name}: the command failed: ${failure}`);
       break;
     }
   }
 }
 
-function fixCommandsOf(check: PrerequisiteCheck, kinds: readonly Cure['by'][]): (readonly string[])[] {
+function fixCommandsOf(check: PrerequisiteCheck, kinds: readonly RequirementFix['by'][]): (readonly string[])[] {
   if (check.state !== 'lacking') return [];
   return check.lacks.flatMap(({ cure }) => (cure.by !== 'person' && kinds.includes(cure.by) ? [cure.commands] : []));
 }
@@ -101,7 +101,7 @@ function prerequisiteCheckText(check: PrerequisiteCheck): string {
   }
 }
 
-function unmetRequirementLines({ what, cure }: Lack): string[] {
+function unmetRequirementLines({ what, cure }: UnmetRequirement): string[] {
   const drainNote = cure.by === 'commands on a drained node' ? ' (needs a drained node: use --upgrade-runtime)' : '';
-  return [`  ${what}${drainNote}`, ...cureLines(cure).map((line) => `      ${line}`)];
+  return [`  ${what}${drainNote}`, ...fixLines(cure).map((line) => `      ${line}`)];
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { OperationProgress } from '../workflows/contracts.ts';
-import { applySample, initialPhaseTrack, type ProgressSample, timeLeft } from './phases.ts';
+import { applySample, initialPhaseState, type ProgressSample, timeLeft } from './phases.ts';
 import { progressLine, ProgressView } from './progress.ts';
 import { outputTo } from './terminal.ts';
 
@@ -153,19 +153,19 @@ test('on a terminal, the current phase is redrawn in a single line that is never
 
 test('when many steps are running, only the first two are shown, and long titles are truncated', () => {
   const running = ['run rivers on cp-1', 'x'.repeat(200), 'c', 'd'].map((step) => ({ step, done: 0, of: 1 }));
-  const track = applySample(initialPhaseTrack, progressSample({ ...prepare, running }), 0).track;
+  const track = applySample(initialPhaseState, progressSample({ ...prepare, running }), 0).track;
   expect(progressLine(track, 1000)).toBe(`prepare  1.0 s  run rivers on cp-1 | ${'x'.repeat(99)}… and 2 more steps`);
 });
 
 test.each(['…', '…, ', '… → '])('a title that is truncated right after "%s" ends in one ellipsis', (end) => {
   const start = 'x'.repeat(99 - end.length);
   const running = [{ step: `${start}${end}and the rest`, done: 0, of: 1 }];
-  const track = applySample(initialPhaseTrack, progressSample({ ...prepare, running }), 0).track;
+  const track = applySample(initialPhaseState, progressSample({ ...prepare, running }), 0).track;
   expect(progressLine(track, 1000)).toBe(`prepare  1.0 s  ${start}…`);
 });
 
 test('between steps, the progress line shows what is being observed or waited for', () => {
-  const observing = applySample(initialPhaseTrack, progressSample({ ...prepare, running: [] }), 1000).track;
+  const observing = applySample(initialPhaseState, progressSample({ ...prepare, running: [] }), 1000).track;
   expect(progressLine(observing, 3000)).toBe('looking at the cluster  2.0 s');
   const waits = [{ on: 'w-1', because: 'its pods are being evicted' }];
   const waiting = applySample(observing, progressSample({ ...prepare, running: [], waits }), 3000).track;
@@ -173,7 +173,7 @@ test('between steps, the progress line shows what is being observed or waited fo
 });
 
 test('the time left is shown when it can be estimated from the finished nodes', () => {
-  const first = applySample(initialPhaseTrack, progressSample(prepare), 1000).track;
+  const first = applySample(initialPhaseState, progressSample(prepare), 1000).track;
   const later = applySample(first, progressSample(prepare), 5000).track;
   expect(timeLeft(later, 5000)).toBe(8000);
   expect(progressLine(later, 5000)).toBe('prepare  4.0 s  about 8.0 s left  1 of 3: prepare cp-1, cp-2, cp-3');

@@ -3,10 +3,10 @@ import { type Paint, paintFor } from './paint.ts';
 import { retryText } from './retries.ts';
 import {
   applySample,
-  initialPhaseTrack,
+  initialPhaseState,
   phaseEndedEvents,
   type ProgressEvent,
-  type PhaseTrack,
+  type PhaseState,
   type ProgressSample,
   timeLeft,
 } from './phases.ts';
@@ -22,7 +22,7 @@ export class ProgressView {
   readonly #paint: Paint;
   readonly #clock: () => number;
   readonly #began: number;
-  #track: PhaseTrack = initialPhaseTrack;
+  #track: PhaseState = initialPhaseState;
   #frame = 0;
   #lastPrintedAt = 0;
 
@@ -86,7 +86,7 @@ export class ProgressView {
 }
 
 /** Formats the status line: the phase, the elapsed time, the remaining time, and the running steps with their node counts. */
-export function progressLine(track: PhaseTrack, at: number): string {
+export function progressLine(track: PhaseState, at: number): string {
   const elapsed = duration(at - track.since);
   if (track.silentSince !== undefined) return `no answer for ${duration(at - track.silentSince)}; trying again`;
   if (track.phase === 'queued') return `waiting for the operation to begin  ${elapsed}`;

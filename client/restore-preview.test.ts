@@ -2,14 +2,14 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { document } from '../cluster/declaration/testing/minimal.ts';
 import type { Survivor } from '../cluster/etcd/recovery.ts';
 import { startCampaign } from './campaign.ts';
-import { askSurvivors } from './look.ts';
+import { askSurvivors } from './ask-worker.ts';
 import { program } from './program.ts';
 import { previewText } from './restore-preview.ts';
 import { inSession, type Session } from './session.ts';
 
 vi.mock('./session.ts');
 vi.mock('./campaign.ts');
-vi.mock('./look.ts');
+vi.mock('./ask-worker.ts');
 
 const session = {
   settings: {},

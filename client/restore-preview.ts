@@ -1,9 +1,9 @@
 import { controlPlaneNames } from '../cluster/declaration/nodes.ts';
 import { parseSnapshotName } from '../cluster/etcd/backup.ts';
 import { mayRecoverFrom, type Survivor } from '../cluster/etcd/recovery.ts';
-import { shellWord } from '../cluster/node-needs/lack.ts';
+import { shellWord } from '../cluster/node-needs/unmet-requirement.ts';
 import { acceptedDeclaration } from './commands/kubeconfig.ts';
-import { askSurvivors } from './look.ts';
+import { askSurvivors } from './ask-worker.ts';
 import { operatorName } from './operator.ts';
 import { table } from './output.ts';
 import type { Session } from './session.ts';

@@ -20,15 +20,15 @@ interface RestoreVariant {
   /** One line for the Web UI. */
   summary: string;
   /** The hint that is printed when the operator detaches with Ctrl-C. */
-  later: string;
+  detachHint: string;
   /** The verb phrase that follows the operator's name in the history, e.g. `restores etcd from a snapshot`. */
-  deed: string;
+  historyText: string;
 }
 
 /** Previews an etcd restore, requests it, and follows the operation. The exit code is 0 if the cluster converged, otherwise 3. */
 export async function runEtcdRestore(
   session: Session,
-  { cluster, source, confirm, workflow, summary, later, deed }: RestoreVariant,
+  { cluster, source, confirm, workflow, summary, detachHint, historyText }: RestoreVariant,
   { dryRun, lost, output, wait }: DryRunOptions & LostOptions & OutputOptions & WaitOptions,
 ): Promise<ExitCode> {
   const preview = await previewRestore(session, { cluster, source, lost });
@@ -46,13 +46,13 @@ export async function runEtcdRestore(
     input: { cluster, by, ...workflow.input, ...(lost && { lost }) },
     summary: `${cluster}: ${summary}`,
   });
-  if ((await watchRun(client, handle, later)) === 'detached') return exitCodes.detached;
+  if ((await watchRun(client, handle, detachHint)) === 'detached') return exitCodes.detached;
   await handle.result();
-  stderr.write(`${cluster}: the restore is ordered; the old data stay on the nodes\n`);
+  stderr.write(`${cluster}: the restore is requested; the old data stay on the nodes\n`);
   return requestAndFollow({
     session,
     cluster,
-    request: { requestedBy: by, because: `${by} ${deed}` },
+    request: { requestedBy: by, because: `${by} ${historyText}` },
     wait: wait ? 'wait' : 'return',
     output,
   });

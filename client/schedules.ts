@@ -51,7 +51,7 @@ export async function ensureVaultSchedule(client: Client, cluster: string): Prom
     spec: { intervals: [{ every: '1 day' }], jitter: '1 hour' },
     summary: `daily upkeep of Vault for ${cluster}`,
     details: workflowDescriptions.vault,
-    note: 'removes expired certificates, and replaces the secret-id of the worker before it expires',
+    note: 'removes expired certificates, and replaces the AppRole secret-id of the Temporal worker before it expires',
   });
 }
 

@@ -9,7 +9,7 @@ import { createVault, type Vault, type VaultOptions } from '../activities/vault/
 import { clientSettings, loggedInPerson } from './contexts.ts';
 import { operatorName } from './operator.ts';
 import type { ConnectionOptions } from './options.ts';
-import { personalStore } from './personal-store.ts';
+import { storeWithRequester } from './store-with-requester.ts';
 import { connectTemporal } from './temporal.ts';
 import { openTunnel } from './tunnel.ts';
 import { warnOfWorkerVersion } from './worker-version.ts';
@@ -52,7 +52,8 @@ function openSession(settings: Settings, person: Person | undefined): { session:
     settings,
     person,
     temporal: async () => (client ??= await connect()),
-    store: () => (store ??= personalStore(openStore(settings, person), { person, temporal: () => session.temporal() })),
+    store: () =>
+      (store ??= storeWithRequester(openStore(settings, person), { person, temporal: () => session.temporal() })),
     vault: () => openVault(settings, { person }),
   };
   const close = async () => {

@@ -8,8 +8,8 @@ import { nodeTarget } from '../activities/node/target.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { describeComplaint } from '../cluster/errors.ts';
 import { type NodeRequirements, requirementsWithAddons } from '../cluster/node-needs/requirements.ts';
-import { withManualCure } from '../cluster/node-needs/lack.ts';
-import { lacksOf } from '../cluster/node-needs/lacks.ts';
+import { withManualFix } from '../cluster/node-needs/unmet-requirement.ts';
+import { unmetRequirementsOf } from '../cluster/node-needs/unmet-requirements.ts';
 import { hasKnownPackageManager } from '../cluster/node-needs/packages.ts';
 import { declaredNode } from './declared-node.ts';
 import { complaintOf } from './failure.ts';
@@ -22,7 +22,7 @@ import type { PrerequisiteCheck, PreparePorts } from './prepare-nodes.ts';
 export function sshPreparePorts(
   declaration: Declaration,
   { demands, ...ports }: ConnectionPorts & { demands: Partial<NodeRequirements> },
-): Pick<PreparePorts, 'look' | 'run'> {
+): Pick<PreparePorts, 'check' | 'run'> {
   const refused = createRefusedLogins();
   const openShell = (name: string) => {
     const target = nodeTarget(declaration, declaredNode(declaration, name));
@@ -36,9 +36,9 @@ export function sshPreparePorts(
     const nodes = createNodes({ ...ports, deadlines });
     try {
       const facts = await collectServerFacts({ target, shell, docker: nodes.docker(target) });
-      const lacks = lacksOf(facts, { ...requirementsWithAddons(declaration, node), ...demands });
+      const lacks = unmetRequirementsOf(facts, { ...requirementsWithAddons(declaration, node), ...demands });
       if (lacks.length === 0) return { state: 'ready' };
-      return { state: 'lacking', lacks: hasKnownPackageManager(facts.system) ? lacks : lacks.map(withManualCure) };
+      return { state: 'lacking', lacks: hasKnownPackageManager(facts.system) ? lacks : lacks.map(withManualFix) };
     } finally {
       nodes.close();
       shell.close();
@@ -53,7 +53,7 @@ export function sshPreparePorts(
   };
 
   return {
-    look: (name) => checkNode(name).catch((error: unknown) => ({ state: 'unknown', error: complaintOf(error) })),
+    check: (name) => checkNode(name).catch((error: unknown) => ({ state: 'unknown', error: complaintOf(error) })),
     run: (name, command) => runOnNode(name, command).catch((error: unknown) => describeComplaint(complaintOf(error))),
   };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { commands } from '../cluster/node-needs/lack.ts';
+import { commands } from '../cluster/node-needs/unmet-requirement.ts';
 import type { OperationReport } from '../cluster/plan.ts';
 import { converged } from '../cluster/decide/testing/fleet.ts';
 import { type ClusterView, type ComponentView, type NodeView, viewCluster } from '../cluster/view.ts';

@@ -17,7 +17,7 @@ export interface Tunnel {
 const forwardedPorts = new Map<string, { address: string; sshDestination: string }>();
 
 /** Replaces forwarded local ports in `text` with the manager's addresses, e.g. `127.0.0.1:7233 (through alice@manager)`. */
-export function withManagersAddresses(text: string): string {
+export function withManagerAddresses(text: string): string {
   return withRemoteAddresses(text, (rewritten, sshDestination) => `${rewritten} (through ${sshDestination})`);
 }
 
@@ -25,11 +25,11 @@ export function withManagersAddresses(text: string): string {
  * Rewrites an error from a tunnelled connection to show the manager's addresses. The local ports mean nothing to the user, who has to
  * apply the fix on the manager.
  */
-export function complaintWithManagersAddresses({ message, got, fix, ...rest }: Complaint): Complaint {
+export function complaintWithManagerAddresses({ message, got, fix, ...rest }: Complaint): Complaint {
   return {
     ...rest,
-    message: withManagersAddresses(message),
-    ...(got !== undefined && { got: withManagersAddresses(got) }),
+    message: withManagerAddresses(message),
+    ...(got !== undefined && { got: withManagerAddresses(got) }),
     ...(fix !== undefined && {
       fix: withRemoteAddresses(fix, (rewritten, sshDestination) => `on ${sshDestination}: ${rewritten}`),
     }),

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { commands, type Lack } from '../cluster/node-needs/lack.ts';
+import { commands, type UnmetRequirement } from '../cluster/node-needs/unmet-requirement.ts';
 import type { PreparedNode } from './prepare-nodes.ts';
 import { upgradeRuntimes } from './upgrade-runtimes.ts';
 
-const oldContainerd: Lack = {
+const oldContainerd: UnmetRequirement = {
   what: 'its containerd is 1.7.24, want 2 or newer',
   cure: { by: 'commands on a drained node', commands: ['upgrade'] },
 };
-const criDisabled: Lack = { what: 'containerd runs without its CRI plugin', cure: commands('enable CRI') };
+const criDisabled: UnmetRequirement = { what: 'containerd runs without its CRI plugin', cure: commands('enable CRI') };
 const outdatedNode = (node: string): PreparedNode => ({ node, ran: [], state: 'lacking', lacks: [oldContainerd] });
 
 interface Scenario {
@@ -27,7 +27,7 @@ async function runScenario({ answer = 'yes', failingNode }: Scenario) {
   const result = await upgradeRuntimes(
     [outdatedNode('w-1'), { node: 'w-0', ran: [], state: 'ready' }, outdatedNode('w-2')],
     {
-      look: async (node) => {
+      check: async (node) => {
         const left = lacks.get(node) ?? [];
         return left.length === 0 ? { state: 'ready' } : { state: 'lacking', lacks: left };
       },
@@ -38,7 +38,7 @@ async function runScenario({ answer = 'yes', failingNode }: Scenario) {
         lacks.set(node, command === 'upgrade' ? [criDisabled] : []);
       },
       confirm: async (question) => (questions.push(question), answer === 'yes'),
-      tell: () => undefined,
+      print: () => undefined,
       pauseNode: recordAction('paused'),
       resumeNode: recordAction('resumed'),
       whyNotDrain: async () => undefined,
@@ -58,7 +58,9 @@ const upgradeActions = (node: string) =>
 test('after one confirmation, nodes are upgraded one at a time, and CRI is re-enabled before each node is uncordoned', async () => {
   const { actions, questions, states } = await runScenario({});
   expect(actions).toEqual([...upgradeActions('w-1'), ...upgradeActions('w-2')]);
-  expect(questions).toEqual(['Upgrade the container runtime of w-1, w-2? Each is drained first, one after the other.']);
+  expect(questions).toEqual([
+    'Upgrade the container runtime of w-1, w-2? The nodes are drained and upgraded one at a time.',
+  ]);
   expect(states).toEqual(['w-1 ready', 'w-0 ready', 'w-2 ready']);
 });
 

@@ -1,10 +1,10 @@
-import type { Cure } from '../cluster/node-needs/lack.ts';
+import type { RequirementFix } from '../cluster/node-needs/unmet-requirement.ts';
 import { CkeError, describeComplaint } from '../cluster/errors.ts';
 import { type DrainPorts, drainAndUpgrade } from './drained-node.ts';
 import { complaintOf } from './failure.ts';
 import { needsDrain, type PreparedNode, type PreparePorts, prepareNodes } from './prepare-nodes.ts';
 
-const fixKindsOnDrainedNode: Cure['by'][] = ['commands', 'commands on a drained node'];
+const fixKindsOnDrainedNode: RequirementFix['by'][] = ['commands', 'commands on a drained node'];
 
 /**
  * Applies fixes that need a drained node, one node at a time. Stops at the first failure, so that the same problem cannot break a
@@ -15,7 +15,7 @@ export async function upgradeRuntimes(
   ports: PreparePorts & DrainPorts,
 ): Promise<PreparedNode[]> {
   const names = prepared.filter(needsDrain).map(({ node }) => node);
-  const question = `Upgrade the container runtime of ${names.join(', ')}? Each is drained first, one after the other.`;
+  const question = `Upgrade the container runtime of ${names.join(', ')}? The nodes are drained and upgraded one at a time.`;
   if (names.length === 0 || !(await ports.confirm(question))) return prepared;
   const results = new Map(prepared.map((one) => [one.node, one]));
   const alreadyConfirmed = () => Promise.resolve(true);
@@ -33,7 +33,7 @@ export async function upgradeRuntimes(
       await drainAndUpgrade(name, upgrade, ports);
     } catch (error) {
       const complaint = complaintOf(error);
-      ports.tell(describeComplaint(complaint));
+      ports.print(describeComplaint(complaint));
       results.set(name, { node: name, ran: results.get(name)?.ran ?? [], state: 'unknown', error: complaint });
       break;
     }

@@ -34,7 +34,7 @@ test('problems that were printed before the server was contacted are not printed
   const text = document({ certificates: 'certificates: {lifetime_hours: 1000000}' });
   const errorMessage = async (alreadyPrinted: string[]) => {
     const store = () => ({ declarations: { get: async () => stored } }) as never;
-    return validateDeclarationFile({ store }, { file: 'cluster.yaml', text, told: alreadyPrinted }).catch(
+    return validateDeclarationFile({ store }, { file: 'cluster.yaml', text, printedProblems: alreadyPrinted }).catch(
       ({ message }) => message,
     );
   };

@@ -13,7 +13,7 @@ export interface GivenDeclaration {
   file: string;
   text: string;
   /** The declaration's problems that were already printed, before any server was contacted. */
-  told?: string[];
+  printedProblems?: string[];
 }
 
 /**
@@ -31,7 +31,7 @@ export async function readGivenDeclaration(file: string): Promise<GivenDeclarati
   if (peekNameAndVersion(text).cluster === undefined || parseAcceptedDeclaration({ text }).outcome === 'refused')
     throw fileRefusedError(`${file}: the declaration is refused`, problems);
   stderr.write(`${problems.join('\n\n')}\n\n`);
-  return { file, text, told: problems };
+  return { file, text, printedProblems: problems };
 }
 
 export interface ValidatedFile {
@@ -47,7 +47,7 @@ export interface ValidatedFile {
  */
 export async function validateDeclarationFile(
   session: Pick<Session, 'store'>,
-  { file, text, told = [] }: GivenDeclaration,
+  { file, text, printedProblems = [] }: GivenDeclaration,
 ): Promise<ValidatedFile> {
   const { cluster } = peekNameAndVersion(text);
   const latest = cluster === undefined ? undefined : await session.store().declarations.get(cluster, 'latest');
@@ -63,7 +63,7 @@ export async function validateDeclarationFile(
   const problems = parsing.problems.map((problem) => problemText(problem, file));
   throw fileRefusedError(
     `${file}: the declaration is refused`,
-    problems.filter((problem) => !told.includes(problem)),
+    problems.filter((problem) => !printedProblems.includes(problem)),
   );
 }
 

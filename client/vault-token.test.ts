@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { env, execPath } from 'node:process';
 import { afterEach, expect, test, vi } from 'vitest';
 import { tryRun } from '../lab/command.ts';
-import { operatorToken } from './vault-token.ts';
+import { vaultTokenFromEnvironment } from './vault-token.ts';
 
 afterEach(() => {
   vi.unstubAllEnvs();
@@ -16,12 +16,12 @@ test.each([
   ['hvs.plantéd', 'VAULT_TOKEN contains a character that is invalid in a token'],
 ])('the token %j is refused before Vault is contacted, and is not shown', (token, got) => {
   vi.stubEnv('VAULT_TOKEN', token);
-  expect(operatorToken).toThrow(expect.objectContaining({ complaint: expect.objectContaining({ got }) }));
+  expect(vaultTokenFromEnvironment).toThrow(expect.objectContaining({ complaint: expect.objectContaining({ got }) }));
 });
 
 test('a valid token is used unchanged', () => {
   vi.stubEnv('VAULT_TOKEN', 'hvs.CAESI-_x');
-  expect(operatorToken()).toBe('hvs.CAESI-_x');
+  expect(vaultTokenFromEnvironment()).toBe('hvs.CAESI-_x');
 });
 
 /** Node.js arguments for a program that reads the token and prints it reversed, so that its output differs from the terminal's echo. */

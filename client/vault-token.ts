@@ -27,22 +27,22 @@ export async function vaultToken({ vaultTokenStdin }: VaultTokenOptions): Promis
   if (vaultTokenStdin && !canAsk())
     return requireValidToken((await text(stdin)).replace(/\r?\n$/, ''), 'standard input');
   if (!vaultTokenStdin && (env['VAULT_TOKEN'] || !canAsk())) {
-    const token = operatorToken();
+    const token = vaultTokenFromEnvironment();
     stderr.write(`${tokenInEnvironmentWarning}\n`);
     return token;
   }
-  return requireValidToken(await askHidden("Operator's token for Vault (not shown): "), 'what was typed');
+  return requireValidToken(await askHidden("Operator's token for Vault (not shown): "), 'your input');
 }
 
 const tokenInEnvironmentWarning =
   'the token is from VAULT_TOKEN. Docker keeps a container’s variables on disk while the container exists. Unset VAULT_TOKEN to be prompted, or use --vault-token-stdin in scripts.';
 
 /** Returns the operator's token from VAULT_TOKEN. @throws CkeError InvalidRequest when the token is missing or malformed */
-export function operatorToken(): string {
+export function vaultTokenFromEnvironment(): string {
   return requireValidToken(env['VAULT_TOKEN'] ?? '', 'VAULT_TOKEN');
 }
 
-function requireValidToken(token: string, source: 'VAULT_TOKEN' | 'standard input' | 'what was typed'): string {
+function requireValidToken(token: string, source: 'VAULT_TOKEN' | 'standard input' | 'your input'): string {
   if (/^[\x20-\x7e]+$/.test(token)) return token;
   const emptyText = source === 'VAULT_TOKEN' ? 'VAULT_TOKEN is not set' : `${source} is empty`;
   throw new CkeError({

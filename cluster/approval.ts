@@ -62,7 +62,7 @@ export const noApprovalAnswers: ApprovalFacts = {
 export const rotationKind = 'rotate-ca';
 
 /** The `kind` of the approval request to change the Secrets encryption key without waiting for a control plane that can't be observed. */
-export const exclusionKind = 'change-encryption-key-without';
+export const keyChangeWithoutNodeKind = 'change-encryption-key-without';
 
 /** The text that is hashed to get a fingerprint. */
 export function subjectText({ kind, target, from, to, revision }: ApprovalSubject): string {

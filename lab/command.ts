@@ -32,7 +32,7 @@ export function tryRun(command: string, args: readonly string[], options: RunOpt
     if (options.input === undefined || typeof options.input === 'string') child.stdin.end(options.input);
     else options.input.pipe(child.stdin);
     child.on('error', (error) =>
-      reject(new LabError({ what: `${command} cannot be started`, why: error.message, cure: `install ${command}` })),
+      reject(new LabError({ what: `${command} cannot be started`, why: error.message, fix: `install ${command}` })),
     );
     child.on('close', (code, signal) => resolve({ code: code ?? (signal === null ? 1 : 128), stdout, stderr }));
   });
@@ -46,7 +46,7 @@ export async function run(command: string, args: readonly string[], options: Run
   throw new LabError({
     what: `${[command, ...args].join(' ').slice(0, 200)} failed with exit code ${result.code}`,
     why: lastLines === '' ? 'it printed nothing' : lastLines,
-    cure: 'see the command’s output above',
+    fix: 'see the command’s output above',
   });
 }
 

@@ -1,6 +1,6 @@
 import process from 'node:process';
 import { spawn } from 'node:child_process';
-import { labOption } from './demo-end.ts';
+import { labOption } from './demo-interrupt.ts';
 import { LabError } from './errors.ts';
 import type { Lab } from './lab.ts';
 
@@ -30,10 +30,10 @@ export function runShowingStderr(lab: Lab, command: string, ...args: readonly st
 
 /** Builds an error that points to the Temporal worker's log and to the commands to try next. */
 export function demoCommandError(lab: Lab, commandLine: string, why: string): LabError {
-  const cure = [
+  const fix = [
     `see ${lab.paths.log('worker-1')}, and:`,
     `eval "$(npm run -s lab -- env${labOption(lab.name)})"; cke-client status`,
     `then run the demo again, or remove everything: npm run lab -- down${labOption(lab.name)}`,
   ];
-  return new LabError({ what: `${commandLine} failed`, why, cure: cure.join('\n       ') });
+  return new LabError({ what: `${commandLine} failed`, why, fix: fix.join('\n       ') });
 }

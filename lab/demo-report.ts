@@ -1,7 +1,7 @@
 import Table from 'cli-table3';
 import type { Operation } from './demo-cluster.ts';
 import { runForOutput } from './demo-commands.ts';
-import { labOption } from './demo-end.ts';
+import { labOption } from './demo-interrupt.ts';
 import type { NodeAnswers, PodAnswers } from './demo-workload.ts';
 import type { Lab } from './lab.ts';
 import type { Progress } from './progress.ts';
@@ -15,7 +15,7 @@ export interface ReportInput {
   /** The responses that one pod got from the `echo` pods and their Service. */
   readonly fromPod: PodAnswers;
   /** The second reconcile, which should find nothing to do. */
-  readonly later: Operation;
+  readonly secondReconcile: Operation;
 }
 
 /** The demo's final report: what is running, how long each phase took, the Web UI's address, and commands to try next. */
@@ -49,7 +49,7 @@ function runningServicesTable({
   bootstrap,
   fromNodes,
   fromPod,
-  later,
+  secondReconcile,
 }: Omit<ReportInput, 'progress'> & { nodes: string }) {
   const { ports } = lab.record();
   const lines = nodes.split('\n').map((line) => line.split(/\s+/));
@@ -68,7 +68,7 @@ function runningServicesTable({
     ['Deployment and Service', `echo at http://${fromNodes.address}, answers on ${fromNodes.answers.length} nodes`],
     ['a pod’s view', `from ${fromPod.node}: reached ${new Set(fromPod.answers).size} pods and the Service`],
     ['cke-client apply', `${bootstrap.report.outcome}, ${describeStepsAndDuration(bootstrap)}`],
-    ['cke-client reconcile', `${later.report.outcome}, ${describeStepsAndDuration(later)}`],
+    ['cke-client reconcile', `${secondReconcile.report.outcome}, ${describeStepsAndDuration(secondReconcile)}`],
   );
   return table.toString();
 }

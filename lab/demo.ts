@@ -1,7 +1,7 @@
 import process, { stdout } from 'node:process';
 import { applyDeclaration, initialise, reconcileAgain, saveKubeconfig, waitForNodes } from './demo-cluster.ts';
 import { ensureNodes, writeDeclaration } from './demo-declaration.ts';
-import { exitOnSignal } from './demo-end.ts';
+import { exitOnSignal } from './demo-interrupt.ts';
 import { reportText } from './demo-report.ts';
 import { askFromNodes, askFromPod, runWorkload } from './demo-workload.ts';
 import { explain } from './errors.ts';
@@ -28,8 +28,10 @@ async function demo(lab: Lab, progress: Progress): Promise<void> {
   await progress.phase('a Deployment and its Service', () => runWorkload(lab));
   const fromNodes = await progress.phase('sending requests to the Service from each node', () => askFromNodes(lab));
   const fromPod = await progress.phase('sending requests to pods and the Service from a pod', () => askFromPod(lab));
-  const later = await progress.phase('cke-client reconcile: is anything left to do?', () => reconcileAgain(lab));
-  stdout.write(await reportText({ lab, progress, bootstrap, fromNodes, fromPod, later }));
+  const secondReconcile = await progress.phase('cke-client reconcile: is anything left to do?', () =>
+    reconcileAgain(lab),
+  );
+  stdout.write(await reportText({ lab, progress, bootstrap, fromNodes, fromPod, secondReconcile }));
 }
 
 const progress = new Progress();

@@ -22,7 +22,7 @@ export async function tearDown(paths: LabPaths, progress: Progress): Promise<voi
     return;
   }
   if (existsSync(join(paths.directory, 'run'))) {
-    await progress.phase('stopping workers and servers', async () => {
+    await progress.phase('stopping the servers and the Temporal workers', async () => {
       await endWorkers(paths, 'kill');
       await Promise.all(
         [...serverNames, 'packages'].map((name) => stopProcess(paths.record(name), { graceMilliseconds: 3000 })),
@@ -38,7 +38,7 @@ export async function tearDown(paths: LabPaths, progress: Progress): Promise<voi
     throw new LabError({
       what: 'some parts of the lab could not be removed',
       why: `still in use: ${leftovers.join(', ')}`,
-      cure: 'find out which process uses them (fuser, cat cgroup.procs), then run down again',
+      fix: 'find out which process uses them (fuser, cat cgroup.procs), then run down again',
     });
   }
   rmSync(paths.directory, { recursive: true, force: true });

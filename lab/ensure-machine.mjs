@@ -34,7 +34,7 @@ const needs = [
     fix: 'repeat the command with sudo, or as root',
   },
   {
-    what: 'a machine where root can create namespaces; many containers forbid it',
+    what: 'a machine where root can create namespaces, which is often forbidden inside a container',
     isMet: () => getuid?.() !== 0 || spawnSync('unshare', ['--mount', '--net', '--pid', '--fork', 'true']).status === 0,
     fix: 'use a real or virtual machine, or a privileged container',
   },

@@ -1,6 +1,6 @@
 import { pauseImage } from './node/files.ts';
 import { publishedImages, type ImageFacts } from './published-images.ts';
-import { olderKubernetes, presentVersions, previousVersions } from './versions.ts';
+import { olderKubernetes, currentVersions, previousVersions } from './versions.ts';
 import type { KubernetesProgram, ToolName } from './versions.ts';
 
 /** An image that the lab builds itself, under the name that a declaration uses by default. */
@@ -59,8 +59,8 @@ const etcdImage = (version: string, programs: Record<'etcd' | 'etcdctl' | 'etcdu
 
 /** The images that every lab has, except the plain Debian and BusyBox base images. */
 export const imageRecipes: readonly ImageRecipe[] = [
-  ...kubernetesImages(presentVersions.kubernetes, (name) => name),
-  etcdImage(presentVersions.etcd, { etcd: 'etcd', etcdctl: 'etcdctl', etcdutl: 'etcdutl' }),
+  ...kubernetesImages(currentVersions.kubernetes, (name) => name),
+  etcdImage(currentVersions.etcd, { etcd: 'etcd', etcdctl: 'etcdctl', etcdutl: 'etcdutl' }),
   {
     name: 'haproxy:3.0.25',
     facts: publishedImages.rivers,

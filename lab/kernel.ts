@@ -21,7 +21,7 @@ export function ensureKernelLimits(progress: Progress): void {
       throw new LabError({
         what: `${setting} is ${value}, which is too low`,
         why: 'every kubelet, kube-proxy and container engine watches files, and all nodes share this limit',
-        cure: `as root on the machine that runs the lab: sysctl -w ${setting}=${minimum}`,
+        fix: `as root on the machine that runs the lab: sysctl -w ${setting}=${minimum}`,
       });
     }
     progress.log(`raised ${setting} from ${value} to ${minimum}, until the next boot`);

@@ -113,6 +113,6 @@ function throwNodeOff(name: string, lab: string): never {
   throw new LabError({
     what: `${name} is off`,
     why: 'it was powered off, or the lab is not up',
-    cure: `npm run lab -- node power-on ${name} --name ${lab}`,
+    fix: `npm run lab -- node power-on ${name} --name ${lab}`,
   });
 }

@@ -134,7 +134,7 @@ async function addNode({ name, kind, lab, paths, progress }: AddNodeOptions): Pr
     throw new LabError({
       what: `"${name}" cannot be a node's name`,
       why: 'the name is also used as the host name',
-      cure: 'e.g. worker-3',
+      fix: 'e.g. worker-3',
     });
   }
   const updatedLab = lab.nodes.some((node) => node.name === name) ? lab : withNode(lab, name, kind);
@@ -144,7 +144,7 @@ async function addNode({ name, kind, lab, paths, progress }: AddNodeOptions): Pr
   const lower = await ensureNodeRoot(machineKindOf(node), progress);
   await ensurePackageProxy(updatedLab, paths);
   await progress.phase(`starting ${name} at ${node.address}`, async () => {
-    await prepareDisk({ lab: updatedLab, paths, node }, { lower, store });
+    await prepareDisk({ lab: updatedLab, paths, node }, { rootFileSystem: lower, imageStore: store });
     await powerOn({ lab: updatedLab, paths, node }, lower);
   });
 }
@@ -153,7 +153,7 @@ function throwNotUp(name: string): never {
   throw new LabError({
     what: `the lab "${name}" is not up`,
     why: 'it has no record in its state directory',
-    cure: `npm run lab -- up --name ${name}`,
+    fix: `npm run lab -- up --name ${name}`,
   });
 }
 
@@ -161,6 +161,6 @@ function throwNoSuchNode(name: string, lab: LabRecord): never {
   throw new LabError({
     what: `the lab "${lab.name}" has no node ${name}`,
     why: `its nodes are ${lab.nodes.map((node) => node.name).join(', ')}`,
-    cure: `npm run lab -- node add ${name} --name ${lab.name}`,
+    fix: `npm run lab -- node add ${name} --name ${lab.name}`,
   });
 }

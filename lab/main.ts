@@ -41,7 +41,10 @@ program
   .option('--workers <n>', 'number of worker nodes (worker-1, …)', parseCount, 2)
   .option('--spares <n>', 'number of spare nodes (spare-1, …)', parseCount, 0)
   .addOption(
-    new Option('--images <which>', 'which images the nodes hold').choices(['present', ...Object.keys(moreImages)]),
+    new Option('--images <which>', 'which images the nodes hold; present means only the default images').choices([
+      'present',
+      ...Object.keys(moreImages),
+    ]),
   )
   .addOption(
     new Option('--systems <release...>', 'Debian releases, assigned to the nodes round-robin').choices(systems),
@@ -102,7 +105,7 @@ node
   .action((name: string, argv: string[]) => {
     const pid = lab().node(name).pid();
     if (pid === undefined)
-      throw new LabError({ what: `${name} is off`, why: 'no power', cure: `node power-on ${name}` });
+      throw new LabError({ what: `${name} is off`, why: 'no power', fix: `node power-on ${name}` });
     const [command = 'nsenter', ...rest] = nsenterCommand(pid, argv);
     process.exitCode = spawnSync(command, rest, { stdio: 'inherit' }).status ?? 1;
   });
@@ -123,7 +126,7 @@ function serverName(text: string): ServerName {
   throw new LabError({
     what: `there is no server ${text}`,
     why: 'a lab has three servers',
-    cure: serverNames.join(', '),
+    fix: serverNames.join(', '),
   });
 }
 

@@ -33,9 +33,9 @@ function machineOf({ lab, paths, node }: NodeContext, rootFileSystem: string): M
 /** The directories from which a node is created. */
 export interface NodeSourceDirectories {
   /** The node's read-only root file system. */
-  readonly lower: string;
+  readonly rootFileSystem: string;
   /** The image store that provides the node's initial images. */
-  readonly store: string;
+  readonly imageStore: string;
 }
 
 /**
@@ -44,13 +44,13 @@ export interface NodeSourceDirectories {
  */
 export async function prepareDisk(
   { paths, node }: NodeContext,
-  { lower, store }: NodeSourceDirectories,
+  { rootFileSystem: lower, imageStore }: NodeSourceDirectories,
 ): Promise<void> {
   const markerFile = join(paths.node(node.name), 'machine-id');
   if (existsSync(markerFile)) return;
   rmSync(paths.node(node.name), { recursive: true, force: true });
   const disk = join(paths.node(node.name), 'disk');
-  await copyStore(await linkableStore(store, paths), disk);
+  await copyStore(await linkableStore(imageStore, paths), disk);
   // The disk is mounted over /var/lib and would hide apt's package database, so copy the root file system's /var/lib onto the disk.
   if (machineKindOf(node).setup === 'as-installed') await run('cp', ['-an', `${lower}/var/lib/.`, disk]);
   writeAtomically(markerFile, randomBytes(16).toString('hex'));

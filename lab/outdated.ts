@@ -6,7 +6,7 @@ import { tryRun } from './command.ts';
 import { explain } from './errors.ts';
 import { imageRecipes } from './images.ts';
 import { repository } from './state.ts';
-import { modules, presentVersions } from './versions.ts';
+import { modules, currentVersions } from './versions.ts';
 
 interface Pin {
   /** The name of the pinned module or image, as written in the file that pins it. */
@@ -50,7 +50,7 @@ function imagePins(): Pin[] {
 function imagesOfNodes(): string[] {
   return imageRecipes
     .map(({ name }) => name)
-    .filter((name) => !name.endsWith(`:v${presentVersions.kubernetes}`) && !name.startsWith('cke.lab/'));
+    .filter((name) => !name.endsWith(`:v${currentVersions.kubernetes}`) && !name.startsWith('cke.lab/'));
 }
 
 /** The released versions of a Go module; none when the module proxy doesn't list them. */

@@ -75,7 +75,7 @@ export async function startProcess(argv: readonly string[], options: StartOption
   throw new LabError({
     what: `${argv[0] ?? 'a program'} did not start`,
     why: lastLines(options.log),
-    cure: `read ${options.log}`,
+    fix: `read ${options.log}`,
   });
 }
 
@@ -140,7 +140,7 @@ export async function waitUntil<T>(
     const ended = record !== undefined && runningProcess(record) === undefined;
     if (ended || Date.now() > deadline) {
       const because = ended ? 'its process ended' : `not within ${timeoutMilliseconds / 1000} s`;
-      throw new LabError({ what: `${what}: ${because}`, why: lastLines(log), cure: `read ${log}` });
+      throw new LabError({ what: `${what}: ${because}`, why: lastLines(log), fix: `read ${log}` });
     }
     await sleep(40);
   }

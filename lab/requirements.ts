@@ -26,14 +26,14 @@ export function ensureRoot(): void {
     throw new LabError({
       what: `the lab does not run on ${platform}`,
       why: 'its nodes are Linux namespaces',
-      cure: 'run it on a Debian 12 machine or virtual machine',
+      fix: 'run it on a Debian 12 machine or virtual machine',
     });
   }
   if (getuid?.() !== 0) {
     throw new LabError({
       what: 'the lab needs root',
       why: 'only root may make network, mount and PID namespaces that run Docker',
-      cure: 'run the same command with sudo, or as root',
+      fix: 'run the same command with sudo, or as root',
     });
   }
 }
@@ -60,7 +60,7 @@ async function install(packages: readonly string[]): Promise<void> {
     throw new LabError({
       what: `${packages.join(', ')} missing`,
       why: 'this machine has no apt-get to install them with',
-      cure: `install them with your distribution's tools and try again`,
+      fix: `install them with your distribution's tools and try again`,
     });
   }
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
@@ -73,7 +73,7 @@ async function install(packages: readonly string[]): Promise<void> {
     throw new LabError({
       what: `the Debian packages ${packages.join(', ')} could not be installed`,
       why: error instanceof LabError ? error.why : String(error),
-      cure: `make this work by hand: apt-get install ${packages.join(' ')}`,
+      fix: `make this work by hand: apt-get install ${packages.join(' ')}`,
     });
   }
 }

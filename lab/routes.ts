@@ -80,7 +80,7 @@ async function queryPodCidrs(environment: Readonly<Record<string, string>>): Pro
     throw new LabError({
       what: 'the pod CIDRs of the nodes are not known',
       why: error instanceof LabError ? error.why : String(error),
-      cure: 'write a kubeconfig first: cke-client kubeconfig > "$KUBECONFIG"',
+      fix: 'write a kubeconfig first: cke-client kubeconfig > "$KUBECONFIG"',
     });
   }
 }

@@ -65,7 +65,7 @@ export function stateDirectoryOf(name: string): string {
     throw new LabError({
       what: `"${name}" cannot be a lab's name`,
       why: 'it becomes part of a path and of cgroup names',
-      cure: 'use up to 32 lower-case letters, digits and dashes',
+      fix: 'use up to 32 lower-case letters, digits and dashes',
     });
   }
   return resolve(process.env.CKE_LAB_STATE ?? join(repository, '.lab'), name);

@@ -38,7 +38,7 @@ function throwVersionMismatch(name: ToolName): never {
   throw new LabError({
     what: `${name} is not available at version ${modules[tools[name].module].version}`,
     why: `lab/toolchain/${tools[name].module}/go.mod pins another version`,
-    cure: 'make lab/versions.ts and that go.mod agree',
+    fix: 'make lab/versions.ts and that go.mod agree',
   });
 }
 
@@ -74,7 +74,7 @@ async function askVersion(name: ToolName, path: string): Promise<string> {
 export function findGo(what: string): string {
   const go = findProgram('go') ?? (existsSync('/usr/local/go/bin/go') ? '/usr/local/go/bin/go' : undefined);
   if (go !== undefined) return go;
-  throw new LabError({ what, why: 'Go is not installed', cure: 'install Go 1.26 (https://go.dev/dl) and try again' });
+  throw new LabError({ what, why: 'Go is not installed', fix: 'install Go 1.26 (https://go.dev/dl) and try again' });
 }
 
 async function build(names: readonly ToolName[], progress: Progress): Promise<void> {

@@ -123,7 +123,7 @@ async function newLabRecord(name: string, paths: LabPaths, options: UpOptions): 
   throw new LabError({
     what: 'there is no room for another lab',
     why: `all ${slotCount} subnets 10.88.0.0/24 to 10.88.255.0/24, or their ports, are in use`,
-    cure: 'choose with --subnet and --port-base, or take a lab down',
+    fix: 'choose with --subnet and --port-base, or take a lab down',
   });
 }
 
@@ -131,7 +131,7 @@ function throwBadSubnet(subnet: string): never {
   throw new LabError({
     what: `"${subnet}" cannot be the lab's subnet`,
     why: 'it is not a /24 network',
-    cure: 'e.g. 10.88.7.0/24',
+    fix: 'e.g. 10.88.7.0/24',
   });
 }
 
@@ -191,7 +191,7 @@ async function startNodes({ lab, paths, store, nodeRoots, progress }: StartNodes
   await Promise.all(
     lab.nodes.map(async (node) => {
       const nodeRoot = nodeRoots.get(node.name) ?? '';
-      await prepareDisk({ lab, paths, node }, { lower: nodeRoot, store });
+      await prepareDisk({ lab, paths, node }, { rootFileSystem: nodeRoot, imageStore: store });
       await powerOn({ lab, paths, node }, nodeRoot);
       progress.log(`${node.name} is ready at ${node.address}`);
     }),

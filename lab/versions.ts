@@ -1,5 +1,5 @@
 /** The versions that a new cluster runs. They are built for every lab. */
-export const presentVersions = { kubernetes: '1.37.3', etcd: '3.7.4' } as const;
+export const currentVersions = { kubernetes: '1.37.3', etcd: '3.7.4' } as const;
 
 /** The previous minor versions, from which an upgrade starts. */
 export const previousVersions = { kubernetes: '1.36.8', etcd: '3.6.16' } as const;
@@ -35,8 +35,8 @@ function kubernetesModule(version: string): Module {
 const currentModules = {
   temporal: { version: '1.5.1', tags: '', stamp: [] },
   'temporal-server': { version: '1.32.1', tags: '', stamp: [] },
-  kubernetes: kubernetesModule(presentVersions.kubernetes),
-  etcd: { version: presentVersions.etcd, tags: '', stamp: [] },
+  kubernetes: kubernetesModule(currentVersions.kubernetes),
+  etcd: { version: currentVersions.etcd, tags: '', stamp: [] },
   vault: { version: '1.21.1', tags: 'minimal', stamp: [] },
   coredns: { version: '1.14.7', tags: '', stamp: [] },
   'metrics-server': {

@@ -19,10 +19,13 @@ export interface ClientPort {
  */
 export async function openClientPort(
   server: Server,
-  { address, shown }: { address: string; shown: TlsCredentials },
+  { address, tlsCredentials }: { address: string; tlsCredentials: TlsCredentials },
 ): Promise<ClientPort> {
-  const keys = { cert_chain: Buffer.from(shown.certificate), private_key: Buffer.from(shown.privateKey) };
-  const serverCredentials = ServerCredentials.createSsl(Buffer.from(shown.ca), [keys], true);
+  const keys = {
+    cert_chain: Buffer.from(tlsCredentials.certificate),
+    private_key: Buffer.from(tlsCredentials.privateKey),
+  };
+  const serverCredentials = ServerCredentials.createSsl(Buffer.from(tlsCredentials.ca), [keys], true);
   const port = await new Promise<number>((resolve, reject) => {
     server.bindAsync(address, serverCredentials, (error, bound) => (error ? reject(error) : resolve(bound)));
   });

@@ -17,7 +17,7 @@ export interface EtcdGatewayOptions {
   /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
   address: string;
   /** The gateway's server certificate and key, and the CA of the clients' certificates. */
-  shown: TlsCredentials;
+  serverCredentials: TlsCredentials;
   /** Connection to the management etcd, with all rights. */
   etcd: Pick<StoreConnection, 'read' | 'write'>;
   /** Returns a user's permissions in the management etcd. The list is empty if the user is unknown, or if the login was revoked. */
@@ -28,7 +28,12 @@ export interface EtcdGatewayOptions {
  * Starts a proxy for the management etcd that lets each user read and write only the permitted keys. The proxy is meant for an etcd whose
  * own authentication is off, because such an etcd gives every client all rights.
  */
-export function serveEtcdGateway({ address, shown, etcd, rightsOf }: EtcdGatewayOptions): Promise<ClientPort> {
+export function serveEtcdGateway({
+  address,
+  serverCredentials,
+  etcd,
+  rightsOf,
+}: EtcdGatewayOptions): Promise<ClientPort> {
   const authorizedHandler =
     <Request, Answer>(accessesOf: (request: Request) => KeyAccess[], forward: (request: Request) => Promise<Answer>) =>
     (call: ServerUnaryCall<Request, Answer>, callback: sendUnaryData<Answer>): void => {
@@ -58,7 +63,7 @@ export function serveEtcdGateway({ address, shown, etcd, rightsOf }: EtcdGateway
     ),
     Txn: authorizedHandler(accessesOfTransaction, (request) => etcd.write(({ kv }) => kv.txn(request))),
   });
-  return openClientPort(server, { address, shown });
+  return openClientPort(server, { address, tlsCredentials: serverCredentials });
 }
 
 /** A key range that one part of a request reads or writes. */

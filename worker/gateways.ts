@@ -7,7 +7,7 @@ import { escapeControlCharacters } from '../cluster/foreign-text.ts';
 import { commonNameOf } from './client-port.ts';
 import { serveEtcdGateway } from './etcd-gateway.ts';
 import { etcdCredentials } from '../activities/pem-files.ts';
-import { onRenewal, renewedText } from './renewed-certificates.ts';
+import { onRenewal, certificateRenewedMessage } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 
 // deploy/three/docker-compose.yml runs these gateways on each of the manager's machines. Users' certificates come from a separate CA,
@@ -20,7 +20,7 @@ async function main(): Promise<void> {
   const managerCredentials = etcdCredentials(etcd);
   const serverCredentials = { ...managerCredentials, ca: await readFile('/tls/people.crt', 'utf8') };
   onRenewal([etcd.cert_file], (file) => {
-    console.error(renewedText(file));
+    console.error(certificateRenewedMessage(file));
     process.exit(1);
   });
   const etcdOptions = { endpoints: etcd.endpoints, files: etcd, credentials: managerCredentials };
@@ -28,13 +28,13 @@ async function main(): Promise<void> {
   await access.setUp(commonNameOf(managerCredentials.certificate));
   await serveTemporalGateway({
     address: '127.0.0.1:7232',
-    shown: serverCredentials,
+    serverCredentials: serverCredentials,
     temporal: { address: temporal.address, ...managerCredentials },
     roleOf: (person) => access.roleOf(person),
   });
   await serveEtcdGateway({
     address: '127.0.0.1:7231',
-    shown: serverCredentials,
+    serverCredentials: serverCredentials,
     etcd: connectStore(etcdOptions),
     rightsOf: (person) => access.rightsOf(person),
   });

@@ -14,8 +14,8 @@ const day = 1_440 * minute;
  * two times are less than a minute apart. A gap of 10 minutes or more indicates an upgrade from release 0.1.0, because that upgrade renews
  * the certificate. Login files are valid for at most 30 days, so the result is 31 days after `renewed`.
  */
-export function legacyLoginsExpireAt({ begun, renewed }: { begun: Date; renewed: Date }): number {
-  return renewed.getTime() - begun.getTime() < 10 * minute ? 0 : renewed.getTime() + 31 * day;
+export function legacyLoginsExpireAt({ caCreatedAt, renewed }: { caCreatedAt: Date; renewed: Date }): number {
+  return renewed.getTime() - caCreatedAt.getTime() < 10 * minute ? 0 : renewed.getTime() + 31 * day;
 }
 
 /**

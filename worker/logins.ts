@@ -7,7 +7,7 @@ import { escapeControlCharacters } from '../cluster/foreign-text.ts';
 import { commonNameOf } from './client-port.ts';
 import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './legacy-logins.ts';
 import { etcdCredentials } from '../activities/pem-files.ts';
-import { onRenewal, renewedText } from './renewed-certificates.ts';
+import { onRenewal, certificateRenewedMessage } from './renewed-certificates.ts';
 import { serveTemporalGateway } from './temporal-gateway.ts';
 
 // docker-compose.yml runs this file as a separate process. The process creates the roles and users of the management etcd, and enables
@@ -32,17 +32,17 @@ async function main(): Promise<void> {
   const serverFiles = { ...etcd, cert_file: '/tls/gateway.crt', key_file: '/tls/gateway.key' };
   const serverCredentials = etcdCredentials(serverFiles);
   onRenewal([etcd.cert_file, serverFiles.cert_file], (file) => {
-    console.error(renewedText(file));
+    console.error(certificateRenewedMessage(file));
     process.exit(1);
   });
   await serveTemporalGateway({
     address,
-    shown: serverCredentials,
+    serverCredentials: serverCredentials,
     temporal: { address: temporal.address, ...credentials },
     roleOf: (person) => store.access.roleOf(person),
   });
   const { validFromDate: caCreatedAt } = new X509Certificate(credentials.ca);
-  const legacyExpiry = legacyLoginsExpireAt({ begun: caCreatedAt, renewed: managerCertificate.validFromDate });
+  const legacyExpiry = legacyLoginsExpireAt({ caCreatedAt: caCreatedAt, renewed: managerCertificate.validFromDate });
   const isAuthOff = async () => (await store.access.state()) === 'off';
   const servesLegacyLogins = Date.now() < legacyExpiry && (await isAuthOff());
   if (servesLegacyLogins) {

@@ -17,7 +17,7 @@ export function openPorts({
   etcd,
   vault,
   credentials_directory,
-}: Settings): Omit<Ports, 'wake' | 'takeLooks' | 'stopping' | 'endUpkeep'> {
+}: Settings): Omit<Ports, 'wake' | 'pollClusterQueue' | 'stopping' | 'deleteSchedules'> {
   const store = createStore({
     endpoints: etcd.endpoints,
     files: etcd,
@@ -38,7 +38,7 @@ export function openPorts({
     nodes,
     etcd: createEtcdClusters(),
     kubernetes: createKubernetes(),
-    snapshots: join(dirname(credentials_directory), 'snapshots'),
+    snapshotDirectory: join(dirname(credentials_directory), 'snapshots'),
   };
 }
 

@@ -34,5 +34,5 @@ function hasChanged(file: string, before: string | undefined): boolean {
   }
 }
 
-export const renewedText = (file: string): string =>
+export const certificateRenewedMessage = (file: string): string =>
   `${file} has a new certificate: this process is exiting, and must be restarted to use the new certificate`;

@@ -18,7 +18,7 @@ import { logLevel } from './log-level.ts';
 import { createLogger } from './logger.ts';
 import { parseKillAt, withKillAt } from './kill-at.ts';
 import { closePorts, openPorts } from './ports.ts';
-import { onRenewal, ownCertificates, renewedText } from './renewed-certificates.ts';
+import { onRenewal, ownCertificates, certificateRenewedMessage } from './renewed-certificates.ts';
 import { deleteSchedules } from './schedules.ts';
 import { connectTemporal, createWorker, serveQueue, type WorkerParts } from './temporal.ts';
 import { markUnencrypted } from './unencrypted.ts';
@@ -54,14 +54,14 @@ async function main(): Promise<void> {
   const stopping = new AbortController();
   const realActivities = createActivities({
     ...ports,
-    seen: (observed) => {
+    onObservation: (observed) => {
       updateCertificateGauges(observed);
       updateDrainGauges(observed);
     },
     wake: (cluster, because) => client.workflow.getHandle(clusterWorkflowId(cluster)).signal(wake, { because }),
-    takeLooks: (cluster, signal) => serveQueue({ ...workerOptions, taskQueue: watchQueue(cluster) }, signal),
+    pollClusterQueue: (cluster, signal) => serveQueue({ ...workerOptions, taskQueue: watchQueue(cluster) }, signal),
     stopping: stopping.signal,
-    endUpkeep: (cluster) => deleteSchedules(client, cluster),
+    deleteSchedules: (cluster) => deleteSchedules(client, cluster),
   });
   const killAt = process.env['CKE_TEST_KILL_AT'];
   const activities = killAt === undefined ? realActivities : withKillAt(realActivities, parseKillAt(killAt));
@@ -86,7 +86,7 @@ async function main(): Promise<void> {
   };
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, stop);
   onRenewal(ownCertificates(settings), (file) => {
-    console.error(`worker: ${renewedText(file)}`);
+    console.error(`worker: ${certificateRenewedMessage(file)}`);
     process.exitCode = 1;
     stop();
   });

@@ -16,7 +16,7 @@ export interface GatewayOptions {
   /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
   address: string;
   /** The gateway's server certificate and key, and the CA of the clients' certificates. */
-  shown: TlsCredentials;
+  serverCredentials: TlsCredentials;
   /** Temporal's address, and the manager's own client certificate for Temporal. */
   temporal: { address: string } & TlsCredentials;
   /** Returns the role for a certificate's common name. Returns undefined if the name is unknown, or if the login was revoked. */
@@ -29,7 +29,12 @@ type Call = ServerUnaryCall<Buffer, Buffer>;
  * Starts a proxy that forwards a request to Temporal only if the user's role allows the request. The proxy adds the user's name, taken
  * from the client certificate. Temporal itself grants all rights to every client with a certificate.
  */
-export async function serveTemporalGateway({ address, shown, temporal, roleOf }: GatewayOptions): Promise<ClientPort> {
+export async function serveTemporalGateway({
+  address,
+  serverCredentials,
+  temporal,
+  roleOf,
+}: GatewayOptions): Promise<ClientPort> {
   const managerPems = [temporal.ca, temporal.privateKey, temporal.certificate].map((text) => Buffer.from(text));
   const upstream = new Client(temporal.address, credentials.createSsl(...managerPems));
   const managerName = commonNameOf(temporal.certificate);
@@ -63,7 +68,7 @@ export async function serveTemporalGateway({ address, shown, temporal, roleOf }:
     server.addService(definitions, handlers);
   }
 
-  const { port, close } = await openClientPort(server, { address, shown });
+  const { port, close } = await openClientPort(server, { address, tlsCredentials: serverCredentials });
   return {
     port,
     close() {

@@ -32,7 +32,7 @@ export function validateApprovalAnswer(
   if (question === undefined && state === 'reconciling') return;
   if (question === undefined) {
     const fingerprints = pending.length === 0 ? 'none' : pending.map((one) => one.fingerprint).join(', ');
-    throw refused(cluster, `${fingerprint} does not wait for an answer`, `pending approvals: ${fingerprints}`);
+    throw refused(cluster, `${fingerprint} matches no pending approval`, `pending approvals: ${fingerprints}`);
   }
   if (question.expiresAt !== undefined && Date.parse(question.expiresAt) <= Date.now())
     throw refused(

@@ -31,7 +31,7 @@ begins. Cancelling this workflow leaves the cluster fully working in the current
   watch: inMarkdown`Watches the Docker events of all nodes and the cluster's records in the management etcd. Wakes the cluster's workflow
 when something changes. This workflow makes no decisions.`,
 
-  destroy: inMarkdown`Destroys the whole cluster at a user's request: first the workers, then the control planes. The cluster's own
+  destroy: inMarkdown`Destroys the whole cluster at a user's request: worker nodes first, then control planes. The cluster's own
 workflow has been stopped. Cancelling the destruction undoes nothing. The request stays recorded, and \`cke-client destroy\` continues the
 destruction.`,
 } as const;

@@ -16,7 +16,7 @@ export function complaintOfFailure(error: unknown): Complaint {
   if (cause instanceof TimeoutFailure)
     return {
       code: 'NotHealthy',
-      message: 'the worker that ran the task stopped responding, and so did the workers that retried it',
+      message: 'the Temporal worker that ran the task stopped responding, and so did the workers that retried it',
       remedy: 'retry',
     };
   return { code: 'NotHealthy', message: cause instanceof Error ? cause.message : String(cause), remedy: 'retry' };

@@ -1,6 +1,6 @@
 import * as wf from '@temporalio/workflow';
 import { rebootProgress, type RebootNodeRequest, type RebootProgress } from './contracts.ts';
-import { trackMachineRequest } from './follow-machine.ts';
+import { trackMachineRequest } from './track-machine-request.ts';
 import { generalActivities } from './proxies.ts';
 
 /** `carried` is the progress that the previous run passed on when it continued as new. */

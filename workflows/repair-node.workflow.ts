@@ -1,7 +1,7 @@
 import * as wf from '@temporalio/workflow';
 import type { RepairOrder } from '../activities/contracts/campaigns.ts';
 import { repairProgress, type RepairProgress } from './contracts.ts';
-import { trackMachineRequest } from './follow-machine.ts';
+import { trackMachineRequest } from './track-machine-request.ts';
 import { generalActivities } from './proxies.ts';
 
 /** `carried` is the progress that the previous run passed on when it continued as new. */

@@ -1,13 +1,13 @@
 import * as wf from '@temporalio/workflow';
 import type { RotationRef } from '../activities/contracts/campaigns.ts';
 import { tokenSigner, type Rotation } from '../cluster/certificates/trust.ts';
-import { lookAtRotation } from './campaigns/rotation-look.ts';
+import { lookAtRotation } from './campaigns/rotation-check.ts';
 import { directRotation, rotationProgress } from './contracts.ts';
 import type { RotateAuthority, RotationProgress } from './contracts.ts';
 import { describeRotation } from './details.ts';
 import { complaintOfFailure } from './failures.ts';
 import { generalActivities, rotationActivities } from './proxies.ts';
-import { secondsUntilNextCheck } from './patience.ts';
+import { secondsUntilNextCheck } from './polling-intervals.ts';
 import { wakeEntity } from './wake.ts';
 import { showDetails } from './show-details.ts';
 

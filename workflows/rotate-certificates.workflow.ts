@@ -1,6 +1,6 @@
 import * as wf from '@temporalio/workflow';
 import { renewalProgress, type RotateCertificates, type RenewalProgress } from './contracts.ts';
-import { secondsUntilNextCheck } from './patience.ts';
+import { secondsUntilNextCheck } from './polling-intervals.ts';
 import { generalActivities } from './proxies.ts';
 import { wakeEntity } from './wake.ts';
 import { inMarkdown } from '../cluster/foreign-text.ts';

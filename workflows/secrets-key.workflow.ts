@@ -1,5 +1,5 @@
 import * as wf from '@temporalio/workflow';
-import { checkKeyChange } from './campaigns/key-change-look.ts';
+import { checkKeyChange } from './campaigns/key-change-check.ts';
 import { keyChangeProgress, type KeyChangeProgress } from './contracts.ts';
 import { complaintOfFailure } from './failures.ts';
 import { rotationActivities } from './proxies.ts';

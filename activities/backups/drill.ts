@@ -97,7 +97,7 @@ async function missingPrograms(): Promise<string | undefined> {
   for (const [program, flag] of Object.entries(programs))
     await promisify(execFile)(program, [flag]).catch(() => missing.push(program));
   if (missing.length === 0) return undefined;
-  return `${missing.join(' and ')} can't be run on ${hostname()}: install etcd's programs into the PATH of the worker`;
+  return `${missing.join(' and ')} can't be run on ${hostname()}: install etcd's programs into the PATH of the Temporal worker`;
 }
 
 /**

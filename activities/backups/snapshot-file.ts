@@ -84,7 +84,7 @@ export function pathOnThisMachine(location: string): string | undefined {
 }
 
 /** Removes the file at `machine:/path` if it was downloaded to this machine for a restore. */
-export async function dropDownload(location: string): Promise<void> {
+export async function removeDownloadedSnapshot(location: string): Promise<void> {
   const path = pathOnThisMachine(location);
   if (path?.endsWith(downloadSuffix)) await rm(path, { force: true });
 }

@@ -15,7 +15,7 @@ export interface BackupPorts {
   etcd: Pick<EtcdClusters, 'snapshot'>;
   credentials: OwnCredentials;
   /** Directory for snapshots on this machine. It is used unless the declaration sets `etcd_backup.directory`. */
-  snapshots: string;
+  snapshotDirectory: string;
 }
 
 /** How many snapshots are kept if the declaration sets no retention. */
@@ -35,7 +35,7 @@ const backupTimeoutMs = 20 * 60_000;
 export async function snapshotBeforeChange(ports: BackupPorts, declaration: Declaration): Promise<void> {
   await takeLocalSnapshot(ports, declaration, {
     withinMs: preChangeSnapshotTimeoutMs,
-    otherwise: 'its members are not changed',
+    consequence: 'its members are not changed',
   });
 }
 
@@ -47,7 +47,7 @@ export async function backUp(ports: BackupPorts, declaration: Declaration): Prom
   const [previous] = (await ports.store.backups.get(declaration.name)).kept;
   const options = {
     withinMs: backupTimeoutMs,
-    otherwise: 'the current state is not backed up',
+    consequence: 'the current state is not backed up',
     ...(previous && { previous }),
   };
   return takeLocalSnapshot(ports, declaration, options);
@@ -98,11 +98,11 @@ function snapshotOnOtherMachine({ place }: Backup): CkeError {
 
 /** Takes a snapshot, keeps it on this machine, and records it. */
 async function takeLocalSnapshot(
-  { store, etcd, credentials, snapshots }: BackupPorts,
+  { store, etcd, credentials, snapshotDirectory }: BackupPorts,
   declaration: Declaration,
   options: Omit<SnapshotOptions, 'directory' | 'keep'>,
 ): Promise<Backup> {
-  const { directory = snapshots, retention = defaultSnapshotRetention, s3 } = declaration.etcd_backup ?? {};
+  const { directory = snapshotDirectory, retention = defaultSnapshotRetention, s3 } = declaration.etcd_backup ?? {};
   const access = await etcdAccessOf({ store, credentials }, declaration);
   const snapshot = await etcd.snapshot({ ...access, ...options, directory, keep: retention });
   const { clusterId, revision, keys, bytes } = snapshot;

@@ -4,7 +4,7 @@ import {
   encryptionAfterStage,
   apiServerCiphers,
   describeChange,
-  stageText,
+  keyChangeStageText,
   oldestKeyVersionToKeep,
   requiredKeyVersion,
   writingCipher,
@@ -112,7 +112,12 @@ async function advanceKeyChange(
   if (value.change === undefined)
     return { state: 'done', servers, because: `Secrets are written ${describeWritingKey(value)}` };
   // `open` means incomplete: the API servers either lack the new stage's keys, or have not been checked for that stage yet.
-  return { state: 'moved', stage: value.change.stage, servers: 'open', because: stageText[value.change.stage] };
+  return {
+    state: 'moved',
+    stage: value.change.stage,
+    servers: 'open',
+    because: keyChangeStageText[value.change.stage],
+  };
 }
 
 interface ApiServerKeysCheck {

@@ -161,7 +161,7 @@ export function createEtcdClusters({ timeoutMs = 2_000 }: EtcdClustersOptions = 
       return asCkeError(target.cluster, 'read its keys', gateway.page(query));
     },
     ...createMembershipClient({
-      facts: observeOrThrow,
+      observe: observeOrThrow,
       gatewayOf: (target, member) => gateways.at(target, clientUrlOf(member) ?? ''),
       syncedGateway,
     }),

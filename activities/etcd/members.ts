@@ -1,9 +1,9 @@
-import type { AddLearner, PromoteLearner } from '../../cluster/etcd/addition.ts';
+import type { LearnerAddition, LearnerPromotion } from '../../cluster/etcd/addition.ts';
 import { mayAddLearner, mayPromote } from '../../cluster/etcd/addition.ts';
 import { requireAllowed } from '../../cluster/etcd/require-allowed.ts';
 import { leaderOf, memberById } from '../../cluster/etcd/quorum.ts';
 import type { ObservedEtcd } from '../../cluster/etcd/quorum.ts';
-import type { RemoveFailedVoter, RemoveHealthyVoter, RemoveLearner } from '../../cluster/etcd/removal.ts';
+import type { FailedVoterRemoval, HealthyVoterRemoval, LearnerRemoval } from '../../cluster/etcd/removal.ts';
 import { mayRemoveFailedVoter, mayRemoveHealthyVoter, mayRemoveLearner } from '../../cluster/etcd/removal.ts';
 import type { Verdict } from '../../cluster/etcd/verdict.ts';
 import { CkeError } from '../../cluster/errors.ts';
@@ -21,18 +21,18 @@ import type { EtcdTargetWithKnownMembers } from './observe.ts';
  */
 export interface MembershipClient {
   /** Adds a learner, never a voter (I-05), and returns its id. If an unstarted learner already has this peer URL, returns that id. */
-  addLearner(add: EtcdTargetWithKnownMembers & Omit<AddLearner, 'etcd'>): Promise<string>;
+  addLearner(add: EtcdTargetWithKnownMembers & Omit<LearnerAddition, 'etcd'>): Promise<string>;
   /** Promotes a learner, through the leader (I-17). Does nothing for a voter. */
-  promote(promotion: EtcdTargetWithKnownMembers & Omit<PromoteLearner, 'etcd'>): Promise<void>;
+  promote(promotion: EtcdTargetWithKnownMembers & Omit<LearnerPromotion, 'etcd'>): Promise<void>;
   /** Removes a member. A member that is already gone counts as removed, since ids are never reused. */
-  removeHealthyVoter(removal: EtcdTargetWithKnownMembers & Omit<RemoveHealthyVoter, 'etcd'>): Promise<void>;
-  removeFailedVoter(removal: EtcdTargetWithKnownMembers & Omit<RemoveFailedVoter, 'etcd'>): Promise<void>;
-  removeLearner(removal: EtcdTargetWithKnownMembers & Omit<RemoveLearner, 'etcd'>): Promise<void>;
+  removeHealthyVoter(removal: EtcdTargetWithKnownMembers & Omit<HealthyVoterRemoval, 'etcd'>): Promise<void>;
+  removeFailedVoter(removal: EtcdTargetWithKnownMembers & Omit<FailedVoterRemoval, 'etcd'>): Promise<void>;
+  removeLearner(removal: EtcdTargetWithKnownMembers & Omit<LearnerRemoval, 'etcd'>): Promise<void>;
 }
 
 interface MembershipPorts {
   /** Observes the members afresh. @throws CkeError EtcdUnavailable */
-  facts(target: EtcdTargetWithKnownMembers): Promise<ObservedEtcd>;
+  observe(target: EtcdTargetWithKnownMembers): Promise<ObservedEtcd>;
   gatewayOf(target: EtcdTarget, member: EtcdMember): EtcdGateway;
   /** A connection to a voter in sync, preferably the leader. */
   syncedGateway(target: EtcdTarget, etcd: ObservedEtcd): EtcdGateway;
@@ -50,16 +50,16 @@ export function createMembershipClient(ports: MembershipPorts): MembershipClient
 
 async function addLearner(
   ports: MembershipPorts,
-  input: EtcdTargetWithKnownMembers & Omit<AddLearner, 'etcd'>,
+  input: EtcdTargetWithKnownMembers & Omit<LearnerAddition, 'etcd'>,
 ): Promise<string> {
   const action = `add a learner with the peer URL ${input.peerUrl}`;
   const findByPeerUrl = (etcd: ObservedEtcd) => etcd.members.find(({ peerUrls }) => peerUrls.includes(input.peerUrl));
-  const before = await ports.facts(input);
+  const before = await ports.observe(input);
   const existing = findByPeerUrl(before);
   if (existing) return adoptUnstartedLearner(input.cluster, existing);
   requireAllowed(mayAddLearner({ ...input, etcd: before }), `${action} to etcd of ${input.cluster}`);
   await awaitMembershipCall(input.cluster, action, ports.syncedGateway(input, before).addLearner(input.peerUrl));
-  const added = findByPeerUrl(await ports.facts(input));
+  const added = findByPeerUrl(await ports.observe(input));
   if (added === undefined)
     throw etcdUnavailableError(
       input.cluster,
@@ -83,16 +83,16 @@ function adoptUnstartedLearner(cluster: string, member: EtcdMember): string {
 
 async function promote(
   ports: MembershipPorts,
-  promotion: EtcdTargetWithKnownMembers & Omit<PromoteLearner, 'etcd'>,
+  promotion: EtcdTargetWithKnownMembers & Omit<LearnerPromotion, 'etcd'>,
 ): Promise<void> {
   const action = `promote learner ${promotion.memberId}`;
-  const before = await ports.facts(promotion);
+  const before = await ports.observe(promotion);
   if (memberById(before, promotion.memberId)?.role === 'voter') return;
   requireAllowed(mayPromote({ ...promotion, etcd: before }), `${action} of etcd of ${promotion.cluster}`);
   const leader = leaderOf(before);
   if (leader === undefined) throw etcdUnavailableError(promotion.cluster, 'it has no leader');
   await awaitMembershipCall(promotion.cluster, action, ports.gatewayOf(promotion, leader).promote(promotion.memberId));
-  const after = memberById(await ports.facts(promotion), promotion.memberId);
+  const after = memberById(await ports.observe(promotion), promotion.memberId);
   if (after?.role !== 'voter')
     throw etcdUnavailableError(
       promotion.cluster,
@@ -107,12 +107,12 @@ async function remove(
 ): Promise<void> {
   const { cluster, memberId } = removal;
   const action = `remove member ${memberId}`;
-  const before = await ports.facts(removal);
+  const before = await ports.observe(removal);
   if (memberById(before, memberId) === undefined) return;
   requireAllowed(mayRemove(before), `${action} of etcd of ${cluster}`);
   const withoutMember = { ...before, members: before.members.filter(({ id }) => id !== memberId) };
   await awaitMembershipCall(cluster, action, ports.syncedGateway(removal, withoutMember).remove(memberId));
-  if (memberById(await ports.facts(removal), memberId))
+  if (memberById(await ports.observe(removal), memberId))
     throw etcdUnavailableError(cluster, `member ${memberId} is still listed after its removal`);
 }
 

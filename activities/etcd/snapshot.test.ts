@@ -50,7 +50,7 @@ async function take({
     directory,
     keep: 3,
     withinMs: 5_000,
-    otherwise: 'nothing is changed',
+    consequence: 'nothing is changed',
     previous: { clusterId: '77', revision: '90' },
   };
   const outcome = await takeSnapshot(options).then(({ bytes }) => `${bytes} bytes`, String);

@@ -21,7 +21,7 @@ export interface SnapshotOptions {
   /** Time limit of the transfer. */
   withinMs: number;
   /** The consequence of a failed snapshot. Error messages include this text after "and without a snapshot". */
-  otherwise: string;
+  consequence: string;
   /** The previous snapshot. The new snapshot must not have an older revision. */
   previous?: Pick<Snapshot, 'clusterId' | 'revision'>;
 }
@@ -108,7 +108,7 @@ async function pruneLocalSnapshots(clusterDirectory: string, keep: number): Prom
 
 /** Writes the stream to disk, and compares its last 32 bytes with the SHA-256 of the rest. */
 async function download(input: TakeSnapshotInput, path: string): Promise<'matches' | 'differs'> {
-  const { endpoint, credentials, cluster, withinMs, otherwise } = input;
+  const { endpoint, credentials, cluster, withinMs, consequence } = input;
   const client = openEtcdClient({ endpoint, credentials, timeoutMs: withinMs });
   const hash = createHash('sha256');
   let tail = Buffer.alloc(0);
@@ -134,7 +134,7 @@ async function download(input: TakeSnapshotInput, path: string): Promise<'matche
   } catch (error) {
     throw new CkeError({
       code: 'EtcdUnavailable',
-      message: `etcd of ${cluster} (${endpoint}) did not deliver a snapshot, and without a snapshot ${otherwise}`,
+      message: `etcd of ${cluster} (${endpoint}) did not deliver a snapshot, and without a snapshot ${consequence}`,
       got: classifyEtcdError(error).because,
       remedy: 'retry',
     });
@@ -144,22 +144,22 @@ async function download(input: TakeSnapshotInput, path: string): Promise<'matche
   return hash.digest().equals(tail) ? 'matches' : 'differs';
 }
 
-function unreliableSnapshotError({ cluster, otherwise }: TakeSnapshotInput, because: string): CkeError {
+function unreliableSnapshotError({ cluster, consequence }: TakeSnapshotInput, because: string): CkeError {
   return new CkeError({
     code: 'QuorumAtRisk',
-    message: `the snapshot of etcd of ${cluster} can't be relied on (${because}), and without a snapshot ${otherwise}`,
+    message: `the snapshot of etcd of ${cluster} can't be relied on (${because}), and without a snapshot ${consequence}`,
     remedy: 'retry',
   });
 }
 
 function unwritableDirectoryError(
-  { otherwise }: TakeSnapshotInput,
+  { consequence }: TakeSnapshotInput,
   clusterDirectory: string,
   error: unknown,
 ): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
-    message: `${clusterDirectory}: snapshots of etcd can't be written there, and without a snapshot ${otherwise}`,
+    message: `${clusterDirectory}: snapshots of etcd can't be written there, and without a snapshot ${consequence}`,
     got: error instanceof Error ? error.message.slice(0, 200) : 'unknown error',
     fix: 'let the worker write there, or declare etcd_backup.directory',
     remedy: 'retry',

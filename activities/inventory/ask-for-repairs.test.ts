@@ -18,13 +18,13 @@ async function queueWithLimit(maxEntries: number) {
     reboots: { 'worker-1': { ...rebootRequest, begun }, 'worker-2': rebootRequest },
   };
   const requestedAddresses: string[] = [];
-  const askForInventory = async (_cluster: string, wanted: RepairRequest[]) => {
+  const enqueueFromInventory = async (_cluster: string, wanted: RepairRequest[]) => {
     requestedAddresses.push(...wanted.map(({ address }) => address));
     return { added: requestedAddresses, tooMany: 0 };
   };
   const constraints = `constraints: {wait_seconds_to_repair_rebooting: 600, maximum_repair_queue_entries: ${maxEntries}}`;
   const declaration = accepted(document({ constraints, repair }));
-  const store = { records: { all: async () => records }, repairs: { askForInventory } } as never;
+  const store = { records: { all: async () => records }, repairs: { enqueueFromInventory } } as never;
   const { orders } = (await queueRepairs(store, 'prod', { machines, declaration })) ?? {};
   return { requestedAddresses, secondAddress, orders };
 }

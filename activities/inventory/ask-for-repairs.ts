@@ -27,7 +27,7 @@ export async function queueRepairs(
       Object.entries(reboots).flatMap(([node, { begun }]) => (begun ? (nodes[node]?.address ?? []) : [])),
     ),
   });
-  const queued = await store.repairs.askForInventory(cluster, wanted, { most: maxEntries });
+  const queued = await store.repairs.enqueueFromInventory(cluster, wanted, { most: maxEntries });
   if (queued.added.length + queued.tooMany === 0) return undefined;
   const orders = wanted
     .filter(({ address }) => queued.added.includes(address))

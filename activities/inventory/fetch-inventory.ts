@@ -1,5 +1,5 @@
 import { CkeError } from '../../cluster/errors.ts';
-import { readStreamWithLimit } from '../collect.ts';
+import { readStreamWithLimit } from '../read-stream.ts';
 
 const deadlineSeconds = 30;
 /** Size limit of a response. A list of 5,000 machines with a few labels each takes about 5 MiB. */

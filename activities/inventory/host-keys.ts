@@ -33,7 +33,7 @@ const sshOf = ({ ssh }: NodeEntry): Mapping => (isMapping(ssh) ? ssh : {});
 interface DeclarationChange {
   accepted: Declaration | undefined;
   /** The proposed declaration, generated from the inventory. */
-  wished: Declaration;
+  proposed: Declaration;
   inventory: InventorySettings;
 }
 
@@ -42,7 +42,7 @@ interface DeclarationChange {
  * keys during an inventory run. Returns undefined if there is nothing to refuse. Pure.
  */
 export function missingHostKeysRefusal({ inventory, ...change }: DeclarationChange): InventoryRefusal | undefined {
-  const nodes = change.wished.ssh.require_host_keys ? newControlPlanesWithoutHostKey(change) : [];
+  const nodes = change.proposed.ssh.require_host_keys ? newControlPlanesWithoutHostKey(change) : [];
   if (nodes.length === 0) return undefined;
   return {
     message: 'new control planes have no host key, and ssh.require_host_keys is true in the template',

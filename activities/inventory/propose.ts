@@ -258,7 +258,7 @@ async function checkCandidate(
   const declaration = parseGeneratedText({ cluster, latest, text });
   if ('refusal' in declaration) return declaration;
   const accepted = latest && declarationWithoutTrust(cluster, latest);
-  const refusal = missingHostKeysRefusal({ accepted, wished: declaration, inventory });
+  const refusal = missingHostKeysRefusal({ accepted, proposed: declaration, inventory });
   if (refusal !== undefined) return { refusal };
   const ports = {
     store,
@@ -267,7 +267,7 @@ async function checkCandidate(
     // newer version at any moment.
     operation: async () => 'running' as const,
   };
-  const [problem] = await findChangeProblems(ports, { accepted, wished: declaration });
+  const [problem] = await findChangeProblems(ports, { accepted, proposed: declaration });
   if (problem === undefined) return { declaration, updates: accepted ? updatesBetween(accepted, declaration) : [] };
   const { got, want, hint: fix } = problem;
   return { refusal: { message: 'a safety rule refuses the change', got, want, fix } };

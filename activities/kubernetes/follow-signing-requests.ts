@@ -45,7 +45,7 @@ export async function followSigningRequests({ servers, alarms, signal }: FollowS
       if (address !== undefined) {
         const stream = await openWatch({ address, credentials, signal });
         pause = firstPauseMilliseconds;
-        await readJsonLines(stream, { idle: idleMilliseconds, onLine: onEvent });
+        await readJsonLines(stream, { idleTimeoutMilliseconds: idleMilliseconds, onLine: onEvent });
       }
     } catch {
       // No API server exists yet, or this one is down. The next observation finds any requests that are approved during the outage.

@@ -18,7 +18,9 @@ async function runHedgedRead(servers: Behaviour[]): Promise<{ result: string; qu
     return 'answer';
   };
   const isFinalError = (failure: unknown) => failure instanceof Refusal;
-  const result = await hedge({ servers, patience: 10, query, isFinalError }).catch((failure: Error) => failure.message);
+  const result = await hedge({ servers, delayMilliseconds: 10, query, isFinalError }).catch(
+    (failure: Error) => failure.message,
+  );
   return { result, queried };
 }
 
@@ -50,7 +52,7 @@ test.each([
       await new Promise((resolve) => setTimeout(resolve, milliseconds)).then(progress);
   };
   await Promise.all([
-    hedge({ servers: ['first', 'second'], patience: 10, query, isFinalError: () => false }),
+    hedge({ servers: ['first', 'second'], delayMilliseconds: 10, query, isFinalError: () => false }),
     vi.runAllTimersAsync(),
   ]);
   expect(queried).toEqual(expected);

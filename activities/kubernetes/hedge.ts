@@ -2,7 +2,7 @@ interface HedgeInput<S, T> {
   /** The servers, in the order in which they are asked; at least one. */
   servers: readonly S[];
   /** If no answer arrives within this many milliseconds, the next server is queried in parallel. */
-  patience: number;
+  delayMilliseconds: number;
   /** Reads from one server. A read with several requests calls `progress` after each response, to restart the `patience` timer. */
   query: (server: S, progress: () => void) => Promise<T>;
   /** Whether every server would fail in the same way, so that querying another server is pointless. */
@@ -13,7 +13,7 @@ interface HedgeInput<S, T> {
  * Performs a hedged read. Queries the next server as soon as a server fails or is slow, and returns the first successful result. If
  * `isFinalError` accepts a failure, throws that failure at once. If all servers fail, throws the last failure.
  */
-export function hedge<S, T>({ servers, patience, query, isFinalError }: HedgeInput<S, T>): Promise<T> {
+export function hedge<S, T>({ servers, delayMilliseconds, query, isFinalError }: HedgeInput<S, T>): Promise<T> {
   return new Promise((resolve, reject) => {
     let nextIndex = 0;
     let failures = 0;
@@ -26,7 +26,7 @@ export function hedge<S, T>({ servers, patience, query, isFinalError }: HedgeInp
     };
     const progress = () => {
       clearTimeout(timer);
-      if (nextIndex < servers.length) timer = setTimeout(queryNext, patience);
+      if (nextIndex < servers.length) timer = setTimeout(queryNext, delayMilliseconds);
     };
     const queryNext = () => {
       clearTimeout(timer);

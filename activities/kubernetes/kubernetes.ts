@@ -23,7 +23,7 @@ import {
 import { apiEndpointsAt, etcdEndpointsAt, setApiEndpointsAt, setEtcdEndpointsAt } from './endpoints.ts';
 import { createKeepAliveAgent } from './keep-alive.ts';
 import { fetchKmsKeyId, type KmsKeyId } from './kms-key-id.ts';
-import { updateNodeAt, type NodeUpdate } from './node-attributes.ts';
+import { patchNodeAttributes, type NodeUpdate } from './node-attributes.ts';
 import { listAllNodes } from './nodes.ts';
 import { explainDnsHealth } from './unready-pods.ts';
 import { applyLiveObject, listLabelledObjects, findOutdatedObjects } from './objects.ts';
@@ -47,7 +47,7 @@ import {
   unpublishClientCa,
   type StalePod,
   type Workload,
-} from './trust-holders.ts';
+} from './ca-consumers.ts';
 import { readUpstreamDnsServers } from './upstreams.ts';
 
 /**
@@ -78,7 +78,7 @@ export interface Kubernetes {
     input: ApiServers & { key: ResourceKey; apiVersion: string; namespace?: string },
   ): Promise<ResourceOutcome>;
   /** Reads an approved CertificateSigningRequest. Returns undefined if the request already has a certificate or no longer exists. */
-  openRequest(input: ApiServers & { name: string }): Promise<PendingRequest | undefined>;
+  readPendingRequest(input: ApiServers & { name: string }): Promise<PendingRequest | undefined>;
   /** Completes a CertificateSigningRequest with its certificate, or with the condition Failed and a reason. */
   answerRequest(input: ApiServers & { open: PendingRequest; answer: SigningAnswer }): Promise<void>;
   /** Sets the addresses behind the Service default/kubernetes. */
@@ -96,7 +96,7 @@ export interface Kubernetes {
   /** Deletes the pods on a node that belong to DaemonSets with the update strategy OnDelete. */
   deleteOnDeletePods(input: ApiServers & { node: string }): Promise<void>;
   /** Returns the namespaces in which the CA bundle published for pods does not match `bundle` (PEM) yet. */
-  namespacesWithout(input: ApiServers & { bundle: string }): Promise<string[]>;
+  namespacesWithOutdatedCa(input: ApiServers & { bundle: string }): Promise<string[]>;
   /** Returns the pods that may still trust only an older CA. */
   stalePods(input: ApiServers): Promise<StalePod[]>;
   /** Restarts the pods of a workload. A second call with the same `reason` does not restart them again. */
@@ -106,7 +106,7 @@ export interface Kubernetes {
     input: ApiServers & { key: 'client-ca-file' | 'requestheader-client-ca-file'; certificate: string },
   ): Promise<'was there' | 'not there'>;
   /** Returns the Secrets that were created before `at` and hold a token that never expires. */
-  lastingTokens(input: ApiServers & { at: string }): Promise<string[]>;
+  nonExpiringTokenSecrets(input: ApiServers & { at: string }): Promise<string[]>;
   /** Deletes a Node object, if it exists. */
   deleteNode(input: ApiServers & { node: string }): Promise<void>;
   /** Makes an API server re-encrypt a Secret with the current key, if the Secret exists. The request does not contain the Secret's data. */
@@ -165,7 +165,7 @@ export function createKubernetes(): Kubernetes {
       pool.call(servers, `deleting ${describeResource(key)}`, (server) =>
         deleteResourceAt(server, { key, apiVersion, ...(namespace !== undefined && { namespace }) }),
       ),
-    openRequest: ({ name, ...servers }) =>
+    readPendingRequest: ({ name, ...servers }) =>
       pool.call(servers, `reading CertificateSigningRequest ${name}`, (server) => readPendingRequestAt(server, name)),
     answerRequest: ({ open, answer, ...servers }) =>
       pool.call(servers, `answering CertificateSigningRequest ${open.name}`, (server) =>
@@ -188,7 +188,7 @@ export function createKubernetes(): Kubernetes {
       pool.call(servers, `deleting pods of OnDelete DaemonSets on ${node}`, (server) =>
         deletePodsOfOnDeleteDaemonSets(server, node),
       ),
-    namespacesWithout: ({ bundle, ...servers }) =>
+    namespacesWithOutdatedCa: ({ bundle, ...servers }) =>
       pool.call(servers, 'looking at published CAs', (server) => namespacesWithOutdatedCa(server, bundle)),
     stalePods: (servers) => pool.call(servers, 'looking for pods with an older CA', stalePods),
     restartWorkload: ({ workload, reason, ...servers }) =>
@@ -199,7 +199,7 @@ export function createKubernetes(): Kubernetes {
       pool.call(servers, 'removing an old CA from the published client CAs', (server) =>
         unpublishClientCa(server, { key, certificate }),
       ),
-    lastingTokens: ({ at, ...servers }) =>
+    nonExpiringTokenSecrets: ({ at, ...servers }) =>
       pool.call(servers, 'looking for tokens that never expire', (server) => nonExpiringTokenSecrets(server, at)),
     deleteNode: ({ node, ...servers }) =>
       pool.call(servers, `deleting the Node object of ${node}`, (server) => deleteNodeAt(server, node)),
@@ -211,7 +211,7 @@ export function createKubernetes(): Kubernetes {
       pool.call(
         { cluster: update.declaration.name, addresses, credentials },
         `updating the attributes of ${update.node.name}`,
-        (server) => updateNodeAt(server, update),
+        (server) => patchNodeAttributes(server, update),
       ),
   };
 }

@@ -5,7 +5,7 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import { isOurApplyEntry } from '../../cluster/resources/object-drift.ts';
 import { resourceLabel, resourceLabelValue } from '../../cluster/resources/user/definition.ts';
 import type { LiveResource } from '../../cluster/resources/user/findings.ts';
-import { groupOf, keyOf, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
+import { groupOf, resourceKeyOfName, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import { pathOf } from './discovery.ts';
 import { classifyKubernetesError, isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
@@ -107,7 +107,12 @@ async function listKindAt(
     );
     for (const { metadata } of page.items) {
       const { name, namespace } = metadata;
-      const key = keyOf({ group: groupOf(apiVersion), kind, name, ...(namespace !== undefined && { namespace }) });
+      const key = resourceKeyOfName({
+        group: groupOf(apiVersion),
+        kind,
+        name,
+        ...(namespace !== undefined && { namespace }),
+      });
       found.set(key, ownershipOf(metadata));
     }
     continueToken = page.metadata?.continue;

@@ -23,7 +23,7 @@ export interface NodeUpdate {
  * Sets the declared labels, annotations and taints on a Node object, by read-modify-write. Returns the attributes that we now own, for the
  * caller to record. Idempotent.
  */
-export async function updateNodeAt(
+export async function patchNodeAttributes(
   server: ApiServer,
   { declaration, node, owned, recordOwned }: NodeUpdate,
 ): Promise<OwnedAttributes> {

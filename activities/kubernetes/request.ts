@@ -1,5 +1,5 @@
 import type { Agent } from 'node:https';
-import { readStreamWithLimit } from '../collect.ts';
+import { readStreamWithLimit } from '../read-stream.ts';
 import type { ClientCredentials } from '../credentials.ts';
 import { sendIdempotentRequest, createKeepAliveAgent } from './keep-alive.ts';
 

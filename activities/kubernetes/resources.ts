@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { fieldManager, isOurApplyEntry } from '../../cluster/resources/object-drift.ts';
 import { withResourceLabel } from '../../cluster/resources/user/definition.ts';
-import { nameOf, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
+import { parseResourceKey, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import { pathOf, resolveObjectPath } from './discovery.ts';
 import { classifyKubernetesError, isMissing, isPathNotServed } from './failure.ts';
 import { metadataOnlyAccept, objectMetadataSchema, ownershipOf } from './listed-resources.ts';
@@ -86,11 +86,11 @@ export async function deleteResourceAt(
   server: ApiServer,
   { key, apiVersion, namespace }: { key: ResourceKey; apiVersion: string; namespace?: string },
 ): Promise<ResourceOutcome> {
-  const { kind, name } = nameOf(key);
+  const { kind, name } = parseResourceKey(key);
   const deleted: ResourceOutcome = { outcome: 'applied', fields: '' };
   try {
     // The namespace is recorded only after a successful apply. Without that record, use the namespace in the object's key.
-    const objectNamespace = namespace ?? nameOf(key).namespace;
+    const objectNamespace = namespace ?? parseResourceKey(key).namespace;
     const object = {
       apiVersion,
       kind,

@@ -71,7 +71,7 @@ export function createServerPool(): ServerPool {
       try {
         const first = await hedge({
           servers: preferredFirst(servers),
-          patience: hedgeDelayMilliseconds,
+          delayMilliseconds: hedgeDelayMilliseconds,
           query,
           isFinalError,
         });

@@ -82,7 +82,7 @@ export interface PendingRequest {
   resourceVersion: string;
   conditions: z.infer<typeof condition>[];
   /** The parsed contents of the request, or why they could not be parsed. */
-  asked: ParsedRequest;
+  contents: ParsedRequest;
 }
 
 type ParsedRequest =
@@ -98,7 +98,7 @@ export async function readPendingRequestAt({ send }: ApiServer, name: string): P
   const object = requestSchema.parse(answer);
   if (!awaitsCertificate(object)) return undefined;
   const { resourceVersion } = object.metadata;
-  return { name, resourceVersion, conditions: object.status.conditions, asked: parseRequest(object) };
+  return { name, resourceVersion, conditions: object.status.conditions, contents: parseRequest(object) };
 }
 
 function parseRequest({ spec: { request, signerName, usages, expirationSeconds } }: RequestObject): ParsedRequest {

@@ -8,7 +8,7 @@ import { extract, pack, type Extract } from 'tar-stream';
 import { z } from 'zod';
 import { dockerRefused, type Engine } from './engine.ts';
 import { asReadable } from './json-lines.ts';
-import { fileContainerName } from './our-names.ts';
+import { fileContainerName } from './container-names.ts';
 import { packTar, type TarEntry } from './tar.ts';
 
 /** Size limit, in bytes, for a file that is read into memory. Such files are small, e.g. our own manifests. */

@@ -4,9 +4,9 @@ import { awaitWithTimeout } from './deadlines.ts';
 import type { Engine } from './engine.ts';
 import { asReadable, readJsonLines } from './json-lines.ts';
 import { dockerFailed } from './node-errors.ts';
-import { containerNames } from './our-names.ts';
+import { containerNames } from './container-names.ts';
 
-/** A Docker event for a container whose name is one that we use (see `our-names.ts`). */
+/** A Docker event for a container whose name is one that we use (see `container-names.ts`). */
 export interface ContainerEvent {
   action: 'create' | 'start' | 'die' | 'oom' | 'kill' | 'pause' | 'unpause' | 'destroy';
   container: string;
@@ -59,7 +59,7 @@ export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: 
     if (signal.aborted) return;
     throw error;
   }
-  if (!signal.aborted) throw dockerFailed(engine.target, doing, 'it ended the stream');
+  if (!signal.aborted) throw dockerFailed(engine.target, doing, 'Docker ended the stream');
 }
 
 function lineHandler(onEvent: FollowEventsOptions['onEvent']): (line: unknown) => void {

@@ -1,7 +1,7 @@
 import { get, type Agent, type IncomingMessage } from 'node:http';
 import type Docker from 'dockerode';
-import { readStreamWithLimit } from '../collect.ts';
-import { containerNames } from './our-names.ts';
+import { readStreamWithLimit } from '../read-stream.ts';
+import { containerNames } from './container-names.ts';
 
 /** Size limit of the response. A list of our containers is about 100 KB. */
 const mostBytes = 4 * 1024 * 1024;

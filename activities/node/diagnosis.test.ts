@@ -19,7 +19,7 @@ test.each([
 
 test('for the user root, the fix mentions that SELinux may be blocking sshd’s forwarding', () => {
   const fixFor = (user: string) => diagnose({ ...target, user }, 'usable', '').complaint.fix;
-  expect(fixFor('root')).toMatch(/getenforce says Enforcing, declare another user than root; else .*sshd_config/);
+  expect(fixFor('root')).toMatch(/getenforce says Enforcing, declare an SSH user other than root; else .*sshd_config/);
   expect(fixFor('cke')).not.toContain('getenforce');
 });
 

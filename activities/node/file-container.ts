@@ -12,7 +12,7 @@ import {
 } from './container-calls.ts';
 import type { Engine } from './engine.ts';
 import { dockerFailed } from './node-errors.ts';
-import { fileContainerName } from './our-names.ts';
+import { fileContainerName } from './container-names.ts';
 import { damagedExitCode, hostPrefix, publishScript, fileSetRoots } from './publish-script.ts';
 
 export interface FileContainerOptions {

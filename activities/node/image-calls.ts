@@ -108,7 +108,7 @@ export async function pullImage(
     use: async (docker, abortSignal) => {
       const options = { abortSignal, ...(auth && { authconfig: auth }) };
       const stream = await docker.pull(image, options);
-      await readJsonLines(asReadable(stream), { idle: engine.deadlines.idle, onLine });
+      await readJsonLines(asReadable(stream), { idleTimeoutMilliseconds: engine.deadlines.idle, onLine });
     },
   });
   if (answer.state === 'refused') failure = answer.refusal.because;

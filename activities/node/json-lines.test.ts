@@ -26,5 +26,7 @@ test.each([
 test('reading fails when the stream is idle for too long', async () => {
   const stream = new PassThrough();
   stream.write('{"a":1}\n');
-  await expect(readJsonLines(stream, { idle: 20, onLine: () => undefined })).rejects.toThrow('no answer within 0.02 s');
+  await expect(readJsonLines(stream, { idleTimeoutMilliseconds: 20, onLine: () => undefined })).rejects.toThrow(
+    'no answer within 0.02 s',
+  );
 });

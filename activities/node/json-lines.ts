@@ -3,14 +3,20 @@ import { DeadlineExceeded } from './deadlines.ts';
 
 export interface JsonLinesOptions {
   /** Milliseconds of silence after which the stream counts as dead; no limit by default. */
-  idle?: number;
+  idleTimeoutMilliseconds?: number;
   onLine: (line: unknown) => void;
 }
 
 /** Reads a stream of one JSON value per line until it ends. Throws the stream's errors, and DeadlineExceeded on silence. */
-export async function readJsonLines(stream: Readable, { idle, onLine }: JsonLinesOptions): Promise<void> {
+export async function readJsonLines(
+  stream: Readable,
+  { idleTimeoutMilliseconds, onLine }: JsonLinesOptions,
+): Promise<void> {
   let rest = '';
-  const idleTimer = idle === undefined ? undefined : setTimeout(() => stream.destroy(new DeadlineExceeded(idle)), idle);
+  const idleTimer =
+    idleTimeoutMilliseconds === undefined
+      ? undefined
+      : setTimeout(() => stream.destroy(new DeadlineExceeded(idleTimeoutMilliseconds)), idleTimeoutMilliseconds);
   try {
     for await (const chunk of stream.setEncoding('utf8')) {
       idleTimer?.refresh();

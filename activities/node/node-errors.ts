@@ -1,7 +1,7 @@
 import { registryOf } from '../../cluster/declaration/private-registries.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Complaint, ErrorCode } from '../../cluster/errors.ts';
-import { forwardingCure } from '../../cluster/node-needs/docker-lacks.ts';
+import { socketForwardingAdvice } from '../../cluster/node-needs/docker-requirements.ts';
 import type { NodeTarget } from './target.ts';
 
 interface NodeErrorDetails {
@@ -116,7 +116,7 @@ export function dockerForwardingOff(target: NodeTarget): CkeError {
     sentence: 'sshd refuses to forward to the Docker socket',
     got: 'Docker is listening and the user may access its socket, but the forwarded channel was refused',
     want: 'AllowStreamLocalForwarding yes (or local) for this user, and DisableForwarding no',
-    fix: `on ${target.name}: ${forwardingCure(target.user)}`,
+    fix: `on ${target.name}: ${socketForwardingAdvice(target.user)}`,
     remedy: 'never',
   });
 }

@@ -1,4 +1,4 @@
-import { etcdVolume } from '../../cluster/components/etcd.ts';
+import { etcdDataRoot } from '../../cluster/components/etcd.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { authorizedKeys, type AuthorizedKeys } from './authorized-keys.ts';
 import { createConnection, type LocalPortResult, type NodeConnection } from './connection.ts';
@@ -109,7 +109,7 @@ export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }):
       const options = {
         image: declaration.images.rivers,
         cluster: declaration.name,
-        directories: [etcdVolume(declaration)],
+        directories: [etcdDataRoot(declaration)],
       };
       return createNodeFiles(engine, options, fileCallQueue);
     },

@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { requirementsOf } from '../../cluster/node-needs/requirements.ts';
-import { lackText } from '../../cluster/node-needs/lack.ts';
-import { lacksOf } from '../../cluster/node-needs/lacks.ts';
+import { unmetRequirementText } from '../../cluster/node-needs/unmet-requirement.ts';
+import { unmetRequirementsOf } from '../../cluster/node-needs/unmet-requirements.ts';
 import {
   awaitContainerExit,
   createContainer,
@@ -45,7 +45,7 @@ export async function preflightNode(
   });
   const running = await runningComponents(docker, declaration.name);
   const nodeFacts = { ...parseFacts(lines), docker: { state: 'answers', ...facts } as const, clockOffset, running };
-  return lacksOf(nodeFacts, requirementsOf(declaration, node)).map(lackText);
+  return unmetRequirementsOf(nodeFacts, requirementsOf(declaration, node)).map(unmetRequirementText);
 }
 
 /** Names of this cluster's running containers. */

@@ -1,4 +1,4 @@
-import { shellWord } from '../../cluster/node-needs/lack.ts';
+import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { createConnection } from './connection.ts';
 import { awaitWithTimeout } from './deadlines.ts';
 import { asError, openTcp } from './dial.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { componentSpec } from '../../cluster/components/component-spec.ts';
 import { components, type Component } from '../../cluster/components/component.ts';
-import { etcdVolume } from '../../cluster/components/etcd.ts';
+import { etcdDataRoot } from '../../cluster/components/etcd.ts';
 import type { ContainerSpec } from '../../cluster/components/spec.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { accepted, document, options, withKms } from '../../cluster/declaration/testing/minimal.ts';
@@ -26,7 +26,7 @@ const withAuditLog = (path: string, extraOptions = '') =>
 const labelledBinds = (binds: string[]) => binds.filter((bind) => /[:,]z(,|$)/iu.test(bind));
 
 test('the file container sets a shared SELinux label on our files and etcd’s data, so that confined containers can read them', () => {
-  const directories = [etcdVolume(kmsDeclaration)];
+  const directories = [etcdDataRoot(kmsDeclaration)];
   const { HostConfig } = fileContainerRequest({ image: 'haproxy:3', cluster: 'demo', directories });
   const sources = labelledBinds(HostConfig?.Binds ?? []).map((bind) => bind.split(':')[0]);
   expect(sources).toEqual(['/etc/kubernetes', '/etc/etcd', '/etc/rivers', '/etc/cni/net.d', '/var/lib/etcd-cke']);

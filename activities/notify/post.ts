@@ -106,7 +106,7 @@ function webhookCallError(name: string, because: string): CkeError {
   return new CkeError({
     code: 'NotificationFailed',
     message: `the webhook ${name} could not be called: ${because}`,
-    fix: `check that the receiving server is running and can be reached from the worker's machine`,
+    fix: `check that the receiving server is running and can be reached from the Temporal worker's machine`,
     remedy: 'retry',
   });
 }

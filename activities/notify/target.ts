@@ -70,7 +70,7 @@ function unresolvedHostError(name: string, host: string): CkeError {
   return new CkeError({
     code: 'NotificationFailed',
     message: `the webhook ${name} can't be called: ${host} does not resolve`,
-    fix: `check DNS on the worker's machine: getent hosts ${host}`,
+    fix: `check DNS on the Temporal worker's machine: getent hosts ${host}`,
     remedy: 'retry',
   });
 }

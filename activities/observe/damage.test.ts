@@ -29,7 +29,7 @@ test.each([
   [
     'a truncated certificate',
     'scheduler/scheduler.crt\tcontent',
-    'scheduler/scheduler.crt is no certificate, or part of one',
+    'scheduler/scheduler.crt is truncated or not a certificate',
   ],
   [
     'a key that does not match its certificate',
@@ -65,7 +65,7 @@ test('a deleted certificate is reported as missing', async () => {
 test('when both key and certificate have changed, only the certificate gets a detailed reason', async () => {
   const lines = ['crt', 'key'].map((name) => `kube-scheduler\tscheduler/scheduler.${name}\tcontent\n`);
   expect(await damageMessage(lines.join(''))).toBe(
-    'scheduler/scheduler.crt is no certificate, or part of one, scheduler/scheduler.key was changed',
+    'scheduler/scheduler.crt is truncated or not a certificate, scheduler/scheduler.key was changed',
   );
 });
 

@@ -64,14 +64,14 @@ async function explainCertificate(
   const bytes = await read(path);
   if (bytes === undefined) return 'is missing';
   const leaf = parseCertificate(bytes);
-  if (leaf === undefined) return 'is no certificate, or part of one';
+  if (leaf === undefined) return 'is truncated or not a certificate';
   if (leaf.validToDate < now) return `has expired at ${leaf.validToDate.toISOString()}`;
   if (leaf.validFromDate > now) return `is not valid before ${leaf.validFromDate.toISOString()}`;
   const bundle = await authorityBundle(certificate.authority);
   const isIssuedByOurCa = bundle.split(/(?<=-----END CERTIFICATE-----)/u).some((pem) => isIssuedBy(leaf, pem));
   if (!isIssuedByOurCa) return `was not issued by the ${certificate.authority} CA`;
   const [difference] = differencesFromRequest({ certificate: bytes.toString() }, certificate);
-  if (difference !== undefined) return `names others than it should: ${difference}`;
+  if (difference !== undefined) return `has the wrong names: ${difference}`;
   return damageKind === 'link' ? 'is not the file that was installed' : 'is not the certificate that was installed';
 }
 

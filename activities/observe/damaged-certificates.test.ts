@@ -76,11 +76,11 @@ async function damageMessage(name: string, days = 1): Promise<string | undefined
 }
 
 test.each([
-  ['the address of another machine', 'wrong-address', /^names others than it should: IP addresses: got .*want /],
+  ['the address of another machine', 'wrong-address', /^has the wrong names: IP addresses: got .*want /],
   [
     'the name of another user',
     'wrong-user',
-    /^names others than it should: common name: got system:masters, want system:kube-/,
+    /^has the wrong names: common name: got system:masters, want system:kube-/,
   ],
   ['a foreign issuer that has the same name as our CA', 'wrong-issuer', /^was not issued by the kubernetes CA$/],
   ['valid contents that this program did not install', 'valid', /^is not the certificate that was/],

@@ -13,10 +13,10 @@ import type {
   NodeObservation,
   ObservedNode,
 } from '../../cluster/observation.ts';
-import { readLabels } from '../labels.ts';
+import { readLabels } from '../container-labels.ts';
 import type { ListedContainer, NodeDocker } from '../node/docker.ts';
 import type { NodeFiles } from '../node/files.ts';
-import { fileContainerName } from '../node/our-names.ts';
+import { fileContainerName } from '../node/container-names.ts';
 import { damagedExitCode } from '../node/publish-script.ts';
 import { explainDamage } from './damage.ts';
 

@@ -1,7 +1,7 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError, describeOnOneLine } from '../../cluster/errors.ts';
 import { findingsOf, type ResourceFindings } from '../../cluster/resources/user/findings.ts';
-import { groupOf, nameOf, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
+import { groupOf, parseResourceKey, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { AppliedResource } from '../../cluster/resources/user/applied.ts';
 import type { ListedResources } from '../kubernetes/listed-resources.ts';
 import type { ApiServers } from '../kubernetes/servers.ts';
@@ -44,7 +44,7 @@ type Kind = { apiVersion: string; kind: string };
 /** Returns the distinct kinds of the applied objects, each with the API version in which it was applied. */
 function kindsOf(applied: [ResourceKey, AppliedResource][]): Kind[] {
   const kinds = applied.map(([key, { apiVersion }]): [string, Kind] => {
-    const { group, kind } = nameOf(key);
+    const { group, kind } = parseResourceKey(key);
     return [`${group}/${kind}`, { apiVersion, kind }];
   });
   return [...new Map(kinds).values()];

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Payload, PayloadCodec } from '@temporalio/common';
 import { z } from 'zod';
-import { readStreamWithLimit } from '../collect.ts';
+import { readStreamWithLimit } from '../read-stream.ts';
 import { listenAt } from '../listen.ts';
 import {
   codecRefusal,

@@ -14,7 +14,7 @@ function runAwaitHealthy(container: Partial<InspectedContainer> | undefined, hea
     logs: async () => ['unknown flag: --no-such'],
   };
   const ports = {
-    places: { at: async () => ({ declaration: { name: 'demo' }, node: { address: '10.0.0.11' }, docker }) },
+    nodeLookup: { declared: async () => ({ declaration: { name: 'demo' }, node: { address: '10.0.0.11' }, docker }) },
     credentials: { kubernetes: async () => ({}) },
     kubernetes: { probe: async () => health },
     patienceMilliseconds: -1,

@@ -8,14 +8,14 @@ import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import type { InspectedContainer } from '../node/docker.ts';
 import { probeComponent } from '../probe.ts';
 import { pollDelayAfter } from './poll-delay.ts';
-import type { NodePlace, Places } from './places.ts';
+import type { NodeAccess, NodeLookup } from './node-lookup.ts';
 import { crashLoopError, notRunningError, startupOf } from './startup.ts';
 
 /** A component without a health endpoint counts as healthy if its container is running after this many inspections. */
 const inspectionsUntilHealthy = 4;
 
 interface HealthPorts {
-  places: Places;
+  nodeLookup: NodeLookup;
   credentials: OwnCredentials;
   kubernetes: Pick<Kubernetes, 'probe'>;
   /**
@@ -33,7 +33,7 @@ export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, '
   const { patienceMilliseconds = 45_000 } = ports;
   return {
     async awaitHealthy(mandate) {
-      const nodeAccess = await ports.places.at(mandate);
+      const nodeAccess = await ports.nodeLookup.declared(mandate);
       const signal = Context.current().cancellationSignal;
       const began = Date.now();
       for (let inspections = 1; ; inspections += 1) {
@@ -56,7 +56,7 @@ export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, '
 
 interface HealthInput {
   ports: HealthPorts;
-  nodeAccess: NodePlace;
+  nodeAccess: NodeAccess;
   mandate: ComponentMandate;
   container: InspectedContainer | undefined;
   /** How many times the container has been inspected. */

@@ -4,20 +4,20 @@ import type { OwnCredentials } from '../credentials.ts';
 import type { Fence } from '../fence.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
-import type { Places } from './places.ts';
+import type { NodeLookup } from './node-lookup.ts';
 
 interface BootPorts {
-  places: Places;
+  nodeLookup: NodeLookup;
   fence: Fence;
   kubernetes: Pick<Kubernetes, 'taintBootedNode'>;
   credentials: OwnCredentials;
 }
 
 /** The activity that applies the declared `boot_taints` to a Node. It runs after the machine has booted and before the kubelet starts. */
-export function bootActivities({ places, fence, kubernetes, credentials }: BootPorts): BootActivities {
+export function bootActivities({ nodeLookup, fence, kubernetes, credentials }: BootPorts): BootActivities {
   return {
     async taintBootedNode(mandate) {
-      const { declaration, node, machine } = await places.at(mandate);
+      const { declaration, node, machine } = await nodeLookup.declared(mandate);
       const { boot_taints: taints } = optionsOf(declaration, node).kubelet;
       if (taints.length === 0) return;
       const bootId = await machine.bootId();

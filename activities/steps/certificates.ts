@@ -7,7 +7,7 @@ import type { NodeActivities } from '../contracts/steps.ts';
 import type { Fence } from '../fence.ts';
 import { normalizeSerial, reloadableCertificatePorts, servedSerial } from '../served-certificate.ts';
 import type { Store } from '../store/store.ts';
-import { describeComponentOnNode, type Places } from './places.ts';
+import { describeComponentOnNode, type NodeLookup } from './node-lookup.ts';
 
 const pollMilliseconds = 200;
 
@@ -15,7 +15,7 @@ const pollMilliseconds = 200;
 const reloadTimeoutMilliseconds = 30_000;
 
 interface CertificatePorts {
-  places: Places;
+  nodeLookup: NodeLookup;
   fence: Fence;
   store: Pick<Store, 'records'>;
 }
@@ -27,7 +27,7 @@ interface CertificatePorts {
 export function certificateActivities(ports: CertificatePorts): Pick<NodeActivities, 'awaitCertificates'> {
   return {
     async awaitCertificates(mandate) {
-      const { files, docker, node, wanted } = await ports.places.at(mandate);
+      const { files, docker, node, wanted } = await ports.nodeLookup.declared(mandate);
       const manifest = await files.readManifest(await wanted(mandate.component));
       const certificates = manifest?.certificates ?? [];
       await awaitServedCertificates({ mandate, address: node.address, certificates });
@@ -76,7 +76,7 @@ function notReloadedError(mandate: ComponentMandate, got: string, want: string):
     node: mandate.node,
     got,
     want,
-    fix: 'no action is needed: the worker restarts the component as soon as that is safe',
+    fix: 'no action is needed: the manager restarts the component as soon as that is safe',
     remedy: 'never',
   });
 }

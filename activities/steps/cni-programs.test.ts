@@ -19,7 +19,7 @@ interface NodeSetup {
 async function actionsOn({ options = '', programs, registry }: NodeSetup): Promise<string[]> {
   const declaration = declare({ workers: 1, options });
   const actions: string[] = [];
-  const place = {
+  const nodeAccess = {
     declaration,
     node: declaration.nodes[0]!,
     docker: { hasImage: async () => false },
@@ -37,7 +37,7 @@ async function actionsOn({ options = '', programs, registry }: NodeSetup): Promi
   };
   const fence = { mayAct: async () => undefined };
   const mandate = { cluster: 'test', revision: 1, epoch: 1, node: 'cp-1' };
-  await ensureCniPrograms({ place, fence, mandate } as never);
+  await ensureCniPrograms({ nodeAccess, fence, mandate } as never);
   return actions;
 }
 

@@ -2,10 +2,10 @@ import { cniProgramDirectory, declaredCniPrograms } from '../../cluster/componen
 import { CkeError } from '../../cluster/errors.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
 import type { Fence } from '../fence.ts';
-import type { NodePlace } from './places.ts';
+import type { NodeAccess } from './node-lookup.ts';
 
 interface CniInstallInput {
-  place: NodePlace;
+  nodeAccess: NodeAccess;
   fence: Fence;
   mandate: NodeMandate;
 }
@@ -15,8 +15,8 @@ interface CniInstallInput {
  * named in the node's declared CNI configuration are required too. If the configuration names no program, a failed image pull is ignored,
  * because network add-ons install their own programs.
  */
-export async function ensureCniPrograms({ place, fence, mandate }: CniInstallInput): Promise<void> {
-  const { declaration, node, docker, files } = place;
+export async function ensureCniPrograms({ nodeAccess, fence, mandate }: CniInstallInput): Promise<void> {
+  const { declaration, node, docker, files } = nodeAccess;
   const image = declaration.images['cni-plugins'];
   if (image === undefined) return;
   const declared = declaredCniPrograms({ declaration, node });
@@ -25,11 +25,11 @@ export async function ensureCniPrograms({ place, fence, mandate }: CniInstallInp
     await fence.mayAct(mandate);
     await files.prepare();
   }
-  const missing = await missingCniPrograms(place, ['loopback', ...declared]);
+  const missing = await missingCniPrograms(nodeAccess, ['loopback', ...declared]);
   if (missing.length === 0) return;
   await fence.mayAct(mandate);
   try {
-    if (!(await docker.hasImage(image))) await place.pull(image);
+    if (!(await docker.hasImage(image))) await nodeAccess.pull(image);
   } catch (error) {
     if (!isImageUnavailable(error)) throw error;
     if (declared.length === 0) return;
@@ -39,7 +39,7 @@ export async function ensureCniPrograms({ place, fence, mandate }: CniInstallInp
   await files.installCniPrograms(image);
 }
 
-async function missingCniPrograms({ files }: NodePlace, programs: string[]): Promise<string[]> {
+async function missingCniPrograms({ files }: NodeAccess, programs: string[]): Promise<string[]> {
   const states = await Promise.all(programs.map((program) => files.stat(`${cniProgramDirectory}/${program}`)));
   return programs.filter((_, index) => states[index]?.state === 'absent');
 }

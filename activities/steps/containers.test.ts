@@ -1,9 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { componentSpec } from '../../cluster/components/component-spec.ts';
 import { declare } from '../../cluster/decide/testing/fleet.ts';
-import type { Fence } from '../fence.ts';
 import { replaceContainer } from './containers.ts';
-import type { NodePlace } from './places.ts';
+import type { NodeAccess } from './node-lookup.ts';
 
 test('an API server is not stopped if the files on its node were rendered for another spec', async () => {
   const declaration = declare();
@@ -16,8 +15,8 @@ test('an API server is not stopped if the files on its node were rendered for an
   };
   const files = { readManifest: async () => ({ digest: 'of another spec', certificates: [] }) };
   const replacing = replaceContainer({
-    place: { docker, files, wanted: async () => spec } as unknown as NodePlace,
-    fence: { mayAct: async () => undefined } as unknown as Fence,
+    nodeAccess: { docker, files, wanted: async () => spec } as unknown as NodeAccess,
+    fence: { mayAct: async () => undefined },
     mandate: {
       cluster: declaration.name,
       revision: 1,

@@ -4,16 +4,16 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { ComponentMandate } from '../contracts/mandates.ts';
 import type { NodeActivities } from '../contracts/steps.ts';
 import type { Fence } from '../fence.ts';
-import { containerLabels, readLabels } from '../labels.ts';
+import { containerLabels, readLabels } from '../container-labels.ts';
 import { filesDigest } from '../render-files.ts';
 import type { InspectedContainer } from '../node/docker.ts';
 import { ensureCniPrograms } from './cni-programs.ts';
 import { removeObsoleteImage, previousImage } from './old-images.ts';
-import type { NodePlace, Places } from './places.ts';
+import type { NodeAccess, NodeLookup } from './node-lookup.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
 interface ContainerPorts {
-  places: Places;
+  nodeLookup: NodeLookup;
   fence: Fence;
 }
 
@@ -23,21 +23,21 @@ type ContainerActivities = Pick<NodeActivities, 'replaceContainer' | 'startConta
  * Activities that replace, start and stop containers. A Docker request that arrives late from an earlier attempt has no effect (E-05).
  * A late removal names the old container's id, which is gone. A late creation fails because the container's fixed name is taken.
  */
-export function containerActivities({ places, fence }: ContainerPorts): ContainerActivities {
+export function containerActivities({ nodeLookup, fence }: ContainerPorts): ContainerActivities {
   return {
     async replaceContainer(mandate) {
-      const place = await places.at(mandate);
-      await replaceContainer({ place, fence, mandate });
+      const nodeAccess = await nodeLookup.declared(mandate);
+      await replaceContainer({ nodeAccess, fence, mandate });
     },
 
     async startContainer(mandate) {
-      const { docker } = await places.at(mandate);
+      const { docker } = await nodeLookup.declared(mandate);
       await fence.mayAct(mandate);
       if ((await docker.start(mandate.containerId)) === 'gone') throw containerGoneError(mandate);
     },
 
     async stopContainer(mandate) {
-      const { docker } = await places.anywhere(mandate);
+      const { docker } = await nodeLookup.declaredOrDeparted(mandate);
       const found = await docker.inspect(mandate.containerId);
       if (found === undefined) return;
       requireOwnedAndNotNewer(mandate, found);
@@ -47,7 +47,7 @@ export function containerActivities({ places, fence }: ContainerPorts): Containe
 }
 
 interface Replacement {
-  place: NodePlace;
+  nodeAccess: NodeAccess;
   fence: Fence;
   mandate: ComponentMandate & { containerId?: string };
 }
@@ -56,20 +56,20 @@ interface Replacement {
  * Stops and removes the container that the plan observed, then starts a new container with the wanted spec. If an earlier attempt has
  * already created the new container, a retry only starts it.
  */
-export async function replaceContainer({ place, fence, mandate }: Replacement): Promise<void> {
-  const { docker } = place;
-  const spec = await place.wanted(mandate.component);
+export async function replaceContainer({ nodeAccess, fence, mandate }: Replacement): Promise<void> {
+  const { docker } = nodeAccess;
+  const spec = await nodeAccess.wanted(mandate.component);
   const existing = await docker.inspect(mandate.component);
   if (existing !== undefined && existing.id !== mandate.containerId && matchesSpec(spec, existing)) {
     await fence.mayAct(mandate);
     await docker.start(existing.id);
     return;
   }
-  await pullImageIfMissing({ place, fence, mandate });
-  if (mandate.component === 'kubelet') await ensureCniPrograms({ place, fence, mandate });
+  await pullImageIfMissing({ nodeAccess, fence, mandate });
+  if (mandate.component === 'kubelet') await ensureCniPrograms({ nodeAccess, fence, mandate });
   // The manifest lists the digest and the certificates of the component's files on the node.
   const readAndCheckManifest = async () => {
-    const manifest = await place.files.readManifest(spec);
+    const manifest = await nodeAccess.files.readManifest(spec);
     if (spec.component === 'kube-apiserver' && manifest?.digest !== filesDigest(spec)) throw staleFilesError(mandate);
     return manifest;
   };
@@ -91,18 +91,18 @@ export async function replaceContainer({ place, fence, mandate }: Replacement): 
   if (outcome === 'exists') throw newerOperationError(mandate);
   await fence.mayAct(mandate);
   await docker.start(id);
-  await removeObsoleteImage({ docker, fence, mandate, standing: existing });
+  await removeObsoleteImage({ docker, fence, mandate, replaced: existing });
 }
 
 /**
  * Pulls the component's image if the node lacks it. Called before the old container is stopped, so the component keeps running during the
  * pull.
  */
-export async function pullImageIfMissing({ place, fence, mandate }: Replacement): Promise<void> {
-  const { image } = (await place.wanted(mandate.component)).container;
-  if (await place.docker.hasImage(image)) return;
+export async function pullImageIfMissing({ nodeAccess, fence, mandate }: Replacement): Promise<void> {
+  const { image } = (await nodeAccess.wanted(mandate.component)).container;
+  if (await nodeAccess.docker.hasImage(image)) return;
   await fence.mayAct(mandate);
-  await place.pull(image);
+  await nodeAccess.pull(image);
 }
 
 /** Whether a container was created from exactly this spec. */

@@ -7,68 +7,70 @@ import type { Fence } from '../fence.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import { runRecordedDrainPass } from '../kubernetes/recorded-drain.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
-import { readLabels } from '../labels.ts';
-import { fileContainerName } from '../node/our-names.ts';
+import { readLabels } from '../container-labels.ts';
+import { fileContainerName } from '../node/container-names.ts';
 import type { Store } from '../store/store.ts';
-import type { BarePlace, Places } from './places.ts';
+import type { LimitedNodeAccess, NodeLookup } from './node-lookup.ts';
 import { requireRebootCommand } from './reboots.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
 interface DeparturePorts {
-  places: Places;
+  nodeLookup: NodeLookup;
   fence: Fence;
   store: Pick<Store, 'records' | 'reboots'>;
   kubernetes: Pick<Kubernetes, 'evictPods' | 'deleteNode' | 'schedulability'>;
   credentials: OwnCredentials;
 }
 
-/** Activities that clean up nodes that were removed from the declaration. `places.departed` throws if the node is still declared. */
+/** Activities that clean up nodes that were removed from the declaration. `nodeLookup.departed` throws if the node is still declared. */
 export function departureActivities(ports: DeparturePorts): DepartureActivities & Pick<NodeActivities, 'enrolNode'> {
-  const { places, fence, store, kubernetes } = ports;
+  const { nodeLookup, fence, store, kubernetes } = ports;
   return {
     async enrolNode(mandate) {
-      const { node } = await places.at(mandate);
+      const { node } = await nodeLookup.declared(mandate);
       await fence.mayAct(mandate);
       await store.records.enrolNode(mandate.cluster, mandate.node, toEnrolledNode(node), mandate);
     },
 
     async evictPods(mandate) {
       const { node, epoch } = mandate;
-      const place = await (mandate.before === 'departure' ? places.departed(mandate) : places.at(mandate));
-      if (mandate.before === 'reboot') await requireRebootCommand(ports, mandate, place);
-      const servers = await serversOf(ports.credentials, place.declaration);
+      const nodeAccess = await (mandate.before === 'departure'
+        ? nodeLookup.departed(mandate)
+        : nodeLookup.declared(mandate));
+      if (mandate.before === 'reboot') await requireRebootCommand(ports, mandate, nodeAccess);
+      const servers = await serversOf(ports.credentials, nodeAccess.declaration);
       const mayAct = () => fence.mayAct(mandate);
       const { before } = mandate;
       const isMaintenance = before === 'reboot' || before === 'repair';
-      const protection = isMaintenance && { protection: place.declaration[before] ?? {} };
+      const protection = isMaintenance && { protection: nodeAccess.declaration[before] ?? {} };
       const drain = { servers, node, purpose: before, epoch, records: store.records, kubernetes, mayAct };
       await runRecordedDrainPass({ ...drain, ...protection });
     },
 
     async removeContainer(mandate) {
-      const { docker } = await places.departed(mandate);
+      const { docker } = await nodeLookup.departed(mandate);
       const container = await docker.inspect(mandate.component);
       if (container === undefined || readLabels(container.labels).cluster !== mandate.cluster) return;
       await stopAndRemove({ docker, fence, mandate, containerId: container.id, seconds: 30 });
     },
 
     async deleteNodeObject(mandate) {
-      const place = await places.departed(mandate);
-      const servers = await serversOf(ports.credentials, place.declaration);
+      const nodeAccess = await nodeLookup.departed(mandate);
+      const servers = await serversOf(ports.credentials, nodeAccess.declaration);
       await fence.mayAct(mandate);
       await kubernetes.deleteNode({ ...servers, node: mandate.node });
     },
 
     async removeFiles(mandate) {
-      const place = await places.departed(mandate);
+      const nodeAccess = await nodeLookup.departed(mandate);
       await requireNoEtcdMembership(ports, mandate);
-      if ((await fileOwnershipOf(place)) === 'none of ours') return;
+      if ((await fileOwnershipOf(nodeAccess)) === 'none of ours') return;
       await fence.mayAct(mandate);
-      await place.files.removeFileSets(mandate);
+      await nodeAccess.files.removeFileSets(mandate);
     },
 
     async removeFileContainer(mandate) {
-      const { docker } = await places.departed(mandate);
+      const { docker } = await nodeLookup.departed(mandate);
       const container = await docker.inspect(fileContainerName);
       if (container === undefined || readLabels(container.labels).cluster !== mandate.cluster) return;
       await fence.mayAct(mandate);
@@ -76,7 +78,7 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
     },
 
     async forgetNode(mandate) {
-      await places.departed(mandate);
+      await nodeLookup.departed(mandate);
       await requireNoEtcdMembership(ports, mandate);
       await fence.mayAct(mandate);
       await store.records.removeNode(mandate.cluster, mandate.node, mandate);
@@ -88,7 +90,7 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
  * Whether the node may hold files of this cluster that must be removed. The node holds none if another cluster has taken over the machine.
  * The node also holds none if it was never prepared: it has neither the file container nor the rivers image, which that container runs.
  */
-export async function fileOwnershipOf({ docker, declaration }: BarePlace): Promise<'ours' | 'none of ours'> {
+export async function fileOwnershipOf({ docker, declaration }: LimitedNodeAccess): Promise<'ours' | 'none of ours'> {
   const container = await docker.inspect(fileContainerName);
   if (container !== undefined)
     return readLabels(container.labels).cluster === declaration.name ? 'ours' : 'none of ours';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { etcdWith } from '../../cluster/etcd/test-members.ts';
 import { destructionActivities } from './destruction.ts';
-import { mandate, fakeEtcdPorts } from './membership/testing/scene.ts';
+import { mandate, fakeEtcdPorts } from './membership/testing/fake-etcd-ports.ts';
 
 type Ports = Parameters<typeof destructionActivities>[0];
 

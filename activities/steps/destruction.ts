@@ -8,19 +8,19 @@ import type { DestructionActivities } from '../contracts/campaigns.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
 import type { Fence } from '../fence.ts';
-import { readLabels } from '../labels.ts';
+import { readLabels } from '../container-labels.ts';
 import type { Store } from '../store/store.ts';
 import { fileOwnershipOf } from './departure.ts';
-import type { BarePlace, Places } from './places.ts';
+import type { LimitedNodeAccess, NodeLookup } from './node-lookup.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
 interface DestructionPorts {
-  places: Places;
+  nodeLookup: NodeLookup;
   fence: Fence;
   declarations: AcceptedDeclarations;
   store: Pick<Store, 'records' | 'destructions' | 'history'>;
   /** Deletes the cluster's Temporal Schedules. */
-  endUpkeep: (cluster: string) => Promise<void>;
+  deleteSchedules: (cluster: string) => Promise<void>;
 }
 
 const stopSeconds = 30;
@@ -33,10 +33,10 @@ const maxAttempts = 10;
 
 /**
  * Activities on the nodes of a cluster that is being destroyed. They can't touch a live cluster: they reach a node only through
- * `places.departed`, which refuses a declared node unless a request to destroy the cluster is recorded.
+ * `nodeLookup.departed`, which refuses a declared node unless a request to destroy the cluster is recorded.
  */
 export function destructionActivities(ports: DestructionPorts): DestructionActivities {
-  const { places, fence, declarations, store } = ports;
+  const { nodeLookup, fence, declarations, store } = ports;
   return {
     async beginDestruction({ cluster, by, data }) {
       const destruction = await store.destructions.begin(cluster, { by, data });
@@ -51,7 +51,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
     },
 
     async stopCondemnedMember(mandate) {
-      const { docker } = await places.departed(mandate);
+      const { docker } = await nodeLookup.departed(mandate);
       const container = await docker.inspect('etcd');
       if (container === undefined || readLabels(container.labels).cluster !== mandate.cluster) return;
       requireAllowed(
@@ -62,15 +62,16 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
     },
 
     async giveUpData(mandate) {
-      const place = await places.departed(mandate);
+      const nodeAccess = await nodeLookup.departed(mandate);
       const membership = await membershipIfAny(ports, mandate);
       if (membership === undefined) return;
-      if ((await fileOwnershipOf(place)) === 'ours') await disposeOfData(ports, { mandate, place, membership });
+      if ((await fileOwnershipOf(nodeAccess)) === 'ours')
+        await disposeOfData(ports, { mandate, nodeAccess, membership });
       await dropMembership(ports, mandate);
     },
 
     async confirmClean(mandate) {
-      const { docker } = await places.departed(mandate);
+      const { docker } = await nodeLookup.departed(mandate);
       const ours = (await docker.list()).filter(({ labels }) => readLabels(labels).cluster === mandate.cluster);
       if (ours.length > 0)
         throw notClean(
@@ -82,7 +83,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
     async concludeDestruction({ cluster, revision, epoch, by, done, left }) {
       // Delete the cluster's Temporal Schedules before recording the result. Once the result is recorded, a new cluster can take this
       // name, and a late deletion would remove the new cluster's Schedules.
-      if (left.length === 0) await ports.endUpkeep(cluster);
+      if (left.length === 0) await ports.deleteSchedules(cluster);
       const { at, finishedAt = at } = await store.destructions.conclude(cluster, { left, epoch });
       const failed = left.map(({ node, because }) => ({
         step: `clean ${node}`,
@@ -98,7 +99,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
 
 interface DataDisposal {
   mandate: Parameters<DestructionActivities['giveUpData']>[0];
-  place: BarePlace;
+  nodeAccess: LimitedNodeAccess;
   membership: Membership;
 }
 
@@ -106,8 +107,11 @@ interface DataDisposal {
  * Moves an etcd member's data to the trash directory. If the request to destroy the cluster asks for a purge, deletes both the data and
  * the trash instead. Throws if that request is not recorded, or if a container is using the data (W-01, W-02).
  */
-async function disposeOfData(ports: DestructionPorts, { mandate, place, membership }: DataDisposal): Promise<void> {
-  const { docker, files, declaration } = place;
+async function disposeOfData(
+  ports: DestructionPorts,
+  { mandate, nodeAccess, membership }: DataDisposal,
+): Promise<void> {
+  const { docker, files, declaration } = nodeAccess;
   const { node, data, epoch } = mandate;
   const container = await docker.inspect('etcd');
   const state = container === undefined ? 'absent' : container.state === 'running' ? 'running' : 'stopped';

@@ -9,14 +9,14 @@ import type { EtcdClusters } from '../etcd/clusters.ts';
 import { knownMembersOf } from '../etcd/observe.ts';
 import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
-import type { Places } from './places.ts';
+import type { NodeLookup } from './node-lookup.ts';
 
 /** Observations are 1 s apart, so this limit gives members twice the 10 s for which they must be stable before a change (I-04). */
 const maxObservations = 20;
 const timeoutMilliseconds = 30_000;
 
 export interface EtcdPorts {
-  places: Places;
+  nodeLookup: NodeLookup;
   fence: Fence;
   declarations: AcceptedDeclarations;
   store: Pick<Store, 'records'>;

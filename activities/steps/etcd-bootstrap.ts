@@ -2,7 +2,7 @@ import { etcdDataDirectory } from '../../cluster/components/etcd.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdRecord } from '../../cluster/observation.ts';
-import { dropDownload } from '../backups/snapshot-file.ts';
+import { removeDownloadedSnapshot } from '../backups/snapshot-file.ts';
 import type { Mandate, NodeMandate } from '../contracts/mandates.ts';
 import type { EtcdPorts } from './etcd-access.ts';
 import { awaitAllSynced } from './etcd-sync.ts';
@@ -28,8 +28,11 @@ export async function recordBootstrap(ports: BootstrapPorts, mandate: Mandate): 
   await store.records.putEtcdRecord(mandate.cluster, initial, { version, epoch: mandate.epoch });
 }
 
-export async function createDataDirectory({ places, store, fence }: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const { declaration, files } = await places.at(mandate);
+export async function createDataDirectory(
+  { nodeLookup, store, fence }: EtcdPorts,
+  mandate: NodeMandate,
+): Promise<void> {
+  const { declaration, files } = await nodeLookup.declared(mandate);
   const { record } = await store.records.getEtcdRecord(mandate.cluster);
   const membership = record.state === 'never' ? undefined : record.memberships[mandate.node];
   if (membership?.state !== 'first-start') throw staleMembershipError(mandate.node);
@@ -53,7 +56,7 @@ export async function concludeBootstrap(ports: EtcdPorts, mandate: Mandate): Pro
   );
   await ports.fence.mayAct(mandate);
   // After a restore, every member has its data by now, so the downloaded snapshot is no longer needed.
-  if (record.restore) await dropDownload(record.restore.place);
+  if (record.restore) await removeDownloadedSnapshot(record.restore.place);
   const done: EtcdRecord = { ...record, state: 'done', memberships };
   await ports.store.records.putEtcdRecord(mandate.cluster, done, { version, epoch: mandate.epoch });
 }
@@ -62,7 +65,7 @@ export async function concludeBootstrap(ports: EtcdPorts, mandate: Mandate): Pro
 export function staleMembershipError(node: string): CkeError {
   return new CkeError({
     code: 'StalePlan',
-    message: `${node} has no etcd member waiting to be started`,
+    message: `${node} no longer has the etcd membership state that this step was planned for`,
     node,
     remedy: 'never',
   });

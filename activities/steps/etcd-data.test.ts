@@ -40,7 +40,7 @@ test('the data version of a running member is checked before the member is stopp
   const { store, ...rest } = portsOf('3.7.0');
   const ports = {
     ...rest,
-    places: { ofMember: async () => memberNode },
+    nodeLookup: { ofMember: async () => memberNode },
     store: { records: { ...store.records, getEtcdRecord: async () => ({ record }) } },
   } as unknown as EtcdPorts;
   const restarted = restartMember(ports, {

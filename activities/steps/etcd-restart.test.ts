@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { etcdWith } from '../../cluster/etcd/test-members.ts';
 import { startMember } from './etcd-restart.ts';
-import { mandate, fakeEtcdPorts, type FakeEtcdState } from './membership/testing/scene.ts';
+import { mandate, fakeEtcdPorts, type FakeEtcdState } from './membership/testing/fake-etcd-ports.ts';
 
 const settledSpec = '--initial-cluster=settled=https://127.0.0.1:2380';
 const memberships = { 'cp-1': { directory: 'm-1', memberId: '1', state: 'settled' as const } };

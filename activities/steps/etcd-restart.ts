@@ -9,12 +9,12 @@ import { leaderOf, type ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import { nextLeader } from '../../cluster/etcd/restart.ts';
 import type { EtcdObservation, Membership } from '../../cluster/observation.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
-import { readLabels } from '../labels.ts';
+import { readLabels } from '../container-labels.ts';
 import { pullImageIfMissing, containerGoneError, matchesSpec, replaceContainer } from './containers.ts';
 import { etcdAccessOf, observeEtcdUntilAllowed, type EtcdPorts } from './etcd-access.ts';
 import { staleMembershipError } from './etcd-bootstrap.ts';
 import { requireReadableData } from './etcd-data.ts';
-import type { BarePlace } from './places.ts';
+import type { LimitedNodeAccess } from './node-lookup.ts';
 
 /** If the member on this node is the leader, transfers leadership to another member that is in sync (I-08). */
 export async function moveLeaderAway(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
@@ -60,48 +60,48 @@ async function moveLeaderTo(
  * - A voter is stopped only while the other voters form a quorum (I-03). Clusters of one or two voters accept the outage (A-06).
  */
 export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { containerId?: string }): Promise<void> {
-  const place = await ports.places.ofMember(mandate);
-  const container = await place.docker.inspect('etcd');
+  const nodeAccess = await ports.nodeLookup.ofMember(mandate);
+  const container = await nodeAccess.docker.inspect('etcd');
   const membership = await activeMembership(ports, mandate);
   const spec = membership.state === 'settled' ? 'settled' : 'first';
-  await requireStartable(mandate, { place, membership, spec });
+  await requireStartable(mandate, { nodeAccess, membership, spec });
   // Pull the image before the quorum check. A pull may take minutes, and the result of the check must be fresh when the member stops.
-  await pullImageIfMissing({ place, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
+  await pullImageIfMissing({ nodeAccess, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
   const isAlreadyReplaced =
     container !== undefined &&
     container.id !== mandate.containerId &&
-    matchesSpec(await place.wanted('etcd'), container);
+    matchesSpec(await nodeAccess.wanted('etcd'), container);
   if (container?.state === 'running' && !isAlreadyReplaced) {
     const image = imageFromSpecLabel(readLabels(container.labels).spec);
-    await requireReadableData(ports, place.declaration, { node: mandate.node, image });
-    await requireRestartable(ports, mandate, place.declaration);
+    await requireReadableData(ports, nodeAccess.declaration, { node: mandate.node, image });
+    await requireRestartable(ports, mandate, nodeAccess.declaration);
   }
-  await replaceContainer({ place, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
+  await replaceContainer({ nodeAccess, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
 }
 
 /** Starts a stopped member (W-05, W-06). Works without a quorum, since starting members can restore the quorum. */
 export async function startMember(ports: EtcdPorts, mandate: NodeMandate & { containerId: string }): Promise<void> {
-  const place = await ports.places.anywhere(mandate);
+  const nodeAccess = await ports.nodeLookup.declaredOrDeparted(mandate);
   const membership = await activeMembership(ports, mandate);
-  const container = await place.docker.inspect(mandate.containerId);
+  const container = await nodeAccess.docker.inspect(mandate.containerId);
   if (container === undefined) throw containerGoneError({ ...mandate, component: 'etcd' });
   const spec = isSettledSpec(readLabels(container.labels).spec ?? '') ? 'settled' : 'first';
-  await requireStartable(mandate, { place, membership, spec });
+  await requireStartable(mandate, { nodeAccess, membership, spec });
   await ports.fence.mayAct(mandate);
-  if ((await place.docker.start(mandate.containerId)) === 'gone')
+  if ((await nodeAccess.docker.start(mandate.containerId)) === 'gone')
     throw containerGoneError({ ...mandate, component: 'etcd' });
 }
 
 interface StartCheck {
-  place: BarePlace;
+  nodeAccess: LimitedNodeAccess;
   membership: Membership;
   spec: 'settled' | 'first';
 }
 
 /** Throws unless the member's data directory and spec allow a safe start (W-05, W-06). Called right before the start. */
-async function requireStartable({ node }: NodeMandate, { place, membership, spec }: StartCheck): Promise<void> {
-  const directory = etcdDataDirectory(place.declaration, membership.directory);
-  const verdict = mayStartVoter({ directory: await place.files.directoryState(directory), spec });
+async function requireStartable({ node }: NodeMandate, { nodeAccess, membership, spec }: StartCheck): Promise<void> {
+  const directory = etcdDataDirectory(nodeAccess.declaration, membership.directory);
+  const verdict = mayStartVoter({ directory: await nodeAccess.files.directoryState(directory), spec });
   if (verdict.kind !== 'allowed') throw restartRefusedError(node, `${verdict.because} (${directory})`);
 }
 

@@ -73,7 +73,7 @@ function fakePorts(scenario: Scenario = {}) {
   };
   const wanted = async () => ({ component: 'etcd', container: { stop_seconds: 30 } });
   const ports = {
-    places: { at: async () => ({ declaration, node: declaration.nodes[0], docker, files, wanted }) },
+    nodeLookup: { declared: async () => ({ declaration, node: declaration.nodes[0], docker, files, wanted }) },
     fence: { mayAct: async () => undefined },
     store: { records: { all: async () => ({ ...observation.records, etcd }) } },
     pause: async () => undefined,

@@ -5,15 +5,15 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdRestore } from '../../cluster/observation.ts';
 import { openSnapshotFile, type SnapshotFile } from '../backups/snapshot-file.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
-import type { NodePlace } from './places.ts';
+import type { NodeAccess } from './node-lookup.ts';
 import { requireOwnedAndNotNewer, matchesSpec } from './containers.ts';
 import type { EtcdPorts } from './etcd-access.ts';
 import { staleMembershipError } from './etcd-bootstrap.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
 /** Stops the node's API server and old etcd member, because the restore would discard any write that they accept from now on. */
-export async function stopForRestore({ places, store, fence }: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const host = await places.at(mandate);
+export async function stopForRestore({ nodeLookup, store, fence }: EtcdPorts, mandate: NodeMandate): Promise<void> {
+  const host = await nodeLookup.declared(mandate);
   await requireRestoreInProgress(store, mandate);
   for (const component of ['kube-apiserver', 'etcd'] as const) {
     const existing = await host.docker.inspect(component);
@@ -31,8 +31,8 @@ export async function stopForRestore({ places, store, fence }: EtcdPorts, mandat
  * After an interruption, the next attempt starts over.
  */
 export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const { places, store, fence } = ports;
-  const host = await places.at(mandate);
+  const { nodeLookup, store, fence } = ports;
+  const host = await nodeLookup.declared(mandate);
   const { declaration, node, files } = host;
   const { restore, records } = await requireRestoreInProgress(store, mandate);
   const membership = etcdMembershipOf({ declaration, observation: { records }, node });
@@ -93,7 +93,7 @@ interface EtcdutlRestoreInput {
 
 async function runEtcdutlRestore(
   ports: EtcdPorts,
-  host: NodePlace,
+  host: NodeAccess,
   { mandate, spec }: EtcdutlRestoreInput,
 ): Promise<void> {
   const { docker, pull } = host;
@@ -116,7 +116,7 @@ async function runEtcdutlRestore(
 }
 
 /** If an interrupted attempt left its etcdutl container behind, waits for that container to exit and removes it. */
-async function removeLeftoverRestoreContainer(ports: EtcdPorts, host: NodePlace, mandate: NodeMandate): Promise<void> {
+async function removeLeftoverRestoreContainer(ports: EtcdPorts, host: NodeAccess, mandate: NodeMandate): Promise<void> {
   const leftover = await host.docker.inspect(etcdRestoreName);
   if (leftover === undefined) return;
   await waitForExit(ports, host, leftover.id);
@@ -125,7 +125,7 @@ async function removeLeftoverRestoreContainer(ports: EtcdPorts, host: NodePlace,
 }
 
 /** Waits for a container to exit, and returns its exit code. */
-async function waitForExit({ pause }: EtcdPorts, { docker }: NodePlace, id: string): Promise<number> {
+async function waitForExit({ pause }: EtcdPorts, { docker }: NodeAccess, id: string): Promise<number> {
   for (;;) {
     const found = await docker.inspect(id);
     if (found === undefined || found.state !== 'running') return found?.exitCode ?? removedExitCode;

@@ -47,8 +47,8 @@ export async function awaitMemberSynced(ports: EtcdPorts, mandate: NodeMandate):
   }
 }
 
-async function requireNoCrashLoop({ places }: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const { docker } = await places.ofMember(mandate);
+async function requireNoCrashLoop({ nodeLookup }: EtcdPorts, mandate: NodeMandate): Promise<void> {
+  const { docker } = await nodeLookup.ofMember(mandate);
   const container = await docker.inspect('etcd');
   if (startupOf(container) === 'keeps crashing')
     throw await crashLoopError({ docker, node: mandate.node, component: 'etcd', container });

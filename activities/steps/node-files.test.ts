@@ -25,7 +25,7 @@ async function installedKubeletConfiguration({
   };
   const spec = componentSpec({ declaration, node, component: 'kubelet' });
   const activities = nodeFileActivities({
-    places: { at: async () => ({ declaration, node, files, wanted: async () => spec }) },
+    nodeLookup: { declared: async () => ({ declaration, node, files, wanted: async () => spec }) },
     fence: { mayAct: async () => undefined },
     vault: { issue: async () => issued, authorityBundle: async () => 'CA' },
     store: { rotations: { list: async () => [] } },

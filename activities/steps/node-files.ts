@@ -8,16 +8,16 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { ImageActivities } from '../contracts/operations.ts';
 import type { NodeActivities } from '../contracts/steps.ts';
 import type { Fence } from '../fence.ts';
-import { readLabels } from '../labels.ts';
+import { readLabels } from '../container-labels.ts';
 import type { ListedContainer } from '../node/docker.ts';
 import type { Manifest } from '../node/file-set.ts';
 import { digestOf, filesDigest, renderFiles } from '../render-files.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
-import type { NodePlace, Places } from './places.ts';
+import type { NodeAccess, NodeLookup } from './node-lookup.ts';
 
 interface FilePorts {
-  places: Places;
+  nodeLookup: NodeLookup;
   fence: Fence;
   vault: Vault;
   store: Pick<Store, 'records' | 'rotations'>;
@@ -32,10 +32,10 @@ type FileActivities = Pick<
  * Activities that prepare a node for its components. They check the node, pull images, create the file container, and
  * install the components' files.
  */
-export function nodeFileActivities({ places, fence, vault, store }: FilePorts): FileActivities {
+export function nodeFileActivities({ nodeLookup, fence, vault, store }: FilePorts): FileActivities {
   return {
     async checkNode(mandate) {
-      const nodeAccess = await places.at(mandate);
+      const nodeAccess = await nodeLookup.declared(mandate);
       const containers = await nodeAccess.docker.list();
       const foreignContainers = containers.filter(({ labels }) => readLabels(labels).cluster !== mandate.cluster);
       if (foreignContainers.length > 0)
@@ -56,19 +56,19 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
     },
 
     async pullImages(mandate) {
-      const { docker, pull, declaration, node } = await places.at(mandate);
+      const { docker, pull, declaration, node } = await nodeLookup.declared(mandate);
       const images = imagesOf(declaration, ['rivers', ...componentsOf(declaration, node)]);
       await pullMissing({ docker, pull, images, mayPull: () => fence.mayAct(mandate) });
     },
 
     async createFileContainer(mandate) {
-      const { files } = await places.at(mandate);
+      const { files } = await nodeLookup.declared(mandate);
       await fence.mayAct(mandate);
       await files.prepare();
     },
 
     async installFiles(mandate) {
-      const { files, wanted, declaration } = await places.at(mandate);
+      const { files, wanted, declaration } = await nodeLookup.declared(mandate);
       const spec = await wanted(mandate.component);
       const digest = filesDigest(spec);
       const rotations = await store.rotations.list(mandate.cluster);
@@ -97,7 +97,7 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
     },
 
     async installCniConfiguration(mandate) {
-      const { files, declaration, node } = await places.at(mandate);
+      const { files, declaration, node } = await nodeLookup.declared(mandate);
       const configuration = cniConfiguration({ declaration, node, podCidr: mandate.podCidr });
       if (configuration === undefined) return;
       await fence.mayAct(mandate);
@@ -110,10 +110,15 @@ export function nodeFileActivities({ places, fence, vault, store }: FilePorts): 
 }
 
 /** The activity that pulls images in advance. It does not touch running containers, so it needs no fencing epoch. */
-export function imageActivities({ places }: Pick<FilePorts, 'places'>): ImageActivities {
+export function imageActivities({ nodeLookup }: Pick<FilePorts, 'nodeLookup'>): ImageActivities {
   return {
     async bringImages({ cluster, revision, node: name, images }) {
-      const { docker, pull, declaration, node } = await places.at({ cluster, revision, node: name, epoch: 0 });
+      const { docker, pull, declaration, node } = await nodeLookup.declared({
+        cluster,
+        revision,
+        node: name,
+        epoch: 0,
+      });
       const wanted = imagesOf({ images }, ['rivers', ...componentsOf(declaration, node)]);
       return { pulled: await pullMissing({ docker, pull, images: wanted }) };
     },
@@ -121,8 +126,8 @@ export function imageActivities({ places }: Pick<FilePorts, 'places'>): ImageAct
 }
 
 interface PullInput {
-  docker: NodePlace['docker'];
-  pull: NodePlace['pull'];
+  docker: NodeAccess['docker'];
+  pull: NodeAccess['pull'];
   images: string[];
   /** Called before each pull; throws if the pull is no longer allowed. */
   mayPull?: () => Promise<void>;

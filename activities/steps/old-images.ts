@@ -1,7 +1,7 @@
 import { CkeError } from '../../cluster/errors.ts';
 import type { Fence } from '../fence.ts';
 import type { Mandate } from '../contracts/mandates.ts';
-import { readLabels } from '../labels.ts';
+import { readLabels } from '../container-labels.ts';
 import type { InspectedContainer, ListedContainer, NodeDocker } from '../node/docker.ts';
 
 type ReplacedContainer = Pick<InspectedContainer, 'image' | 'labels'>;
@@ -35,17 +35,17 @@ interface ImageCleanup {
   fence: Fence;
   mandate: Mandate;
   /** The container that was replaced. */
-  standing: ReplacedContainer | undefined;
+  replaced: ReplacedContainer | undefined;
 }
 
 /**
  * Removes the unneeded image, if there is one. A failure is ignored: the component is already running, and the image only takes up disk
  * space.
  */
-export async function removeObsoleteImage({ docker, fence, mandate, standing }: ImageCleanup): Promise<void> {
-  if (standing === undefined || readLabels(standing.labels).previousImage === undefined) return;
+export async function removeObsoleteImage({ docker, fence, mandate, replaced }: ImageCleanup): Promise<void> {
+  if (replaced === undefined || readLabels(replaced.labels).previousImage === undefined) return;
   try {
-    const image = obsoleteImage(standing, await docker.list());
+    const image = obsoleteImage(replaced, await docker.list());
     if (image === undefined) return;
     await fence.mayAct(mandate);
     await docker.removeImage(image);

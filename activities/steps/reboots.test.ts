@@ -36,7 +36,7 @@ function runReboot(
     return id;
   };
   const ports = {
-    places: { at: async () => ({ declaration, node, machine: { bootId } }) },
+    nodeLookup: { declared: async () => ({ declaration, node, machine: { bootId } }) },
     credentials: { kubernetes: async () => ({}) },
     kubernetes: { deleteOnDeletePods: async () => undefined },
     fence: { mayAct: async () => undefined },
@@ -102,15 +102,15 @@ test('the command is not run again for a machine that rebooted after its reboot 
 });
 
 test.each([
-  ['/missing/power-cycle', 'the worker has no such program'],
-  ['missing-power-cycle', 'the worker has no such program'],
-  ['/etc/passwd', 'the worker may not run this file'],
+  ['/missing/power-cycle', 'the Temporal worker has no such program'],
+  ['missing-power-cycle', 'the Temporal worker has no such program'],
+  ['/etc/passwd', 'the Temporal worker may not run this file'],
 ])('the node is not drained if the Temporal worker can’t run the reboot_command %s', async (program, got) => {
   const declaration = accepted(document({ x: `reboot: {reboot_command: [${program}]}` }));
   const update = vi.fn<(...written: unknown[]) => Promise<string>>(async () => 'written');
   // The dependencies for draining are left out, so an attempted drain would fail with a different error.
   const ports = {
-    places: { at: async () => ({ declaration }) },
+    nodeLookup: { declared: async () => ({ declaration }) },
     fence: { mayAct: async () => undefined },
     store: { reboots: { get: async () => rebootRequest, update } },
   } as never;

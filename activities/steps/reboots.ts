@@ -10,11 +10,11 @@ import type { RebootActivities } from '../contracts/steps.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
 import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
-import type { NodePlace, Places } from './places.ts';
+import type { NodeAccess, NodeLookup } from './node-lookup.ts';
 import { isPostponed, nextPostponement } from './postponement.ts';
 
 interface RebootPorts {
-  places: Places;
+  nodeLookup: NodeLookup;
   fence: Fence;
   store: Pick<Store, 'reboots'>;
   kubernetes: Pick<Kubernetes, 'deleteOnDeletePods'>;
@@ -27,7 +27,7 @@ interface RebootPorts {
 const shutdownSeconds = 120;
 
 /** Seconds to wait for a machine to go down before the reboot is requested again. A power controller may be slow. */
-function shutdownWaitSeconds({ declaration }: NodePlace): number {
+function shutdownWaitSeconds({ declaration }: NodeAccess): number {
   return declaration.reboot?.reboot_command.length ? bootTimeoutSeconds(declaration) : shutdownSeconds;
 }
 
@@ -39,19 +39,19 @@ function shutdownWaitSeconds({ declaration }: NodePlace): number {
 const defaultCommandTimeoutSeconds = { reboot: 1800, check: 60 };
 
 export function rebootActivities(ports: RebootPorts): RebootActivities {
-  const { places, fence, store, pause } = ports;
+  const { nodeLookup, fence, store, pause } = ports;
   const updateReboot = (mandate: NodeMandate, record: RebootRecord) =>
     store.reboots.update(mandate.cluster, mandate.node, record, mandate);
 
   /** An earlier attempt may have requested the reboot before the Temporal worker crashed. Waits to see whether the machine goes down. */
-  const isAlreadyRebooting = async (place: NodePlace, { begun }: RebootRecord): Promise<boolean> => {
+  const isAlreadyRebooting = async (nodeAccess: NodeAccess, { begun }: RebootRecord): Promise<boolean> => {
     if (begun === undefined) return false;
     for (
-      let secondsLeft = shutdownWaitSeconds(place) - (Date.now() - Date.parse(begun.at)) / 1000;
+      let secondsLeft = shutdownWaitSeconds(nodeAccess) - (Date.now() - Date.parse(begun.at)) / 1000;
       ;
       secondsLeft -= 5
     ) {
-      if (await isDownOrRebooted(place, begun.bootId)) return true;
+      if (await isDownOrRebooted(nodeAccess, begun.bootId)) return true;
       if (secondsLeft <= 0) return false;
       await pause(5);
     }
@@ -61,20 +61,20 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
     async rebootMachine(mandate) {
       const record = await store.reboots.get(mandate.cluster, mandate.node);
       if (record === undefined || isPostponed(record)) return;
-      const place = await places.at(mandate);
-      if (await isAlreadyRebooting(place, record)) return;
-      const bootId = await place.machine.bootId();
+      const nodeAccess = await nodeLookup.declared(mandate);
+      if (await isAlreadyRebooting(nodeAccess, record)) return;
+      const bootId = await nodeAccess.machine.bootId();
       await fence.mayAct(mandate);
       const { told: requestBeforePostponement } = record.postponed ?? {};
       const hasRebooted = requestBeforePostponement !== undefined && requestBeforePostponement.bootId !== bootId;
       const begun = hasRebooted ? requestBeforePostponement : { bootId, at: new Date().toISOString() };
       if ((await updateReboot(mandate, { ...record, begun })) === 'taken back' || hasRebooted) return;
-      await deleteOnDeletePods(ports, place);
+      await deleteOnDeletePods(ports, nodeAccess);
       try {
-        await requestReboot(place, bootId);
+        await requestReboot(nodeAccess, bootId);
       } catch (error) {
         // A command may fail, or take too long, although the machine reboots.
-        if (await isDownOrRebooted(place, bootId)) return;
+        if (await isDownOrRebooted(nodeAccess, bootId)) return;
         const because =
           error instanceof CkeError ? describeOnOneLine(error.complaint) : 'the command that reboots it failed';
         await updateReboot(mandate, postponedRebootRecord({ ...record, begun }, { because, needs: 'person' }));
@@ -86,14 +86,14 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
     async checkBoot(mandate) {
       const record = await store.reboots.get(mandate.cluster, mandate.node);
       if (record?.begun === undefined) return;
-      const place = await places.at(mandate);
+      const nodeAccess = await nodeLookup.declared(mandate);
       await fence.mayAct(mandate);
       const { begun } = record;
-      const limitSeconds = bootTimeoutSeconds(place.declaration);
-      if (await hasBooted(place, begun)) await store.reboots.conclude(mandate.cluster, mandate.node, mandate);
+      const limitSeconds = bootTimeoutSeconds(nodeAccess.declaration);
+      if (await hasBooted(nodeAccess, begun)) await store.reboots.conclude(mandate.cluster, mandate.node, mandate);
       else if (
         Date.now() - Date.parse(begun.at) > limitSeconds * 1000 &&
-        !(await isDownOrRebooted(place, begun.bootId))
+        !(await isDownOrRebooted(nodeAccess, begun.bootId))
       )
         await updateReboot(
           mandate,
@@ -118,7 +118,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
 export async function requireRebootCommand(
   { fence, store }: Pick<RebootPorts, 'fence' | 'store'>,
   mandate: NodeMandate,
-  { declaration: { reboot } }: Pick<NodePlace, 'declaration'>,
+  { declaration: { reboot } }: Pick<NodeAccess, 'declaration'>,
 ): Promise<void> {
   if (reboot === undefined || reboot.reboot_command.length === 0) return;
   try {
@@ -147,10 +147,10 @@ const unreachableBootId = (): string => 'unreachable';
  * Deletes the node's pods that belong to DaemonSets with the OnDelete strategy, so that the pods come back updated after the reboot. The
  * reboot does not wait for pods that can't be deleted.
  */
-async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, place: NodePlace): Promise<void> {
-  const node = place.node.name;
+async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, nodeAccess: NodeAccess): Promise<void> {
+  const node = nodeAccess.node.name;
   try {
-    await kubernetes.deleteOnDeletePods({ ...(await serversOf(credentials, place.declaration)), node });
+    await kubernetes.deleteOnDeletePods({ ...(await serversOf(credentials, nodeAccess.declaration)), node });
   } catch (error) {
     if (!(error instanceof CkeError)) throw error;
     const because = escapedLine(describeOnOneLine(error.complaint));
@@ -175,19 +175,19 @@ function postponedRebootRecord(
 }
 
 /** Whether the machine is down, or has booted since it had this boot id. */
-const isDownOrRebooted = async ({ machine }: NodePlace, bootId: string): Promise<boolean> =>
+const isDownOrRebooted = async ({ machine }: NodeAccess, bootId: string): Promise<boolean> =>
   (await machine.bootId().catch(unreachableBootId)) !== bootId;
 
 /**
  * Runs the declared reboot command, with the node's address as its last argument. If no command is declared, runs `systemctl reboot` on
  * the machine.
  */
-async function requestReboot(place: NodePlace, bootId: string): Promise<void> {
+async function requestReboot(nodeAccess: NodeAccess, bootId: string): Promise<void> {
   const {
     declaration: { reboot },
     node,
     machine,
-  } = place;
+  } = nodeAccess;
   if (reboot === undefined || reboot.reboot_command.length === 0) return machine.reboot();
   await runCommand([...reboot.reboot_command, node.address], {
     field: 'reboot.reboot_command',
@@ -196,21 +196,21 @@ async function requestReboot(place: NodePlace, bootId: string): Promise<void> {
     timeoutField: 'reboot.command_timeout_seconds',
     retries: reboot.command_retries,
     intervalSeconds: reboot.command_interval,
-    isDone: () => isDownOrRebooted(place, bootId),
+    isDone: () => isDownOrRebooted(nodeAccess, bootId),
   });
 }
 
 /** Whether the machine is up, and has booted since it had this boot id. */
-async function hasNewBootId({ machine }: NodePlace, bootId: string): Promise<boolean> {
+async function hasNewBootId({ machine }: NodeAccess, bootId: string): Promise<boolean> {
   const currentBootId = await machine.bootId().catch(unreachableBootId);
   return currentBootId !== unreachableBootId() && currentBootId !== bootId;
 }
 
-async function hasBooted(place: NodePlace, { at, bootId }: NonNullable<RebootRecord['begun']>): Promise<boolean> {
-  const { reboot } = place.declaration;
-  if (reboot === undefined || reboot.boot_check_command.length === 0) return hasNewBootId(place, bootId);
+async function hasBooted(nodeAccess: NodeAccess, { at, bootId }: NonNullable<RebootRecord['begun']>): Promise<boolean> {
+  const { reboot } = nodeAccess.declaration;
+  if (reboot === undefined || reboot.boot_check_command.length === 0) return hasNewBootId(nodeAccess, bootId);
   const since = String(Math.floor(Date.parse(at) / 1000));
-  const output = await runCommand([...reboot.boot_check_command, place.node.address, since], {
+  const output = await runCommand([...reboot.boot_check_command, nodeAccess.node.address, since], {
     field: 'reboot.boot_check_command',
     timeoutSeconds: reboot.command_timeout_seconds || defaultCommandTimeoutSeconds.check,
     retries: 0,

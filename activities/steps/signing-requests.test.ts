@@ -24,10 +24,10 @@ const activities = signingActivities({
   fence: { mayAct: async () => {} },
   credentials: { kubernetes: async () => ({}) },
   kubernetes: {
-    openRequest: async ({ name }: { name: string }) =>
+    readPendingRequest: async ({ name }: { name: string }) =>
       requests[name] && {
         name,
-        asked: {
+        contents: {
           state: 'readable',
           csr: name,
           request: { signer: 'kubernetes.io/kube-apiserver-client', ...requests[name] },

@@ -15,7 +15,7 @@ import type { Vault } from '../vault/vault.ts';
 interface SigningPorts {
   declarations: AcceptedDeclarations;
   fence: Fence;
-  kubernetes: Pick<Kubernetes, 'openRequest' | 'answerRequest'>;
+  kubernetes: Pick<Kubernetes, 'readPendingRequest' | 'answerRequest'>;
   credentials: OwnCredentials;
   vault: Pick<Vault, 'sign'>;
 }
@@ -40,7 +40,7 @@ export function signingActivities({
       const servers = await serversOf(credentials, declaration);
       const failures = await mapWithConcurrency(names, maxConcurrentSignings, async (name) => {
         try {
-          const pendingRequest = await kubernetes.openRequest({ ...servers, name });
+          const pendingRequest = await kubernetes.readPendingRequest({ ...servers, name });
           if (pendingRequest === undefined) return [];
           await fence.mayAct(mandate);
           const answer = await answerTo(pendingRequest, { vault, declaration });
@@ -59,11 +59,11 @@ export function signingActivities({
 }
 
 async function answerTo(
-  { asked }: PendingRequest,
+  { contents }: PendingRequest,
   { vault, declaration }: { vault: Pick<Vault, 'sign'>; declaration: Declaration },
 ): Promise<SigningAnswer> {
-  if (asked.state === 'unreadable') return { failed: `the request can't be read: ${asked.because}` };
-  const { request, csr, publicKey } = asked;
+  if (contents.state === 'unreadable') return { failed: `the request can't be read: ${contents.because}` };
+  const { request, csr, publicKey } = contents;
   const because = whyNotSigned(request);
   if (because !== undefined) return { failed: because };
   const issuer = signingIssuer(declaration.trust, 'kubernetes');

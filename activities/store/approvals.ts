@@ -175,7 +175,7 @@ export function storeApprovals(connection: StoreConnection, epochs: Epochs, now:
 }
 
 /** Whether a record is still valid, which means neither used nor expired. An answered question can still be valid. */
-export function isOpen({ expiresAt, spentAt }: ApprovalRecord, now: Date): boolean {
+export function isApprovalValid({ expiresAt, spentAt }: ApprovalRecord, now: Date): boolean {
   return spentAt === undefined && Date.parse(expiresAt) > now.getTime();
 }
 
@@ -185,7 +185,7 @@ export function approvalRecordOf(
   found: ApprovalRecord | undefined,
   { by, expireAfterHours, now }: Omit<ApprovalRequestOptions, 'epoch'> & { now: Date },
 ): ApprovalRecord {
-  if (found !== undefined && isOpen(found, now)) return found;
+  if (found !== undefined && isApprovalValid(found, now)) return found;
   const expiresAt = new Date(now.getTime() + expireAfterHours * hour).toISOString();
   return { ...question, requestedBy: question.askedBy ?? by, requestedAt: now.toISOString(), expiresAt };
 }

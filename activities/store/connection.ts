@@ -143,12 +143,12 @@ function adviceForRole(name: string, role: string): { want: string; fix: string 
   switch (role) {
     case 'administrator':
       return {
-        want: 'the rights of the manager itself; or a new login, if your login is older than the cluster',
+        want: 'the rights of the manager itself; or a new login, if yours was issued before the cluster was created',
         fix: 'run the same command on the manager',
       };
     case 'operator':
       return {
-        want: 'a login for the role administrator; or a new login, if your login is older than the cluster',
+        want: 'a login for the role administrator; or a new login, if yours was issued before the cluster was created',
         fix: newLoginText({ name, role: 'administrator' }),
       };
     default:

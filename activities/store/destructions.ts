@@ -145,7 +145,7 @@ export function clusterDestroyedError(cluster: string, { by, at, finishedAt }: D
 function supersededError(cluster: string, epoch: number): CkeError {
   return new CkeError({
     code: 'Fenced',
-    message: `${cluster}: this destruction was superseded by another order to destroy the cluster`,
+    message: `${cluster}: this destruction was superseded by another request to destroy the cluster`,
     got: `epoch ${epoch}`,
     remedy: 'never',
   });

@@ -11,7 +11,7 @@ import { readValue } from './value.ts';
 export interface Reboots {
   get(cluster: string, node: string): Promise<RebootRecord | undefined>;
   /** Queues a reboot, and returns the stored entry. If the node is already queued, keeps its entry and ends any postponement. */
-  ask(cluster: string, node: string, by: string): Promise<RebootRecord>;
+  enqueue(cluster: string, node: string, by: string): Promise<RebootRecord>;
   /** Removes an entry, and returns it; undefined if there was none. */
   cancel(cluster: string, node: string): Promise<RebootRecord | undefined>;
   /**
@@ -65,7 +65,7 @@ export function storeReboots(connection: StoreConnection, epochs: Epochs, now: (
   const pauses = storePauses(connection, now, (cluster) => clusterKeys(cluster).rebootPause);
   return {
     get,
-    async ask(cluster, node, by) {
+    async enqueue(cluster, node, by) {
       const key = clusterKeys(cluster).reboot(node);
       for (;;) {
         const found = await readValue(connection, key, storedRebootSchema);

@@ -15,13 +15,13 @@ export interface Repairs {
    * Queues a repair, unless the machine has an unfinished entry. If the unfinished entry is for the same repair and is postponed, the
    * postponement ends. Returns the stored entry.
    */
-  ask(cluster: string, request: RepairRequest): Promise<RepairRecord>;
+  enqueue(cluster: string, request: RepairRequest): Promise<RepairRecord>;
   /**
    * Adds the repairs that an inventory requests. Skips machines that already have an entry, even a finished one. Adds nothing if the queue
    * would then have more than `limit.most` entries (`constraints.maximum_repair_queue_entries`).
    * @returns `added`, the addresses of the added machines, and `tooMany`, by how many entries the limit would have been exceeded
    */
-  askForInventory(
+  enqueueFromInventory(
     cluster: string,
     requests: (RepairRequest & { source: 'inventory' })[],
     limit: { most: number },
@@ -98,7 +98,7 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
   const pauses = storePauses(connection, now, (cluster) => clusterKeys(cluster).repairPause);
   return {
     get,
-    async ask(cluster, request) {
+    async enqueue(cluster, request) {
       const target = { cluster, address: request.address };
       const written = await compareAndSwap(target, (existing) => {
         if (existing === undefined || existing.over) return newEntry(request);
@@ -106,7 +106,7 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
       });
       return written ?? (await get(cluster, request.address)) ?? newEntry(request);
     },
-    async askForInventory(cluster, requests, { most }) {
+    async enqueueFromInventory(cluster, requests, { most }) {
       const existing = await readValues(connection, clusterKeys(cluster).repair('-').slice(0, -1), storedRepairSchema);
       const missing = requests.filter(({ address }) => !existing.has(address));
       const tooMany = Math.max(0, existing.size + missing.length - most);

@@ -33,8 +33,8 @@ import { storeRepairs } from './repairs.ts';
 import type { Repairs } from './repairs.ts';
 import { storeResources } from './resources.ts';
 import type { Resources } from './resources.ts';
-import { storeReissueOrders } from './rotations.ts';
-import type { ReissueOrderStore } from './rotations.ts';
+import { storeReissueOrders } from './reissue-orders.ts';
+import type { ReissueOrderStore } from './reissue-orders.ts';
 import { watchIntent } from './watch.ts';
 import type { WatchIntentOptions } from './watch.ts';
 

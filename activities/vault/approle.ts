@@ -5,7 +5,7 @@ import { ensureWritten, withoutHostMask } from './kms-access.ts';
 import type { OperatorCall } from './mounts.ts';
 import { identityName } from './paths.ts';
 import { clusterPolicy } from './policy.ts';
-import { secretIdSeconds } from './secret-id.ts';
+import { secretIdTtlSeconds } from './secret-id.ts';
 
 const ignoredAnswer = z.unknown();
 const secretIdLookupAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
@@ -47,7 +47,7 @@ function appRoleSettings(policy: string) {
     token_policies: [policy],
     token_type: 'service',
     secret_id_num_uses: 0,
-    secret_id_ttl: secretIdSeconds,
+    secret_id_ttl: secretIdTtlSeconds,
   };
 }
 

@@ -19,7 +19,7 @@ export interface VaultClientOptions {
   certFile?: string | undefined;
   keyFile?: string | undefined;
   /** Timeout of one request in milliseconds; 10,000 by default. */
-  deadline?: number;
+  timeoutMilliseconds?: number;
 }
 
 /** Maximum number of milliseconds that a call waits for Vault to elect a new active server. */
@@ -55,13 +55,17 @@ export function vaultClientOptionsOf({ addresses, ca_file, cert_file, key_file }
 
 /** Throws CkeError SettingsInvalid when an address is not an https URL, or when the CA or client certificate cannot be read. */
 export function createVaultClient(options: VaultClientOptions): VaultClient {
-  const { addresses, caFile, certFile, keyFile, deadline = 10_000 } = options;
+  const { addresses, caFile, certFile, keyFile, timeoutMilliseconds = 10_000 } = options;
   const tls = {
     ...(caFile !== undefined && { ca: readCaFile(caFile) }),
     ...(certFile !== undefined && { cert: readClientFile('cert_file', certFile) }),
     ...(keyFile !== undefined && { key: readClientFile('key_file', keyFile) }),
   };
-  const transport = createTransport({ tls, deadline, connectDeadline: Math.min(3_000, deadline) });
+  const transport = createTransport({
+    tls,
+    timeoutMilliseconds,
+    connectTimeoutMilliseconds: Math.min(3_000, timeoutMilliseconds),
+  });
   const servers = addresses.map((address) => serverAt(requireHttps(address), transport));
   let preferred = servers[0];
 
@@ -267,7 +271,7 @@ function readCertificate(pem: string): X509Certificate {
 function noAddressError(): CkeError {
   return new CkeError({
     code: 'SettingsInvalid',
-    message: 'the settings name no address of Vault',
+    message: 'the settings contain no Vault address',
     fix: 'set vault.address or vault.addresses in the settings',
     remedy: 'never',
   });

@@ -5,7 +5,7 @@ import { TransportFailure } from './transport.ts';
 /** Why a request to one server failed. `words` holds the error messages in Vault's answer. */
 export type Failure =
   | { failed: 'connection'; reason: string; sent: 'no' | 'perhaps' }
-  | { failed: 'refusal'; status: number; words: string[]; data?: unknown };
+  | { failed: 'refusal'; status: number; errorMessages: string[]; data?: unknown };
 
 /** Classifies an error thrown by node-vault. The original error is discarded, because it may contain the token and the request. */
 export function failureOf(error: unknown): Failure {
@@ -20,7 +20,7 @@ export function failureOf(error: unknown): Failure {
   return {
     failed: 'refusal',
     status,
-    words: Array.isArray(errors) ? errors.filter((message) => typeof message === 'string') : [],
+    errorMessages: Array.isArray(errors) ? errors.filter((message) => typeof message === 'string') : [],
     ...(status === 404 && { data }),
   };
 }
@@ -39,7 +39,9 @@ export function mayTryNextServer(failure: Failure, method: string): 'yes' | 'no'
 /** Whether a standby found no active server. If so, the request was not carried out. */
 export function hasNoActiveServer(failure: Failure): boolean {
   if (failure.failed === 'connection') return false;
-  return isRedirect(failure) || failure.words.some((message) => message.includes('active cluster node not found'));
+  return (
+    isRedirect(failure) || failure.errorMessages.some((message) => message.includes('active cluster node not found'))
+  );
 }
 
 /**
@@ -108,9 +110,9 @@ const connectionFailureTexts: Record<string, { got: string; fix?: string }> = {
 };
 
 function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: VaultRequestTarget): Complaint {
-  const { status, words } = failure;
+  const { status, errorMessages } = failure;
   const server = `Vault at ${where.address}`;
-  if (status === 503 && words.some((message) => message.includes('sealed'))) {
+  if (status === 503 && errorMessages.some((message) => message.includes('sealed'))) {
     return {
       code: 'VaultSealed',
       message: `${server} is sealed`,
@@ -134,7 +136,7 @@ function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: VaultR
     message: isRedirect(failure)
       ? `${server} redirects to another address, which is not followed`
       : `${server} refused ${where.path}`,
-    got: [`HTTP ${status}`, ...quotableMessages(words, where.path)].join(': '),
+    got: [`HTTP ${status}`, ...quotableMessages(errorMessages, where.path)].join(': '),
     ...(isRedirect(failure) ? { fix: 'list every Vault server in vault.addresses' } : {}),
     remedy: status >= 500 || status === 429 || isRedirect(failure) ? 'retry' : 'never',
   };

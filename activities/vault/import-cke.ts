@@ -4,7 +4,7 @@ import { authorities } from '../../cluster/certificates/certificate.ts';
 import { canonicalJson } from '../../cluster/canonical.ts';
 import { isMapping } from '../../cluster/declaration/mapping.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { updateSecret } from './first-secrets.ts';
+import { updateSecret } from './write-secrets.ts';
 import { adoptAuthority, authoritiesToMove, moveAuthority } from './import-authorities.ts';
 import { ensureKeyValueMount, presentMounts, type OperatorCall } from './mounts.ts';
 import { secretsMount } from './paths.ts';

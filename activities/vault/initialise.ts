@@ -6,7 +6,7 @@ import { createVaultClient } from './client.ts';
 import type { VaultClientOptions } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
 import { dropOtherRoles, ensureRoles } from './ensure-roles.ts';
-import { ensureGeneratedSecrets, storeSshKeys } from './first-secrets.ts';
+import { ensureGeneratedSecrets, storeSshKeys } from './write-secrets.ts';
 import type { PayloadKeys } from '../payloads/key-file.ts';
 import { importFromCke, type CkeImport } from './import-cke.ts';
 import { ensureKmsAccess } from './kms-access.ts';

@@ -84,7 +84,7 @@ export async function ensureCertificateMethod(
   const present = await client.read({ path: 'sys/auth', token, shape: authMethodsAnswer });
   if (present?.data[`${mount}/`] !== undefined) return [];
   await client.write({ path: `sys/auth/${mount}`, token, body: { type: 'cert', description }, shape: ignoredAnswer });
-  return [`enabled the login ${mount}`];
+  return [`enabled the cert auth method at ${mount}`];
 }
 
 /** The policy lets the KMS plugin wrap and unwrap data keys, read the transit key's latest version number, and renew its own token. */

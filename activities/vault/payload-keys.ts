@@ -5,14 +5,14 @@ import { enableCasRequired, readVaultValue, updateValue } from './kv.ts';
 import { payloadKeysPath } from './paths.ts';
 
 /** `namespace` is Temporal's namespace, not Vault's. */
-export interface NamespaceCall {
+export interface PayloadKeysCall {
   client: VaultClient;
   token: string;
   namespace: string;
 }
 
 /** Reads the keys that encrypt the namespace's Temporal payloads. Returns undefined before the first `cke-client init`. */
-export async function readPayloadKeys({ namespace, ...call }: NamespaceCall): Promise<PayloadKeys | undefined> {
+export async function readPayloadKeys({ namespace, ...call }: PayloadKeysCall): Promise<PayloadKeys | undefined> {
   return (await readVaultValue({ ...call, path: payloadKeysPath(namespace), shape: payloadKeys }))?.value;
 }
 
@@ -23,19 +23,19 @@ interface KeyUpdate {
 }
 
 /** Returns the namespace's keys, and creates the first key if there is none. Needs an operator's Vault token. */
-export function ensurePayloadKeys(call: NamespaceCall): Promise<KeyUpdate> {
+export function ensurePayloadKeys(call: PayloadKeysCall): Promise<KeyUpdate> {
   const fresh = newKey();
   return updatePayloadKeys(call, (present) => present ?? withCurrentKey(fresh, {}));
 }
 
 /** Creates a new key and makes it the current encryption key. Old keys are kept to decrypt older payloads. Needs an operator's token. */
-export function rotatePayloadKey(call: NamespaceCall): Promise<KeyUpdate> {
+export function rotatePayloadKey(call: PayloadKeysCall): Promise<KeyUpdate> {
   const fresh = newKey();
   return updatePayloadKeys(call, (present) => withCurrentKey(fresh, present?.keys ?? {}));
 }
 
 async function updatePayloadKeys(
-  { namespace, ...call }: NamespaceCall,
+  { namespace, ...call }: PayloadKeysCall,
   next: (present: PayloadKeys | undefined) => PayloadKeys,
 ): Promise<KeyUpdate> {
   const location = { ...call, path: payloadKeysPath(namespace) };

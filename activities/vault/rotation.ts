@@ -4,7 +4,7 @@ import { tokenSigner, type Rotatable } from '../../cluster/certificates/trust.ts
 import { listIssuers, notInitialised } from './authority.ts';
 import type { AuthorityCall } from './authority.ts';
 import type { VaultClient } from './client.ts';
-import { newServiceAccountPair, updateSecret } from './first-secrets.ts';
+import { newServiceAccountPair, updateSecret } from './write-secrets.ts';
 import { rootParameters } from './mounts.ts';
 import { authorityMount } from './paths.ts';
 import { firstTokenKey, serviceAccountSecret } from './secrets.ts';

@@ -7,7 +7,7 @@ import { identityName } from './paths.ts';
 const secondsPerDay = 86_400;
 
 /** A secret-id is valid for 30 days. Vault caps this at its maximum lease TTL, which is 32 days by default. */
-export const secretIdSeconds = 30 * secondsPerDay;
+export const secretIdTtlSeconds = 30 * secondsPerDay;
 
 export interface RenewSecretIdRequest {
   client: VaultClient;

@@ -140,7 +140,7 @@ function groupWithCommaRefused(name: string): CkeError {
 function policyTooOld(cluster: string): CkeError {
   return new CkeError({
     code: 'VaultDenied',
-    message: `Vault does not let the worker sign CertificateSigningRequests of ${cluster}`,
+    message: `Vault does not let the Temporal worker sign CertificateSigningRequests of ${cluster}`,
     got: 'a policy that an older release has written',
     fix: `cke-client init ${cluster}`,
     remedy: 'never',

@@ -1,7 +1,7 @@
 import ssh2 from 'ssh2';
 import { CkeError } from '../../cluster/errors.ts';
 import { fingerprintOf } from '../node/host-key.ts';
-import { updateSecret } from './first-secrets.ts';
+import { updateSecret } from './write-secrets.ts';
 import { requireSecret, sshSecret, type SecretCall } from './secrets.ts';
 
 /**

@@ -38,7 +38,7 @@ export async function readTransitKey({ client, token, cluster }: SecretCall): Pr
 function wrongTypeError(cluster: string, type: string): CkeError {
   return new CkeError({
     code: 'VaultFailed',
-    message: `${cluster}: the transit key can neither wrap nor unwrap`,
+    message: `${cluster}: the transit key’s type does not support encryption and decryption`,
     got: `${transitKeyPath(cluster)} of type ${type}`,
     want: 'type aes256-gcm96',
     fix: `have an operator delete the key (no Secret can be encrypted with it), then run: cke-client init ${cluster} --kms-from CIDR`,
@@ -56,7 +56,7 @@ export async function ensureVersionAfter(call: SecretCall, version: number): Pro
 }
 
 /** Disables decryption with transit key versions older than `version`. Vault keeps those versions, so an operator can undo this. */
-export async function dropVersionsBefore(call: SecretCall, version: number): Promise<void> {
+export async function disableVersionsBefore(call: SecretCall, version: number): Promise<void> {
   const { client, token, cluster } = call;
   if ((await readTransitKey(call)).oldest >= version) return;
   const body = { min_decryption_version: version };
@@ -67,7 +67,7 @@ export async function dropVersionsBefore(call: SecretCall, version: number): Pro
 export function kmsNotPrepared(cluster: string) {
   return {
     code: 'NotInitialised',
-    message: `${cluster}: Vault is not prepared for the provider kms`,
+    message: `${cluster}: Vault is not set up for the kms encryption provider`,
     want: `${transitKeyPath(cluster)}, and a login for vault-kms`,
     fix: `cke-client init ${cluster} --kms-from CIDR, for each network that the control planes are in`,
     remedy: 'never',

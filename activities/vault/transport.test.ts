@@ -24,7 +24,7 @@ test('a request is not sent again if its response is cut off, because Vault has 
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
-  const send = createTransport({ tls: { ca }, deadline: 30_000, connectDeadline: 30_000 });
+  const send = createTransport({ tls: { ca }, timeoutMilliseconds: 30_000, connectTimeoutMilliseconds: 30_000 });
   // The first request leaves a connection that the second request reuses.
   await send({ method: 'GET', uri: `${address}/health` });
   await expect(send({ method: 'POST', uri: `${address}/rotate` })).rejects.toMatchObject({ phase: 'waiting' });

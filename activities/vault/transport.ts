@@ -1,6 +1,6 @@
 import { Agent, request as httpsRequest } from 'node:https';
 import type { ClientRequest, IncomingMessage } from 'node:http';
-import { readStreamWithLimit } from '../collect.ts';
+import { readStreamWithLimit } from '../read-stream.ts';
 
 /** The options that node-vault passes to its HTTP client, in the format of the request-promise library. */
 export interface TransportRequest {
@@ -38,9 +38,9 @@ export interface TransportOptions {
   /** PEM texts: the only trusted CA (by default the system's CAs), and a client certificate with its key. */
   tls: { ca?: string; cert?: string; key?: string };
   /** Timeout of one whole request, in milliseconds. */
-  deadline: number;
+  timeoutMilliseconds: number;
   /** Timeout of the TCP and TLS handshakes of a new connection, in milliseconds. */
-  connectDeadline: number;
+  connectTimeoutMilliseconds: number;
 }
 
 const maxAnswerBytes = 4 * 1024 * 1024;
@@ -52,17 +52,17 @@ const staleConnectionCodes = new Set(['ECONNRESET', 'EPIPE']);
  * certificates, and aborts a request at its deadline. node-vault's built-in client is not used, because it sends the token to the target
  * of a redirect and has no timeout.
  */
-export function createTransport({ tls: files, deadline, connectDeadline }: TransportOptions) {
+export function createTransport({ tls: files, timeoutMilliseconds, connectTimeoutMilliseconds }: TransportOptions) {
   const tls = { rejectUnauthorized: true, minVersion: 'TLSv1.2', ...files } as const;
   const keepAliveAgent = new Agent({ ...tls, keepAlive: true, maxSockets: 16, timeout: 60_000 });
   const singleUseAgent = new Agent({ ...tls, keepAlive: false });
   return async (options: TransportRequest): Promise<TransportAnswer> => {
     try {
-      return await exchange(options, { agent: keepAliveAgent, deadline, connectDeadline });
+      return await exchange(options, { agent: keepAliveAgent, timeoutMilliseconds, connectTimeoutMilliseconds });
     } catch (error) {
       // The server had just closed the idle connection that this request reused. The request never arrived, so a retry is safe.
       if (error instanceof StaleConnection)
-        return await exchange(options, { agent: singleUseAgent, deadline, connectDeadline });
+        return await exchange(options, { agent: singleUseAgent, timeoutMilliseconds, connectTimeoutMilliseconds });
       throw error;
     }
   };
@@ -72,13 +72,13 @@ class StaleConnection extends TransportFailure {}
 
 interface ExchangeOptions {
   agent: Agent;
-  deadline: number;
-  connectDeadline: number;
+  timeoutMilliseconds: number;
+  connectTimeoutMilliseconds: number;
 }
 
 function exchange(
   options: TransportRequest,
-  { agent, deadline, connectDeadline }: ExchangeOptions,
+  { agent, timeoutMilliseconds, connectTimeoutMilliseconds }: ExchangeOptions,
 ): Promise<TransportAnswer> {
   const url = new URL(options.uri);
   const payload =
@@ -95,9 +95,10 @@ function exchange(
       reject(hasResponse ? new TransportFailure(phase, reason) : failureOf(request, phase, reason));
       request.destroy();
     };
-    timers.push(setTimeout(() => fail('deadline'), deadline));
+    timers.push(setTimeout(() => fail('deadline'), timeoutMilliseconds));
     onConnected(request, {
-      connecting: () => timers.push(setTimeout(() => phase === 'connecting' && fail('deadline'), connectDeadline)),
+      connecting: () =>
+        timers.push(setTimeout(() => phase === 'connecting' && fail('deadline'), connectTimeoutMilliseconds)),
       connected: () => (phase = 'waiting'),
     });
     request.on('error', (error) => fail(codeOf(error)));

@@ -30,7 +30,7 @@ import type { RenewSecretIdRequest } from './secret-id.ts';
 import { singleFlightByCluster } from './single-flight.ts';
 import { readSshKeys, type SshKeys } from './ssh-keys.ts';
 import { tidyAuthority } from './tidy.ts';
-import { dropVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from './transit.ts';
+import { disableVersionsBefore, ensureVersionAfter, readTransitKey, type TransitKey } from './transit.ts';
 
 export interface VaultOptions extends VaultClientOptions {
   /** The person who logs in; absent for the Temporal worker. */
@@ -154,7 +154,7 @@ export function createVault({
     ensureTransitVersionAfter: ({ cluster, than }) =>
       withToken(cluster, (token) => ensureVersionAfter({ client, token, cluster }, than)),
     dropTransitVersionsBefore: ({ cluster, version }) =>
-      withToken(cluster, (token) => dropVersionsBefore({ client, token, cluster }, version)),
+      withToken(cluster, (token) => disableVersionsBefore({ client, token, cluster }, version)),
     notificationSecrets: ({ cluster }) =>
       withToken(cluster, (token) => readNotificationSecrets({ client, token, cluster })),
     registryLogin: ({ cluster, entry }) =>

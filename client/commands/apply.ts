@@ -9,17 +9,17 @@ import { changeProblems } from '../change-rules.ts';
 import { changesBetween } from '../../cluster/declaration/differences.ts';
 import { requireSameClusterName } from '../cluster-name.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { confirmHostKeys } from '../first-contact.ts';
+import { confirmHostKeys } from '../confirm-host-keys.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
 import { checkInitialised } from '../initialised.ts';
-import { warnIfInventorySyncStops } from '../inventory-standstill.ts';
+import { warnIfInventorySyncStops } from '../inventory-sync-warning.ts';
 import {
   type GivenDeclaration,
   validateDeclarationFile,
   readGivenDeclaration,
   fileRefusedError,
 } from '../validated-file.ts';
-import { askPlan } from '../look.ts';
+import { askPlan } from '../ask-worker.ts';
 import type { LostOptions } from '../lost-machines.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
@@ -140,7 +140,7 @@ async function checkChange(
   { file, text, stored, declaration, lost, answer }: ProposedChange,
 ): Promise<void> {
   const accepted = stored === undefined ? undefined : declarationWithoutTrust(declaration.name, stored);
-  const problems = await changeProblems(session, { accepted, wished: declaration, lost });
+  const problems = await changeProblems(session, { accepted, proposed: declaration, lost });
   if (problems.length > 0)
     throw fileRefusedError(
       `${file}: the change is refused`,
@@ -151,7 +151,7 @@ async function checkChange(
   await warnIfInventorySyncStops(session, declaration.name, text);
   if (answer === 'ask' && changes !== undefined && changes.removed.length > 0)
     await confirmNodeRemoval(changes.removed);
-  await confirmHostKeys(session, { text, wished: declaration, accepted, answer });
+  await confirmHostKeys(session, { text, proposed: declaration, accepted, answer });
 }
 
 async function confirmNodeRemoval(removed: string[]): Promise<void> {

@@ -1,7 +1,7 @@
 import type { FileCheck } from '../../activities/contracts/operations.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { askFileCheck } from '../look.ts';
+import { askFileCheck } from '../ask-worker.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
 import { paintFor, type Paint } from '../paint.ts';
@@ -27,7 +27,7 @@ const hasIntactFiles = (one: FileCheck): boolean => one.state === 'checked' && o
 function checksText(checks: FileCheck[], paint: Paint): string {
   const lines = checks.flatMap((one) => {
     if (one.state === 'unknown') return [`${paint.yellow('not known')}  ${one.node}: ${one.because}`];
-    if (one.damage.length === 0) return [`${paint.green('sound')}      ${one.node}`];
+    if (one.damage.length === 0) return [`${paint.green('intact')}     ${one.node}`];
     return one.damage.map((sentence) => `${paint.red('damaged')}    ${one.node}: ${sentence}`);
   });
   return `${lines.join('\n')}\n\nNext: ${checks.every(hasIntactFiles) ? 'cke-client status' : 'cke-client reconcile --wait'}`;

@@ -7,7 +7,7 @@ import {
 import { certificateScope, type ScopeOptions } from '../certificate-scope.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { askCertificates } from '../look.ts';
+import { askCertificates } from '../ask-worker.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { duration, print, table } from '../output.ts';
 import { paintFor, type Paint } from '../paint.ts';

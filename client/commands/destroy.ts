@@ -21,7 +21,7 @@ import { print } from '../output.ts';
 import type { Session } from '../session.ts';
 import { createNoResponseTimer, gaveUpWaitingText } from '../no-response-timer.ts';
 import { requireWorker } from '../temporal.ts';
-import { type ConfirmOptions, requireTypedName } from '../typed-name.ts';
+import { type ConfirmOptions, requireTypedName } from '../confirm-cluster-name.ts';
 import { stderr } from '../terminal.ts';
 
 type DestroyOptions = ClusterOptions & OutputOptions & ConfirmOptions & WaitOptions & { purge?: true };
@@ -52,7 +52,7 @@ export async function destroy(session: Session, options: DestroyOptions): Promis
 
 const destroyPrompt = (cluster: string) => ({
   question: `This removes Kubernetes from all nodes of ${cluster}, with all containers and files that this program created.`,
-  only: 'destroyed',
+  pastParticiple: 'destroyed',
 });
 
 function requireNotFullyDestroyed(cluster: string, destruction: Destruction | undefined): void {

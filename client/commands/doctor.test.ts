@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { commands } from '../../cluster/node-needs/lack.ts';
+import { commands } from '../../cluster/node-needs/unmet-requirement.ts';
 import type { NodeView } from '../../cluster/view.ts';
 import { checkLine, type CheckResult } from '../checks.ts';
 import { plain } from '../paint.ts';

@@ -12,11 +12,11 @@ import { type ClusterOptions, namedCluster, type OutputOptions } from '../option
 import { count, print } from '../output.ts';
 import { paintFor } from '../paint.ts';
 import { kmsChecks, kmsPluginChecks } from '../kms-checks.ts';
-import { askView } from '../look.ts';
+import { askView } from '../ask-worker.ts';
 import { checkManagerCertificates } from '../manager-certificates.ts';
 import { missingSearchAttributes } from '../search-attributes.ts';
 import { inSession, type Session } from '../session.ts';
-import { withManagersAddresses } from '../tunnel.ts';
+import { withManagerAddresses } from '../tunnel.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
 import { requireWorker, workersOf } from '../temporal.ts';
 import { stdout } from '../terminal.ts';
@@ -64,7 +64,7 @@ async function checkServicesAndNodes(session: Session, options: DoctorOptions, r
     return void report(skipped('vault', 'the Vault login is per cluster, and no cluster is selected'));
   report(await runCheck('vault', () => checkVault(session, cluster)));
   if (storeOk) for (const result of await checkKms(session, cluster)) report(result);
-  if (!workerOk) return void report(skipped('nodes', 'no worker is available to check them'));
+  if (!workerOk) return void report(skipped('nodes', 'no Temporal worker is available to check them'));
   for (const result of await checkNodes(session, cluster)) report(result);
 }
 
@@ -76,7 +76,7 @@ async function checkTemporal(session: Session): Promise<string> {
   const client = await session.temporal();
   const { address, namespace } = session.settings.temporal;
   await client.workflowService.describeNamespace({ namespace });
-  return `${withManagersAddresses(address)}, namespace ${namespace}`;
+  return `${withManagerAddresses(address)}, namespace ${namespace}`;
 }
 
 async function checkWorker(session: Session): Promise<string> {
@@ -117,7 +117,7 @@ async function clusterToCheck(session: Session, options: DoctorOptions, report: 
 
 async function checkVault(session: Session, cluster: string): Promise<string> {
   await session.vault().authorityBundle({ cluster, authority: 'kubernetes' });
-  return `unsealed; the worker can log in and read the CA of ${cluster}`;
+  return `unsealed; the Temporal worker can log in and read the CA of ${cluster}`;
 }
 
 /** Checks the `kms` encryption provider. Returns an empty list if the cluster has no accepted declaration yet. */

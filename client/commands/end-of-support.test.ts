@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ClusterView } from '../../cluster/view.ts';
-import { askPlan, askView } from '../look.ts';
+import { askPlan, askView } from '../ask-worker.ts';
 import { inSession, type Session } from '../session.ts';
 import { checkNodes } from './doctor.ts';
 import { planCommand } from '../usage/plan.ts';
 import { statusCommand } from '../usage/status.ts';
 
-vi.mock('../look.ts');
+vi.mock('../ask-worker.ts');
 vi.mock('../session.ts');
 
 const text = `

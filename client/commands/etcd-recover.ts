@@ -31,8 +31,8 @@ export async function recoverEtcd(session: Session, options: RecoverOptions): Pr
     },
     workflow: { type: 'recoverEtcdWorkflow', id: recoverWorkflowId(cluster), input: { from } },
     summary: `etcd starts again from the data of ${from}`,
-    later: 'the member’s data is still being copied. To see the result, run: cke-client status',
-    deed: `recovers etcd from the data of ${from}`,
+    detachHint: 'the member’s data is still being copied. To see the result, run: cke-client status',
+    historyText: `recovers etcd from the data of ${from}`,
   } as const;
   return runEtcdRestore(session, variant, options);
 }

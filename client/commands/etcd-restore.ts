@@ -7,7 +7,7 @@ import type { LostOptions } from '../lost-machines.ts';
 import type { ClusterOptions, DryRunOptions, OutputOptions, WaitOptions } from '../options.ts';
 import type { Session } from '../session.ts';
 import { runEtcdRestore } from '../run-etcd-restore.ts';
-import { type ConfirmOptions, requireTypedName } from '../typed-name.ts';
+import { type ConfirmOptions, requireTypedName } from '../confirm-cluster-name.ts';
 
 type RestoreOptions = ClusterOptions &
   OutputOptions &
@@ -29,12 +29,12 @@ export async function restoreEtcd(session: Session, place: string, options: Rest
     confirm: async () => {
       if (!options.acceptLoss) throw lossNotAccepted(cluster);
       const question = `All API servers of ${cluster} will be stopped.`;
-      await requireTypedName(cluster, options.confirm, { question, only: 'restored' });
+      await requireTypedName(cluster, options.confirm, { question, pastParticiple: 'restored' });
     },
     workflow: { type: 'restoreEtcdWorkflow', id: restoreWorkflowId(cluster, place), input },
     summary: `etcd starts again from the snapshot ${place}`,
-    later: 'the snapshot is still being checked and recorded. For the result: cke-client status',
-    deed: 'restores etcd from a snapshot',
+    detachHint: 'the snapshot is still being checked and recorded. For the result: cke-client status',
+    historyText: 'restores etcd from a snapshot',
   } as const;
   return runEtcdRestore(session, variant, options);
 }

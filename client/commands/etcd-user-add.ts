@@ -2,7 +2,7 @@ import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
 import { requireSafeEtcdUser } from '../../cluster/etcd/user.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { issueAndPrintEtcdCertificate } from '../etcd-certificate.ts';
-import { askForEtcdUser } from '../look.ts';
+import { askForEtcdUser } from '../ask-worker.ts';
 import type { ClusterOptions } from '../options.ts';
 import type { Session } from '../session.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';

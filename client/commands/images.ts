@@ -4,7 +4,7 @@ import { QueryRejectedError, type WorkflowHandle } from '@temporalio/client';
 import { declarationOf } from '../../activities/declarations.ts';
 import { canonicalJson } from '../../cluster/canonical.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { shellWord } from '../../cluster/node-needs/lack.ts';
+import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { imagesProgress, type ImagesProgress, imagesWorkflowId, type PullImages } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';

@@ -9,7 +9,7 @@ import {
   type InitialiseOptions,
 } from '../../activities/vault/initialise.ts';
 import { createVaultClient, vaultClientOptionsOf, type VaultClientOptions } from '../../activities/vault/client.ts';
-import { storeSshKeys } from '../../activities/vault/first-secrets.ts';
+import { storeSshKeys } from '../../activities/vault/write-secrets.ts';
 import { namespaceSlug } from '../../activities/vault/paths.ts';
 import { newSshKey, authorizedKeyLineOf, readSshKeys } from '../../activities/vault/ssh-keys.ts';
 import { shortList } from '../../cluster/components/drift-text.ts';

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
-import { askInventoryPlan, askTemplatePlan } from '../look.ts';
+import { askInventoryPlan, askTemplatePlan } from '../ask-worker.ts';
 import { program } from '../program.ts';
 import { inSession, type Session } from '../session.ts';
 
 vi.mock('../session.ts');
-vi.mock('../look.ts');
+vi.mock('../ask-worker.ts');
 
 const template = new URL('../../examples/inventory/sabakan.yaml', import.meta.url).pathname;
 const run: InventoryRun = {

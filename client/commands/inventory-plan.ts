@@ -1,12 +1,12 @@
 import type { InventoryRun } from '../../cluster/inventory/inventory-run.ts';
-import { shellWord } from '../../cluster/node-needs/lack.ts';
+import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { requireSameClusterName } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
 import { inventoryCluster } from '../inventory-cluster.ts';
 import { inventoryExitCode, inventoryRunText } from '../inventory-text.ts';
 import { validateTemplateFile } from '../validated-template.ts';
-import { askInventoryPlan, askTemplatePlan } from '../look.ts';
+import { askInventoryPlan, askTemplatePlan } from '../ask-worker.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';

@@ -4,7 +4,7 @@ import { workflowDescriptions } from '../../workflows/descriptions.ts';
 import { inventoryWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import type { ExitCode } from '../exit-codes.ts';
-import { syncAddonsAndSchedules } from '../follow-declaration.ts';
+import { syncAddonsAndSchedules } from '../sync-addons-and-schedules.ts';
 import { inventoryCluster } from '../inventory-cluster.ts';
 import { inventoryExitCode, inventoryRunText } from '../inventory-text.ts';
 import { operatorName } from '../operator.ts';

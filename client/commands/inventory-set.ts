@@ -1,4 +1,4 @@
-import { syncAddonsAndSchedules } from '../follow-declaration.ts';
+import { syncAddonsAndSchedules } from '../sync-addons-and-schedules.ts';
 import { validateTemplateFile } from '../validated-template.ts';
 import { operatorName } from '../operator.ts';
 import type { OutputOptions } from '../options.ts';

@@ -7,7 +7,7 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { administratorsGroup, defaultsOf } from '../../cluster/declaration/defaults.ts';
 import { controlPlanes } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { missingRightsWarning } from '../administrators.ts';
+import { missingRightsWarning } from '../missing-rights-warning.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions } from '../options.ts';

@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { problemText } from '../../cluster/declaration/problem-text.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { describeFileError } from '../../cluster/file-errors.ts';
-import { shellWord } from '../../cluster/node-needs/lack.ts';
+import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
 import { fileRefusedError } from '../validated-file.ts';
 import { hostKeysQuestion, hostKeysText } from '../host-keys-in-file.ts';

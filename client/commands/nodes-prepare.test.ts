@@ -67,7 +67,7 @@ async function runPrepare(check: PrerequisiteCheck, flags: string[] = []): Promi
   vi.mocked(inSession).mockImplementation(async (_options, command) => command(session));
   vi.mocked(readGivenDeclaration).mockResolvedValue({ file: 'cluster.yaml', text: document() });
   vi.mocked(validateDeclarationFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
-  vi.mocked(sshPreparePorts).mockReturnValue({ look: async () => check, run: async () => undefined });
+  vi.mocked(sshPreparePorts).mockReturnValue({ check: async () => check, run: async () => undefined });
   let printed = '';
   vi.spyOn(process.stdout, 'write').mockImplementation((part) => Boolean((printed += String(part))));
   await program().parseAsync(['nodes', 'prepare', 'cluster.yaml', 'cp-1', ...flags], { from: 'user' });

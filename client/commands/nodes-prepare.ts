@@ -1,10 +1,10 @@
 import { fingerprintCommand } from '../../activities/node/host-key.ts';
 import type { ConnectionPorts } from '../../activities/node/login.ts';
-import { shellWord } from '../../cluster/node-needs/lack.ts';
+import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { declaredNode } from '../declared-node.ts';
 import type { DrainPorts } from '../drained-node.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { hostKeyLines, pinnedHostKeys } from '../first-contact.ts';
+import { hostKeyLines, pinnedHostKeys } from '../confirm-host-keys.ts';
 import { type FileOptions, throwMissingFile } from '../given-file.ts';
 import { offerHostKeys } from '../host-keys-in-file.ts';
 import type { ConnectionOptions, OutputOptions, YesOptions } from '../options.ts';
@@ -68,7 +68,7 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   const ports: PreparePorts = {
     ...sshPorts,
     confirm: async (question) => options.yes === true || isYes(await askPerson(`${question} Type yes to go on: `)),
-    tell: (line) => void (options.output === 'table' ? stdout : stderr).write(`${line}\n`),
+    print: (line) => void (options.output === 'table' ? stdout : stderr).write(`${line}\n`),
   };
   const firstPass = await prepareNodes(chosen, ports);
   const prepared =
@@ -94,7 +94,7 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
 }
 
 /** Imports `drain-ports.ts` on demand, because only a drain needs the Kubernetes client. */
-async function drainPorts(session: Session, cluster: string): Promise<Omit<DrainPorts, 'tell'>> {
+async function drainPorts(session: Session, cluster: string): Promise<Omit<DrainPorts, 'print'>> {
   const { createDrainPorts } = await import('../drain-ports.ts');
   return createDrainPorts(session, await acceptedDeclaration(session, cluster));
 }

@@ -3,7 +3,7 @@ import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
 import { paintFor } from '../paint.ts';
-import { askView } from '../look.ts';
+import { askView } from '../ask-worker.ts';
 import type { Session } from '../session.ts';
 import { nodeTable } from '../status-text.ts';
 

@@ -3,12 +3,12 @@ import { problemAt } from '../../cluster/declaration/problem.ts';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { changeProblems } from '../change-rules.ts';
 import { validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
-import { askPlan } from '../look.ts';
+import { askPlan } from '../ask-worker.ts';
 import { program } from '../program.ts';
 import { inSession, type Session } from '../session.ts';
 
 vi.mock('../session.ts');
-vi.mock('../look.ts');
+vi.mock('../ask-worker.ts');
 vi.mock('../change-rules.ts');
 vi.mock('../validated-file.ts');
 vi.mock('../resources/addon-changes.ts');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { commands } from '../../cluster/node-needs/lack.ts';
+import { commands } from '../../cluster/node-needs/unmet-requirement.ts';
 import type { Plan } from '../../cluster/plan.ts';
 import { supportOf } from '../../cluster/support.ts';
 import { planExitCode, planText } from './plan.ts';

@@ -1,7 +1,7 @@
 import { declarationWithoutTrust } from '../../activities/declarations.ts';
 import { describeSubject, type PendingApproval } from '../../cluster/approval.ts';
 import type { Forecast } from '../../cluster/decide/forecast.ts';
-import { shellWord } from '../../cluster/node-needs/lack.ts';
+import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { deprecatedRuntimesTitle, oldRuntimeTexts } from '../../cluster/node-needs/old-runtimes.ts';
 import { describeStep, nodesOf, type Step } from '../../cluster/steps/step.ts';
 import type { Plan } from '../../cluster/plan.ts';
@@ -25,7 +25,7 @@ import {
   type ValidatedFile,
   readGivenDeclaration,
 } from '../validated-file.ts';
-import { askPlan } from '../look.ts';
+import { askPlan } from '../ask-worker.ts';
 import type { LostOptions } from '../lost-machines.ts';
 import { writePlan } from '../saved-plan-file.ts';
 import { inSession, type Session } from '../session.ts';
@@ -115,7 +115,7 @@ interface FileToCheck extends ValidatedFile {
 /** Prints the problems for which `apply` would refuse the file, and returns whether there are any. The plan is shown either way. */
 async function warnOfRefusal(session: Session, { latest, declaration, file, lost }: FileToCheck): Promise<boolean> {
   const accepted = latest && declarationWithoutTrust(declaration.name, latest);
-  const problems = await changeProblems(session, { accepted, wished: declaration, lost });
+  const problems = await changeProblems(session, { accepted, proposed: declaration, lost });
   for (const problem of problems) stderr.write(`apply would refuse this: ${problemText(problem, file)}\n`);
   return problems.length > 0;
 }

@@ -14,8 +14,8 @@ import { changeProblems } from '../change-rules.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { isTransientTemporalError } from '../failure.ts';
-import { confirmHostKeys } from '../first-contact.ts';
-import { warnIfInventorySyncStops } from '../inventory-standstill.ts';
+import { confirmHostKeys } from '../confirm-host-keys.ts';
+import { warnIfInventorySyncStops } from '../inventory-sync-warning.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions, YesOptions } from '../options.ts';
 import type { Session } from '../session.ts';
@@ -91,8 +91,8 @@ async function prepareReplacement(
   const text = replaceNodeText(change);
   const file = 'the changed declaration';
   const accepted = declarationWithoutTrust(cluster, before);
-  const wished = requireValidEdit({ cluster, latest: before, text });
-  const problems = await changeProblems(session, { accepted, wished });
+  const proposed = requireValidEdit({ cluster, latest: before, text });
+  const problems = await changeProblems(session, { accepted, proposed });
   if (problems.length > 0)
     throw new CkeError({
       code: 'DeclarationRefused',
@@ -101,7 +101,7 @@ async function prepareReplacement(
       remedy: 'never',
     });
   await warnIfInventorySyncStops(session, cluster, text);
-  await confirmHostKeys(session, { text, wished, accepted, answer: options.yes ? 'yes' : 'ask' });
+  await confirmHostKeys(session, { text, proposed, accepted, answer: options.yes ? 'yes' : 'ask' });
   return {
     cluster,
     old,

@@ -5,7 +5,7 @@ import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { count, print } from '../output.ts';
 import { requireNoAddon } from '../resources/addons.ts';
-import { deleteSecretDataFromVault, secretsAmong } from '../resources/contents.ts';
+import { deleteSecretDataFromVault, secretsAmong } from '../resources/secret-data.ts';
 import { readSources } from '../resources/sources.ts';
 import { findNamedResource } from '../resources/states.ts';
 import type { Session } from '../session.ts';

@@ -20,7 +20,7 @@ export async function diffResources(session: Session, sources: string[], options
   for (const note of notes) stderr.write(`note: ${note}\n`);
   const cluster = await chosenCluster(session, options);
   const stored = await session.store().resources.definitions(cluster);
-  const { others, ...changes } = await diffDefinitions(session, { cluster, wishes: desired, stored });
+  const { others, ...changes } = await diffDefinitions(session, { cluster, desired, stored });
   const data = { ...changes, others: options.prune ? others : [] };
   print({ data, format: options.output, asText: diffText });
   return data.created.length + data.changed.length + data.others.length > 0 ? exitCodes.changesPending : exitCodes.ok;

@@ -27,10 +27,10 @@ export async function setResources(session: Session, sources: string[], options:
   const cluster = await chosenCluster(session, options);
   const stored = await session.store().resources.definitions(cluster);
   requireNoAddon(desired.keys(), stored);
-  const changes = await diffDefinitions(session, { cluster, wishes: desired, stored });
+  const changes = await diffDefinitions(session, { cluster, desired, stored });
   const by = operatorName(session);
   const remove = options.prune ? changes.others : [];
-  const storedCount = await storeDefinitions(session, { cluster, wishes: desired, stored, changes, remove, by });
+  const storedCount = await storeDefinitions(session, { cluster, desired, stored, changes, remove, by });
   const because = `${by} set ${count(storedCount, 'resource')}`;
   if (options.wait) {
     stderr.write(`${cluster}: ${summary(changes, remove)}\n`);

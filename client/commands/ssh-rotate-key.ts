@@ -10,7 +10,7 @@ import {
 } from '../../activities/vault/ssh-keys.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { askSshKeyChange } from '../look.ts';
+import { askSshKeyChange } from '../ask-worker.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { count, print } from '../output.ts';

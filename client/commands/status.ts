@@ -12,11 +12,11 @@ import { chosenClusterEvenIfDestroyed } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { complaintOf } from '../failure.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
-import { print, rendered } from '../output.ts';
+import { print, formatData } from '../output.ts';
 import { abortOnCtrlC } from '../interrupt.ts';
 import { paintFor } from '../paint.ts';
 import { describeOperation, type Retry } from '../retries.ts';
-import { askView } from '../look.ts';
+import { askView } from '../ask-worker.ts';
 import { askProgress, askRotationProgress, askStatus } from '../requests.ts';
 import type { Session } from '../session.ts';
 import { statusText } from '../status-text.ts';
@@ -79,7 +79,7 @@ function asText(situation: ClusterSituation): string {
 async function watchStatus(session: Session, { cluster, format }: WatchOptions): Promise<ExitCode> {
   const stopped = abortOnCtrlC();
   while (!stopped.aborted) {
-    const text = rendered({ data: await situationOf(session, cluster), format, asText });
+    const text = formatData({ data: await situationOf(session, cluster), format, asText });
     stdout.replaceScreen(text);
     await sleep(refreshMilliseconds, undefined, { signal: stopped }).catch(() => undefined);
   }

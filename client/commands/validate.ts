@@ -1,10 +1,10 @@
 import { defaultKubernetesVersion } from '../../cluster/declaration/minors.ts';
-import { controlPlanes, workers } from '../../cluster/declaration/nodes.ts';
+import { controlPlanes, workerNodesOf } from '../../cluster/declaration/nodes.ts';
 import { notADeclarationCode } from '../../cluster/declaration/not-a-declaration.ts';
 import { peekNameAndVersion } from '../../cluster/declaration/parse.ts';
 import type { DeclarationParseResult } from '../../cluster/declaration/parse.ts';
 import { problemText } from '../../cluster/declaration/problem-text.ts';
-import { shellWord } from '../../cluster/node-needs/lack.ts';
+import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { parseDeclarationOffline, readDeclaration } from '../declaration-file.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { requireFile, type FileOptions } from '../given-file.ts';
@@ -59,7 +59,7 @@ function acceptedLines(
   const { name, kubernetes_version } = declaration;
   const nodes = [
     count(controlPlanes(declaration).length, 'control plane'),
-    count(workers(declaration).length, 'worker'),
+    count(workerNodesOf(declaration).length, 'worker'),
   ].join(', ');
   const newClusterNote =
     kubernetes_version === defaultKubernetesVersion

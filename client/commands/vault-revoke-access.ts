@@ -73,9 +73,9 @@ function noPersonalLoginError(person: string, prefix: string): CkeError {
 }
 
 async function requireYes(cluster: string): Promise<void> {
-  const question = `${cluster}: every login with the worker's AppRole will be revoked.
+  const question = `${cluster}: every login with the Temporal worker's AppRole will be revoked.
   this machine      gets a new secret-id at once, so its worker keeps running
-  other workers     can't reach the cluster's keys until you run this on each of them: cke-client init ${cluster}
+  Temporal workers  on other machines can't reach the cluster's keys until you run this on each machine: cke-client init ${cluster}
   login files       are also revoked if an earlier release created them without --role
 Type yes to go on: `;
   const answer = await askPerson(question);
@@ -98,7 +98,7 @@ Certificates issued with a revoked login stay valid. If an attacker may have one
 function notOnTheManager(): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
-    message: 'nothing was changed: the worker would not find its new secret-id on this machine',
+    message: 'nothing was changed: the Temporal worker would not find its new secret-id on this machine',
     fix: 'run the command on the manager',
     remedy: 'never',
   });

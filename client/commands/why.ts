@@ -9,7 +9,7 @@ import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { count, duration, print, table } from '../output.ts';
 import { paintFor, plain, type Paint } from '../paint.ts';
 import { blockerText, section } from '../report.ts';
-import { askView } from '../look.ts';
+import { askView } from '../ask-worker.ts';
 import { askStatus } from '../requests.ts';
 import type { Session } from '../session.ts';
 

@@ -31,7 +31,7 @@ export async function prepareAddons(session: Session, { name: cluster, addons }:
   const { kept, toFetch } = splitAddons(addons, stored);
   const desired = await readAddons(toFetch);
   const remove = undeclaredAddonKeys(desired, stored, kept);
-  const changes = await diffDefinitions(session, { cluster, wishes: desired, stored });
+  const changes = await diffDefinitions(session, { cluster, desired, stored });
   const ownerOf = (key: ResourceKey) => {
     const object = desired.get(key) ?? stored.get(key)?.resource.object;
     return (object && addonOf(object)) ?? '';
@@ -44,7 +44,7 @@ export async function prepareAddons(session: Session, { name: cluster, addons }:
       return { name, added: countOwned(changes.created), changed: countOwned(changed), removed: countOwned(remove) };
     }),
     store: async (by) => {
-      await storeDefinitions(session, { cluster, wishes: desired, stored, changes, remove, by });
+      await storeDefinitions(session, { cluster, desired, stored, changes, remove, by });
     },
   };
 }

@@ -118,7 +118,7 @@ function refused({ name }: Addon, { message, ...details }: Refusal): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `the add-on ${name} is refused: ${message}`,
-    fix: 'correct it; nothing was changed',
+    fix: 'correct the add-on; nothing was changed',
     ...details,
     remedy: 'never',
   });

@@ -2,7 +2,7 @@ import { parseAllDocuments, type Document, type Tags } from 'yaml';
 import { yamlValueOf } from '../../cluster/declaration/yaml-value.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { isDnsLabel } from '../../cluster/declaration/kubernetes-names.ts';
-import { issueAnnotation } from '../../cluster/resources/user/definition.ts';
+import { issueCertAnnotation } from '../../cluster/resources/user/definition.ts';
 import { isMapping, type Mapping } from '../../cluster/declaration/mapping.ts';
 
 /** An object from a file, with its location, such as `web.yaml, document 3`. */
@@ -101,9 +101,9 @@ function problemsOf({ apiVersion, kind, metadata }: Mapping): string[] {
 }
 
 function issueAnnotationProblems({ annotations }: Mapping): string[] {
-  const service = isMapping(annotations) ? annotations[issueAnnotation] : undefined;
+  const service = isMapping(annotations) ? annotations[issueCertAnnotation] : undefined;
   if (typeof service !== 'string' || isDnsLabel(service)) return [];
-  return [`metadata.annotations.${issueAnnotation}: want the name of a Service, got ${valuePreview(service)}`];
+  return [`metadata.annotations.${issueCertAnnotation}: want the name of a Service, got ${valuePreview(service)}`];
 }
 
 const nameHint = ({ generateName }: Mapping): string =>

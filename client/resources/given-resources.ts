@@ -2,7 +2,7 @@ import { canonicalJson } from '../../cluster/canonical.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { addonOf } from '../../cluster/resources/user/addon.ts';
 import { isSecret } from '../../cluster/resources/user/definition.ts';
-import { nameOf, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
+import { parseResourceKey, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { StoredResource } from '../../activities/store/resources.ts';
 import { differences } from '../../cluster/declaration/differences.ts';
 import type { Session } from '../session.ts';
@@ -42,14 +42,14 @@ export async function diffDefinitions(
   session: Session,
   {
     cluster,
-    wishes,
+    desired,
     stored,
-  }: { cluster: string; wishes: ReadonlyMap<ResourceKey, KubernetesObject>; stored: Definitions },
+  }: { cluster: string; desired: ReadonlyMap<ResourceKey, KubernetesObject>; stored: Definitions },
 ): Promise<ResourceChanges> {
   const changes: ResourceChanges = { created: [], changed: [], unchanged: [], others: [] };
-  for (const [key, desired] of wishes) {
+  for (const [key, definition] of desired) {
     const current = stored.get(key)?.resource;
-    const { object, content } = splitSecret(desired);
+    const { object, content } = splitSecret(definition);
     const lines =
       current === undefined
         ? []
@@ -62,7 +62,7 @@ export async function diffDefinitions(
     else changes.unchanged.push(key);
   }
   const userDefined = [...stored].filter(([, { resource }]) => addonOf(resource.object) === undefined);
-  changes.others.push(...userDefined.flatMap(([key]) => (wishes.has(key) ? [] : [key])));
+  changes.others.push(...userDefined.flatMap(([key]) => (desired.has(key) ? [] : [key])));
   return changes;
 }
 
@@ -89,7 +89,7 @@ async function secretDataDiffLines(
 
 /** Returns the namespace and name under which Vault stores the data of a Secret. */
 export function secretNamespaceAndName(key: ResourceKey): { namespace: string; name: string } {
-  const { namespace = 'default', name } = nameOf(key);
+  const { namespace = 'default', name } = parseResourceKey(key);
   return { namespace, name };
 }
 

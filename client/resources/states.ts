@@ -1,4 +1,4 @@
-import { nameOf, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
+import { parseResourceKey, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import type { AppliedResource } from '../../cluster/resources/user/applied.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { closestName } from '../../cluster/declaration/suggestion.ts';
@@ -39,14 +39,14 @@ export function statesOf(defined: Definitions, applied: ReadonlyMap<ResourceKey,
 export function findNamedResource(known: readonly ResourceKey[], kind: string, namespacedName: string): ResourceKey {
   const [name = '', namespace] = namespacedName.split('/').toReversed();
   const found = known.filter((key) => {
-    const candidate = nameOf(key);
+    const candidate = parseResourceKey(key);
     const kinds = [candidate.kind, `${candidate.kind}.${candidate.group}`].map((text) => text.toLowerCase());
     const inNamespace = namespace === undefined || candidate.namespace === namespace;
     return kinds.includes(kind.toLowerCase()) && candidate.name === name && inNamespace;
   });
   const [only, ...others] = found;
   if (only !== undefined && others.length === 0) return only;
-  const candidates = known.map((key) => `${nameOf(key).kind} ${namespacedNameOf(key)}`);
+  const candidates = known.map((key) => `${parseResourceKey(key).kind} ${namespacedNameOf(key)}`);
   const suggestion = closestName(`${kind} ${namespacedName}`, candidates);
   throw new CkeError({
     code: 'InvalidRequest',
@@ -64,6 +64,6 @@ export function findNamedResource(known: readonly ResourceKey[], kind: string, n
 }
 
 function namespacedNameOf(key: ResourceKey): string {
-  const { namespace, name } = nameOf(key);
+  const { namespace, name } = parseResourceKey(key);
   return namespace === undefined ? name : `${namespace}/${name}`;
 }

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { withFile } from '../given-file.ts';
+import { withFileOption } from '../given-file.ts';
 import { withLostOption } from '../lost-machines.ts';
 import { withCluster, withExamples, withOutput, withWait, withYes } from '../options.ts';
 import { lazyAction } from './action.ts';
@@ -11,8 +11,8 @@ export function applyCommand(): Command {
     .option('--plan <plan>', 'apply a plan saved by plan --out instead of a file; refuse if the plan is out of date')
     .action(lazyAction(async () => (await import('../commands/apply.ts')).apply));
   withYes(command, 'do not ask before removing nodes or trusting the host keys of new control planes');
-  withWait(command, { habit: 'waits', help: 'return as soon as the declaration is accepted' });
-  return withExamples(withOutput(withCluster(withFile(withLostOption(command)))), [
+  withWait(command, { byDefault: 'waits', help: 'return as soon as the declaration is accepted' });
+  return withExamples(withOutput(withCluster(withFileOption(withLostOption(command)))), [
     'cke-client apply cluster.yaml',
     'cke-client apply cluster.yaml --no-wait',
     'cke-client apply --plan plan.json',

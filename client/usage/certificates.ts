@@ -1,6 +1,6 @@
 import { Argument, Command, Option } from 'commander';
 import { rotatables } from '../../cluster/certificates/trust.ts';
-import { withScope } from '../certificate-scope.ts';
+import { withScopeOptions } from '../certificate-scope.ts';
 import { withCluster, withExamples, withOutput, withWait, withYes } from '../options.ts';
 import { lazySessionAction } from './action.ts';
 
@@ -16,7 +16,7 @@ function listCertificatesCommand(): Command {
   const command = new Command('list')
     .description('list the certificates on the nodes, with their expiry and renewal times')
     .action(lazySessionAction(async () => (await import('../commands/certificates-list.ts')).listCertificates));
-  return withExamples(withOutput(withCluster(withScope(command))), [
+  return withExamples(withOutput(withCluster(withScopeOptions(command))), [
     'cke-client certificates list',
     'cke-client certificates list --kind kubelet --node worker-1',
     'cke-client certificates list --output json | jq -r \'.certificates[] | select(.state != "fresh").node\'',
@@ -30,18 +30,18 @@ function checkCertificatesCommand(): Command {
     .action(lazySessionAction(async () => (await import('../commands/certificates-check.ts')).checkCertificates));
   return withExamples(withOutput(withCluster(command)), [
     'cke-client certificates check',
-    'cke-client certificates check --node cp-1 && echo sound || cke-client reconcile --wait',
+    'cke-client certificates check --node cp-1 && echo ok || cke-client reconcile --wait',
   ]);
 }
 
 function rotateCertificatesCommand(): Command {
   const command = new Command('rotate')
     .description(
-      'reissue all certificates, or only one kind or one node’s; certificates that are installed together are reissued together',
+      'reissue all certificates, or only those of one kind or one node; certificates that are installed together are reissued together',
     )
     .action(lazySessionAction(async () => (await import('../commands/certificates-rotate.ts')).rotateCertificates));
-  withWait(command, { habit: 'waits', help: 'return as soon as the renewal is requested' });
-  return withExamples(withOutput(withCluster(withScope(command))), [
+  withWait(command, { byDefault: 'waits', help: 'return as soon as the renewal is requested' });
+  return withExamples(withOutput(withCluster(withScopeOptions(command))), [
     'cke-client certificates rotate',
     'cke-client certificates rotate --kind apiserver',
     'cke-client certificates rotate --node worker-1   # the node’s disk was exposed',
@@ -60,7 +60,10 @@ function rotateCaCommand(): Command {
     .option('--leave-pods', 'do not wait for pods that trust only the old CA')
     .action(lazySessionAction(async () => (await import('../commands/rotate-ca.ts')).rotateCa));
   withYes(command, 'do not ask for confirmation if the declaration requires approval for a CA rotation');
-  withWait(command, { habit: 'waits', help: 'return as soon as the rotation has begun or reports why it is waiting' });
+  withWait(command, {
+    byDefault: 'waits',
+    help: 'return as soon as the rotation has begun or reports why it is waiting',
+  });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client certificates rotate-ca etcd-peer',
     'cke-client certificates rotate-ca server --no-wait',

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
-import { withConfirm } from '../typed-name.ts';
+import { withConfirm } from '../confirm-cluster-name.ts';
 import { lazySessionAction } from './action.ts';
 
 export function destroyCommand(): Command {
@@ -8,7 +8,7 @@ export function destroyCommand(): Command {
     .description('stop and remove all components of the cluster on its nodes')
     .option('--purge', "delete etcd's data at once, instead of moving it to a trash directory on each control plane")
     .action(lazySessionAction(async () => (await import('../commands/destroy.ts')).destroy));
-  withWait(command, { habit: 'waits', help: 'return as soon as the removal has begun' });
+  withWait(command, { byDefault: 'waits', help: 'return as soon as the removal has begun' });
   return withExamples(withOutput(withCluster(withConfirm(command))), [
     'cke-client destroy --cluster staging',
     'cke-client destroy --cluster staging --confirm staging --no-wait',

@@ -2,7 +2,7 @@ import { Command, Option } from 'commander';
 import { snapshotArgument } from '../arguments.ts';
 import { withLostOption } from '../lost-machines.ts';
 import { durationHours, withCluster, withDryRun, withExamples, withOutput, withWait, withYes } from '../options.ts';
-import { withConfirm } from '../typed-name.ts';
+import { withConfirm } from '../confirm-cluster-name.ts';
 import { lazySessionAction } from './action.ts';
 
 /** `cke-client etcd …`: backups of a cluster's etcd, and access to it for people and applications. */
@@ -24,7 +24,7 @@ function etcdBackupCommand(): Command {
   const command = new Command('backup')
     .description('take a snapshot of etcd now, verify it, and store it in the declared location')
     .action(lazySessionAction(async () => (await import('../commands/etcd-backup.ts')).backUpEtcd));
-  withWait(command, { habit: 'waits', help: 'return as soon as the backup has begun' });
+  withWait(command, { byDefault: 'waits', help: 'return as soon as the backup has begun' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client etcd backup',
     'cke-client etcd backup --no-wait',
@@ -53,7 +53,7 @@ function etcdDrillCommand(): Command {
 
 function etcdRestoreCommand(): Command {
   const command = new Command('restore')
-    .description('restore etcd from a snapshot; only if its quorum is permanently lost')
+    .description('restore etcd from a snapshot; use only if etcd has permanently lost its quorum')
     .argument(
       '<snapshot>',
       'a location listed by cke-client etcd backups: machine:/path on a Temporal worker, or s3://bucket/key',
@@ -61,7 +61,7 @@ function etcdRestoreCommand(): Command {
     )
     .option('--accept-loss', 'accept that everything written after the snapshot is lost')
     .action(lazySessionAction(async () => (await import('../commands/etcd-restore.ts')).restoreEtcd));
-  withWait(command, { habit: 'waits', help: 'return as soon as the request is recorded' });
+  withWait(command, { byDefault: 'waits', help: 'return as soon as the request is recorded' });
   return withExamples(withOutput(withCluster(withConfirm(withDryRun(withLostOption(command))))), [
     'cke-client etcd backups',
     'cke-client etcd restore s3://backups/prod/2026-01-01T00-00-00-000Z-revision-4711.db --dry-run',
@@ -72,11 +72,11 @@ function etcdRestoreCommand(): Command {
 
 function etcdRecoverCommand(): Command {
   const command = new Command('recover')
-    .description('start etcd again from the data of one member; only if its quorum is permanently lost')
+    .description('start etcd again from the data of one member; use only if etcd has permanently lost its quorum')
     .requiredOption('--from <node>', 'the control plane whose data are intact')
     .action(lazySessionAction(async () => (await import('../commands/etcd-recover.ts')).recoverEtcd));
-  withYes(command, 'do not ask before the API servers stop');
-  withWait(command, { habit: 'waits', help: 'return as soon as the request is recorded' });
+  withYes(command, 'stop the API servers without asking for confirmation');
+  withWait(command, { byDefault: 'waits', help: 'return as soon as the request is recorded' });
   return withExamples(withOutput(withCluster(withDryRun(withLostOption(command)))), [
     'cke-client etcd recover --from cp-1 --dry-run',
     'cke-client etcd recover --from cp-1',

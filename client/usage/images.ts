@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { withFile } from '../given-file.ts';
+import { withFileOption } from '../given-file.ts';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
 import { lazyAction } from './action.ts';
 
@@ -10,8 +10,8 @@ export function imagesCommand(): Command {
     .argument('[file]', 'cluster.yaml, or - for standard input (default: the accepted declaration)')
     .action(lazyAction(async () => (await import('../commands/images.ts')).pullOrPrintImages))
     .option('--digests', 'do not pull; print each image with its digest, ready to pin in cluster.yaml');
-  withWait(pull, { habit: 'waits', help: 'return as soon as the pull has begun' });
-  withExamples(withOutput(withCluster(withFile(pull))), [
+  withWait(pull, { byDefault: 'waits', help: 'return as soon as the pull has begun' });
+  withExamples(withOutput(withCluster(withFileOption(pull))), [
     'cke-client images pull cluster-1.34.yaml && cke-client apply cluster-1.34.yaml',
     'cke-client images pull --cluster prod --no-wait',
     'cke-client images pull cluster.yaml --digests',

@@ -6,9 +6,9 @@ import { lazyAction } from './action.ts';
 
 export function initCommand(): Command {
   const command = new Command('init')
-    .summary("prepare Vault, the worker's credentials and Temporal for a cluster")
+    .summary("prepare Vault, Temporal and the Temporal worker's credentials for a cluster")
     .description(
-      `prepare Vault, the worker's credentials and Temporal for a cluster; safe to run again\n\n${vaultTokenNote}`,
+      `prepare Vault, Temporal and the Temporal worker's credentials for a cluster; safe to run again\n\n${vaultTokenNote}`,
     )
     .argument('<name>', 'name of the cluster, as in its declaration')
     .option('--ssh-key <file>', "private key for the nodes' SSH login (default: the stored key, or a new one)")
@@ -35,7 +35,7 @@ export function initCommand(): Command {
     )
     .option(
       '--import-cke <file>',
-      'take over a CKE cluster whose CAs are in this Vault; not supported yet: the command fails and changes nothing',
+      'take over a cluster from Cybozu’s CKE, with its CAs in this Vault; not supported yet: the command fails and changes nothing',
     )
     .action(lazyAction(async () => (await import('../commands/init.ts')).init));
   return withExamples(withOutput(withConfig(withVaultToken(command))), [

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { fingerprintArgument } from '../arguments.ts';
-import { withFile } from '../given-file.ts';
+import { withFileOption } from '../given-file.ts';
 import { withCluster, withConfig, withExamples, withOutput } from '../options.ts';
 import { lazySessionAction } from './action.ts';
 
@@ -35,7 +35,7 @@ function planInventoryCommand(): Command {
     .description('show which nodes the inventory would add, remove or change; changes nothing')
     .argument('[template]', 'a template that is not stored yet (default: the stored template)')
     .action(lazySessionAction(async () => (await import('../commands/inventory-plan.ts')).planInventory));
-  return withExamples(withOutput(withCluster(withFile(command))), [
+  return withExamples(withOutput(withCluster(withFileOption(command))), [
     'cke-client inventory plan -f template.yaml   # a preview, before you run inventory set',
     'cke-client inventory plan',
     'cke-client inventory plan --output json | jq .reasons',

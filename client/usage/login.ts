@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { withFile } from '../given-file.ts';
+import { withFileOption } from '../given-file.ts';
 import { withExamples } from '../options.ts';
 import { lazyAction } from './action.ts';
 
@@ -14,7 +14,7 @@ The login is saved in ~/.config/cke-client. --config and CKE_CONFIG take precede
     .usage('[options] <file>')
     .argument('[file]', 'the output of login-file on the manager, or - for standard input')
     .action(lazyAction(async () => (await import('../commands/login.ts')).login));
-  return withExamples(withFile(command), [
+  return withExamples(withFileOption(command), [
     'cke-client login login.cke',
     'echo "$token" | ssh manager "cd cke && docker compose run --rm -T login-file alice --ssh manager --vault-token-stdin" | cke-client login -',
   ]);

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { shellWord } from '../../cluster/node-needs/lack.ts';
-import { withFile } from '../given-file.ts';
+import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
+import { withFileOption } from '../given-file.ts';
 import { withExamples, withYes } from '../options.ts';
 import { lazyAction } from './action.ts';
 
@@ -20,7 +20,7 @@ The command also shows the SSH host keys of the servers, and writes the keys int
     .option('--no-host-keys', 'do not ask the servers for their SSH host keys')
     .action(lazyAction(async () => (await import('../commands/new.ts')).writeDeclaration));
   withYes(command, 'trust the SSH host keys that the servers present now, without asking');
-  return withExamples(withFile(command), [
+  return withExamples(withFileOption(command), [
     'cke-client new',
     'cke-client new prod.yaml --name prod --control-planes 10.0.0.11 10.0.0.12 10.0.0.13 --workers 10.0.0.21 --ssh-user cke',
   ]);

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { withFile } from '../given-file.ts';
+import { withFileOption } from '../given-file.ts';
 import { withCluster, withConfig, withExamples, withOutput, withYes } from '../options.ts';
 import { lazyAction, lazySessionAction } from './action.ts';
 
@@ -33,7 +33,7 @@ Finally, it shows the SSH host keys that are missing from cluster.yaml, and adds
     .option('--upgrade-runtime', 'also upgrade containerd 1.x; nodes in service are drained first, one at a time')
     .action(lazyAction(async () => (await import('../commands/nodes-prepare.ts')).prepareServers));
   withYes(command, 'apply the fixes without asking');
-  return withExamples(withOutput(withConfig(withFile(command))), [
+  return withExamples(withOutput(withConfig(withFileOption(command))), [
     'cke-client nodes prepare cluster.yaml',
     'cke-client nodes prepare cluster.yaml worker-4 --yes',
     'cke-client nodes prepare cluster.yaml worker-4 --upgrade-runtime',

@@ -8,7 +8,7 @@ export function pauseCommand(): Command {
     .requiredOption('-r, --reason <text>', 'shown to others during the pause')
     .option('--node <name>', 'pause only this node, for example while you work on it')
     .action(lazySessionAction(async () => (await import('../commands/pause.ts')).pauseClusterOrNode));
-  withWait(command, { habit: 'waits', help: 'do not wait until the running steps are finished' });
+  withWait(command, { byDefault: 'waits', help: 'do not wait until the running steps are finished' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client pause --reason "storage maintenance until 14:00"',
     'cke-client pause --node worker-3 --reason "a new disk"',

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { withFile } from '../given-file.ts';
+import { withFileOption } from '../given-file.ts';
 import { withLostOption } from '../lost-machines.ts';
 import { withCluster, withExamples, withOutput } from '../options.ts';
 import { lazyAction } from './action.ts';
@@ -13,7 +13,7 @@ export function planCommand(): Command {
       'save the plan to a file; apply --plan then runs exactly this plan, or refuses if it is out of date',
     )
     .action(lazyAction(async () => (await import('../commands/plan.ts')).previewPlan));
-  return withExamples(withOutput(withCluster(withFile(withLostOption(command)))), [
+  return withExamples(withOutput(withCluster(withFileOption(withLostOption(command)))), [
     'cke-client plan cluster.yaml',
     'cke-client plan cluster.yaml --out plan.json',
     'cke-client plan --output json | jq .steps',

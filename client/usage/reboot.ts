@@ -19,7 +19,7 @@ export function rebootCommand(): Command {
     resumeQueueCommand('reboot'),
   ];
   for (const subcommand of subcommands) command.addCommand(subcommand);
-  withWait(command, { habit: 'returns', help: 'wait until all the nodes are back' });
+  withWait(command, { byDefault: 'returns', help: 'wait until all the nodes are back' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client reboot worker-1 worker-2 --wait',
     'cke-client reboot --all --role worker',

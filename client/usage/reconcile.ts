@@ -6,7 +6,7 @@ export function reconcileCommand(): Command {
   const command = new Command('reconcile')
     .description('compare the cluster with its declaration now, and fix the differences')
     .action(lazySessionAction(async () => (await import('../commands/reconcile.ts')).reconcile));
-  withWait(command, { habit: 'returns', help: 'show progress and wait until the operation ends' });
+  withWait(command, { byDefault: 'returns', help: 'show progress and wait until the operation ends' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client reconcile --wait',
     'cke-client reconcile --cluster prod --wait --output json',

@@ -28,7 +28,7 @@ function addCommand(): Command {
     .requiredOption('--operation <name>', 'name of a repair operation declared in repair.repair_procedures')
     .option('--machine-type <type>', 'type of the machines; needed when several procedures have this operation')
     .action(lazySessionAction(async () => (await import('../commands/repair.ts')).askForRepairs));
-  withWait(command, { habit: 'returns', help: 'wait until all repairs are over' });
+  withWait(command, { byDefault: 'returns', help: 'wait until all repairs are over' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client repair add worker-1 --operation unreachable',
     'cke-client repair add 10.0.0.99 --operation unreachable --machine-type type1 --wait',

@@ -13,6 +13,6 @@ export function replaceCommand(): Command {
     .addOption(new Option('--user <name>', 'former name of --ssh-user').hideHelp())
     .action(lazySessionAction(async () => (await import('../commands/replace.ts')).replace));
   withYes(command, 'do not ask about the host key of a new control plane');
-  withWait(command, { habit: 'waits', help: 'return as soon as the declaration has the new node' });
+  withWait(command, { byDefault: 'waits', help: 'return as soon as the declaration has the new node' });
   return withExamples(withOutput(withCluster(command)), ['cke-client replace cp-2 --with 10.0.0.17 --hostname cp-7']);
 }

@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { withSources } from '../given-file.ts';
+import { withSourcesOption } from '../given-file.ts';
 import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
 import { lazySessionAction } from './action.ts';
 
@@ -26,8 +26,8 @@ function setResourcesCommand(): Command {
     .argument('[source...]', 'files, directories, or - for standard input: YAML or JSON')
     .option('--prune', 'delete defined objects that are not in the sources')
     .action(lazySessionAction(async () => (await import('../commands/resource-set.ts')).setResources));
-  withWait(command, { habit: 'returns', help: 'show progress and wait until the objects are applied' });
-  return withExamples(withOutput(withCluster(withSources(command))), [
+  withWait(command, { byDefault: 'returns', help: 'show progress and wait until the objects are applied' });
+  return withExamples(withOutput(withCluster(withSourcesOption(command))), [
     'cke-client resource set manifests/ --wait',
     'helm template web ./chart --namespace web | cke-client resource set -',
     'cke-client resource set manifests/ --prune',
@@ -41,7 +41,9 @@ function diffResourcesCommand(): Command {
     .argument('[source...]', 'files, directories, or - for standard input: YAML or JSON')
     .option('--prune', 'also list defined objects that are not in the sources')
     .action(lazySessionAction(async () => (await import('../commands/resource-diff.ts')).diffResources));
-  return withExamples(withOutput(withCluster(withSources(command))), ['cke-client resource diff manifests/ --prune']);
+  return withExamples(withOutput(withCluster(withSourcesOption(command))), [
+    'cke-client resource diff manifests/ --prune',
+  ]);
 }
 
 function listResourcesCommand(): Command {

@@ -16,7 +16,7 @@ function rotateKeyCommand(): Command {
       're-encrypt Secrets with a new key, or switch to the declared provider; Secrets stay readable throughout',
     )
     .action(lazySessionAction(async () => (await import('../commands/secrets.ts')).rotateKey));
-  withWait(command, { habit: 'waits', help: 'return as soon as the rotation has begun' });
+  withWait(command, { byDefault: 'waits', help: 'return as soon as the rotation has begun' });
   return withExamples(withOutput(withCluster(command)), [
     'cke-client secrets rotate-key',
     'cke-client secrets rotate-key --no-wait && cke-client secrets status',

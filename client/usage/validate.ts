@@ -1,5 +1,5 @@
 import { Command } from 'commander';
-import { withFile } from '../given-file.ts';
+import { withFileOption } from '../given-file.ts';
 import { withExamples, withOutput } from '../options.ts';
 import { lazyAction } from './action.ts';
 
@@ -9,7 +9,7 @@ export function validateCommand(): Command {
     .usage('[options] <file>')
     .argument('[file]', 'cluster.yaml, or - for standard input')
     .action(lazyAction(async () => (await import('../commands/validate.ts')).validate));
-  return withExamples(withOutput(withFile(command)), [
+  return withExamples(withOutput(withFileOption(command)), [
     'cke-client validate cluster.yaml',
     'cke-client validate cluster.yaml --output json',
     'cke-client validate cluster.yaml --output yaml   # every default filled in; the output is valid input',

@@ -22,9 +22,9 @@ function rotateSecretIdCommand(): Command {
 
 function revokeAccessCommand(): Command {
   const command = new Command('revoke-access')
-    .summary("revoke all logins of the worker's AppRole")
+    .summary("revoke all logins of the Temporal worker's AppRole")
     .description(
-      `revoke every secret-id and every token of the worker's AppRole, and give this machine a new secret-id
+      `revoke every secret-id and every token of the Temporal worker's AppRole, and give this machine a new secret-id
 
 Use this command if a secret-id may have been stolen. The thief may have created more secret-ids, which rotate-secret-id does not revoke.
 

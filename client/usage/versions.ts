@@ -4,7 +4,7 @@ import { lazyAction } from './action.ts';
 
 export function versionsCommand(): Command {
   const command = new Command('versions')
-    .description('list the Kubernetes versions with their end of support and their requirements; works offline')
+    .description('list the Kubernetes versions with their end-of-support dates and node requirements; works offline')
     .action(lazyAction(async () => (await import('../commands/versions.ts')).showVersions));
   return withExamples(withOutput(command), [
     'cke-client versions',

@@ -10,7 +10,7 @@ export interface CertificateLocation {
    * Where the certificate is kept. Each entry is a path on the node without the extension (`.crt`, `.key`), the path of a kubeconfig, or a
    * description in words.
    */
-  places: string[];
+  locations: string[];
   /** `declared`: `certificates.lifetime_hours` sets the lifetime. `as asked`: the person who requests the certificate chooses it. */
   lifetime: 'declared' | '2 hours' | 'as asked';
 }
@@ -23,7 +23,7 @@ export const certificateLocations: Record<CertificateKind, CertificateLocation> 
   'etcd-peer': locationOnNode('etcd', '/etc/etcd/pki/peer'),
   'apiserver-etcd-client': locationOnNode('kube-apiserver', `${pki}/apiserver-etcd-client`),
   'etcd-rivers': locationOnNode('etcd-rivers', '/etc/rivers/etcd-rivers/client'),
-  'etcd-root': { holder: 'worker', places: ['memory of the worker'], lifetime: '2 hours' },
+  'etcd-root': { holder: 'worker', locations: ['memory of the worker'], lifetime: '2 hours' },
   apiserver: locationOnNode('kube-apiserver', `${pki}/apiserver`),
   'apiserver-kubelet-client': locationOnNode('kube-apiserver', `${pki}/apiserver-kubelet-client`),
   'controller-manager': locationOnNode(
@@ -39,14 +39,14 @@ export const certificateLocations: Record<CertificateKind, CertificateLocation> 
   kubelet: locationOnNode('kubelet', `${pki}/kubelet`, '/etc/kubernetes/kubelet/kubeconfig'),
   'kube-proxy': locationOnNode('kube-proxy', '/etc/kubernetes/proxy/kubeconfig'),
   'front-proxy': locationOnNode('kube-apiserver', `${pki}/aggregation`),
-  webhook: { holder: 'webhooks', places: ['Secret of the webhook’s Service'], lifetime: 'declared' },
-  'etcd-user': { holder: 'applications', places: ['output of cke-client'], lifetime: 'as asked' },
-  admin: { holder: 'people', places: ['kubeconfig that cke-client prints'], lifetime: 'as asked' },
+  webhook: { holder: 'webhooks', locations: ['Secret of the webhook’s Service'], lifetime: 'declared' },
+  'etcd-user': { holder: 'applications', locations: ['output of cke-client'], lifetime: 'as asked' },
+  admin: { holder: 'people', locations: ['kubeconfig that cke-client prints'], lifetime: 'as asked' },
   'vault-kms': locationOnNode('vault-kms', '/etc/kubernetes/vault-kms/client'),
 };
 
-function locationOnNode(holder: Component, ...places: string[]): CertificateLocation {
-  return { holder, places, lifetime: 'declared' };
+function locationOnNode(holder: Component, ...locations: string[]): CertificateLocation {
+  return { holder, locations, lifetime: 'declared' };
 }
 
 /**

@@ -4,7 +4,7 @@ export function endpoint(address: string, port: number): string {
 }
 
 /** Returns the wildcard address (`0.0.0.0` or `::`) of the IP family of `address`. */
-export function anyAddress(address: string): string {
+export function wildcardAddress(address: string): string {
   return address.includes(':') ? '::' : '0.0.0.0';
 }
 

@@ -1,5 +1,5 @@
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
-import { etcdVolume, initialCluster, peerUrl, type EtcdMembershipSpec } from './etcd.ts';
+import { etcdDataRoot, initialCluster, peerUrl, type EtcdMembershipSpec } from './etcd.ts';
 import type { ContainerSpec } from './spec.ts';
 
 /** Name of the container that creates a data directory from a snapshot; it is removed once it has exited. */
@@ -16,7 +16,7 @@ interface RestoreInput {
  * restore has filled it (W-09).
  */
 export function restorePaths(declaration: Pick<Declaration, 'options'>, directory: string) {
-  const volume = etcdVolume(declaration);
+  const volume = etcdDataRoot(declaration);
   return { volume, snapshot: `${volume}/${directory}.db`, unfinished: `${volume}/${directory}.unfinished` };
 }
 

@@ -2,7 +2,7 @@ import { certificateRequest } from '../certificates/catalogue.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { fileRootMount } from './container.ts';
 import type { ComponentDefinition } from './definition.ts';
-import { anyAddress, endpoint, ports } from './endpoint.ts';
+import { wildcardAddress, endpoint, ports } from './endpoint.ts';
 import { authorityFile, certificatePair } from './files.ts';
 
 /**
@@ -23,7 +23,7 @@ export type EtcdMembershipSpec =
     };
 
 /** The host directory that contains all etcd data directories of a node. */
-export function etcdVolume({ options }: Pick<Declaration, 'options'>): string {
+export function etcdDataRoot({ options }: Pick<Declaration, 'options'>): string {
   return `/var/lib/${options.etcd.volume_name}`;
 }
 
@@ -32,7 +32,7 @@ export function etcdVolume({ options }: Pick<Declaration, 'options'>): string {
  * another member's data.
  */
 export function etcdDataDirectory(declaration: Pick<Declaration, 'options'>, directory: string): string {
-  return `${etcdVolume(declaration)}/${directory}`;
+  return `${etcdDataRoot(declaration)}/${directory}`;
 }
 
 /** The etcd member of a control plane. The member's name is the node's address, as in the runbooks of Cybozu's CKE. */
@@ -65,7 +65,7 @@ export const etcd: ComponentDefinition = {
 };
 
 function memberArgs({ address }: NodeDeclaration): string[] {
-  const any = anyAddress(address);
+  const any = wildcardAddress(address);
   return [
     `--name=${address}`,
     '--data-dir=/var/lib/etcd',

@@ -9,7 +9,7 @@ import { auditArgs, auditFiles, auditMounts } from './audit.ts';
 import { authenticationArgs, authenticationFiles } from './authentication.ts';
 import { fileRootMount } from './container.ts';
 import type { ComponentDefinition } from './definition.ts';
-import { anyAddress, ports } from './endpoint.ts';
+import { wildcardAddress, ports } from './endpoint.ts';
 import { authorityFile, certificatePair, tokenSignerFile, tokenVerifierFile } from './files.ts';
 import type { FileSpec } from './spec.ts';
 import { kmsSocketMount } from './vault-kms.ts';
@@ -59,7 +59,7 @@ export const kubeApiserver: ComponentDefinition = {
 function servingArgs({ service_subnet }: Declaration, { address }: NodeDeclaration): string[] {
   return [
     `--advertise-address=${address}`,
-    `--bind-address=${anyAddress(address)}`,
+    `--bind-address=${wildcardAddress(address)}`,
     '--allow-privileged=true',
     '--authorization-mode=Node,RBAC',
     `--client-ca-file=${pki}/ca.crt`,

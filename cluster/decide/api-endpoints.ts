@@ -15,7 +15,7 @@ export function isReadyEndpoint({ observation }: Facts, { node }: Pick<Placement
  * Whether clients may be sent to an API server on another node. While Kubernetes can't be observed, every running or restarting API server
  * is assumed to receive clients.
  */
-export function mayOthersBeReady({ observation }: Facts, { node }: Pick<Placement, 'node'>): boolean {
+export function mayOtherApiServersBeReady({ observation }: Facts, { node }: Pick<Placement, 'node'>): boolean {
   const { kubernetes, nodes, departing = {} } = observation;
   if (kubernetes.state === 'observed') return kubernetes.apiEndpoints.ready.some((address) => address !== node.address);
   const departingNodes = Object.entries(departing).map(([name, { seen }]) => [name, seen] as const);

@@ -5,23 +5,23 @@ import type { Step } from '../steps/step.ts';
 import { kubernetesNode } from '../view.ts';
 import { lacksApproval } from './approvals.ts';
 import { combineBlocks, type Block, type Blocks } from './blocks.ts';
-import { isControlPlaneHeld } from './leases.ts';
+import { isAnyControlPlanePausedOrOff } from './leases.ts';
 import { excludedFromKeyChange } from './encryption.ts';
-import { mayOthersBeReady, endpointSteps, isReadyEndpoint } from './api-endpoints.ts';
+import { mayOtherApiServersBeReady, endpointSteps, isReadyEndpoint } from './api-endpoints.ts';
 import {
   combine,
   imageOf,
-  missingControlPlanes,
+  unusableControlPlanes,
   nothing,
   placements,
   type Contribution,
   type Facts,
-  type PhaseRule,
+  type PlanningRule,
   type Placement,
 } from './facts.ts';
-import { hasWantedSpec, runTarget } from './placement.ts';
+import { hasWantedSpec, targetForRunStep } from './placement.ts';
 import { delayFailingApiServers } from './recovering-api-servers.ts';
-import { heldBy, holdBack, rollOut } from './rollout.ts';
+import { holdBackIf, holdBack, rollOut } from './rollout.ts';
 import {
   hasMinorOf,
   isOlderMinor,
@@ -37,7 +37,7 @@ import { apiServerDowngradeBlocker } from './api-server-downgrade.ts';
  * A-02).
  */
 export const apiServers =
-  (blocks: Blocks & { recovery: Block[] }): PhaseRule =>
+  (blocks: Blocks & { recovery: Block[] }): PlanningRule =>
   (facts) => {
     const all = apiServerPlacements(facts);
     const downgradeBlocker = apiServerDowngradeBlocker(facts);
@@ -46,7 +46,7 @@ export const apiServers =
     const blockNewSpec = combineBlocks(facts, blocks.newSpec);
     const blockReplacement = combineBlocks(facts, blocks.replacement);
     const blockRecovery = combineBlocks(facts, blocks.recovery);
-    const outdated = all.filter((one) => one.condition === 'healthy' && one.drift !== undefined && !one.aside);
+    const outdated = all.filter((one) => one.condition === 'healthy' && one.drift !== undefined && !one.failedStep);
     const replaceable = outdated.filter((one) => blockNewSpec(one) === undefined);
     const recoveryBlocked = all.filter((one) => one.condition === 'failing' && blockRecovery(one) !== undefined);
     const recovery = delayFailingApiServers(facts, { all, leftAlone: recoveryBlocked, blockNewSpec });
@@ -57,10 +57,10 @@ export const apiServers =
     );
     const unblocked = replaceable.filter((one) => blockReplacement(one) === undefined);
     const held = [
-      ...recoveryBlocked.flatMap((one) => heldBy(one, blockRecovery(one))),
+      ...recoveryBlocked.flatMap((one) => holdBackIf(one, blockRecovery(one))),
       ...recovery.held,
-      ...outdated.flatMap((one) => heldBy(one, blockNewSpec(one))),
-      ...replaceable.flatMap((one) => heldBy(one, blockReplacement(one))).map((one) => ({ ...one, gate: 'A-01' })),
+      ...outdated.flatMap((one) => holdBackIf(one, blockNewSpec(one))),
+      ...replaceable.flatMap((one) => holdBackIf(one, blockReplacement(one))).map((one) => ({ ...one, gate: 'A-01' })),
     ];
     return combine([rollout, { ...nothing, waits: recovery.waits, held }, replaceNext(facts, all, unblocked)]);
   };
@@ -74,7 +74,7 @@ function replaceNext(facts: Facts, all: Placement[], unblocked: Placement[]): Co
   if (next === undefined) return { ...nothing, steps: endpointSteps(facts, all, undefined) };
   const replacement = replacementStep(facts, next);
   // The API server stays in the endpoints while its replacement awaits approval, or a control plane is paused, rebooted or repaired.
-  const isDeferred = isControlPlaneHeld(facts) || lacksApproval(facts, replacement);
+  const isDeferred = isAnyControlPlanePausedOrOff(facts) || lacksApproval(facts, replacement);
   const steps = endpointSteps(facts, all, isDeferred || hasSingleControlPlane(facts) ? undefined : next);
   if (isDeferred || mayBeStopped(facts, next)) return { ...nothing, steps: [...steps, replacement] };
   return { ...nothing, steps, held: hasSingleControlPlane(facts) ? [holdBack(next, awaitingWithdrawalReason)] : [] };
@@ -100,10 +100,10 @@ export function apiServerPlacements(facts: Facts): Placement[] {
 export const untilAllApiServersServe: Block = (facts) => () => {
   const all = apiServerPlacements(facts);
   const excluded = excludedFromKeyChange(facts);
-  const unobserved = missingControlPlanes(facts).filter((name) => !excluded.includes(name));
+  const unobserved = unusableControlPlanes(facts).filter((name) => !excluded.includes(name));
   if (unobserved.length > 0)
     return `${unobserved.join(', ')} can't be observed; no API server is stopped until all can be observed`;
-  const unhealthy = all.find((one) => one.condition !== 'healthy' || one.aside !== undefined);
+  const unhealthy = all.find((one) => one.condition !== 'healthy' || one.failedStep !== undefined);
   if (unhealthy)
     return `the API server on ${unhealthy.node.name} is not healthy; no other API server is stopped until it recovers`;
   if (all.length + excluded.length < controlPlanes(facts.declaration).length)
@@ -142,7 +142,7 @@ export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => st
   const olderServer = apiServerPlacements(facts).find(
     (one) => !hasWantedSpec(one) && isOlderMinor(versionOfImage(imageOf(facts, one.container)), wanted),
   );
-  const possiblyOlder = missingControlPlanes(facts).find((name) => mayBeOlder(facts, name, wanted));
+  const possiblyOlder = unusableControlPlanes(facts).find((name) => mayBeOlder(facts, name, wanted));
   const blockingNode =
     possiblyOlder !== undefined && !areApiServersKnownUpgraded(facts, wanted) ? possiblyOlder : undefined;
   return ({ component }) => {
@@ -182,12 +182,12 @@ const hasSingleControlPlane = ({ declaration }: Facts): boolean => controlPlanes
  * control planes have been withdrawn.
  */
 function mayBeStopped(facts: Facts, next: Placement): boolean {
-  return hasSingleControlPlane(facts) ? !mayOthersBeReady(facts, next) : !isReadyEndpoint(facts, next);
+  return hasSingleControlPlane(facts) ? !mayOtherApiServersBeReady(facts, next) : !isReadyEndpoint(facts, next);
 }
 
 function replacementStep(facts: Facts, next: Placement): Step {
   const disruption = hasSingleControlPlane(facts) ? 'outage' : 'restart';
-  return { kind: 'run-component', component: 'kube-apiserver', targets: [runTarget(next)], disruption };
+  return { kind: 'run-component', component: 'kube-apiserver', targets: [targetForRunStep(next)], disruption };
 }
 
 /** Whether at least one API server is healthy, so that components that need the API may be started. */
@@ -201,7 +201,7 @@ export function someApiServerServes(facts: Facts): boolean {
  */
 export function untilApiServersAreDone(facts: Facts): (one: Placement) => string | undefined {
   const unfinished = apiServerPlacements(facts).find((one) => !hasWantedSpec(one) || one.condition !== 'healthy');
-  const unobserved = missingControlPlanes(facts);
+  const unobserved = unusableControlPlanes(facts);
   return ({ drift }) => {
     if (unfinished) return `waiting for the API server on ${unfinished.node.name}`;
     if (unobserved.length > 0 && drift?.startsWith('image: '))

@@ -8,7 +8,7 @@ import type { ApprovalReason } from '../declaration/maintenance.ts';
 import { parseDeclaration } from '../declaration/parse.ts';
 import type { ContainerObservation, Observation, ObservedNode } from '../observation.ts';
 import type { Step } from '../steps/step.ts';
-import { askForApproval } from './approvals.ts';
+import { applyApprovalPolicy } from './approvals.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
 
@@ -170,7 +170,7 @@ describe('an upgrade that a person has to approve', () => {
       targets: [{ node: 'n-2', because: 'it has left' }],
       disruption: 'drain',
     };
-    const result = askForApproval({ ...current, declaration: { ...deployed, nodes } }, [drain]);
+    const result = applyApprovalPolicy({ ...current, declaration: { ...deployed, nodes } }, [drain]);
     expect(result).toMatchObject({ steps: [], pending: [{ risk: 'control-plane-removal', nodes: ['n-2'] }] });
   });
 
@@ -181,7 +181,7 @@ describe('an upgrade that a person has to approve', () => {
     const target = { node: 'n-2', because: 'it has no member' };
     const seen = withoutEtcd.observation.nodes['n-2'];
     if (seen?.state === 'observed') delete seen.containers.etcd;
-    const result = askForApproval({ ...withoutEtcd, declaration: { ...deployed, images } }, [
+    const result = applyApprovalPolicy({ ...withoutEtcd, declaration: { ...deployed, images } }, [
       { kind: 'add-etcd-member', target, disruption: 'none' },
     ]);
     expect(result).toMatchObject({ steps: [], pending: [{ target: 'etcd', to: 'v3.6.17', nodes: ['n-2'] }] });
@@ -274,7 +274,7 @@ describe('approvals for removing or stopping nodes', () => {
   const remove: Step = { kind: 'remove-node', targets, disruption: 'none' };
 
   test('draining and removing a node need a single approval', () => {
-    const { steps, pending } = askForApproval(unansweredFacts, [drain, remove]);
+    const { steps, pending } = applyApprovalPolicy(unansweredFacts, [drain, remove]);
     expect(steps).toEqual([]);
     expect(pending).toMatchObject([{ kind: 'remove-node', target: 'w-9', to: 'gone', risk: 'worker-removal' }]);
   });
@@ -285,7 +285,7 @@ describe('approvals for removing or stopping nodes', () => {
       stateOf: (fingerprint) => ({ state: fingerprint.includes('w-8') ? 'approved' : 'open' }),
     };
     const both = { ...drain, targets: ['w-8', 'w-9'].map((node) => ({ node, because })) };
-    const { steps, pending } = askForApproval({ ...unansweredFacts, approvals }, [both]);
+    const { steps, pending } = applyApprovalPolicy({ ...unansweredFacts, approvals }, [both]);
     expect(steps).toMatchObject([{ kind: 'drain-node', targets: [{ node: 'w-8' }], risk: 'worker-removal' }]);
     expect(pending).toMatchObject([{ target: 'w-9' }]);
   });
@@ -298,16 +298,18 @@ describe('approvals for removing or stopping nodes', () => {
       manner: 'healthy-voter',
       disruption: 'restart',
     };
-    expect(askForApproval(unansweredFacts, [member]).pending).toMatchObject([
+    expect(applyApprovalPolicy(unansweredFacts, [member]).pending).toMatchObject([
       { target: 'n-3', risk: 'control-plane-removal' },
     ]);
-    expect(askForApproval(unansweredFacts, [{ ...member, manner: 'learner' }]).pending).toEqual([]);
+    expect(applyApprovalPolicy(unansweredFacts, [{ ...member, manner: 'learner' }]).pending).toEqual([]);
   });
 
   test('the approval request for an outage names the container that will be stopped', () => {
     const target = { node: 'n-1', because: 'args changed', containerId: 'a'.repeat(64) };
     const stop: Step = { kind: 'restart-etcd-member', target, disruption: 'outage' };
-    expect(askForApproval(unansweredFacts, [stop]).pending).toMatchObject([{ risk: 'outage', from: 'aaaaaaaaaaaa' }]);
-    expect(askForApproval(unansweredFacts, [{ ...stop, disruption: 'restart' }]).pending).toEqual([]);
+    expect(applyApprovalPolicy(unansweredFacts, [stop]).pending).toMatchObject([
+      { risk: 'outage', from: 'aaaaaaaaaaaa' },
+    ]);
+    expect(applyApprovalPolicy(unansweredFacts, [{ ...stop, disruption: 'restart' }]).pending).toEqual([]);
   });
 });

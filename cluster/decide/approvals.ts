@@ -5,7 +5,7 @@ import type { Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';
 import { mayStartUnchanged, startUnchanged } from './etcd-start.ts';
 import { placements, type Facts } from './facts.ts';
-import { startTarget } from './placement.ts';
+import { targetForStartStep } from './placement.ts';
 import { risksOf, type Risk } from './risk.ts';
 
 /** The result of the approval check: steps that may run now, approval requests that are still open, and blockers for rejected requests. */
@@ -24,7 +24,7 @@ type TargetApproval =
  * Removes from each step the targets that still need approval; all other targets stay in the plan (D-17 in docs/rules.md). Each remaining
  * step is annotated with its risk and with the approvals that allow it.
  */
-export function askForApproval(facts: Facts, steps: Step[]): ApprovalCheck {
+export function applyApprovalPolicy(facts: Facts, steps: Step[]): ApprovalCheck {
   const checks = steps.map((step) => checkStepApproval(facts, step));
   return {
     steps: checks.flatMap((check) => check.steps),
@@ -59,7 +59,7 @@ function answerFor(facts: Facts, step: Step, target: Target): TargetApproval {
   const { revision, fingerprintOf, stateOf } = facts.approvals ?? noApprovalAnswers;
   const risks = risksOf(step, target, facts);
   const policy = policyInForce(facts).required_for;
-  const required = risks.filter(({ risk, asked }) => asked === 'always' || policy.includes(risk));
+  const required = risks.filter(({ risk, needsApproval }) => needsApproval === 'always' || policy.includes(risk));
   const requests = required.map((one) =>
     approvalRequestFor(one, target, fingerprintOf({ ...one.subject, revision }), revision),
   );
@@ -174,12 +174,12 @@ function startWithOldSpec(facts: Facts, step: Step, answers: (TargetApproval & {
   const waiting = answers.flatMap(({ answer, target: { node } }) => (answer === 'yes' ? [] : [node]));
   const nodes = facts.declaration.nodes.filter(({ name }) => waiting.includes(name));
   const stopped = placements(facts, component, nodes).filter(
-    (one) => one.condition === 'stopped' && one.aside === undefined,
+    (one) => one.condition === 'stopped' && one.failedStep === undefined,
   );
   if (component === 'etcd') return stopped.filter(mayStartUnchanged).map(startUnchanged);
   return stopped.length === 0
     ? []
-    : [{ kind: 'start-component', component, targets: stopped.map(startTarget), disruption: 'none' }];
+    : [{ kind: 'start-component', component, targets: stopped.map(targetForStartStep), disruption: 'none' }];
 }
 
 /** Merges approval requests that differ only in their nodes, so that a person has to answer only once. */

@@ -24,6 +24,6 @@ export function combineBlocks(facts: Facts, blocks: Block[]): ReturnType<Block> 
 }
 
 /** Converts a component's checks to the limits that `rollOut` takes. */
-export function limitsOf(facts: Facts, { newSpec, replacement }: Blocks): Omit<RolloutLimits, 'atOnce'> {
+export function rolloutLimitsOf(facts: Facts, { newSpec, replacement }: Blocks): Omit<RolloutLimits, 'atOnce'> {
   return { blockNewSpec: combineBlocks(facts, newSpec), blockReplacement: combineBlocks(facts, replacement) };
 }

@@ -9,7 +9,7 @@ import { conditionOf, isRunning } from './placement.ts';
  * Marks the steps that start a stopped kubelet, so that these steps first set the node's `boot_taints`. The machine may have just booted,
  * and pods must not start before the taints are set.
  */
-export function afterBootTaints(facts: Facts, contribution: Contribution): Contribution {
+export function markBootTaintsFirst(facts: Facts, contribution: Contribution): Contribution {
   const withBootTaints = (target: ContainerTarget): ContainerTarget => {
     const node = nodeNamed(facts.declaration, target.node);
     const observedNode = facts.observation.nodes[target.node];

@@ -31,34 +31,34 @@ describe('whether the current state of etcd allows a change of control planes', 
   test.each<[question: string, change: Parameters<typeof controlPlaneRemovalProblems>[0], says: RegExp | undefined]>([
     [
       '5 → 3 is accepted when all members are in sync',
-      { accepted: withControlPlanes(5), wished: withControlPlanes(3), etcd: etcdView(five) },
+      { accepted: withControlPlanes(5), proposed: withControlPlanes(3), etcd: etcdView(five) },
       undefined,
     ],
     [
       '5 → 3 is refused while a remaining member is down',
-      { accepted: withControlPlanes(5), wished: withControlPlanes(3), etcd: etcdView(five, ['cp-1']) },
+      { accepted: withControlPlanes(5), proposed: withControlPlanes(3), etcd: etcdView(five, ['cp-1']) },
       /cp-4, cp-5 in sync would leave while cp-1 is unsynced.*2 of the 3 that stay.*margin 0/,
     ],
     [
       'replacing a healthy member is refused while another member is down',
-      { accepted: withControlPlanes(3), wished: withControlPlanes(3, ['cp-2']), etcd: etcdView(three, ['cp-1']) },
+      { accepted: withControlPlanes(3), proposed: withControlPlanes(3, ['cp-2']), etcd: etcdView(three, ['cp-1']) },
       /cp-2 in sync would leave while cp-1 is unsynced.*1 of the 2.*margin -1/,
     ],
     [
       'replacing the member that is down is accepted',
-      { accepted: withControlPlanes(3), wished: withControlPlanes(3, ['cp-2']), etcd: etcdView(three, ['cp-2']) },
+      { accepted: withControlPlanes(3), proposed: withControlPlanes(3, ['cp-2']), etcd: etcdView(three, ['cp-2']) },
       undefined,
     ],
     [
       '3 → 1 is accepted when all members are in sync',
-      { accepted: withControlPlanes(3), wished: withControlPlanes(1), etcd: etcdView(three) },
+      { accepted: withControlPlanes(3), proposed: withControlPlanes(1), etcd: etcdView(three) },
       undefined,
     ],
     [
       'replacing a second control plane is refused before the first replacement has begun',
       {
         accepted: withControlPlanes(3, ['cp-1']),
-        wished: withControlPlanes(3, ['cp-1', 'cp-2']),
+        proposed: withControlPlanes(3, ['cp-1', 'cp-2']),
         etcd: etcdView(three),
       },
       /1 of 3 members of etcd would stay \(cp-1, cp-2 would leave\); would leave 1 < quorum 2: wait until/,
@@ -67,21 +67,21 @@ describe('whether the current state of etcd allows a change of control planes', 
       'with rolling_replace, replacing a second control plane is accepted before the first replacement has begun',
       {
         accepted: withControlPlanes(3, ['cp-1']),
-        wished: withRollingReplace(withControlPlanes(3, ['cp-1', 'cp-2'])),
+        proposed: withRollingReplace(withControlPlanes(3, ['cp-1', 'cp-2'])),
         etcd: etcdView(three),
       },
       undefined,
     ],
     [
       '3 → 1 is refused while a leaving member is down',
-      { accepted: withControlPlanes(3), wished: withControlPlanes(1), etcd: etcdView(three, ['cp-3']) },
+      { accepted: withControlPlanes(3), proposed: withControlPlanes(1), etcd: etcdView(three, ['cp-3']) },
       /2 of 3 members in sync.*bring cp-3 back/,
     ],
     [
       '5 → 3 is refused while etcd can’t be observed',
       {
         accepted: withControlPlanes(5),
-        wished: withControlPlanes(3),
+        proposed: withControlPlanes(3),
         etcd: { state: 'unobservable', because: 'no member answers' },
       },
       /etcd can.t be observed/,
@@ -90,7 +90,7 @@ describe('whether the current state of etcd allows a change of control planes', 
       'removing a worker node is accepted while etcd can’t be observed',
       {
         accepted: withControlPlanes(3),
-        wished: {
+        proposed: {
           ...withControlPlanes(3),
           nodes: withControlPlanes(3).nodes.filter(({ control_plane }) => control_plane),
         },
@@ -100,7 +100,7 @@ describe('whether the current state of etcd allows a change of control planes', 
     ],
     [
       '3 → 5 is accepted while a member is down: the check happens later, when a member is added',
-      { accepted: withControlPlanes(3), wished: withControlPlanes(5), etcd: etcdView(three, ['cp-1']) },
+      { accepted: withControlPlanes(3), proposed: withControlPlanes(5), etcd: etcdView(three, ['cp-1']) },
       undefined,
     ],
   ])('%s', (_question, change, expected) => {
@@ -111,13 +111,13 @@ describe('whether the current state of etcd allows a change of control planes', 
 });
 
 describe('replacing all control planes at once after their machines are lost', () => {
-  const [accepted, wished] = [withControlPlanes(3), withControlPlanes(3, three)];
+  const [accepted, proposed] = [withControlPlanes(3), withControlPlanes(3, three)];
   const nodesOf = (reachableNames: string[]) =>
     three.map((name) => ({ name, reachable: reachableNames.includes(name) ? 'yes' : { because: 'silent' } }));
   const problemsFor = (lost: string[], etcd: EtcdView, reachableNames: string[] = []) =>
     lostMachinesProblems({
       accepted,
-      wished,
+      proposed,
       lost,
       view: { etcd, nodes: nodesOf(reachableNames) as ClusterView['nodes'] },
     });

@@ -9,7 +9,7 @@ interface ObservedChange {
   /** The current declaration. */
   accepted: Declaration;
   /** The new declaration that is being applied. */
-  wished: Declaration;
+  proposed: Declaration;
   etcd: EtcdView;
 }
 
@@ -19,8 +19,8 @@ type Members = Extract<EtcdView, { state: 'observed' }>['members'];
  * Checks a change that removes control planes against the observed state of etcd (D-05, D-08). Returns an empty list if the change
  * may be accepted.
  */
-export function controlPlaneRemovalProblems({ accepted, wished, etcd }: ObservedChange): Problem[] {
-  const desiredNames = controlPlaneNames(wished);
+export function controlPlaneRemovalProblems({ accepted, proposed, etcd }: ObservedChange): Problem[] {
+  const desiredNames = controlPlaneNames(proposed);
   const leaving = controlPlanes(accepted).filter(({ name }) => !desiredNames.includes(name));
   if (leaving.length === 0) return [];
   const names = leaving.map(({ name }) => name);
@@ -34,13 +34,13 @@ export function controlPlaneRemovalProblems({ accepted, wished, etcd }: Observed
   return [
     ...failureToleranceProblems(voters, names),
     ...singleMemberProblems(voters, desiredNames),
-    ...currentMajorityProblems({ accepted, wished }, voters),
+    ...currentMajorityProblems({ accepted, proposed }, voters),
   ];
 }
 
 interface LostMachines {
   accepted: Declaration;
-  wished: Declaration;
+  proposed: Declaration;
   view: Pick<ClusterView, 'etcd' | 'nodes'>;
   /** Names of control planes whose machines a person has declared lost (`--lost`). */
   lost: readonly string[];
@@ -51,12 +51,12 @@ interface LostMachines {
  * has no quorum, a person confirms that the machines are gone, and none of the machines responds. etcd is then restored onto the new
  * control planes.
  */
-export function lostMachinesProblems({ accepted, wished, view, lost }: LostMachines): Problem[] {
+export function lostMachinesProblems({ accepted, proposed, view, lost }: LostMachines): Problem[] {
   const names = lost.join(', ');
   if (view.etcd.state === 'observed')
     return refusal(`${names} given up as lost`, 'etcd without a quorum', 'etcd has its quorum: leave out --lost');
   const stillReachable = view.nodes.filter(({ name, reachable }) => lost.includes(name) && reachable === 'yes');
-  const desiredNames = controlPlaneNames(wished);
+  const desiredNames = controlPlaneNames(proposed);
   const leavingButNotLost = controlPlaneNames(accepted).filter(
     (name) => !desiredNames.includes(name) && !lost.includes(name),
   );
@@ -75,14 +75,14 @@ export function lostMachinesProblems({ accepted, wished, view, lost }: LostMachi
  * together could replace all members. `majorityProblems` makes the same check on the declarations alone; if it already refuses the
  * change, this function adds no second problem.
  */
-function currentMajorityProblems({ accepted, wished }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
-  if (wished.update_strategy.rolling_replace || majorityProblems(accepted, wished).length > 0) return [];
-  const desiredNames = controlPlaneNames(wished);
+function currentMajorityProblems({ accepted, proposed }: Omit<ObservedChange, 'etcd'>, voters: Members): Problem[] {
+  if (proposed.update_strategy.rolling_replace || majorityProblems(accepted, proposed).length > 0) return [];
+  const desiredNames = controlPlaneNames(proposed);
   return remainingQuorumProblems({
     present: voters.length,
     what: 'members of etcd',
     leaving: voters.flatMap(({ node }) => (desiredNames.includes(node) ? [] : node)).toSorted(),
-    otherwise: 'wait until the previous change has converged',
+    advice: 'wait until the previous change has converged',
   });
 }
 

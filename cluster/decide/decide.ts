@@ -1,6 +1,6 @@
 import type { Component } from '../components/component.ts';
 import type { Plan } from '../plan.ts';
-import { askForApproval, pendingPolicyChange } from './approvals.ts';
+import { applyApprovalPolicy, pendingPolicyChange } from './approvals.ts';
 import { withoutClashes } from './clashes.ts';
 import {
   apiServers,
@@ -17,12 +17,12 @@ import { withoutStepsOnPausedNodes } from './leases.ts';
 import { pendingExclusionApprovals, reportEncryptionMismatch } from './encryption.ts';
 import { decideEtcd } from './etcd.ts';
 import { etcdEndpoints } from './etcd-endpoints.ts';
-import { combine, type Contribution, type Facts, type PhaseRule } from './facts.ts';
+import { combine, type Contribution, type Facts, type PlanningRule } from './facts.ts';
 import { kmsPlugins, untilKmsPluginServes } from './kms-plugins.ts';
 import {
   waitForFirstApiServer,
-  kubelets,
-  kubeProxies,
+  rollOutKubelets,
+  rollOutKubeProxies,
   rollOutLeaderElected,
   untilOtherInstancesAreHealthy,
 } from './kubernetes-components.ts';
@@ -102,12 +102,12 @@ const afterEtcdIsAvailable: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   'kube-scheduler': rollOutLeaderElected('kube-scheduler', oneAtATime),
   // 14. Once an API server is healthy, run kubelet and kube-proxy. If the declaration requests it, drain a node before upgrading its
   //     kubelet.
-  kubelet: kubelets({
+  kubelet: rollOutKubelets({
     ...afterApiServers,
     drain: [untilApiServersAreDone],
     replacement: [untilApiServersAreDone, untilDrained],
   }),
-  'kube-proxy': kubeProxies(afterApiServers),
+  'kube-proxy': rollOutKubeProxies(afterApiServers),
   // 15. Apply built-in objects, the etcd endpoints and user-defined objects. Sign approved certificate requests.
   kubernetesObjects,
   etcdEndpoints,
@@ -124,7 +124,7 @@ const afterEtcdIsAvailable: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
 /** Plans the next steps. No other function plans steps. It is pure and synchronous, and returns a plan for every input. */
 export function decide(input: Facts): Plan {
   // Copy `setAside` (the failed steps): lookups are cached by array identity, and the caller may append to its array between decisions.
-  const facts: Facts = { ...input, setAside: [...input.setAside], looked: new Map() };
+  const facts: Facts = { ...input, setAside: [...input.setAside], placementCache: new Map() };
   const etcd = decideEtcd(facts);
   const departureWork = departures(facts);
   const work = combine([
@@ -141,7 +141,7 @@ export function decide(input: Facts): Plan {
   // 20. Drop steps that have failed in this operation, and steps on paused nodes.
   const unpaused = withoutStepsOnPausedNodes(facts, withoutSetAside(facts, all.steps));
   // 21. Drop steps that still need approval, and request that approval.
-  const approvalCheck = askForApproval(facts, unpaused.steps);
+  const approvalCheck = applyApprovalPolicy(facts, unpaused.steps);
   // 22. Drop starts of stopped containers whose old version no longer fits the API servers (S-02).
   const compatible = withoutSkewedStarts(facts, approvalCheck.steps);
   return planOf(facts, {
@@ -165,7 +165,7 @@ export function decide(input: Facts): Plan {
 type BeforeEtcd = 'rivers' | 'etcd-rivers' | 'vault-kms';
 
 /** Rules by name. The type requires a rule for each component in `Of`. */
-type Rules<Of extends Component> = Record<Of, PhaseRule> & Record<string, PhaseRule>;
+type Rules<Of extends Component> = Record<Of, PlanningRule> & Record<string, PlanningRule>;
 
-const evaluate = (rules: Record<string, PhaseRule>, facts: Facts): Contribution[] =>
+const evaluate = (rules: Record<string, PlanningRule>, facts: Facts): Contribution[] =>
   Object.values(rules).map((rule) => rule(facts));

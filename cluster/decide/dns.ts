@@ -3,7 +3,7 @@ import type { Images } from '../declaration/images.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import type { DnsHealth, UnreadyPod } from '../resources/built-in/dns-health.ts';
 import { kubernetesNode } from '../view.ts';
-import { nothing, type PhaseRule } from './facts.ts';
+import { nothing, type PlanningRule } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 /** Seconds that DNS may be without a ready pod before a blocker is reported. This allows time for pulling the images. */
@@ -38,7 +38,7 @@ const dnsWorkloads: Record<keyof DnsHealth, DnsWorkload> = {
  * node, since pods query only the cache of their own node. Nodes that are not Ready don't count, because the rules `readiness` and
  * `reachability` already report them.
  */
-export const reportDnsHealth: PhaseRule = ({ declaration, observation }) => {
+export const reportDnsHealth: PlanningRule = ({ declaration, observation }) => {
   const { kubernetes, at } = observation;
   if (kubernetes.state !== 'observed' || kubernetes.dns === undefined) return nothing;
   const { dns, outdatedObjects } = kubernetes;

@@ -3,13 +3,13 @@ import { providerOf } from '../encryption/cipher.ts';
 import { excludedNodes, exclusionApprovalRequests } from '../encryption/exclusion.ts';
 import { writingCipher } from '../encryption/key-change.ts';
 import type { Blocker } from '../plan.ts';
-import { nothing, type Facts, type PhaseRule } from './facts.ts';
+import { nothing, type Facts, type PlanningRule } from './facts.ts';
 
 /**
  * Reports when Secrets are not encrypted with the declared provider. API servers follow the stored encryption record, not the declaration,
  * and are updated one by one when the record changes. The record changes only when a person starts a key change (`secrets rotate-key`).
  */
-export const reportEncryptionMismatch: PhaseRule = ({ declaration, observation: { records } }) => {
+export const reportEncryptionMismatch: PlanningRule = ({ declaration, observation: { records } }) => {
   const declared = declaration.secrets_encryption?.provider;
   const { encryption, etcd } = records;
   if (declared === undefined || encryption?.change !== undefined || etcd.state !== 'done') return nothing;

@@ -3,7 +3,7 @@ import type { EtcdRecord } from '../observation.ts';
 import type { Blocker } from '../plan.ts';
 import {
   isPrepared,
-  missingControlPlanes,
+  unusableControlPlanes,
   nothing,
   usableNode,
   type Contribution,
@@ -20,7 +20,7 @@ export function bootstrapEtcd(facts: Facts): Contribution {
   const { etcd } = facts.observation.records;
   const refusal = changedMembersBlocker(facts, etcd) ?? unrecordedEtcdBlocker(facts, etcd);
   if (refusal) return { ...nothing, blockers: [refusal] };
-  const unusable = missingControlPlanes(facts);
+  const unusable = unusableControlPlanes(facts);
   if (unusable.length > 0) return { ...nothing, blockers: [missingControlPlanesBlocker(unusable, etcd)] };
   const waiting = nodes.filter(({ name }) => !isUsableAndPrepared(facts, name)).map(({ name }) => name);
   if (waiting.length > 0) return { ...nothing, held: waiting.map(heldUntilPrepared) };

@@ -1,6 +1,6 @@
 import type { EtcdMember } from '../observation.ts';
 import { addressOf } from './etcd-nodes.ts';
-import { nothing, type Facts, type PhaseRule } from './facts.ts';
+import { nothing, type Facts, type PlanningRule } from './facts.ts';
 import { endpointsIn, sameEndpoints } from '../resources/endpoint-slice.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 
@@ -9,7 +9,7 @@ import { isUndeclaredMember } from './undeclared-member.ts';
  * are listed as not ready. Members that will be removed are listed as terminating. While no member is ready, the endpoints are left
  * unchanged.
  */
-export const etcdEndpoints: PhaseRule = (facts) => {
+export const etcdEndpoints: PlanningRule = (facts) => {
   const { etcd, kubernetes } = facts.observation;
   if (etcd.state !== 'observed' || kubernetes.state !== 'observed' || kubernetes.etcdEndpoints === undefined)
     return nothing;

@@ -7,7 +7,7 @@ import type { EtcdMember, EtcdObservation } from '../observation.ts';
 import type { Disruption } from '../steps/base.ts';
 import type { Step } from '../steps/step.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
-import { isRunning, runTarget } from './placement.ts';
+import { isRunning, targetForRunStep } from './placement.ts';
 import { whyUnproven } from './rollout.ts';
 import { componentVersionsIn, whySkewTooLarge } from './version-skew.ts';
 
@@ -38,7 +38,7 @@ export function maintainEtcd(facts: Facts, members: Placement[]): Contribution {
   if (etcd.authentication === 'disabled')
     return { ...nothing, steps: [{ kind: 'enable-etcd-authentication', because: 'it is off', disruption: 'none' }] };
   const outdated = members.filter(
-    ({ drift, aside, condition }) => isRunning(condition) && drift !== undefined && !aside,
+    ({ drift, failedStep, condition }) => isRunning(condition) && drift !== undefined && !failedStep,
   );
   const [next] = outdated.toSorted((a, b) => restartOrder(etcd, a) - restartOrder(etcd, b));
   if (next === undefined) return nothing;
@@ -65,7 +65,7 @@ function whyVersionTooNew({ declaration, observation, readImage }: Facts): strin
 
 function restartStep(etcd: ObservedEtcd, next: Placement): Step {
   const disruption: Disruption = etcd.members.length <= 2 ? 'outage' : 'restart';
-  return { kind: 'restart-etcd-member', target: runTarget(next), disruption };
+  return { kind: 'restart-etcd-member', target: targetForRunStep(next), disruption };
 }
 
 const memberOf = (etcd: ObservedEtcd, { node }: Placement): EtcdMember | undefined =>
@@ -92,8 +92,8 @@ function whyNotRestartMember(etcd: ObservedEtcd, members: Placement[], next: Pla
   const unproven = whyUnproven(members.filter((one) => one !== next));
   if (unproven !== undefined) return unproven;
   if (member?.sync === 'unsynced' || member?.role === 'learner') return undefined;
-  const failed = members.find(({ aside }) => aside !== undefined);
-  if (failed?.aside) return failed.aside.because;
+  const failed = members.find(({ failedStep }) => failedStep !== undefined);
+  if (failed?.failedStep) return failed.failedStep.because;
   const others = etcd.members.filter((one) => one !== member);
   const unsynced = others.find(({ sync }) => sync !== 'synced');
   return (

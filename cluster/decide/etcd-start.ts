@@ -1,4 +1,4 @@
-import { etcdVolume, isSettledSpec } from '../components/etcd.ts';
+import { etcdDataRoot, isSettledSpec } from '../components/etcd.ts';
 import { mayStartVoter } from '../etcd/directory.ts';
 import { quorum } from '../etcd/quorum.ts';
 import type { Blocker } from '../plan.ts';
@@ -8,11 +8,11 @@ import { nothing, usableNode, type Contribution, type Facts, type Placement } fr
 import {
   conditionOf,
   hasWantedSpec,
-  isCrashLoop,
+  isCrashingOrStuck,
   isRunning,
   mayRecover,
-  runTarget,
-  startTarget,
+  targetForRunStep,
+  targetForStartStep,
   type NodeContainer,
 } from './placement.ts';
 import { crashLoopBlocker, whyUnproven } from './rollout.ts';
@@ -30,7 +30,7 @@ export function startStoppedMembers(facts: Facts, members: Placement[]): Contrib
   // While the wanted spec is failing on another node, let Docker restart the member with its old spec.
   const isLeftToDocker = (one: Placement) => unproven !== undefined && mayRecover(one);
   const toStart = intact.filter(
-    (one) => mayStartWithWantedSpec(one) && one.aside === undefined && !isLeftToDocker(one),
+    (one) => mayStartWithWantedSpec(one) && one.failedStep === undefined && !isLeftToDocker(one),
   );
   return {
     ...nothing,
@@ -39,7 +39,7 @@ export function startStoppedMembers(facts: Facts, members: Placement[]): Contrib
     ),
     blockers: [
       ...directoryBlockers,
-      ...intact.filter((one) => !mayStartWithWantedSpec(one) && isCrashLoop(one)).map(crashLoopBlocker),
+      ...intact.filter((one) => !mayStartWithWantedSpec(one) && isCrashingOrStuck(one)).map(crashLoopBlocker),
     ],
   };
 }
@@ -55,7 +55,7 @@ export const mayStartUnchanged = (one: NodeContainer): boolean =>
 export const startUnchanged = (one: NodeContainer): RestartEtcdMember => start(one, 'start');
 
 function start(one: NodeContainer, manner: 'start' | 'settle'): RestartEtcdMember {
-  return { kind: 'restart-etcd-member', manner, target: startTarget(one), disruption: 'none' };
+  return { kind: 'restart-etcd-member', manner, target: targetForStartStep(one), disruption: 'none' };
 }
 
 function hasMembership({ observation }: Facts, { node }: Placement): boolean {
@@ -77,8 +77,8 @@ function mayStartWithWantedSpec(one: Placement): boolean {
  * the step names no container id to replace. The activity checks the data directory again.
  */
 function startWithWantedSpec(one: Placement): Step {
-  const target = runTarget(one);
-  const { because } = startTarget(one);
+  const target = targetForRunStep(one);
+  const { because } = targetForStartStep(one);
   const keepsContainer = hasWantedSpec(one) && one.condition !== 'dead';
   return {
     kind: 'restart-etcd-member',
@@ -94,7 +94,7 @@ function dataDirectoryBlocker(facts: Facts, { node }: Placement, members: Placem
   if (verdict.kind === 'allowed') return undefined;
   const { etcd } = facts.observation.records;
   const directory = etcd.state === 'never' ? undefined : etcd.memberships[node.name]?.directory;
-  const path = `${etcdVolume(facts.declaration)}/${directory}`;
+  const path = `${etcdDataRoot(facts.declaration)}/${directory}`;
   const state = seen.etcdDirectory === 'unknown' ? 'could not be inspected' : `is ${seen.etcdDirectory}`;
   return {
     gate: verdict.rule,

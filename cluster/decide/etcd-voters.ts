@@ -1,7 +1,7 @@
 import type { EtcdMember } from '../observation.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import { nothing, type Contribution, type Placement } from './facts.ts';
-import { isCrashLoop, isRunning, keepsCrashing, mayRecover, startUpSeconds } from './placement.ts';
+import { isCrashingOrStuck, isRunning, keepsCrashing, mayRecover, startUpSeconds } from './placement.ts';
 
 /**
  * Reports each voter that is out of sync: as a wait if the voter has just started or did not respond in time, and otherwise as a blocker.
@@ -16,7 +16,7 @@ export function reportUnsyncedVoters(voters: EtcdMember[], placements: Placement
     const what = member.sync === 'unknown' ? 'not observable' : 'not in sync';
     const because = `the etcd member on ${who} is ${what} (${member.because ?? 'no reason given'}); ${synced} of ${voters.length} voters are in sync`;
     const didNotRespondInTime = (placement: Placement) =>
-      member.sync === 'unknown' && placement.condition === 'silent' && !isCrashLoop(placement);
+      member.sync === 'unknown' && placement.condition === 'silent' && !isCrashingOrStuck(placement);
     if (
       placements.some(
         (placement) => placement.node.name === member.node && (isComingUp(placement) || didNotRespondInTime(placement)),

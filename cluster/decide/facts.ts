@@ -6,7 +6,7 @@ import { heldCertificates } from '../certificates/held.ts';
 import type { Component } from '../components/component.ts';
 import { imageFromSpecLabel } from '../components/image-from-label.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
-import { controlPlanes, workers } from '../declaration/nodes.ts';
+import { controlPlanes, workerNodesOf } from '../declaration/nodes.ts';
 import { memoByIdentity } from '../memo.ts';
 import type { ContainerObservation, Observation, ObservedNode } from '../observation.ts';
 import type { Blocker, Wait } from '../plan.ts';
@@ -39,7 +39,7 @@ export interface Facts {
   /** Reads the image from a container's spec label. A caller may pass a caching function. */
   readImage?: typeof imageFromSpecLabel;
   /** A cache of `placements` for one decision, since many rules need the same results. decide() begins with an empty map. */
-  looked?: PlacementCache;
+  placementCache?: PlacementCache;
 }
 
 export type PlacementCache = Map<Component, Map<NodeDeclaration, Placement | undefined>>;
@@ -69,7 +69,7 @@ export interface HeldWork {
 }
 
 /** A rule of decide(). It takes facts and returns steps with their reasons. It must be pure, and must return a result for every input. */
-export type PhaseRule = (facts: Facts) => Contribution;
+export type PlanningRule = (facts: Facts) => Contribution;
 
 export const nothing: Contribution = { steps: [], blockers: [], waits: [], held: [] };
 
@@ -128,7 +128,7 @@ export interface Placement {
    */
   renewal?: string;
   /** The step that was set aside: it has failed for this component in this operation. */
-  aside: SetAside | undefined;
+  failedStep: SetAside | undefined;
 }
 
 /**
@@ -136,8 +136,8 @@ export interface Placement {
  * component has failed there.
  */
 export function placements(facts: Facts, component: Component, nodes: NodeDeclaration[]): Placement[] {
-  const cache = facts.looked?.get(component) ?? new Map<NodeDeclaration, Placement | undefined>();
-  facts.looked?.set(component, cache);
+  const cache = facts.placementCache?.get(component) ?? new Map<NodeDeclaration, Placement | undefined>();
+  facts.placementCache?.set(component, cache);
   const found: Placement[] = [];
   for (const node of nodes) {
     if (!cache.has(node)) cache.set(node, placementOn(facts, component, node));
@@ -154,7 +154,14 @@ function placementOn(facts: Facts, component: Component, node: NodeDeclaration):
   const seen = usableNode(facts, node.name);
   if (seen === undefined || !isPrepared(seen))
     return (
-      failedStep && { node, component, container: undefined, condition: 'absent', drift: undefined, aside: failedStep }
+      failedStep && {
+        node,
+        component,
+        container: undefined,
+        condition: 'absent',
+        drift: undefined,
+        failedStep: failedStep,
+      }
     );
   const container = seen.containers[component];
   const difference = container && differenceOf(facts, { node, component, container, seen });
@@ -164,7 +171,7 @@ function placementOn(facts: Facts, component: Component, node: NodeDeclaration):
     container,
     condition: conditionOf(container),
     drift: undefined,
-    aside: failedStep,
+    failedStep: failedStep,
     ...difference,
   };
 }
@@ -212,7 +219,7 @@ function driftOf(
 }
 
 /** Names of control planes that can't be observed or used now. */
-export function missingControlPlanes(facts: Facts): string[] {
+export function unusableControlPlanes(facts: Facts): string[] {
   return controlPlanes(facts.declaration)
     .filter((node) => usableNode(facts, node.name) === undefined)
     .map(({ name }) => name);
@@ -220,7 +227,10 @@ export function missingControlPlanes(facts: Facts): string[] {
 
 /** The observed nodes that still have an etcd member or an API server, but are now worker nodes or have left the declaration. */
 export function formerControlPlanes({ declaration, observation: { nodes, departing = {} } }: Facts): ObservedNode[] {
-  return [...workers(declaration).map(({ name }) => nodes[name]), ...Object.values(departing).map(({ seen }) => seen)]
+  return [
+    ...workerNodesOf(declaration).map(({ name }) => nodes[name]),
+    ...Object.values(departing).map(({ seen }) => seen),
+  ]
     .filter((seen) => seen?.state === 'observed')
     .filter(({ containers }) => containers.etcd !== undefined || containers['kube-apiserver'] !== undefined);
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { accepted, document, nodes } from '../declaration/testing/minimal.ts';
 import type { ClusterView, ComponentView } from '../view.ts';
-import { changesFrozenFields, judgeFrozenFields } from './frozen-kubelet.ts';
+import { changesFrozenFields, frozenFieldProblems } from './frozen-kubelet.ts';
 
 const kind = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration';
 const config = (fields: string) => `config: {${kind}, ${fields}}`;
@@ -46,7 +46,7 @@ function clusterView(overrides: Record<string, Partial<ComponentView>> = {}): Pi
 }
 
 const problemsOf = (from: DeclarationOptions, to: DeclarationOptions, view = clusterView()) =>
-  judgeFrozenFields({ accepted: declared(from), wished: declared(to), view }).map(
+  frozenFieldProblems({ accepted: declared(from), proposed: declared(to), view }).map(
     ({ code, path, got, want, hint }) => `${code} ${path}: ${got}, want ${want}; ${hint}`,
   );
 
@@ -80,7 +80,7 @@ describe('changing a frozen field, which must not change under a running kubelet
       { pool: config('cpuManagerPolicy: none') },
       { pool: config('cpuManagerPolicy: static') },
       '/pools/1/kubelet/config/cpuManagerPolicy',
-      /none → static under the running kubelet of w-2,/,
+      /none → static cannot be applied to the running kubelet of w-2,/,
     ],
     [
       'removing the field from a pool is refused',
@@ -94,7 +94,7 @@ describe('changing a frozen field, which must not change under a running kubelet
       { pool: config('cpuManagerPolicy: static'), poolName: 'other' },
       { pool: config('cpuManagerPolicy: static') },
       '/nodes/2/pool',
-      /none → static under the running kubelet of w-2,/,
+      /none → static cannot be applied to the running kubelet of w-2,/,
     ],
     [
       'a change through a flag is refused',
@@ -139,7 +139,7 @@ describe('changes that are accepted', () => {
     ],
   ])('%s', (_, from, to) => {
     expect(problemsOf(from, to)).toEqual([]);
-    expect(changesFrozenFields({ accepted: declared(from), wished: declared(to) })).toBe(false);
+    expect(changesFrozenFields({ accepted: declared(from), proposed: declared(to) })).toBe(false);
   });
 });
 

@@ -47,7 +47,7 @@ interface DeclarationChange {
   /** The current declaration. */
   accepted: Declaration;
   /** The new declaration, which is being validated. */
-  wished: Declaration;
+  proposed: Declaration;
 }
 
 /** Whether a change touches a frozen field of any node. Only then do kubelets have to be observed. */
@@ -60,7 +60,7 @@ export function changesFrozenFields(change: DeclarationChange): boolean {
  * new value, as in Cybozu CKE. A kubelet counts as not running if it was never started, is stopped, or is in a crash loop (which the old
  * value may have caused).
  */
-export function judgeFrozenFields({
+export function frozenFieldProblems({
   view,
   ...change
 }: DeclarationChange & { view: Pick<ClusterView, 'nodes'> }): Problem[] {
@@ -75,24 +75,26 @@ export function judgeFrozenFields({
 
 function refusal({ steps, field, from, to }: FrozenChange, nodes: string): Problem {
   const hint =
-    `${field} ${from} → ${to} under the running kubelet of ${nodes}, whose pods were started with the old value: drain the node and ` +
+    `${field} ${from} → ${to} cannot be applied to the running kubelet of ${nodes}, whose pods were started with the old value: drain the node and ` +
     'stop its kubelet first (cke-client pause --node NAME --reason TEXT), or remove the node and add it again; ' +
     'to change all nodes, move them one by one into a pool that has the new value';
   return problemAt(steps, to, { code: 'frozen-field', want: from, hint });
 }
 
-function frozenChanges({ accepted, wished }: DeclarationChange): FrozenChange[] {
+function frozenChanges({ accepted, proposed }: DeclarationChange): FrozenChange[] {
   const before = new Map(accepted.nodes.map((node) => [node.name, node]));
-  return wished.nodes.flatMap((node, index) => {
+  return proposed.nodes.flatMap((node, index) => {
     const old = before.get(node.name);
     if (old === undefined) return [];
-    const [current, wanted] = [optionsOf(accepted, old).kubelet, optionsOf(wished, node).kubelet];
+    const [current, wanted] = [optionsOf(accepted, old).kubelet, optionsOf(proposed, node).kubelet];
     return frozenFields.flatMap((frozenField) => {
       const from = declaredValue(current, frozenField) ?? frozenField.kubeletDefault;
       const to = declaredValue(wanted, frozenField) ?? frozenField.kubeletDefault;
       if (from === to) return [];
       const steps =
-        old.pool === node.pool ? declarationPathOf({ accepted, wished }, node, frozenField) : ['nodes', index, 'pool'];
+        old.pool === node.pool
+          ? declarationPathOf({ accepted, proposed }, node, frozenField)
+          : ['nodes', index, 'pool'];
       return [{ node: node.name, field: frozenField.field, steps, from, to }];
     });
   });
@@ -111,15 +113,15 @@ function declaredValue({ extra_args, config }: KubeletSettings, { field, flag }:
 
 /** Path of the field in the declaration: in the node's pool, or in the options of all nodes. */
 function declarationPathOf(
-  { accepted, wished }: DeclarationChange,
+  { accepted, proposed }: DeclarationChange,
   node: NodeDeclaration,
   frozenField: FrozenField,
 ): PathStep[] {
-  const layers = [accepted, wished].flatMap((declaration) => poolOf(declaration, node)?.kubelet ?? []);
+  const layers = [accepted, proposed].flatMap((declaration) => poolOf(declaration, node)?.kubelet ?? []);
   const inPool = layers.some((kubelet) => declaredValue(kubelet, frozenField) !== undefined);
-  const index = wished.pools.findIndex(({ name }) => name === node.pool);
+  const index = proposed.pools.findIndex(({ name }) => name === node.pool);
   const parentPath: PathStep[] = inPool ? ['pools', index, 'kubelet'] : ['options', 'kubelet'];
-  const isFlag = flagValue(optionsOf(wished, node).kubelet.extra_args, frozenField.flag) !== undefined;
+  const isFlag = flagValue(optionsOf(proposed, node).kubelet.extra_args, frozenField.flag) !== undefined;
   return isFlag ? [...parentPath, 'extra_args'] : [...parentPath, 'config', frozenField.field];
 }
 

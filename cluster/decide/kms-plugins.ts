@@ -6,7 +6,7 @@ import { apiServerCiphers } from '../encryption/key-change.ts';
 import { configuredCiphers } from '../encryption/cipher-rollout.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import type { Block } from './blocks.ts';
-import { placements, usableNode, type Facts, type PhaseRule } from './facts.ts';
+import { placements, usableNode, type Facts, type PlanningRule } from './facts.ts';
 import { hasWantedSpec, describeContainerHealth } from './placement.ts';
 import { rollOut } from './rollout.ts';
 
@@ -14,7 +14,7 @@ import { rollOut } from './rollout.ts';
  * Runs vault-kms on the control planes, before the API servers that need it. While Vault refuses the plugin's login, the plugin exits and
  * Docker restarts it. This is reported as a wait, not as a crash loop.
  */
-export const kmsPlugins: PhaseRule = (facts) => {
+export const kmsPlugins: PlanningRule = (facts) => {
   const nodes = controlPlanes(facts.declaration).filter((node) =>
     shouldRunComponent(facts.declaration, node, 'vault-kms'),
   );

@@ -27,7 +27,7 @@ const restartWindowSeconds = 30;
 export function kubeletRegistration(facts: Facts, kubelets: Placement[]): Contribution {
   if (facts.observation.kubernetes.state !== 'observed') return nothing;
   const running = kubelets.filter(
-    (one) => one.aside === undefined && hasWantedSpec(one) && one.condition === 'healthy',
+    (one) => one.failedStep === undefined && hasWantedSpec(one) && one.condition === 'healthy',
   );
   const unregistered = running.filter(({ node }) => kubernetesNode(facts.observation, node.name) === undefined);
   const targets = [

@@ -3,9 +3,9 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import { memoByIdentity } from '../memo.ts';
 import { someApiServerServes } from './api-servers.ts';
-import { combineBlocks, limitsOf, type Block, type Blocks } from './blocks.ts';
-import { afterBootTaints } from './boot-taints.ts';
-import { combine, nothing, placements, type Facts, type PhaseRule, type Placement } from './facts.ts';
+import { combineBlocks, rolloutLimitsOf, type Block, type Blocks } from './blocks.ts';
+import { markBootTaintsFirst } from './boot-taints.ts';
+import { combine, nothing, placements, type Facts, type PlanningRule, type Placement } from './facts.ts';
 import { kubeletRegistration } from './kubelet-registration.ts';
 import { upgradeDrains } from './upgrade-drains.ts';
 import { rollOutByPool } from './pool-rollout.ts';
@@ -13,7 +13,7 @@ import { rollOut } from './rollout.ts';
 import { apiServerDowngradeBlocker } from './api-server-downgrade.ts';
 
 /** Holds back the components that need an API server until one API server is healthy. */
-export const waitForFirstApiServer: PhaseRule = (facts) => {
+export const waitForFirstApiServer: PlanningRule = (facts) => {
   const [first] = controlPlanes(facts.declaration);
   if (first === undefined || someApiServerServes(facts)) return nothing;
   const because = 'no API server is healthy yet';
@@ -25,7 +25,7 @@ export const waitForFirstApiServer: PhaseRule = (facts) => {
  * servers to an older minor version (S-04).
  */
 const afterFirstApiServer =
-  (rule: PhaseRule): PhaseRule =>
+  (rule: PlanningRule): PlanningRule =>
   (facts) =>
     mayRollOutApiClients(facts) ? rule(facts) : nothing;
 
@@ -38,9 +38,12 @@ const mayRollOutApiClients = memoByIdentity(
 export const rollOutLeaderElected = (
   component: 'kube-controller-manager' | 'kube-scheduler',
   blocks: Blocks,
-): PhaseRule =>
+): PlanningRule =>
   afterFirstApiServer((facts) =>
-    rollOut(placements(facts, component, controlPlanes(facts.declaration)), { atOnce: 1, ...limitsOf(facts, blocks) }),
+    rollOut(placements(facts, component, controlPlanes(facts.declaration)), {
+      atOnce: 1,
+      ...rolloutLimitsOf(facts, blocks),
+    }),
   );
 
 /** A-04: a running instance is replaced only while all others are healthy, so that one of them can take over the leader lease. */
@@ -56,26 +59,29 @@ export const untilOtherInstancesAreHealthy: Block =
  * Rolls out kubelets. A node is drained first if the declaration requests a drain and no check in `blocks.drain` forbids it. A kubelet
  * whose Node object was deleted is restarted, so that it registers again.
  */
-export const kubelets = (blocks: Blocks & { drain: Block[] }): PhaseRule =>
+export const rollOutKubelets = (blocks: Blocks & { drain: Block[] }): PlanningRule =>
   afterFirstApiServer((facts) => {
     const { declaration } = facts;
     const all = placements(facts, 'kubelet', declaration.nodes);
     const atOnce = declaration.update_strategy.max_concurrent_updates;
     const contribution = combine([
       upgradeDrains(facts, { kubelets: all, blockReplacement: combineBlocks(facts, blocks.drain) }),
-      rollOutByPool(declaration, all.filter(mayUpdate(facts)), { atOnce, ...limitsOf(facts, blocks) }),
+      rollOutByPool(declaration, all.filter(mayUpdate(facts)), { atOnce, ...rolloutLimitsOf(facts, blocks) }),
       kubeletRegistration(facts, all),
     ]);
-    return afterBootTaints(facts, contribution);
+    return markBootTaintsFirst(facts, contribution);
   });
 
 /** Rolls out kube-proxy to the nodes that run it. */
-export const kubeProxies = (blocks: Blocks): PhaseRule =>
+export const rollOutKubeProxies = (blocks: Blocks): PlanningRule =>
   afterFirstApiServer((facts) => {
     const { declaration } = facts;
     const nodes = declaration.nodes.filter((node) => shouldRunComponent(declaration, node, 'kube-proxy'));
     const atOnce = declaration.update_strategy.max_concurrent_updates;
-    return rollOutByPool(declaration, placements(facts, 'kube-proxy', nodes), { atOnce, ...limitsOf(facts, blocks) });
+    return rollOutByPool(declaration, placements(facts, 'kube-proxy', nodes), {
+      atOnce,
+      ...rolloutLimitsOf(facts, blocks),
+    });
   });
 
 /** Without `in_place_update`, a healthy kubelet is not updated to a new spec. The original CKE behaves the same way. */

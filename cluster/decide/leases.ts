@@ -13,7 +13,7 @@ interface FilteredSteps {
 }
 
 /** Whether any control plane is paused, or is being rebooted or repaired. If so, no other control plane may be disrupted. */
-export function isControlPlaneHeld(facts: Facts): boolean {
+export function isAnyControlPlanePausedOrOff(facts: Facts): boolean {
   const { leases = {} } = facts.observation.records;
   return controlPlanes(facts.declaration).some(
     ({ name }) => leases[name] !== undefined || mayBePoweredOff(facts, name),
@@ -26,7 +26,7 @@ export function isControlPlaneHeld(facts: Facts): boolean {
  */
 export function withoutStepsOnPausedNodes(facts: Facts, steps: Step[]): FilteredSteps {
   const leases = Object.entries(facts.observation.records.leases ?? {});
-  const mustNotDisruptControlPlanes = isControlPlaneHeld(facts);
+  const mustNotDisruptControlPlanes = isAnyControlPlanePausedOrOff(facts);
   if (leases.length === 0 && !mustNotDisruptControlPlanes) return { steps, waits: [], notes: [] };
   const pausedNodes = new Set(leases.map(([node]) => node));
   const remaining = steps.flatMap((step): Step[] => {

@@ -4,7 +4,7 @@ import type { Step } from '../steps/step.ts';
 import { lacksApproval } from './approvals.ts';
 import { startUndeclaredMembers } from './etcd-start.ts';
 import { usableNode, type Contribution, type Facts } from './facts.ts';
-import { isControlPlaneHeld } from './leases.ts';
+import { isAnyControlPlanePausedOrOff } from './leases.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 import {
   hasFailedMembershipStep,
@@ -19,7 +19,7 @@ import { conditionOf, isRunning } from './placement.ts';
  * Seconds that a voter must be down before it is removed as failed, whether it is undeclared or has lost its data. The delay keeps a slow
  * member from counting as failed (I-09).
  */
-export const departedGraceSeconds = 10;
+export const failedVoterGraceSeconds = 10;
 
 /**
  * Removes failed members before any member is added (I-06). Being down is not enough (I-09): the member's node must also no longer be a
@@ -35,7 +35,7 @@ export function removeFailedUndeclaredVoter(input: MembershipContext): Contribut
     memberId: member.id,
     cause: failureCause(member, 'not-declared'),
     failedSeconds: Math.floor(member.sinceSeconds ?? 0),
-    graceSeconds: departedGraceSeconds,
+    graceSeconds: failedVoterGraceSeconds,
   });
   const because = `it is not declared as a control plane any more, and down: ${member.because ?? 'no reason given'}`;
   return verdict.kind === 'allowed'
@@ -61,7 +61,11 @@ export function startVotersAwaitingRemoval(facts: Facts, etcd: ObservedEtcd): St
         target,
         disruption: 'none',
       };
-      return target.node === node && manner === 'start' && (isControlPlaneHeld(facts) || lacksApproval(facts, removal));
+      return (
+        target.node === node &&
+        manner === 'start' &&
+        (isAnyControlPlanePausedOrOff(facts) || lacksApproval(facts, removal))
+      );
     }),
   );
 }
@@ -79,7 +83,7 @@ export function removeVoterWithLostData({ facts, etcd, record }: MembershipConte
   });
   if (member?.node === undefined) return undefined;
   const failedSeconds = Math.floor(member.sinceSeconds ?? 0);
-  const graceSeconds = departedGraceSeconds;
+  const graceSeconds = failedVoterGraceSeconds;
   const verdict = mayRemoveFailedVoter({
     etcd,
     memberId: member.id,

@@ -19,7 +19,7 @@ import { whyNotWithdrawn } from './withdrawal.ts';
  * Removes a healthy voter that is no longer declared. Followers are removed before the leader. The node's API server must have been
  * removed from the Service endpoints first.
  */
-export function removeSurplus(input: MembershipContext): Contribution | undefined {
+export function removeUndeclaredVoter(input: MembershipContext): Contribution | undefined {
   const { facts, etcd } = input;
   const surplus = votersOf(etcd).filter((member) => isUndeclaredMember(facts, member));
   const foreign = surplus.find(({ node }) => node === undefined);

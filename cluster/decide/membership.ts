@@ -5,7 +5,7 @@ import { removeVoterWithLostData, removeFailedUndeclaredVoter } from './membersh
 import type { MembershipContext } from './membership-change.ts';
 import { advanceLearner } from './membership-learner.ts';
 import { cleanUpRemovedMembers } from './membership-retire.ts';
-import { removeSurplus } from './membership-surplus.ts';
+import { removeUndeclaredVoter } from './membership-surplus.ts';
 
 /**
  * Plans the next membership change; only one change may be in progress at a time (I-04). The order is: clean up after removed members,
@@ -23,7 +23,11 @@ export function changeMembership(facts: Facts, etcd: ObservedEtcd, members: Plac
   const change =
     learner && !removesFailed
       ? withLostVoterFallback(input, advanceLearner(input, learner))
-      : (failed ?? removeVoterWithLostData(input) ?? addMissingMember(input) ?? removeSurplus(input) ?? nothing);
+      : (failed ??
+        removeVoterWithLostData(input) ??
+        addMissingMember(input) ??
+        removeUndeclaredVoter(input) ??
+        nothing);
   return { ...change, steps: [...cleanupSteps, ...change.steps] };
 }
 

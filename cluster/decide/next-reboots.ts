@@ -3,7 +3,7 @@ import { mayBePoweredOff, isOutOfService } from '../out-of-service.ts';
 import type { RepairRecord } from '../observation.ts';
 import { isRepairInProgress, machineName, repairQueue, repairStage } from '../repair.ts';
 import { nodesOf, type Step } from '../steps/step.ts';
-import { isReadyEndpoint, mayOthersBeReady } from './api-endpoints.ts';
+import { isReadyEndpoint, mayOtherApiServersBeReady } from './api-endpoints.ts';
 import { placements, type Facts } from './facts.ts';
 import type { WantedReboot } from './reboots.ts';
 
@@ -105,7 +105,10 @@ export function whyAwaitOtherControlPlane(facts: Facts, name: string): string | 
  */
 export function whyAwaitEndpointRemoval(facts: Facts, name: string): string | undefined {
   const node = nodeNamed(facts.declaration, name);
-  return node && isOutOfService(facts, name) && isReadyEndpoint(facts, { node }) && mayOthersBeReady(facts, { node })
+  return node &&
+    isOutOfService(facts, name) &&
+    isReadyEndpoint(facts, { node }) &&
+    mayOtherApiServersBeReady(facts, { node })
     ? `clients are sent to its API server still`
     : undefined;
 }

@@ -3,13 +3,13 @@ import { attributeChanges } from '../node-attributes/attribute-changes.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import { mayBePoweredOff } from '../out-of-service.ts';
 import { kubernetesNode } from '../view.ts';
-import { isPrepared, nothing, usableNode, type PhaseRule } from './facts.ts';
+import { isPrepared, nothing, usableNode, type PlanningRule } from './facts.ts';
 
 /** Seconds that a node may take to become Ready after its kubelet has started. After that time, a blocker is reported. */
 const readySeconds = 180;
 
 /** Sets the declared labels, annotations and taints of Node objects, and removes the ones that are no longer declared. */
-export const nodeAttributes: PhaseRule = ({ declaration, observation }) => {
+export const nodeAttributes: PlanningRule = ({ declaration, observation }) => {
   const targets = declaration.nodes.flatMap((node) => {
     const live = kubernetesNode(observation, node.name);
     if (live === undefined) return [];
@@ -22,7 +22,7 @@ export const nodeAttributes: PhaseRule = ({ declaration, observation }) => {
 };
 
 /** Installs the CNI configuration as soon as a node has its pod CIDR. */
-export const cniConfigurations: PhaseRule = (facts) => {
+export const cniConfigurations: PlanningRule = (facts) => {
   const { declaration, observation } = facts;
   const targets = declaration.nodes.flatMap((node) => {
     const podCidr = kubernetesNode(observation, node.name)?.podCidr;
@@ -42,7 +42,7 @@ export const cniConfigurations: PhaseRule = (facts) => {
  * only reports that it waits for the node. If this program installed no CNI configuration on the node, the operation waits only briefly,
  * because the node may stay not Ready until a person installs a network add-on.
  */
-export const readiness: PhaseRule = (facts) => {
+export const readiness: PlanningRule = (facts) => {
   const blockers: Blocker[] = [];
   const waits: Wait[] = [];
   for (const { name } of facts.declaration.nodes) {
@@ -59,7 +59,7 @@ export const readiness: PhaseRule = (facts) => {
 };
 
 /** Applies built-in objects that are missing, or whose fields differ from the values that this program sets. */
-export const kubernetesObjects: PhaseRule = ({ observation }) => {
+export const kubernetesObjects: PlanningRule = ({ observation }) => {
   const { kubernetes } = observation;
   if (kubernetes.state !== 'observed' || kubernetes.outdatedObjects.length === 0) return nothing;
   return {

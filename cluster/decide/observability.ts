@@ -1,9 +1,9 @@
 import { controlPlanes } from '../declaration/nodes.ts';
-import { nothing, placements, type PhaseRule } from './facts.ts';
+import { nothing, placements, type PlanningRule } from './facts.ts';
 import { startUpSeconds } from './placement.ts';
 
 /** Reports a wait or a blocker if an API server is healthy but Kubernetes can't be observed. Unknown must not count as healthy (P10). */
-export const kubernetesObservability: PhaseRule = (facts) => {
+export const kubernetesObservability: PlanningRule = (facts) => {
   const { kubernetes } = facts.observation;
   if (kubernetes.state === 'observed') return nothing;
   const serving = placements(facts, 'kube-apiserver', controlPlanes(facts.declaration)).filter(

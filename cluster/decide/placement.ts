@@ -56,13 +56,13 @@ export const hasWantedSpec = ({ container, drift }: Placement): boolean =>
 export const keepsCrashing = ({ restarts = 0 }: ContainerObservation): boolean => restarts >= crashLoopRestarts;
 
 /** Whether a person has to investigate an unhealthy component: it keeps crashing, or has run for longer than `startUpSeconds`. */
-export const isCrashLoop = ({ container, condition }: Placement): boolean =>
+export const isCrashingOrStuck = ({ container, condition }: Placement): boolean =>
   container !== undefined &&
   (keepsCrashing(container) ||
     (isRunning(condition) && condition !== 'silent' && container.upSeconds > startUpSeconds));
 
 /** Whether Docker is about to restart a container that is not in a crash loop. Such a container may become healthy at any moment. */
-export const mayRecover = (one: Placement): boolean => one.condition === 'restarting' && !isCrashLoop(one);
+export const mayRecover = (one: Placement): boolean => one.condition === 'restarting' && !isCrashingOrStuck(one);
 
 export function describeContainerHealth({ container }: Pick<Placement, 'container'>): string {
   if (container === undefined) return 'it is not there';
@@ -70,7 +70,7 @@ export function describeContainerHealth({ container }: Pick<Placement, 'containe
   return container.health.state === 'healthy' ? 'it is healthy' : container.health.because;
 }
 
-export function runTarget({ node, container, drift }: Placement): ContainerTarget {
+export function targetForRunStep({ node, container, drift }: Placement): ContainerTarget {
   return {
     node: node.name,
     because: drift ?? (container ? `it is ${container.state}` : 'it is not there'),
@@ -78,7 +78,7 @@ export function runTarget({ node, container, drift }: Placement): ContainerTarge
   };
 }
 
-export function startTarget({ node, container }: NodeContainer): ContainerTarget {
+export function targetForStartStep({ node, container }: NodeContainer): ContainerTarget {
   const code = container?.exitCode === undefined ? '' : ` with exit code ${container.exitCode}`;
   return {
     node: node.name,

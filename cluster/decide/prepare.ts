@@ -4,13 +4,13 @@ import { toEnrolledNode } from '../declaration/enrolled.ts';
 import { memoByIdentity } from '../memo.ts';
 import type { EnrolledNode } from '../observation.ts';
 import type { Target } from '../steps/base.ts';
-import { isPrepared, nothing, usableNode, type Facts, type PhaseRule } from './facts.ts';
+import { isPrepared, nothing, usableNode, type Facts, type PlanningRule } from './facts.ts';
 
 /**
  * Prepares new nodes before any other step touches them. Preparation runs the preflight checks, pulls the images, and creates the helper
  * container through which files are written to the node.
  */
-export const prepare: PhaseRule = (facts) => {
+export const prepare: PlanningRule = (facts) => {
   const targets = facts.declaration.nodes.flatMap((node): Target[] => {
     const observed = usableNode(facts, node.name);
     if (observed === undefined) return [];

@@ -1,14 +1,14 @@
 import { componentsOf } from '../components/component-spec.ts';
-import { controlPlanes, workers } from '../declaration/nodes.ts';
+import { controlPlanes, workerNodesOf } from '../declaration/nodes.ts';
 import { apiServerPlacements, someApiServerServes } from './api-servers.ts';
-import { limitsOf, type Block, type Blocks } from './blocks.ts';
+import { rolloutLimitsOf, type Block, type Blocks } from './blocks.ts';
 import {
   combine,
   formerControlPlanes,
-  missingControlPlanes,
+  unusableControlPlanes,
   placements,
   type Facts,
-  type PhaseRule,
+  type PlanningRule,
   type Placement,
 } from './facts.ts';
 import { conditionOf, isRunning, mayRecover } from './placement.ts';
@@ -16,11 +16,11 @@ import { rollOut } from './rollout.ts';
 
 /** Rolls out rivers to every node. */
 export const rollOutRivers =
-  (blocks: Blocks): PhaseRule =>
+  (blocks: Blocks): PlanningRule =>
   (facts) => {
     const { nodes, update_strategy } = facts.declaration;
     const atOnce = update_strategy.max_concurrent_updates;
-    return rollOut(placements(facts, 'rivers', nodes), { atOnce, ...limitsOf(facts, blocks) });
+    return rollOut(placements(facts, 'rivers', nodes), { atOnce, ...rolloutLimitsOf(facts, blocks) });
   };
 
 /**
@@ -36,14 +36,14 @@ export const whileOnlyFormerApiServersServe: Block = (facts) => {
 
 /** Rolls out etcd-rivers to control planes, whose API servers need it, and to worker nodes if `on_workers` is set. */
 export const rollOutEtcdRivers =
-  (controlPlaneBlocks: Blocks): PhaseRule =>
+  (controlPlaneBlocks: Blocks): PlanningRule =>
   (facts) => {
     const { declaration } = facts;
-    const workersWithProxy = workers(declaration).filter((node) =>
+    const workersWithProxy = workerNodesOf(declaration).filter((node) =>
       componentsOf(declaration, node).includes('etcd-rivers'),
     );
     return combine([
-      rollOut(controlPlaneEtcdRivers(facts), { atOnce: 1, ...limitsOf(facts, controlPlaneBlocks) }),
+      rollOut(controlPlaneEtcdRivers(facts), { atOnce: 1, ...rolloutLimitsOf(facts, controlPlaneBlocks) }),
       rollOut(placements(facts, 'etcd-rivers', workersWithProxy), {
         atOnce: declaration.update_strategy.max_concurrent_updates,
       }),
@@ -61,7 +61,7 @@ const controlPlaneEtcdRivers = (facts: Facts): Placement[] =>
 export function untilOtherApiServersServe(facts: Facts): ReturnType<Block> {
   const proxies = controlPlaneEtcdRivers(facts);
   const servers = apiServerPlacements(facts);
-  const unobserved = missingControlPlanes(facts);
+  const unobserved = unusableControlPlanes(facts);
   const { etcd, records } = facts.observation;
   // Before etcd is bootstrapped, no API server works, so replacing etcd-rivers does no harm. After the bootstrap, the replacement waits
   // while etcd can't be observed: an API server that looks unhealthy only because etcd is slow still needs its etcd-rivers.
@@ -91,7 +91,7 @@ function describeUnhealthyElsewhere(name: string, candidates: Placement[]): stri
 }
 
 const isAwaitingRecreation = (one: Placement): boolean =>
-  one.drift !== undefined && !isRunning(one.condition) && one.aside === undefined;
+  one.drift !== undefined && !isRunning(one.condition) && one.failedStep === undefined;
 
 /**
  * If Docker is about to restart a node's etcd-rivers, that container may work again at any moment. Replacing it could then cut a

@@ -1,9 +1,9 @@
 import type { UnreachableNode } from '../observation.ts';
 import { mayBePoweredOff } from '../out-of-service.ts';
-import { nothing, type PhaseRule } from './facts.ts';
+import { nothing, type PlanningRule } from './facts.ts';
 
 /** Reports unreachable nodes and the failed steps of this operation as blockers, so that the outcome is not `converged`. */
-export const reachability: PhaseRule = ({ declaration, observation, setAside }) => ({
+export const reachability: PlanningRule = ({ declaration, observation, setAside }) => ({
   ...nothing,
   blockers: [
     ...declaration.nodes.flatMap(({ name }) => {

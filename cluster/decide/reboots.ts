@@ -4,8 +4,8 @@ import { rebootQueue, rebootStage, type RebootStage } from '../reboot.ts';
 import { isOutForRepair } from '../repair.ts';
 import { nodesOf, type Step } from '../steps/step.ts';
 import { kubernetesNode } from '../view.ts';
-import { askForApproval } from './approvals.ts';
-import { decideDrain } from './emptying.ts';
+import { applyApprovalPolicy } from './approvals.ts';
+import { decideDrain } from './maintenance-drain.ts';
 import { nothing, usableNode, type Contribution, type Facts } from './facts.ts';
 import { withoutStepsOnPausedNodes } from './leases.ts';
 import {
@@ -68,7 +68,7 @@ export function reboots(facts: Facts, otherSteps: Step[]): Contribution & { note
 
 /** Steps that can be done now: they have not failed in this operation, their node is not paused, and no approval is missing. */
 const runnableSteps = (facts: Facts, steps: Step[]): Step[] =>
-  askForApproval(facts, withoutStepsOnPausedNodes(facts, withoutSetAside(facts, steps)).steps).steps;
+  applyApprovalPolicy(facts, withoutStepsOnPausedNodes(facts, withoutSetAside(facts, steps)).steps).steps;
 
 /** Queued nodes whose drain can't begin now. */
 function undrainableNodes(facts: Facts, requests: WantedReboot[]): string[] {

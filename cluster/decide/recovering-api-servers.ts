@@ -81,4 +81,4 @@ function delayOf(
 const restarts = ({ container }: Placement): number => container?.restarts ?? 0;
 
 const isFailingWithOldSpec = (one: Placement): boolean =>
-  one.drift !== undefined && one.aside === undefined && ['failing', 'restarting'].includes(one.condition);
+  one.drift !== undefined && one.failedStep === undefined && ['failing', 'restarting'].includes(one.condition);

@@ -1,14 +1,14 @@
 import type { Component } from '../components/component.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import type { Step } from '../steps/step.ts';
-import { combine, nothing, placements, type Contribution, type Facts, type PhaseRule } from './facts.ts';
-import { runTarget } from './placement.ts';
+import { combine, nothing, placements, type Contribution, type Facts, type PlanningRule } from './facts.ts';
+import { targetForRunStep } from './placement.ts';
 
 /**
  * Installs new certificates for components that reload them without a restart. Handles one control plane at a time, since an API server
  * might reject its new files. This rule must work without etcd and API servers, because expired certificates may have brought them down.
  */
-export const renewals: PhaseRule = (facts) => combine([renew(facts, 'etcd'), renew(facts, 'kube-apiserver')]);
+export const renewals: PlanningRule = (facts) => combine([renew(facts, 'etcd'), renew(facts, 'kube-apiserver')]);
 
 function renew(facts: Facts, component: Component): Contribution {
   const [next] = placements(facts, component, controlPlanes(facts.declaration)).filter(
@@ -16,7 +16,7 @@ function renew(facts: Facts, component: Component): Contribution {
   );
   const failed = facts.setAside.some((entry) => entry.step === 'renew-certificates' && entry.component === component);
   if (next?.renewal === undefined || failed) return nothing;
-  const targets = [{ ...runTarget(next), because: next.renewal }];
+  const targets = [{ ...targetForRunStep(next), because: next.renewal }];
   const step: Step = { kind: 'renew-certificates', component, targets, disruption: 'reload' };
   return { ...nothing, steps: [step] };
 }

@@ -6,10 +6,10 @@ import { hasTurn, machineName, repairOperationOf, repairQueue, undeclaredRepairT
 import { nodesOf, type Step } from '../steps/step.ts';
 import { kubernetesNode } from '../view.ts';
 import { mayBeDrained } from './departing.ts';
-import { decideDrain } from './emptying.ts';
+import { decideDrain } from './maintenance-drain.ts';
 import { nothing, type Contribution, type Facts } from './facts.ts';
 import { kubernetesUnobservedReason } from './next-reboots.ts';
-import { whyNotRepairControlPlane } from './repaired-control-plane.ts';
+import { whyNotRepairControlPlane } from './control-plane-repair.ts';
 import { secondsBetween } from './seconds-between.ts';
 
 /**

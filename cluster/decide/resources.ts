@@ -6,7 +6,7 @@ import type { Step } from '../steps/step.ts';
 import type { ResourceFindings } from '../resources/user/findings.ts';
 import { inRankOrder, isWorkload, hasCascadingDeletion } from '../resources/user/rank.ts';
 import { describeResource, type ResourceKey } from '../resources/user/resource-key.ts';
-import { nothing, type Facts, type PhaseRule } from './facts.ts';
+import { nothing, type Facts, type PlanningRule } from './facts.ts';
 
 /** Maximum number of objects in one step, which keeps Temporal's payloads small. The other objects follow in later rounds. */
 const maxObjectsPerStep = 1000;
@@ -15,7 +15,7 @@ const maxObjectsPerStep = 1000;
 const maxReportedRefusals = 20;
 
 /** Applies user-defined objects in dependency order (see rank.ts). Objects are deleted only once nothing is left to apply. */
-export const userResources: PhaseRule = (facts) => {
+export const userResources: PlanningRule = (facts) => {
   const findings = findingsIn(facts);
   if (findings === undefined) return nothing;
   const waitingWorkloads = findings.outdated.filter(({ key }) => isWorkload(key) && !areMostNodesReady(facts));

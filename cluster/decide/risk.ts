@@ -17,7 +17,7 @@ export interface Risk {
   /** Who requested the step with a command; absent when the declaration caused it. */
   askedBy?: string;
   /** Set if the step needs approval regardless of the declaration's policy. */
-  asked?: 'always';
+  needsApproval?: 'always';
 }
 
 /**
@@ -79,7 +79,7 @@ function removalRisks(step: Step, { node, because }: Target, { declaration, obse
             risk: 'control-plane-removal',
             subject,
             because: `${because}; ${singleControlPlaneWarning}`,
-            asked: 'always',
+            needsApproval: 'always',
           },
         ]
       : [{ risk: 'control-plane-removal', subject, because }];

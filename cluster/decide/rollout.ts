@@ -4,12 +4,12 @@ import type { Step } from '../steps/step.ts';
 import { nothing, type Contribution, type HeldWork, type Placement } from './facts.ts';
 import {
   hasWantedSpec,
-  isCrashLoop,
+  isCrashingOrStuck,
   isRunning,
   keepsCrashing,
-  runTarget,
+  targetForRunStep,
   describeContainerHealth,
-  startTarget,
+  targetForStartStep,
 } from './placement.ts';
 
 export interface RolloutLimits {
@@ -37,7 +37,7 @@ export interface RolloutLimits {
 export function rollOut(placements: Placement[], limits: RolloutLimits): Contribution {
   const component = placements[0]?.component;
   if (component === undefined || component === 'etcd' || placements.every(isHealthyWithWantedSpec)) return nothing;
-  const eligible = placements.filter(({ aside }) => aside === undefined);
+  const eligible = placements.filter(({ failedStep }) => failedStep === undefined);
   const blocked = new Set(
     eligible.filter((one) => wouldStartWithWantedSpec(one) && limits.blockNewSpec?.(one) !== undefined),
   );
@@ -61,14 +61,14 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
   const unready = eligible.filter((one) => isUnready(one) && !isDownWithOldSpec(one) && !isOutdated(one));
   const stuck = unproven === undefined ? [] : downWithOldSpec.filter(({ condition }) => condition !== 'stopped');
   const runSteps = (targets: Placement[], disruption: 'none' | 'restart') =>
-    stepIfAnyTargets({ kind: 'run-component', component, targets: targets.map(runTarget), disruption });
+    stepIfAnyTargets({ kind: 'run-component', component, targets: targets.map(targetForRunStep), disruption });
   return {
     steps: [
       ...runSteps([...toCreate, ...replacements.now.filter((one) => one.condition !== 'healthy')], 'none'),
       ...stepIfAnyTargets({
         kind: 'start-component',
         component,
-        targets: eligible.filter(shouldStart).map(startTarget),
+        targets: eligible.filter(shouldStart).map(targetForStartStep),
         disruption: 'none',
       }),
       ...runSteps(
@@ -76,12 +76,12 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
         'restart',
       ),
     ],
-    blockers: unready.filter(isCrashLoop).map(crashLoopBlocker),
-    waits: unready.filter((one) => !isCrashLoop(one)).map(startUpWait),
+    blockers: unready.filter(isCrashingOrStuck).map(crashLoopBlocker),
+    waits: unready.filter((one) => !isCrashingOrStuck(one)).map(startUpWait),
     held: [
       ...replacements.held,
       ...stuck.map((one) => holdBack(one, unproven ?? '')),
-      ...[...blocked].filter((one) => !shouldStart(one)).flatMap((one) => heldBy(one, limits.blockNewSpec?.(one))),
+      ...[...blocked].filter((one) => !shouldStart(one)).flatMap((one) => holdBackIf(one, limits.blockNewSpec?.(one))),
     ],
   };
 }
@@ -97,7 +97,7 @@ const isDownWithOldSpec = (one: Placement): boolean =>
  * second mistake in the declaration does not break a second node. If the old spec is healthy on another node, the spec is not at fault.
  */
 const isFailedCanary = (one: Placement, all: Placement[]): boolean =>
-  isCrashLoop(one) && !all.some(({ condition, drift }) => condition === 'healthy' && drift === one.drift);
+  isCrashingOrStuck(one) && !all.some(({ condition, drift }) => condition === 'healthy' && drift === one.drift);
 
 const isMissing = ({ condition }: Placement): boolean => condition === 'absent' || condition === 'dead';
 
@@ -118,10 +118,12 @@ const isUnready = ({ condition }: Placement): boolean => !['absent', 'stopped', 
  */
 export function whyUnproven(placements: Placement[]): string | undefined {
   if (placements.some(isHealthyWithWantedSpec)) return undefined;
-  const failed = placements.find(({ aside }) => aside?.code === 'CrashLoop' || aside?.code === 'NotHealthy');
-  if (failed?.aside) return failed.aside.because;
+  const failed = placements.find(
+    ({ failedStep }) => failedStep?.code === 'CrashLoop' || failedStep?.code === 'NotHealthy',
+  );
+  if (failed?.failedStep) return failed.failedStep.because;
   const updated = placements.filter(hasWantedSpec);
-  const crashing = updated.find((one) => isCrashLoop(one) && isUnready(one));
+  const crashing = updated.find((one) => isCrashingOrStuck(one) && isUnready(one));
   if (crashing) return crashLoopBlocker(crashing).because;
   const [starting] = updated;
   return starting && waitingForText(starting);
@@ -156,7 +158,7 @@ function selectReplacements({
   now: Placement[];
   held: HeldWork[];
 } {
-  const outdated = placements.filter((one) => one.aside === undefined && isOutdated(one));
+  const outdated = placements.filter((one) => one.failedStep === undefined && isOutdated(one));
   const proven = placements.some(isHealthyWithWantedSpec);
   const [pendingCanary] = proven ? [] : recreatedFirst;
   const whyHeld = (one: Placement) =>
@@ -171,8 +173,8 @@ function selectReplacements({
   return {
     now: replaceable.slice(0, freeSlots),
     held: [
-      ...outdated.flatMap((one) => heldBy(one, whyHeld(one))),
-      ...(freeSlots === 0 ? replaceable.flatMap((one) => heldBy(one, down[0] && waitingForText(down[0]))) : []),
+      ...outdated.flatMap((one) => holdBackIf(one, whyHeld(one))),
+      ...(freeSlots === 0 ? replaceable.flatMap((one) => holdBackIf(one, down[0] && waitingForText(down[0]))) : []),
     ],
   };
 }
@@ -182,7 +184,7 @@ const withHealth = (one: Placement, because: string | undefined): string | undef
   because && `${one.component} on ${one.node.name} is not healthy (${describeContainerHealth(one)}), but ${because}`;
 
 /** Returns a `HeldWork` entry that delays the component on this node, or an empty list if `because` is undefined. */
-export const heldBy = (one: Placement, because: string | undefined): HeldWork[] =>
+export const holdBackIf = (one: Placement, because: string | undefined): HeldWork[] =>
   because === undefined ? [] : [holdBack(one, because)];
 
 export function holdBack({ component, node }: Placement, because: string): HeldWork {

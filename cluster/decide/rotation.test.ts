@@ -86,7 +86,7 @@ describe('which components does a stage change?', () => {
       tokenSigner,
       { 'trust-both': apiServer, reissue: [...apiServer, 'kube-controller-manager'], 'drop-old': apiServer },
     ],
-    // Only Vault trusts this CA, so no component's trust changes: see activities/rotation-holders.ts.
+    // Only Vault trusts this CA, so no component's trust changes: see activities/kubernetes-trust.ts.
     [kmsPluginAuthority, { 'trust-both': [], reissue: ['vault-kms'], 'drop-old': [] }],
   ])('%s', (of, wanted) => {
     const settled = { ...declareFor(of), trust: { [of]: { stage: 'settled' as const, issuer: 'root-1' } } };

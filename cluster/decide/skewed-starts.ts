@@ -4,7 +4,7 @@ import type { Step } from '../steps/step.ts';
 import { apiServerPlacements } from './api-servers.ts';
 import { combine, imageOf, nothing, placements, type Contribution, type Facts, type Placement } from './facts.ts';
 import { isRunning } from './placement.ts';
-import { heldBy } from './rollout.ts';
+import { holdBackIf } from './rollout.ts';
 import { componentVersionsIn, isOlderMinor, upgradedAfterApiServers } from './version-skew.ts';
 
 /**
@@ -18,7 +18,9 @@ export function withoutSkewedStarts(facts: Facts, steps: Step[]): Contribution {
       const names = new Set(step.targets.map(({ node }) => node));
       const nodes = facts.declaration.nodes.filter(({ name }) => names.has(name));
       const whySkewed = step.component === 'kube-apiserver' ? whyApiServerIsTooOld(facts) : whyComponentIsTooNew(facts);
-      const held = placements(facts, step.component, nodes).flatMap((one) => heldBy(one, one.drift && whySkewed(one)));
+      const held = placements(facts, step.component, nodes).flatMap((one) =>
+        holdBackIf(one, one.drift && whySkewed(one)),
+      );
       for (const { node } of held) names.delete(node);
       const targets = step.targets.filter(({ node }) => names.has(node));
       return { ...nothing, steps: targets.length === 0 ? [] : [{ ...step, targets }], held };

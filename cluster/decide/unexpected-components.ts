@@ -5,13 +5,13 @@ import { controlPlanes } from '../declaration/nodes.ts';
 import type { Step } from '../steps/step.ts';
 import { apiServerPlacements } from './api-servers.ts';
 import { isPluginInUse } from './kms-plugins.ts';
-import { missingControlPlanes, nothing, placements, usableNode, type Facts, type PhaseRule } from './facts.ts';
+import { unusableControlPlanes, nothing, placements, usableNode, type Facts, type PlanningRule } from './facts.ts';
 
 /**
  * Stops our containers that a node should not run, such as kube-proxy after it was disabled, or a control plane component on a worker
  * node. etcd is excluded, because separate rules remove etcd members.
  */
-export const unexpectedComponents: PhaseRule = (facts) => ({
+export const unexpectedComponents: PlanningRule = (facts) => ({
   ...nothing,
   steps: [...stopOnDeclaredNodes(facts), ...stopOnDepartingNodes(facts)],
 });
@@ -76,7 +76,7 @@ const hasSuccessor = (facts: Facts, component: Component): boolean =>
  */
 function mayRemoveApiServer(facts: Facts, { address }: NodeDeclaration): boolean {
   const { kubernetes } = facts.observation;
-  if (kubernetes.state !== 'observed' || missingControlPlanes(facts).length > 0) return false;
+  if (kubernetes.state !== 'observed' || unusableControlPlanes(facts).length > 0) return false;
   const { ready, notReady } = kubernetes.apiEndpoints;
   if (ready.includes(address) || notReady.includes(address)) return false;
   return apiServerPlacements(facts).every((one) => one.condition === 'healthy');

@@ -31,13 +31,14 @@ interface UpgradeDrainInput {
 export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: UpgradeDrainInput): Contribution {
   const { declaration, observation } = facts;
   const waiting = kubelets.filter(
-    (kubelet) => wantsDrain(facts, kubelet) && kubelet.aside === undefined && blockReplacement(kubelet) === undefined,
+    (kubelet) =>
+      wantsDrain(facts, kubelet) && kubelet.failedStep === undefined && blockReplacement(kubelet) === undefined,
   );
   const hasDrainBegun = ({ node }: Placement) => observation.records.drains?.[node.name] !== undefined;
   const begun = waiting.filter(hasDrainBegun);
   const notBegun = waiting.filter((kubelet) => !hasDrainBegun(kubelet));
   const unhealthyCount = kubelets.filter(
-    (kubelet) => kubelet.condition !== 'healthy' || kubelet.aside !== undefined,
+    (kubelet) => kubelet.condition !== 'healthy' || kubelet.failedStep !== undefined,
   ).length;
   const hasHealthyUpgradedKubelet = kubelets.some(
     (kubelet) => kubelet.drift === undefined && kubelet.condition === 'healthy',

@@ -33,7 +33,7 @@ test('an API server that is being removed counts for version skew until it is go
   const view = { nodes: [apiServerOn('cp-1', 'v1.34.4')], leaving: [apiServerOn('cp-2', 'v1.33.13')], etcd: twoVoters };
   const problems = judgeObservedUpgrade({
     accepted: declarationWithVersion('1.34.4'),
-    wished: declarationWithVersion('1.35.0'),
+    proposed: declarationWithVersion('1.35.0'),
     view,
   });
   expect(problems.map(({ hint }) => hint).join()).toContain('kube-apiserver on cp-2 runs v1.33.13');
@@ -59,7 +59,7 @@ test.each<[question: string, etcd: EtcdView, expectedProblem: RegExp]>([
   const view = { nodes: [apiServerOn('cp-1', 'v1.34.4')], leaving: [node('cp-2', {}, unreachable)], etcd };
   const problems = judgeObservedUpgrade({
     accepted: declarationWithVersion('1.34.4'),
-    wished: declarationWithVersion('1.35.0'),
+    proposed: declarationWithVersion('1.35.0'),
     view,
   });
   expect(problems.map(({ hint }) => hint).join()).toMatch(expectedProblem);
@@ -78,7 +78,7 @@ test.each<[question: string, to: string, secondMemberVersion: string, expectedPr
   const images = (tag: string) => ({ ...declarationWithVersion('1.34.4').images, etcd: `quay.io/coreos/etcd:${tag}` });
   const problems = judgeObservedUpgrade({
     accepted: { ...declarationWithVersion('1.34.4'), images: images('v3.7.0') },
-    wished: { ...declarationWithVersion('1.34.4'), images: images(to) },
+    proposed: { ...declarationWithVersion('1.34.4'), images: images(to) },
     view: { nodes: [node('cp-1', { etcd: 'v3.7.0' }), node('cp-2', { etcd: secondMemberVersion })], etcd: twoVoters },
   });
   if (expectedProblem === undefined) expect(problems).toEqual([]);
@@ -138,7 +138,7 @@ test.each<[question: string, to: string, nodes: NodeView[], expectedProblem: Reg
 ])('%s', (_question, to, nodes, expectedProblem) => {
   const problems = judgeObservedUpgrade({
     accepted: declarationWithVersion('1.34.4'),
-    wished: declarationWithVersion(to),
+    proposed: declarationWithVersion(to),
     view: { nodes, etcd: twoVoters },
   });
   if (expectedProblem === undefined) expect(problems).toEqual([]);
@@ -184,7 +184,7 @@ test.each<
 ])('the container runtime: %s', (_question, [from, to], nodes, expectedProblem) => {
   const problems = judgeObservedUpgrade({
     accepted: declarationWithVersion(from),
-    wished: declarationWithVersion(to),
+    proposed: declarationWithVersion(to),
     view: { nodes, etcd: twoVoters },
   });
   if (expectedProblem === undefined) expect(problems).toEqual([]);
@@ -197,7 +197,7 @@ const allowingCgroupV1 = (version: string): Declaration => {
   return { ...rest, options: { ...options, kubelet: { ...options.kubelet, config } } };
 };
 
-test.each<[question: string, wished: Declaration, cgroupVersion: string, expectedProblem: RegExp | undefined]>([
+test.each<[question: string, proposed: Declaration, cgroupVersion: string, expectedProblem: RegExp | undefined]>([
   [
     'Kubernetes 1.35 is refused with cgroup v1',
     declarationWithVersion('1.35.12'),
@@ -207,11 +207,11 @@ test.each<[question: string, wished: Declaration, cgroupVersion: string, expecte
   ['Kubernetes 1.35 is accepted with cgroup v1 if failCgroupV1 is false', allowingCgroupV1('1.35.12'), '1', undefined],
   ['Kubernetes 1.35 is accepted with cgroup v2', declarationWithVersion('1.35.12'), '2', undefined],
   ['Kubernetes 1.34 is still accepted with cgroup v1', declarationWithVersion('1.34.5'), '1', undefined],
-])('the cgroups of a node: %s', (_question, wished, cgroupVersion, expectedProblem) => {
+])('the cgroups of a node: %s', (_question, proposed, cgroupVersion, expectedProblem) => {
   const nodes = [{ ...node('worker-1', { kubelet: 'v1.34.4' }), cgroupVersion }];
   const problems = judgeObservedUpgrade({
     accepted: declarationWithVersion('1.34.4'),
-    wished,
+    proposed,
     view: { nodes, etcd: twoVoters },
   });
   if (expectedProblem === undefined) expect(problems).toEqual([]);
@@ -241,9 +241,9 @@ test.each<[question: string, nodes: NodeView[], remainingCodes: string[]]>([
   ],
   ['refused if the running version is unknown', [node('cp-1', { 'kube-apiserver': 'latest' })], ['downgrade']],
 ])('reverting a declared upgrade: %s', (_question, nodes, remainingCodes) => {
-  const [accepted, wished] = [declarationWithVersion('1.34.9'), declarationWithVersion('1.34.5')];
-  const problems = allowRevertOfUnusedVersion(validateChange(accepted, wished), {
-    wished,
+  const [accepted, proposed] = [declarationWithVersion('1.34.9'), declarationWithVersion('1.34.5')];
+  const problems = allowRevertOfUnusedVersion(validateChange(accepted, proposed), {
+    proposed,
     view: { nodes, etcd: twoVoters },
   });
   expect(problems.map(({ code }) => code)).toEqual(remainingCodes);
@@ -280,13 +280,13 @@ test.each<
     ...declarationWithVersion('1.36.8'),
     images: { ...declare().images, etcd: `quay.io/etcd:${tag}` },
   });
-  const [accepted, wished] = [etcd('v3.7.4'), etcd(to)];
+  const [accepted, proposed] = [etcd('v3.7.4'), etcd(to)];
   const members = dataVersions.map((dataVersion, index) => ({
     ...voterOn(`cp-${index + 1}`),
     ...(dataVersion === undefined ? { sync: 'unknown' } : { dataVersion }),
   }));
   const nodes = [node('cp-1', { etcd: firstMemberVersion }), node('cp-2', { etcd: 'v3.7.4' })];
   const view = { nodes, etcd: { state: 'observed' as const, members } };
-  const problems = allowSafeEtcdDowngrade(validateChange(accepted, wished), { accepted, wished, view });
+  const problems = allowSafeEtcdDowngrade(validateChange(accepted, proposed), { accepted, proposed, view });
   expect(problems.map(({ code }) => code)).toEqual(remainingCodes);
 });

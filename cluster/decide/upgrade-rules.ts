@@ -5,14 +5,14 @@ import { versionOfImage } from '../declaration/image-reference.ts';
 import { downgradeCode, minorSkippedCode } from '../declaration/changes.ts';
 import { compareVersions, minorOf, parseVersion, type Version } from '../declaration/versions.ts';
 import type { ClusterView, NodeView } from '../view.ts';
-import { machineUpgradeProblems } from './upgrade-machines.ts';
+import { machineUpgradeProblems } from './machine-upgrade-problems.ts';
 import { isOlderMinor, whySkewTooLarge, type ComponentVersion } from './version-skew.ts';
 
 interface ObservedUpgrade {
   /** The current declaration. */
   accepted: Declaration;
   /** The new declaration, which is being validated. */
-  wished: Declaration;
+  proposed: Declaration;
   view: Pick<ClusterView, 'nodes' | 'leaving' | 'etcd'>;
 }
 
@@ -34,13 +34,13 @@ const products: Product[] = [
 ];
 
 /** Whether a change upgrades Kubernetes or etcd to another minor. Only then does the running cluster have to be observed. */
-export function isMinorUpgrade(accepted: Declaration, wished: Declaration): boolean {
-  return minorVersionChanges(accepted, wished).length > 0;
+export function isMinorUpgrade(accepted: Declaration, proposed: Declaration): boolean {
+  return minorVersionChanges(accepted, proposed).length > 0;
 }
 
-function minorVersionChanges(accepted: Declaration, wished: Declaration): { versionPath: PathStep[]; to: Version }[] {
+function minorVersionChanges(accepted: Declaration, proposed: Declaration): { versionPath: PathStep[]; to: Version }[] {
   return products.flatMap(({ versionPath, versionIn }) => {
-    const [from, to] = [versionIn(accepted), versionIn(wished)];
+    const [from, to] = [versionIn(accepted), versionIn(proposed)];
     return to === undefined || (from && minorOf(from) === minorOf(to)) ? [] : [{ versionPath, to }];
   });
 }
@@ -52,14 +52,14 @@ function minorVersionChanges(accepted: Declaration, wished: Declaration): { vers
  * Nodes that are leaving the cluster still write to the same etcd, so they are checked too if they can be observed. The upgrade is refused
  * if a leaving control plane is or may be an etcd voter and can't be observed.
  */
-export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade): Problem[] {
+export function judgeObservedUpgrade({ accepted, proposed, view }: ObservedUpgrade): Problem[] {
   const { nodes, leaving = [] } = view;
   const declaredAndLeavingVoters = [...nodes, ...leaving.filter((node) => mayVote(node, view))];
   const unobserved = declaredAndLeavingVoters.filter(
     ({ role, reachable }) => role === 'control-plane' && reachable !== 'yes',
   );
   const running = [...nodes, ...leaving].flatMap(componentVersionsOn);
-  const skew = minorVersionChanges(accepted, wished).flatMap(({ versionPath, to }) => {
+  const skew = minorVersionChanges(accepted, proposed).flatMap(({ versionPath, to }) => {
     const names = unobserved.map(({ name }) => name).join(', ');
     if (unobserved.length > 0)
       return versionSkewProblem(versionPath, to, {
@@ -73,7 +73,7 @@ export function judgeObservedUpgrade({ accepted, wished, view }: ObservedUpgrade
     const want = `every control plane at ${minorOf({ ...to, minor: to.minor - 1 })} or later`;
     return versionSkewProblem(versionPath, to, { want, hint: `${because}; wait until the previous upgrade is done` });
   });
-  return [...skew, ...machineUpgradeProblems({ accepted, wished, view })];
+  return [...skew, ...machineUpgradeProblems({ accepted, proposed, view })];
 }
 
 function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'etcd'>): boolean {
@@ -89,7 +89,7 @@ function mayVote({ name }: NodeView, { etcd }: Pick<ObservedUpgrade['view'], 'et
  */
 export function allowRevertOfUnusedVersion(
   problems: Problem[],
-  { wished, view }: Omit<ObservedUpgrade, 'accepted'>,
+  { proposed, view }: Omit<ObservedUpgrade, 'accepted'>,
 ): Problem[] {
   const allControlPlanesObserved = view.nodes.every(
     ({ role, reachable }) => role !== 'control-plane' || reachable === 'yes',
@@ -98,7 +98,7 @@ export function allowRevertOfUnusedVersion(
     componentVersionsOn({ ...node, components: components.filter(({ state }) => state !== 'absent') });
   const running = [...view.nodes, ...(view.leaving ?? [])].flatMap(presentOn);
   const revertible = products.filter(({ versionIn, components }) => {
-    const to = versionIn(wished);
+    const to = versionIn(proposed);
     const instances = running.filter(({ component }) => components.includes(component));
     return allControlPlanesObserved && to !== undefined && instances.every(({ version }) => isNoNewer(version, to));
   });
@@ -113,9 +113,9 @@ export function allowRevertOfUnusedVersion(
  */
 export function allowSkipIfAlreadyUpgraded(
   problems: Problem[],
-  { wished, view }: Omit<ObservedUpgrade, 'accepted'>,
+  { proposed, view }: Omit<ObservedUpgrade, 'accepted'>,
 ): Problem[] {
-  const to = parseVersion(wished.kubernetes_version);
+  const to = parseVersion(proposed.kubernetes_version);
   const controlPlanes = view.nodes.filter(({ role }) => role === 'control-plane');
   const isWithinOneMinor = (node: NodeView) => {
     const server = node.components.find(({ component }) => component === 'kube-apiserver');
@@ -134,9 +134,9 @@ export function allowSkipIfAlreadyUpgraded(
  */
 export function allowSafeEtcdDowngrade(
   problems: Problem[],
-  { accepted, wished, view: { etcd, nodes } }: ObservedUpgrade,
+  { accepted, proposed, view: { etcd, nodes } }: ObservedUpgrade,
 ): Problem[] {
-  const [from, to] = [accepted, wished].map(({ images }) => versionOfImage(images.etcd));
+  const [from, to] = [accepted, proposed].map(({ images }) => versionOfImage(images.etcd));
   if (!isOlderMinor(to, from) || etcd.state !== 'observed') return problems;
   const isNoNewerMinor = (version = '') => {
     const parsed = parseVersion(version);

@@ -16,7 +16,7 @@ const cases = [
   bad('9 control planes', { source: document(fleet(9)), code: 'control-plane-count', says: /too many/ }),
   bad('a number of control planes that differs from control_plane_count', { source: document({ x: 'constraints: {control_plane_count: 3}' }), code: 'control-plane-count', }),
   bad('same address twice', { source: document(worker('address: 10.0.0.11, user: cke')), code: 'duplicate-address', path: '/nodes/1/address', says: /nodes\/0 and nodes\/1/, }),
-  bad('same address twice, one of them in IPv4-mapped IPv6 form', { source: document(worker("address: '::ffff:10.0.0.11', user: cke")), code: 'duplicate-address', says: /canonicalisation/, }),
+  bad('same address twice, one of them in IPv4-mapped IPv6 form', { source: document(worker("address: '::ffff:10.0.0.11', user: cke")), code: 'duplicate-address', says: /however it is spelled/, }),
   bad('leading zero', { source: document(worker('address: 010.0.0.1, user: cke')), code: 'address-not-canonical', says: /10\.0\.0\.1.*non-canonical IPv4/, }),
   bad('10.0.0.256', { source: document(worker('address: 10.0.0.256, user: cke')), code: 'invalid-address' }),
   bad('1.2.3', { source: document(worker('address: 1.2.3, user: cke')), code: 'invalid-address' }),

@@ -27,7 +27,7 @@ const refusals = [
   { change: 'etcd pinned to an older patch than the default', from: version('1.36.8'), to: `${etcd('v3.6.15')}kubernetes_version: 1.36.8\n`, code: 'downgrade', path: '/images/etcd', says: /v3\.6\.16 → v3\.6\.15/ },
   { change: 'removes 2 of 3 control planes', from: threeControlPlanes, to: document(nodes(cp(1))), code: 'control-plane-majority', path: '/nodes', says: /1 < quorum 2/ },
   { change: 'demotes 2 of 3 control planes', from: threeControlPlanes, to: document(nodes(cp(1), 'address: 10.0.0.2, user: cke', 'address: 10.0.0.3, user: cke')), code: 'control-plane-majority', path: '/nodes', says: /10\.0\.0\.2, 10\.0\.0\.3/ },
-  { change: 'replaces all 3 control planes at once', from: threeControlPlanes, to: document(nodes(cp(4), cp(5), cp(6))), code: 'control-plane-majority', path: '/nodes', says: /majority overlap.*rolling/ },
+  { change: 'replaces all 3 control planes at once', from: threeControlPlanes, to: document(nodes(cp(4), cp(5), cp(6))), code: 'control-plane-majority', path: '/nodes', says: /a majority.*rolling/ },
   { change: 'replaces the only control plane', from: document(fleet(1)), to: document(nodes(cp(7))), code: 'control-plane-majority', path: '/nodes', says: /0 < quorum 1/ },
   { change: 'the cluster’s name changed', from: document(), to: document({ name: 'name: other' }), code: 'immutable-field', path: '/name', says: /demo → other/ },
   { change: 'the pod subnet changed', from: podSubnet('10.244.0.0/16'), to: podSubnet('10.245.0.0/16'), code: 'immutable-field', path: '/pod_subnet', says: /10\.244/ },

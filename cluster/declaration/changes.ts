@@ -177,8 +177,8 @@ export function majorityProblems(accepted: Declaration, desired: Declaration): P
   const before = controlPlanes(accepted);
   const after = new Set(controlPlanes(desired).map(({ address }) => address));
   const leaving = before.filter(({ address }) => !after.has(address)).map(({ name }) => name);
-  const otherwise = 'replace one control plane at a time and let the cluster converge after each';
-  return remainingQuorumProblems({ present: before.length, what: 'control planes', leaving, otherwise });
+  const advice = 'replace one control plane at a time and let the cluster converge after each';
+  return remainingQuorumProblems({ present: before.length, what: 'control planes', leaving, advice });
 }
 
 interface ControlPlaneChange {
@@ -188,11 +188,11 @@ interface ControlPlaneChange {
   what: 'control planes' | 'members of etcd';
   leaving: string[];
   /** Advice for the operator, offered as the alternative to setting `rolling_replace`. */
-  otherwise: string;
+  advice: string;
 }
 
 /** Reports a problem if fewer than a majority of the current control planes would stay (D-04). */
-export function remainingQuorumProblems({ present, what, leaving, otherwise }: ControlPlaneChange): Problem[] {
+export function remainingQuorumProblems({ present, what, leaving, advice }: ControlPlaneChange): Problem[] {
   const staying = present - leaving.length;
   const needed = quorum(present);
   if (staying >= needed) return [];
@@ -200,8 +200,8 @@ export function remainingQuorumProblems({ present, what, leaving, otherwise }: C
     problemAt(['nodes'], undefined, {
       code: 'control-plane-majority',
       got: `${staying} of ${present} ${what} would stay (${leaving.join(', ')} would leave)`.slice(0, 80),
-      want: `at least ${needed} of the present ${present} (majority overlap)`,
-      hint: `would leave ${staying} < quorum ${needed}: ${otherwise}, or declare update_strategy.rolling_replace: true to have them replaced one by one`,
+      want: `at least ${needed} of the present ${present} (a majority)`,
+      hint: `would leave ${staying} < quorum ${needed}: ${advice}, or declare update_strategy.rolling_replace: true to have them replaced one by one`,
     }),
   ];
 }

@@ -6,7 +6,7 @@ import type { Problem } from './problem.ts';
 import { removedEtcdFlags } from './removed-etcd-flags.ts';
 import { declarationSchema } from './schema.ts';
 import type { DeclarationInput } from './schema.ts';
-import { unsupportedSettingProblems } from './withdrawn-rules.ts';
+import { unsupportedSettingProblems } from './unsupported-settings.ts';
 
 /** The valid fields of a document, and its nodes as they were written. */
 export interface DeclarationParts {

@@ -35,5 +35,4 @@ function setsRestrictedEtcdFlag(component: ServiceName, name: string): boolean {
   return flagRestriction('etcd', name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'), 'false') !== 'free';
 }
 
-const secretHint =
-  'secrets must be references: put the secret in a file on the node, and mount the file with extra_binds';
+const secretHint = 'put the secret in a file on the node, and mount the file with extra_binds';

@@ -11,7 +11,7 @@ export function nodeIdentityProblems({ nodes, fields }: DeclarationParts): Probl
       code: 'duplicate-address',
       field: ['address'],
       identity: ({ address }) => (address === undefined ? undefined : canonicalAddress(address)),
-      want: 'each address once (after canonicalisation)',
+      want: 'each address once, however it is spelled',
     }),
     ...duplicates(nodes, {
       code: 'duplicate-hostname',

@@ -21,7 +21,7 @@ export function controlPlaneNames(declaration: WithNodes): string[] {
 }
 
 /** The nodes that are not control planes, in the order of the declaration. */
-export function workers({ nodes }: WithNodes): NodeDeclaration[] {
+export function workerNodesOf({ nodes }: WithNodes): NodeDeclaration[] {
   return nodes.filter((node) => !node.control_plane);
 }
 

@@ -16,7 +16,7 @@ const notADeclaration: Problem = {
  * Detects a file that is not a declaration at all, such as a README or a script, and returns one problem instead of one per line. Returns
  * undefined for a declaration that merely has YAML mistakes.
  */
-export function problemIfOtherText(source: string | Uint8Array, problems: readonly Problem[]): Problem | undefined {
+export function problemIfUnrelatedText(source: string | Uint8Array, problems: readonly Problem[]): Problem | undefined {
   const [first] = problems;
   if (first?.code !== 'yaml-syntax' || problems.some(({ code }) => code === 'too-deep')) return undefined;
   const text = typeof source === 'string' ? source : new TextDecoder().decode(source);
@@ -24,7 +24,7 @@ export function problemIfOtherText(source: string | Uint8Array, problems: readon
 }
 
 /** Reports YAML of another kind, such as a Kubernetes manifest, as one problem, instead of one problem per field. */
-export function problemIfOtherYaml(root: Mapping): Problem | undefined {
+export function problemIfUnrelatedYaml(root: Mapping): Problem | undefined {
   if ('nodes' in root || 'service_subnet' in root) return undefined;
   const unknown = Object.keys(root).filter((key) => !(key in declarationSchema.shape));
   return unknown.length < 3 ? undefined : notADeclaration;

@@ -1,11 +1,11 @@
-import { dropEmptyStrings } from './empty-texts.ts';
+import { dropEmptyStrings } from './empty-strings.ts';
 import { isMapping, rename } from './mapping.ts';
 import type { Mapping, ReportOldSyntax } from './mapping.ts';
 import { convertKubelet } from './older-kubelet.ts';
 import { problemAt } from './problem.ts';
 import type { Problem } from './problem.ts';
 import { dropRemovedAdmissionPlugins } from './admission-plugins.ts';
-import { dropEtcdDataBind } from './own-mounts.ts';
+import { dropEtcdDataBind } from './etcd-data-bind.ts';
 
 /**
  * Converts fields from older releases of Cybozu's CKE (1.14 and later) to the current syntax, and returns a warning for each converted

@@ -12,7 +12,7 @@ import {
 import { addressSchema, hostKeySchema, sshPort, sshUser } from './node-schema.ts';
 import { pathFinding } from './mounts.ts';
 import type { Finding } from './problem.ts';
-import { scheduleFinding } from './schedule.ts';
+import { scheduleFinding } from './cron-schedule.ts';
 import { repeatedNames, serverNameFinding } from './server-names.ts';
 import { httpsUrlFinding, httpUrlFinding } from './webhook-url.ts';
 
@@ -198,7 +198,7 @@ export const constraintsSchema = strict({
     .default(80)
     .describe(
       'Minimum percentage of the inventory’s machines that must remain worker nodes. An inventory update that removes ' +
-        'workers waits for approval if it would leave a smaller percentage.',
+        'worker nodes waits for approval if it would leave a smaller percentage.',
     ),
   maximum_unreachable_nodes_for_reboot: intBetween({ least: 0, most: 5000 })
     .default(0)

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { apiServiceAddress, clusterDomain } from './cluster-addresses.ts';
 import { defaultKubernetesVersion } from './minors.ts';
-import { nodeNamed, workers, controlPlaneNames } from './nodes.ts';
+import { nodeNamed, workerNodesOf, controlPlaneNames } from './nodes.ts';
 import { parseDeclaration } from './parse.ts';
 import { accepted, document, nodes, options, refused, worker } from './testing/minimal.ts';
 
@@ -16,7 +16,7 @@ describe('the examples', () => {
   test('the demo has three control planes and two worker nodes', () => {
     const demo = accepted(example('demo').toString());
     expect(controlPlaneNames(demo)).toEqual(['cp-1', 'cp-2', 'cp-3']);
-    expect(workers(demo).map(({ name }) => name)).toEqual(['worker-1', 'worker-2']);
+    expect(workerNodesOf(demo).map(({ name }) => name)).toEqual(['worker-1', 'worker-2']);
   });
 });
 

@@ -1,14 +1,14 @@
 import type { z } from 'zod';
 import { crossFieldProblems } from './cross-rules.ts';
 import type { Declaration } from './declaration.ts';
-import { withDefaults } from './defaults-in-force.ts';
+import { withDefaults } from './apply-defaults.ts';
 import { newestDefaultsGeneration } from './defaults.ts';
 import { suspectCharacters } from './invisible-characters.ts';
 import { normalise } from './normalise.ts';
 import { isDnsLabel } from './kubernetes-names.ts';
 import { defaultKubernetesVersion, legacyKubernetesVersion } from './minors.ts';
 import { convertOldSyntax } from './old-syntax.ts';
-import { problemIfOtherYaml, problemIfOtherText } from './not-a-declaration.ts';
+import { problemIfUnrelatedYaml, problemIfUnrelatedText } from './not-a-declaration.ts';
 import { problemAt } from './problem.ts';
 import { inFileOrder, truncateProblems, sortByLine, deduplicateProblems } from './problem-list.ts';
 import type { Problem } from './problem.ts';
@@ -79,7 +79,7 @@ export function parseDeclaration(
 ): DeclarationParseResult {
   const yaml = readYaml(source);
   const wrongFileProblem =
-    yaml.outcome === 'refused' ? problemIfOtherText(source, yaml.problems) : problemIfOtherYaml(yaml.value);
+    yaml.outcome === 'refused' ? problemIfUnrelatedText(source, yaml.problems) : problemIfUnrelatedYaml(yaml.value);
   if (wrongFileProblem !== undefined) return { outcome: 'refused', problems: [wrongFileProblem], warnings: [] };
   if (yaml.outcome === 'refused')
     return { outcome: 'refused', problems: truncateProblems(yaml.problems), warnings: [] };

@@ -1,4 +1,4 @@
-import { looksSecret, secretIn } from './secrets.ts';
+import { looksSecret, kindOfSecretIn } from './secrets.ts';
 
 /** An error or a warning about a declaration. No field contains a secret. */
 export interface Problem {
@@ -31,7 +31,7 @@ export type PathStep = string | number;
 
 /** Builds a JSON pointer (RFC 6901) from the keys and indexes of a path. A key that looks like a secret is redacted. */
 export function pointer(steps: readonly PathStep[]): string {
-  const names = steps.map((step) => (secretIn(String(step)) === undefined ? String(step) : '(redacted)'));
+  const names = steps.map((step) => (kindOfSecretIn(String(step)) === undefined ? String(step) : '(redacted)'));
   return names.map((name) => `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
 }
 

@@ -16,7 +16,7 @@ const fields: [rke: string, equivalent: string][] = [
   ['nodes.port', 'nodes[].ssh.port'],
   [
     'nodes.role',
-    'nodes[].control_plane: true for the roles controlplane and etcd, which always go together here; omit it for workers',
+    'nodes[].control_plane: true for the roles controlplane and etcd, which always go together here; omit it for worker nodes',
   ],
   ['services.kube-api.service_cluster_ip_range', 'service_subnet'],
   ['services.kube-controller.cluster_cidr', 'pod_subnet'],
@@ -26,7 +26,7 @@ const fields: [rke: string, equivalent: string][] = [
   ['authentication.sans', 'certificates.sans'],
   ['bastion_host', 'ssh.bastion'],
   ['network', 'addons, or manifests that you apply yourself'],
-  ['private_registries', 'private_registries, with the login in Vault'],
+  ['private_registries', 'private_registries, with the registry credentials in Vault'],
 ];
 
 /** Reports an RKE cluster.yml as a single problem, instead of one problem per field. Returns undefined for any other document. */

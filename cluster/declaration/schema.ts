@@ -105,10 +105,10 @@ export const declarationSchema = strict({
   certificates: certificatesSchema
     .prefault({})
     .describe('Lifetimes of certificates, and additional names (SANs) of the API servers.'),
-  ca_rotation: caRotationSchema.prefault({}).describe('How CAs and the key that signs tokens are rotated.'),
+  ca_rotation: caRotationSchema.prefault({}).describe('How CAs and the service-account signing key are rotated.'),
   /** If absent, an existing cluster keeps its provider, and a new cluster gets secretbox. */
   secrets_encryption: secretsEncryptionSchema.exactOptional().describe('How Secrets are encrypted in etcd.'),
-  constraints: constraintsSchema.prefault({}).describe('Limits on control planes, workers, reboots and repairs.'),
+  constraints: constraintsSchema.prefault({}).describe('Limits on control planes, worker nodes, reboots and repairs.'),
   approvals: approvalsSchema.prefault({}).describe('Which steps need a person’s approval.'),
   notifications: notificationsSchema.prefault({}).describe('Where notifications are sent.'),
   update_strategy: updateStrategySchema.prefault({}).describe('How changes are rolled out.'),

@@ -1,16 +1,16 @@
 import { problemAt } from './problem.ts';
 import type { Finding, PathStep, Problem } from './problem.ts';
-import { secretIn } from './secrets.ts';
+import { kindOfSecretIn } from './secrets.ts';
 
 /** Returns a problem for each secret in a document's keys and values. The problems never contain the secrets. */
 export function secretsInValues(value: unknown, steps: PathStep[] = []): Problem[] {
   if (typeof value === 'string') {
-    const kind = secretIn(value, steps);
+    const kind = kindOfSecretIn(value, steps);
     return kind === undefined ? [] : [problemAt(steps, value, secretFinding(kind))];
   }
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, child]) => [
-    ...(secretIn(key) === undefined ? [] : [problemAt([...steps, key], undefined, secretFinding('a secret'))]),
+    ...(kindOfSecretIn(key) === undefined ? [] : [problemAt([...steps, key], undefined, secretFinding('a secret'))]),
     ...secretsInValues(child, [...steps, Array.isArray(value) ? Number(key) : key]),
   ]);
 }
@@ -24,7 +24,7 @@ export function secretsInComments(text: string, reportedLines: readonly (number 
     const comment = /(?:^|\s)#(.*)$/.exec(content)?.[1];
     const line = index + 1;
     if (comment === undefined || reportedLines.includes(line) || reportedLines.includes(line - 1)) return [];
-    const kind = secretIn(comment.trim());
+    const kind = kindOfSecretIn(comment.trim());
     return kind === undefined
       ? []
       : [{ ...problemAt([], undefined, secretFinding(kind)), got: `a comment in line ${line}`, line }];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { secretIn } from './secrets.ts';
+import { kindOfSecretIn } from './secrets.ts';
 
 const lines = [
   'MIIBjjCCATOgAwIBAgIUQ5tIXu9lETPYNBoPKFJ28BRZrYAwCgYIKoZIzj0EAwIw',
@@ -17,5 +17,5 @@ test.each([
   ['random text that begins with a slash', `/${lines[0]}`, 'a long random text'],
   ['a certificate with a key', `${certificate}-----BEGIN EC PRIVATE KEY-----`, 'a private key'],
 ])('%s: does it hold a secret?', (_, text, expected) => {
-  expect(secretIn(text)).toBe(expected);
+  expect(kindOfSecretIn(text)).toBe(expected);
 });

@@ -44,7 +44,7 @@ export function isSecretName(name: string): boolean {
 /**
  * The kind of secret that a text contains; undefined if it contains none. A secret is recognised by a known pattern or by its randomness.
  */
-export function secretIn(text: string, fieldPath: readonly PathStep[] = []): string | undefined {
+export function kindOfSecretIn(text: string, fieldPath: readonly PathStep[] = []): string | undefined {
   const known = knownSecretPatterns.find(({ pattern }) => pattern.test(text));
   if (known !== undefined) return known.name;
   if (fieldPath.some((step) => typeof step === 'string' && publicNames.has(step))) return undefined;
@@ -59,7 +59,7 @@ export function secretIn(text: string, fieldPath: readonly PathStep[] = []): str
 export function looksSecret(value: unknown, fieldPath: readonly PathStep[] = []): boolean {
   const name = fieldPath.findLast((step) => typeof step === 'string');
   if (typeof name === 'string' && isSecretName(name)) return true;
-  return typeof value === 'string' && secretIn(value, fieldPath) !== undefined;
+  return typeof value === 'string' && kindOfSecretIn(value, fieldPath) !== undefined;
 }
 
 function looksRandom(word: string): boolean {

@@ -21,7 +21,7 @@ export function httpUrlFinding(text: string): Finding | undefined {
   return denied
     ? {
         code: 'denied-target',
-        want: 'a host other than the worker itself',
+        want: 'a host other than the Temporal worker’s own machine',
         hint: 'loopback and link-local addresses are not allowed',
       }
     : undefined;

@@ -2,7 +2,7 @@ import { isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from '
 import type { Document } from 'yaml';
 import { invisibleCharacters } from './invisible-characters.ts';
 import type { Mapping } from './mapping.ts';
-import { problemIfOtherYaml } from './not-a-declaration.ts';
+import { problemIfUnrelatedYaml } from './not-a-declaration.ts';
 import type { PathStep, Problem } from './problem.ts';
 import { yaml11BooleanWarnings } from './yaml-1-1.ts';
 import { structureProblems, tooDeep } from './yaml-structure.ts';
@@ -38,7 +38,7 @@ export function readYaml(source: string | Uint8Array): YamlReadResult {
   const [document, second] = documents;
   if (document === undefined) return refused(empty);
   if (second !== undefined)
-    return refused(problemIfOtherYaml(keysOf(document)) ?? severalDocuments(lines.linePos(second.range[0]).line));
+    return refused(problemIfUnrelatedYaml(keysOf(document)) ?? severalDocuments(lines.linePos(second.range[0]).line));
   const syntax = syntaxProblems(document, lines, decoded);
   // An invisible character causes errors in the lines below it, too. So syntax errors are only reported for the lines above the first
   // invisible character.

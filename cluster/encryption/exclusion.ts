@@ -1,4 +1,4 @@
-import { type ApprovalFacts, exclusionKind, type PendingApproval } from '../approval.ts';
+import { type ApprovalFacts, keyChangeWithoutNodeKind, type PendingApproval } from '../approval.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import type { Observation } from '../observation.ts';
@@ -59,7 +59,7 @@ interface Exclusion {
 
 function exclusionApprovalRequest({ approvals }: ExclusionFacts, { record, change, node }: Exclusion): PendingApproval {
   const from = describeCipher(record.settled[0] ?? 'identity');
-  const subject = { kind: exclusionKind, target: node, from, to: describeCipher(change.to) };
+  const subject = { kind: keyChangeWithoutNodeKind, target: node, from, to: describeCipher(change.to) };
   const request = { ...subject, revision: approvals.revision };
   const newCipher = describeCipher(writingCipher({ ...record, change: { ...change, stage: 'leading' } }));
   const because =

@@ -108,7 +108,7 @@ export function describeChange({ settled }: EncryptionRecord, { to }: KeyChange)
 export const describeCipher = (cipher: Cipher): string => (cipher === 'identity' ? 'in clear' : cipher);
 
 /** Describes each stage for operators. */
-export const stageText: Record<KeyChangeStage, string> = {
+export const keyChangeStageText: Record<KeyChangeStage, string> = {
   adding: 'API servers get the new key for reading',
   leading: 'API servers write with the new key',
   rewriting: 'every Secret is rewritten',

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import type { EtcdMember } from '../observation.ts';
 import { isCaughtUp, mayAddLearner, mayPromote } from './addition.ts';
-import type { AddLearner, PromoteLearner } from './addition.ts';
+import type { LearnerAddition, LearnerPromotion } from './addition.ts';
 import { withMemberChanged, etcdWith } from './test-members.ts';
 
 const url = 'https://10.0.0.9:2380';
 
-const add = (change: Partial<AddLearner>) =>
+const add = (change: Partial<LearnerAddition>) =>
   mayAddLearner({ etcd: etcdWith({ synced: 3 }), peerUrl: url, wantedSize: 5, stableSeconds: 10, ...change });
 
 describe('may a member be added', () => {
-  test.each<[string, Partial<AddLearner>, string, string]>([
+  test.each<[string, Partial<LearnerAddition>, string, string]>([
     ['to three voters that are in sync?', {}, 'allowed', ''],
     ['to three voters when three are wanted, to replace one of them?', { wantedSize: 3 }, 'allowed', ''],
     [
@@ -79,7 +79,7 @@ describe('may a member be added', () => {
   });
 });
 
-const promote = (learner: Partial<EtcdMember>, change: Partial<PromoteLearner> = {}) =>
+const promote = (learner: Partial<EtcdMember>, change: Partial<LearnerPromotion> = {}) =>
   mayPromote({
     etcd: etcdWith({ synced: 3, learner }),
     memberId: '4',

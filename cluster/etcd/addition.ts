@@ -16,7 +16,7 @@ import { isStable } from './stability.ts';
 import { allOf, allowed, refused, refusedForNow, unknown } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
-export interface AddLearner {
+export interface LearnerAddition {
   etcd: ObservedEtcd;
   peerUrl: string;
   /** Number of declared control planes. */
@@ -34,7 +34,7 @@ export interface AddLearner {
  * etcd derives a member's id from its peer URL and the current time. So a new member that reused a removed member's peer URL within two
  * seconds could get that member's id. I-04 prevents this by requiring a pause after every membership change.
  */
-export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSeconds }: AddLearner): Verdict {
+export function mayAddLearner({ etcd, peerUrl, wantedSize, staying, stableSeconds }: LearnerAddition): Verdict {
   return allOf(
     hasQuorum(etcd),
     isSizeWanted(votersOf(etcd), wantedSize, staying),
@@ -83,7 +83,7 @@ function allVotersSynced(etcd: ObservedEtcd): Verdict {
   });
 }
 
-export interface PromoteLearner {
+export interface LearnerPromotion {
   etcd: ObservedEtcd;
   memberId: string;
   /** Names of the declared control planes, whose members stay in the cluster. If absent, all members stay. */
@@ -116,7 +116,7 @@ const caughtUpPauseSeconds = 2;
  * The current voters that are in sync must also form a quorum of the enlarged cluster, without counting the learner. This does not apply
  * when there is only one voter, because the quorum of a two-member cluster is both members.
  */
-export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds }: PromoteLearner): Verdict {
+export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds }: LearnerPromotion): Verdict {
   const learner = memberById(etcd, memberId);
   if (learner === undefined) return refused('I-11', `etcd has no member ${memberId}`);
   const label = memberLabel(learner);

@@ -14,7 +14,7 @@ describe('may a data directory be moved to the trash', () => {
       container: 'stopped',
       etcd: etcdWith({ synced: 3 }),
       peerUrl: 'https://10.0.0.9:2380',
-      condemned: 'no',
+      dataLossApproved: 'no',
       ...change,
     });
   test.each<[string, Partial<WipeFacts>, string]>([
@@ -22,25 +22,25 @@ describe('may a data directory be moved to the trash', () => {
     ['if its member is still a voter?', { directory: { ...removedMemberDirectory, memberId: '2' } }, 'refused W-01'],
     [
       'if its member is still a voter, and a person agreed to lose the data?',
-      { directory: { ...removedMemberDirectory, memberId: '2' }, condemned: 'yes' },
+      { directory: { ...removedMemberDirectory, memberId: '2' }, dataLossApproved: 'yes' },
       'refused W-01',
     ],
     ['if it belongs to another cluster?', { directory: { ...removedMemberDirectory, clusterId: '5' } }, 'refused W-01'],
     [
       'if it belongs to another cluster, and a person agreed to lose the data?',
-      { directory: { ...removedMemberDirectory, clusterId: '5' }, condemned: 'yes' },
+      { directory: { ...removedMemberDirectory, clusterId: '5' }, dataLossApproved: 'yes' },
       'allowed',
     ],
     ['if it cannot be inspected?', { directory: { state: 'unknown' } }, 'unknown W-01'],
     ['if its ids cannot be read?', { directory: { state: 'intact' } }, 'refused W-03'],
     [
       'if its ids cannot be read, and a person agreed to lose the data?',
-      { directory: { state: 'intact' }, condemned: 'yes' },
+      { directory: { state: 'intact' }, dataLossApproved: 'yes' },
       'allowed',
     ],
     [
       'if its ids cannot be read and a person agreed to lose the data, but its peer URL is still in the member list?',
-      { directory: { state: 'intact' }, condemned: 'yes', peerUrl: 'https://10.0.0.2:2380' },
+      { directory: { state: 'intact' }, dataLossApproved: 'yes', peerUrl: 'https://10.0.0.2:2380' },
       'refused W-03',
     ],
     ['while a container uses it?', { container: 'running' }, 'refused W-07'],

@@ -18,35 +18,35 @@ export interface WipeFacts {
   etcd: ObservedEtcd;
   peerUrl: string;
   /** Whether a person has agreed to lose the data. */
-  condemned: 'yes' | 'no';
+  dataLossApproved: 'yes' | 'no';
 }
 
 /**
  * W-01, W-03, W-07: a data directory may be moved into the trash only after its member has been removed from the member list. Wiping the
  * data of a voter can make the whole cluster lose acknowledged writes.
  */
-export function mayWipe({ directory, container, etcd, peerUrl, condemned }: WipeFacts): Verdict {
+export function mayWipe({ directory, container, etcd, peerUrl, dataLossApproved }: WipeFacts): Verdict {
   if (container === 'unknown') return unknown('W-07', 'cannot observe whether a container still uses the directory');
   if (container === 'running') return refused('W-07', 'a container still uses the directory');
   if (directory.state === 'unknown') return unknown('W-01', 'cannot observe the directory');
   const member = etcd.members.find(({ id }) => id === directory.memberId);
   if (member) return refused('W-01', `the directory holds ${memberLabel(member)}, which is still a member`);
-  if (directory.memberId === undefined) return mayWipeUnidentified(etcd, peerUrl, condemned);
-  if (directory.clusterId === etcd.clusterId || condemned === 'yes') return allowed;
+  if (directory.memberId === undefined) return mayWipeUnidentified(etcd, peerUrl, dataLossApproved);
+  if (directory.clusterId === etcd.clusterId || dataLossApproved === 'yes') return allowed;
   return refused(
     'W-01',
     `the directory belongs to cluster ${directory.clusterId ?? 'unknown'}, not to ${etcd.clusterId}`,
   );
 }
 
-function mayWipeUnidentified(etcd: ObservedEtcd, peerUrl: string, condemned: 'yes' | 'no'): Verdict {
+function mayWipeUnidentified(etcd: ObservedEtcd, peerUrl: string, dataLossApproved: 'yes' | 'no'): Verdict {
   const owner = etcd.members.find(({ peerUrls }) => peerUrls.includes(peerUrl));
   if (owner)
     return refused(
       'W-03',
       `cannot read which member the directory belongs to, and ${memberLabel(owner)} has the peer URL ${peerUrl}`,
     );
-  if (condemned === 'yes') return allowed;
+  if (dataLossApproved === 'yes') return allowed;
   return refused(
     'W-03',
     'cannot read which member the directory belongs to: a person has to decide whether it is deleted',

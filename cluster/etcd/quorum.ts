@@ -56,7 +56,7 @@ interface SyncedVotersCheck {
 export function hasSyncedVoters({ rule, voters, needed, when, otherwise }: SyncedVotersCheck): Verdict {
   const { synced, total, unobserved } = voters;
   if (synced >= needed) return allowed;
-  const explanation = `${when} ${synced} of ${total} voters are known to be in sync and ${needed} are needed, else ${otherwise}`;
+  const explanation = `${when}, ${synced} of ${total} voters are known to be in sync and ${needed} are needed, else ${otherwise}`;
   if (synced + unobserved.length >= needed)
     return unknown(rule, `cannot observe ${unobserved.join(', ')}: ${explanation}`);
   return refusedForNow(rule, explanation);

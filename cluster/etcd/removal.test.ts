@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { mayRemoveFailedVoter, mayRemoveHealthyVoter, mayRemoveLearner } from './removal.ts';
-import type { RemoveFailedVoter, RemoveHealthyVoter, RemoveLearner } from './removal.ts';
+import type { FailedVoterRemoval, HealthyVoterRemoval, LearnerRemoval } from './removal.ts';
 import { withMemberChanged, etcdWith } from './test-members.ts';
 
 const verdictText = (verdict: ReturnType<typeof mayRemoveLearner>) =>
@@ -9,7 +9,7 @@ const verdictText = (verdict: ReturnType<typeof mayRemoveLearner>) =>
 const unstarted = etcdWith({ synced: 3, learner: { name: '' } });
 const withoutQuorum = etcdWith({ synced: 1, down: 2, learner: {} });
 
-const removeHealthy = (change: Partial<RemoveHealthyVoter>) =>
+const removeHealthy = (change: Partial<HealthyVoterRemoval>) =>
   mayRemoveHealthyVoter({
     etcd: etcdWith({ synced: 5 }),
     memberId: '2',
@@ -23,7 +23,7 @@ describe('may a healthy voter be removed', () => {
     ...etcdWith({ synced: 5 }),
     members: etcdWith({ synced: 5 }).members.map((one) => ({ ...one, leader: 'unknown' as const })),
   };
-  test.each<[string, Partial<RemoveHealthyVoter>, string]>([
+  test.each<[string, Partial<HealthyVoterRemoval>, string]>([
     ['from five voters when three are wanted?', {}, 'allowed'],
     ['5 → 4 while another is down?', { etcd: etcdWith({ synced: 4, down: 1 }) }, 'refused I-03'],
     ['5 → 4 while another cannot be observed?', { etcd: etcdWith({ synced: 4, unobserved: 1 }) }, 'unknown I-03'],
@@ -61,12 +61,12 @@ describe('may a healthy voter be removed', () => {
     const verdict = removeHealthy({ etcd: etcdWith({ synced: 4, down: 1 }) });
     expect(verdict).toMatchObject({
       because:
-        'after removing cp-2 3 of 4 voters are known to be in sync and 4 are needed, else one more failure would stop writes',
+        'after removing cp-2, 3 of 4 voters are known to be in sync and 4 are needed, else one more failure would stop writes',
     });
   });
 });
 
-const removeFailed = (change: Partial<RemoveFailedVoter>) =>
+const removeFailed = (change: Partial<FailedVoterRemoval>) =>
   mayRemoveFailedVoter({
     etcd: etcdWith({ synced: 2, down: 1 }),
     memberId: '3',
@@ -77,7 +77,7 @@ const removeFailed = (change: Partial<RemoveFailedVoter>) =>
   });
 
 describe('may a failed voter be removed', () => {
-  test.each<[string, Partial<RemoveFailedVoter>, string]>([
+  test.each<[string, Partial<FailedVoterRemoval>, string]>([
     ['when it is one of three and has lost its disk?', {}, 'allowed'],
     [
       'when it is one of three and unreachable, and the removal is approved?',
@@ -112,7 +112,7 @@ describe('may a failed voter be removed', () => {
 describe('may a member be removed as a learner', () => {
   const firstStart = { directory: 'm-4', state: 'first-start' } as const;
   const settled = { directory: 'm-4', state: 'settled' } as const;
-  test.each<[string, Partial<RemoveLearner>, string]>([
+  test.each<[string, Partial<LearnerRemoval>, string]>([
     ['if we added it?', { recorded: { ...firstStart, memberId: '4' } }, 'allowed'],
     ['if it is in fact a voter?', { memberId: '2', recorded: { ...settled, memberId: '2' } }, 'refused I-13'],
     ['if its id is not in the member list?', { memberId: '9' }, 'refused I-11'],

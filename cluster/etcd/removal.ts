@@ -15,7 +15,7 @@ import { isStable } from './stability.ts';
 import { allOf, allowed, refused, refusedForNow, unknown } from './verdict.ts';
 import type { Verdict } from './verdict.ts';
 
-export interface RemoveHealthyVoter {
+export interface HealthyVoterRemoval {
   etcd: ObservedEtcd;
   memberId: string;
   /** Number of declared control planes. */
@@ -31,7 +31,7 @@ export interface RemoveHealthyVoter {
  * (I-03), unless the cluster shrinks to fewer than three members. The voter must be neither the leader (I-08) nor the last voter (I-10).
  * No other change may be under way (I-04, I-15). docs/rules.md explains the rule numbers.
  */
-export function mayRemoveHealthyVoter(removal: RemoveHealthyVoter): Verdict {
+export function mayRemoveHealthyVoter(removal: HealthyVoterRemoval): Verdict {
   const { etcd, memberId, wantedSize, staying, stableSeconds } = removal;
   const member = memberById(etcd, memberId);
   if (member === undefined) return refused('I-11', `etcd has no member ${memberId}`);
@@ -99,7 +99,7 @@ export function failureCause(
   return member?.alarms.includes('CORRUPT') ? 'corrupt' : defaultCause;
 }
 
-export interface RemoveFailedVoter {
+export interface FailedVoterRemoval {
   etcd: ObservedEtcd;
   memberId: string;
   cause: FailureCause | 'none';
@@ -120,7 +120,7 @@ export function mayRemoveFailedVoter({
   cause,
   failedSeconds,
   graceSeconds,
-}: RemoveFailedVoter): Verdict {
+}: FailedVoterRemoval): Verdict {
   const member = memberById(etcd, memberId);
   if (member === undefined) return refused('I-11', `etcd has no member ${memberId}`);
   const label = memberLabel(member);
@@ -141,7 +141,7 @@ export function mayRemoveFailedVoter({
   );
 }
 
-export interface RemoveLearner {
+export interface LearnerRemoval {
   etcd: ObservedEtcd;
   memberId: string;
   /** The recorded membership of the learner's node. */
@@ -152,7 +152,7 @@ export interface RemoveLearner {
  * Whether a learner may be removed. A learner has no vote, so a quorum that can commit the removal is enough. But this program removes only
  * learners that it added (I-13).
  */
-export function mayRemoveLearner({ etcd, memberId, recorded }: RemoveLearner): Verdict {
+export function mayRemoveLearner({ etcd, memberId, recorded }: LearnerRemoval): Verdict {
   const member = memberById(etcd, memberId);
   if (member === undefined) return refused('I-11', `etcd has no member ${memberId}`);
   if (member.role === 'voter') return refused('I-13', `${memberLabel(member)} is a voter`);

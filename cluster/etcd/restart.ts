@@ -5,7 +5,7 @@ import { hasSyncedVoters, countVoters, memberById, memberLabel, quorum, votersOf
 import type { ObservedEtcd } from './quorum.ts';
 import { noCorruption } from './alarms.ts';
 
-export interface RestartVoter {
+export interface RestartVoterInput {
   etcd: EtcdObservation;
   memberId: string;
   /** Set when an outage is accepted. In a cluster of one or two voters, restarting any voter causes an outage (A-06). */
@@ -17,7 +17,7 @@ export interface RestartVoter {
  * counted as down; see table T1 in docs/rules.md. A voter that is already out of sync may also be restarted, as long as the other voters
  * form a quorum.
  */
-export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdict {
+export function mayRestartVoter({ etcd, memberId, outage }: RestartVoterInput): Verdict {
   if (etcd.state === 'unobservable') return unknown('I-01', `cannot observe etcd: ${etcd.because}`);
   const member = memberById(etcd, memberId);
   if (member === undefined) return refused('I-11', `etcd has no member ${memberId}`);
@@ -53,14 +53,14 @@ export function mayRestartVoter({ etcd, memberId, outage }: RestartVoter): Verdi
   );
 }
 
-export interface MoveLeader {
+export interface MoveLeaderInput {
   etcd: ObservedEtcd;
   /** Id of the new leader. */
   to: string;
 }
 
 /** Whether leadership may move to a member. The member must be a voter and in sync. */
-export function mayMoveLeader({ etcd, to }: MoveLeader): Verdict {
+export function mayMoveLeader({ etcd, to }: MoveLeaderInput): Verdict {
   const target = memberById(etcd, to);
   if (target === undefined) return refused('I-11', `etcd has no member ${to}`);
   if (target.role === 'learner') return refused('I-08', `${memberLabel(target)} is a learner: it cannot lead`);

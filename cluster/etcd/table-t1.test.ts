@@ -208,7 +208,7 @@ describe('a voter that cannot be observed counts as down, and the verdict names 
     expect(verdict).toMatchObject({
       rule: 'I-03',
       because:
-        'cannot observe cp-4, cp-5: while cp-1 restarts 2 of 5 voters are known to be in sync and 3 are needed, else writes would stop',
+        'cannot observe cp-4, cp-5: while cp-1 restarts, 2 of 5 voters are known to be in sync and 3 are needed, else writes would stop',
     });
   });
 });

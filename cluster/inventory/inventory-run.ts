@@ -60,7 +60,7 @@ function runNotification(cluster: string, run: InventoryRun): Notification | und
   return {
     event: 'approval-needed',
     keys: [fingerprint],
-    title: `${cluster}: the removal of ${nodes.length} workers needs approval`,
+    title: `${cluster}: the removal of ${nodes.length} worker nodes needs approval`,
     lines: [...because, `cke-client inventory run --approve ${fingerprint} --cluster ${cluster}`],
   };
 }

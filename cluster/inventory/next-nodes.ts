@@ -144,7 +144,7 @@ function noCandidateRefusal(
     message: 'no machine can become a control plane',
     got: `${left} control planes; ${healthyText}${healthy === 0 ? '' : ', and all of them have taints'}`,
     want: `${controlPlaneCount} control planes (constraints.control_plane_count)`,
-    fix: 'add a healthy machine to the inventory, or name the taints in control_plane_tolerations',
+    fix: 'add a healthy machine to the inventory, or list the taint keys in control_plane_tolerations',
   };
 }
 

@@ -1,6 +1,6 @@
 /** Facts about a server, read by the preflight container or by a shell over SSH. */
 export interface NodeFacts {
-  system: System;
+  system: OsRelease;
   docker: DockerState;
   /** The node's clock minus our clock, and the uncertainty of that measurement. Both are in milliseconds. */
   clockOffset: { milliseconds: number; uncertainty: number };
@@ -31,7 +31,7 @@ export interface NodeFacts {
 }
 
 /** ID and ID_LIKE of /etc/os-release. */
-export interface System {
+export interface OsRelease {
   id: string;
   like: string[];
 }

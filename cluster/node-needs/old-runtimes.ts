@@ -2,7 +2,7 @@ import { shortList } from '../components/drift-text.ts';
 import type { Declaration } from '../declaration/declaration.ts';
 import { minorRefusingOldRuntimes, kubernetesMinorFacts } from '../declaration/minors.ts';
 import type { Observation } from '../observation.ts';
-import { advice, cureLines, type Cure } from './lack.ts';
+import { advice, fixLines, type RequirementFix } from './unmet-requirement.ts';
 import { systemFromDisplayName, upgradeContainerd } from './packages.ts';
 
 /**
@@ -23,7 +23,7 @@ export interface OldRuntime {
   /** Such as `Debian GNU/Linux 13 (trixie)`. */
   system: string;
   /** How to upgrade the runtime on one node. */
-  cure: Cure;
+  cure: RequirementFix;
 }
 
 /** Text for messages: the runtime versions that report their cgroup driver to the kubelet. */
@@ -89,5 +89,5 @@ export function oldRuntimeTexts(old: readonly OldRuntime[]): string[] {
 function oldRuntimeText({ nodes, runtime, system, cure }: OldRuntime): string {
   const subject = nodes.length === 1 ? `${shortList(nodes)} has` : `${nodes.length} nodes have`;
   const names = nodes.length === 1 ? '' : `: ${shortList(nodes)}`;
-  return [`${subject} ${runtime} on ${system}${names}`, ...cureLines(cure).map((line) => `    ${line}`)].join('\n');
+  return [`${subject} ${runtime} on ${system}${names}`, ...fixLines(cure).map((line) => `    ${line}`)].join('\n');
 }

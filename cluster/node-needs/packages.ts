@@ -1,5 +1,5 @@
-import type { System } from './facts.ts';
-import { advice, commands, shellWord, type Cure } from './lack.ts';
+import type { OsRelease } from './facts.ts';
+import { advice, commands, shellWord, type RequirementFix } from './unmet-requirement.ts';
 
 type PackageManager = 'apt' | 'dnf' | 'unknown';
 
@@ -8,13 +8,13 @@ const familyIds: Record<Exclude<PackageManager, 'unknown'>, string[]> = {
   dnf: ['rhel', 'centos', 'fedora'],
 };
 
-function packageManagerOf({ id, like }: System): PackageManager {
+function packageManagerOf({ id, like }: OsRelease): PackageManager {
   const isFamily = (family: 'apt' | 'dnf') => [id, ...like].some((name) => familyIds[family].includes(name));
   return isFamily('apt') ? 'apt' : isFamily('dnf') ? 'dnf' : 'unknown';
 }
 
 /** Whether the system uses apt or dnf. On any other system, a person has to fix all unmet requirements. */
-export function hasKnownPackageManager(system: System): boolean {
+export function hasKnownPackageManager(system: OsRelease): boolean {
   return packageManagerOf(system) !== 'unknown';
 }
 
@@ -25,7 +25,7 @@ const aptInstall = 'apt-get install --yes --option DPkg::Lock::Timeout=600';
  * Installs Docker with its containerd. Debian and Ubuntu use the distribution's packages. RHEL has no Docker package, so RHEL and its
  * derivatives use Docker's own repository.
  */
-export function installDocker(system: System): Cure {
+export function installDocker(system: OsRelease): RequirementFix {
   switch (packageManagerOf(system)) {
     case 'apt':
       return commands('apt-get update', `${aptInstall} docker.io`);
@@ -36,7 +36,7 @@ export function installDocker(system: System): Cure {
   }
 }
 
-function dnfDockerCommands({ id }: System): string[] {
+function dnfDockerCommands({ id }: OsRelease): string[] {
   if (id === 'amzn') return ['dnf install --assumeyes docker'];
   const url = `https://download.docker.com/linux/${id === 'rhel' || id === 'fedora' ? id : 'centos'}`;
   const lines = [
@@ -57,7 +57,7 @@ function dnfDockerCommands({ id }: System): string[] {
  * Installs containerd 2 from Docker's packages, since Debian up to 13 and Ubuntu up to 24.04 only have containerd 1. Docker's containerd
  * conflicts with the distribution's Docker package, so docker-ce replaces that package. Images and containers are kept.
  */
-export function upgradeContainerd(system: System): Cure {
+export function upgradeContainerd(system: OsRelease): RequirementFix {
   const family = system.id === 'amzn' ? 'unknown' : packageManagerOf(system);
   switch (family) {
     case 'apt':
@@ -78,7 +78,7 @@ export function upgradeContainerd(system: System): Cure {
  * The command that adds Docker's apt repository. The command does nothing if a repository already provides containerd 2, because apt
  * refuses a repository that is listed twice with different keys. The key is downloaded with apt-helper, which uses apt's proxy settings.
  */
-function dockerRepositoryForApt({ id, like }: System): string {
+function dockerRepositoryForApt({ id, like }: OsRelease): string {
   const url = `https://download.docker.com/linux/${[id, ...like].includes('ubuntu') ? 'ubuntu' : 'debian'}`;
   const key = '/usr/share/keyrings/docker.asc';
   const release = '$(. /etc/os-release && echo "${UBUNTU_CODENAME:-$VERSION_CODENAME}")';
@@ -89,12 +89,12 @@ function dockerRepositoryForApt({ id, like }: System): string {
 }
 
 /** The os-release ids of a system, from its display name such as `Debian GNU/Linux 13 (trixie)`; empty for an unknown system. */
-export function systemFromDisplayName(name: string): System {
+export function systemFromDisplayName(name: string): OsRelease {
   const found = systemsByDisplayName.find(([pattern]) => pattern.test(name));
   return found?.[1] ?? { id: '', like: [] };
 }
 
-const systemsByDisplayName: [RegExp, System][] = [
+const systemsByDisplayName: [RegExp, OsRelease][] = [
   [/^Debian /, { id: 'debian', like: [] }],
   [/^Ubuntu /, { id: 'ubuntu', like: ['debian'] }],
   [/^Amazon Linux /, { id: 'amzn', like: ['fedora'] }],
@@ -103,7 +103,7 @@ const systemsByDisplayName: [RegExp, System][] = [
 ];
 
 /** Installs chrony, and waits up to two minutes until the clock is synchronised. */
-export function installChrony(system: System): Cure {
+export function installChrony(system: OsRelease): RequirementFix {
   const wait = 'chronyc waitsync 12 0.1';
   switch (packageManagerOf(system)) {
     case 'apt':
@@ -116,7 +116,7 @@ export function installChrony(system: System): Cure {
 }
 
 /** Returns advice on how to make the machine boot with cgroup version 2. */
-export function bootWithCgroup2(system: System): Cure {
+export function bootWithCgroup2(system: OsRelease): RequirementFix {
   const parameter = 'systemd.unified_cgroup_hierarchy=1';
   switch (packageManagerOf(system)) {
     case 'apt':

@@ -44,11 +44,11 @@ export const componentSteps = {
   'prepare-nodes': onEachNode<PrepareNodes>({
     phase: 'prepare',
     title: (step) => `prepare ${nodeListText(step)}`,
-    async run({ place, activities }) {
-      await activities.checkNode(place);
-      await activities.enrolNode(place);
-      await activities.pullImages(place);
-      await activities.createFileContainer(place);
+    async run({ nodeMandate, activities }) {
+      await activities.checkNode(nodeMandate);
+      await activities.enrolNode(nodeMandate);
+      await activities.pullImages(nodeMandate);
+      await activities.createFileContainer(nodeMandate);
     },
     after: (draft, { node }, { predictPrepared }) => predictPrepared(draft, node),
   }),
@@ -56,10 +56,10 @@ export const componentSteps = {
   'run-component': onEachNode<RunComponent>({
     phase: phaseOfComponent('components'),
     title: (step) => `run ${step.component} on ${nodesAndReasons(step)}`,
-    async run({ step: { component }, target: { containerId, first }, place, activities }) {
-      const componentMandate = { ...place, component };
+    async run({ step: { component }, target: { containerId, first }, nodeMandate, activities }) {
+      const componentMandate = { ...nodeMandate, component };
       await activities.installFiles(componentMandate);
-      if (first === 'boot taints') await activities.taintBootedNode(place);
+      if (first === 'boot taints') await activities.taintBootedNode(nodeMandate);
       await activities.replaceContainer({ ...componentMandate, ...(containerId !== undefined && { containerId }) });
       await activities.awaitHealthy(componentMandate);
     },
@@ -70,9 +70,9 @@ export const componentSteps = {
   'renew-certificates': onEachNode<RenewCertificates>({
     phase: phaseOfComponent('certificates'),
     title: (step) => `renew the certificates of ${step.component} on ${nodesAndReasons(step)}`,
-    async run({ step: { component }, target: { containerId = '' }, place, activities }) {
-      await activities.installFiles({ ...place, component });
-      await activities.awaitCertificates({ ...place, component, containerId });
+    async run({ step: { component }, target: { containerId = '' }, nodeMandate, activities }) {
+      await activities.installFiles({ ...nodeMandate, component });
+      await activities.awaitCertificates({ ...nodeMandate, component, containerId });
     },
     after: (draft, { node }, { predictContainerRunning }, { component }) =>
       predictContainerRunning(draft, node, component),
@@ -81,10 +81,10 @@ export const componentSteps = {
   'start-component': onEachNode<StartComponent>({
     phase: phaseOfComponent('components'),
     title: (step) => `start ${step.component} on ${nodesAndReasons(step)}`,
-    async run({ step: { component }, target: { containerId = '', first }, place, activities }) {
-      if (first === 'boot taints') await activities.taintBootedNode(place);
-      await activities.startContainer({ ...place, component, containerId });
-      await activities.awaitHealthy({ ...place, component });
+    async run({ step: { component }, target: { containerId = '', first }, nodeMandate, activities }) {
+      if (first === 'boot taints') await activities.taintBootedNode(nodeMandate);
+      await activities.startContainer({ ...nodeMandate, component, containerId });
+      await activities.awaitHealthy({ ...nodeMandate, component });
     },
     after: (draft, { node }, { predictComponentHealthy }, { component }) =>
       predictComponentHealthy(draft, node, component),
@@ -93,8 +93,8 @@ export const componentSteps = {
   'stop-component': onEachNode<StopComponent>({
     phase: phaseOfComponent('components'),
     title: (step) => `stop ${step.component} on ${nodesAndReasons(step)}`,
-    run: ({ step: { component }, target: { containerId = '' }, place, activities }) =>
-      activities.stopContainer({ ...place, component, containerId }),
+    run: ({ step: { component }, target: { containerId = '' }, nodeMandate, activities }) =>
+      activities.stopContainer({ ...nodeMandate, component, containerId }),
     after: (draft, { node }, { predictContainerRemoved }, { component }) =>
       predictContainerRemoved(draft, node, component),
   }),

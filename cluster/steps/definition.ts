@@ -30,7 +30,7 @@ interface NodeRunContext<S, T> {
   step: S;
   target: T;
   /** The operation's mandate plus the name of the target node: the input of every activity for this node. */
-  place: NodeMandate;
+  nodeMandate: NodeMandate;
   activities: StepActivities;
 }
 
@@ -52,7 +52,7 @@ export function onEachNode<S extends StepBase & { targets: Target[]; component?:
         title: title({ ...step, targets: [target] }),
         node: target.node,
         ...(step.component && { component: step.component }),
-        run: (activities) => run({ step, target, place: { ...mandate, node: target.node }, activities }),
+        run: (activities) => run({ step, target, nodeMandate: { ...mandate, node: target.node }, activities }),
       })),
     after: (step, draft, effects) => {
       for (const target of step.targets) after(draft, target, effects, step);

@@ -61,14 +61,14 @@ export const nodeSteps = {
   'drain-node': onEachNode<DrainNode>({
     phase: ({ before }) => phasesOfDrains[before],
     title: (step) => `drain ${nodesAndReasons(step)}`,
-    run: ({ step: { before }, place, activities }) => activities.evictPods({ ...place, before }),
+    run: ({ step: { before }, nodeMandate, activities }) => activities.evictPods({ ...nodeMandate, before }),
     after: (draft, { node }, { predictDrained }, { before }) => predictDrained(draft, node, before),
   }),
 
   'uncordon-node': onEachNode<UncordonNode>({
     phase: 'components',
     title: (step) => `uncordon ${nodesAndReasons(step)}`,
-    run: ({ place, activities }) => activities.uncordonNode(place),
+    run: ({ nodeMandate, activities }) => activities.uncordonNode(nodeMandate),
     after: (draft, { node }, { predictUncordoned }) => predictUncordoned(draft, node),
   }),
 
@@ -76,12 +76,12 @@ export const nodeSteps = {
     phase: 'departures',
     title: (step) => `remove ${nodesAndReasons(step)}`,
     // The file container is the helper container through which the node's files are deleted, so it is removed after the files.
-    async run({ place, activities }) {
-      for (const component of componentRemovalOrder) await activities.removeContainer({ ...place, component });
-      await activities.deleteNodeObject(place);
-      await activities.removeFiles(place);
-      await activities.removeFileContainer(place);
-      await activities.forgetNode(place);
+    async run({ nodeMandate, activities }) {
+      for (const component of componentRemovalOrder) await activities.removeContainer({ ...nodeMandate, component });
+      await activities.deleteNodeObject(nodeMandate);
+      await activities.removeFiles(nodeMandate);
+      await activities.removeFileContainer(nodeMandate);
+      await activities.forgetNode(nodeMandate);
     },
     after: (draft, { node }, { predictNodeRemoved }) => predictNodeRemoved(draft, node),
   }),
@@ -89,22 +89,22 @@ export const nodeSteps = {
   'delete-node-object': onEachNode<DeleteNodeObject>({
     phase: 'departures',
     title: (step) => `delete the Node object of ${nodesAndReasons(step)}`,
-    run: ({ place, activities }) => activities.deleteNodeObject(place),
+    run: ({ nodeMandate, activities }) => activities.deleteNodeObject(nodeMandate),
     after: (draft, { node }, { predictNodeObjectDeleted }) => predictNodeObjectDeleted(draft, node),
   }),
 
   'update-node-attributes': onEachNode<UpdateNodeAttributes>({
     phase: 'node-attributes',
     title: (step) => `update attributes of ${nodesAndReasons(step)}`,
-    run: ({ place, activities }) => activities.updateNodeAttributes(place),
+    run: ({ nodeMandate, activities }) => activities.updateNodeAttributes(nodeMandate),
     after: (draft, { node }, { predictNodeAttributes }) => predictNodeAttributes(draft, node),
   }),
 
   'install-cni-configuration': onEachNode<InstallCniConfiguration>({
     phase: 'node-attributes',
     title: (step) => `install the CNI configuration on ${nodesAndReasons(step)}`,
-    run: ({ target: { podCidr }, place, activities }) =>
-      activities.installCniConfiguration({ ...place, ...(podCidr !== undefined && { podCidr }) }),
+    run: ({ target: { podCidr }, nodeMandate, activities }) =>
+      activities.installCniConfiguration({ ...nodeMandate, ...(podCidr !== undefined && { podCidr }) }),
     after: (draft, { node }, { predictCniConfigured }) => predictCniConfigured(draft, node),
   }),
 };

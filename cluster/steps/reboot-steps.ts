@@ -26,9 +26,9 @@ export const rebootSteps = {
   'reboot-node': onEachNode<RebootNode>({
     phase,
     title: (step) => `reboot ${nodesAndReasons(step)}`,
-    async run({ target: { runs }, place, activities }) {
-      if (runs === 'etcd') await activities.moveLeaderAway(place);
-      await activities.rebootMachine(place);
+    async run({ target: { runs }, nodeMandate, activities }) {
+      if (runs === 'etcd') await activities.moveLeaderAway(nodeMandate);
+      await activities.rebootMachine(nodeMandate);
     },
     after: (draft, { node }, { predictRebooted }) => predictRebooted(draft, node),
   }),
@@ -36,14 +36,14 @@ export const rebootSteps = {
   'check-boot': onEachNode<CheckBoot>({
     phase,
     title: (step) => `check the reboot of ${nodesAndReasons(step)}`,
-    run: ({ place, activities }) => activities.checkBoot(place),
+    run: ({ nodeMandate, activities }) => activities.checkBoot(nodeMandate),
     after: (draft, { node }, { predictRebooted }) => predictRebooted(draft, node),
   }),
 
   'postpone-reboot': onEachNode<PostponeReboot>({
     phase,
     title: (step) => `postpone the reboot of ${nodesAndReasons(step)}`,
-    run: ({ place, target: { because }, activities }) => activities.postponeReboot({ ...place, because }),
+    run: ({ nodeMandate, target: { because }, activities }) => activities.postponeReboot({ ...nodeMandate, because }),
     after: (draft, { node }, { predictRebooted }) => predictRebooted(draft, node),
   }),
 };

@@ -29,16 +29,16 @@ export const repairSteps = {
   'check-repair': onEachNode<CheckRepair>({
     phase,
     title: (step) => `check the health of ${nodesAndReasons(step)}`,
-    run: ({ place, activities }) => activities.checkRepair(place),
+    run: ({ nodeMandate, activities }) => activities.checkRepair(nodeMandate),
     after: (draft, { node }, { predictRepaired }) => predictRepaired(draft, node),
   }),
 
   'repair-machine': onEachNode<RepairMachine>({
     phase,
     title: (step) => `repair ${nodesAndReasons(step)}`,
-    async run({ target: { runs }, place, activities }) {
-      if (runs === 'etcd') await activities.moveLeaderAway(place);
-      await activities.repairMachine(place);
+    async run({ target: { runs }, nodeMandate, activities }) {
+      if (runs === 'etcd') await activities.moveLeaderAway(nodeMandate);
+      await activities.repairMachine(nodeMandate);
     },
     after: (draft, { node }, { predictRepaired }) => predictRepaired(draft, node),
   }),
@@ -46,7 +46,7 @@ export const repairSteps = {
   'postpone-repair': onEachNode<PostponeRepair>({
     phase,
     title: (step) => `postpone the repair of ${nodesAndReasons(step)}`,
-    run: ({ place, target: { because }, activities }) => activities.postponeRepair({ ...place, because }),
+    run: ({ nodeMandate, target: { because }, activities }) => activities.postponeRepair({ ...nodeMandate, because }),
     after: (draft, { node }, { predictRepaired }) => predictRepaired(draft, node),
   }),
 };

@@ -66,7 +66,7 @@ export async function makeManagerImages(
     throw new LabError({
       what: `${node.name} is off`,
       why: 'its Docker is needed to build the images',
-      cure: 'power it on',
+      fix: 'power it on',
     });
   const fileContents = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
   const mentionedImages = Object.entries(managerImages).filter(([name]) => fileContents.includes(name));

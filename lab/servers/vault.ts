@@ -73,7 +73,7 @@ async function initialise(lab: LabRecord, paths: LabPaths): Promise<void> {
     throw new LabError({
       what: `Vault could not be initialised (status ${response.code})`,
       why: 'its answer had no keys in it',
-      cure: `read ${paths.log('vault')}`,
+      fix: `read ${paths.log('vault')}`,
     });
   }
   const keys: VaultKeys = { unsealKey: parsed.data.keys_base64[0], rootToken: parsed.data.root_token };
@@ -102,7 +102,7 @@ export function readVaultKeys(paths: LabPaths): VaultKeys {
     throw new LabError({
       what: 'this lab’s Vault has no keys yet',
       why: 'the lab was never started, or it stopped before Vault was initialised',
-      cure: 'npm run lab -- up',
+      fix: 'npm run lab -- up',
     });
   }
 }

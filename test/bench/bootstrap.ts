@@ -3,7 +3,7 @@ import { applyDeclaration, initialise, saveKubeconfig, waitForNodes } from '../.
 import { writeDeclaration } from '../../lab/demo-declaration.ts';
 import { quantile, secondsText, roundedText, type Figure } from './figures.ts';
 import { operationsSince, roundsOf, type OperationHistory } from './operation-history.ts';
-import type { BenchLab } from './site.ts';
+import type { BenchLab } from './bench-lab.ts';
 
 /** Times `cke-client apply` of a new cluster: 3 control planes and 2 worker nodes, on empty nodes that already have the images. */
 export async function bootstrap({ lab, progress, client, cluster }: BenchLab): Promise<Figure[]> {

@@ -3,7 +3,7 @@ import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
 import { closePorts, openPorts } from '../../worker/ports.ts';
 import { secondsText, type Figure } from './figures.ts';
 import { countRequests } from './requests.ts';
-import type { BenchLab } from './site.ts';
+import type { BenchLab } from './bench-lab.ts';
 
 /** How many certificates are issued in total, and how many at a time. A round also installs 10 file sets at a time. */
 const [certificateCount, concurrency] = [200, 10];

@@ -4,9 +4,9 @@ import { clientUrl } from '../../activities/etcd/gateways.ts';
 import { applyDeclaration } from '../../lab/demo-cluster.ts';
 import { startRiversClients, type RiversRequest } from '../workload/rivers-clients.ts';
 import { activitiesText, roundsText } from './bootstrap.ts';
-import { clientCredentialsOf } from './look.ts';
+import { clientCredentialsOf } from './observer.ts';
 import { operationsSince, type OperationHistory } from './operation-history.ts';
-import type { BenchLab } from './site.ts';
+import type { BenchLab } from './bench-lab.ts';
 
 export interface ApplyMeasurement {
   /** How long the apply took. */

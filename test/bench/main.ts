@@ -14,7 +14,7 @@ import { resources } from './resources.ts';
 import { measureReplacement } from './replacement.ts';
 import { restarts } from './restarts.ts';
 import { simulation } from './simulation.ts';
-import { openBenchLab, type BenchLab } from './site.ts';
+import { openBenchLab, type BenchLab } from './bench-lab.ts';
 import { upgrade } from './upgrade.ts';
 
 const parts = [

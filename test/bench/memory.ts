@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Figure } from './figures.ts';
-import { memoryOf } from './process-figures.ts';
-import type { BenchLab } from './site.ts';
+import { memoryKilobytesOf } from './process-figures.ts';
+import type { BenchLab } from './bench-lab.ts';
 
 const idleMilliseconds = 5_000;
 
@@ -10,7 +10,7 @@ export async function memory(site: BenchLab): Promise<Figure[]> {
   await site.waitUntilConverged();
   await sleep(idleMilliseconds);
   const pid = site.workerPid();
-  const [resident, privatePart] = [memoryOf(pid, 'VmRSS'), memoryOf(pid, 'RssAnon')];
+  const [resident, privatePart] = [memoryKilobytesOf(pid, 'VmRSS'), memoryKilobytesOf(pid, 'RssAnon')];
   return [
     {
       what: 'idle worker: resident memory (private part)',

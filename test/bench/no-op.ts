@@ -1,9 +1,9 @@
 import { clusterWorkflowId } from '../../workflows/contracts.ts';
-import { createBenchObserver } from './look.ts';
+import { createBenchObserver } from './observer.ts';
 import { quantile, p50AndP95Text, roundedText, type Figure } from './figures.ts';
 import { lastOperation } from './operation-history.ts';
 import { countRequests } from './requests.ts';
-import type { BenchLab } from './site.ts';
+import type { BenchLab } from './bench-lab.ts';
 
 const nodeCount = 5;
 

@@ -14,7 +14,7 @@ export interface ActivityRun {
   /** The result of `observeAndDecide`. Undefined for other activities. */
   decision: Decision | undefined;
   /** The node and the component named in the activity's input, if any. */
-  place: { node?: string; component?: string };
+  target: { node?: string; component?: string };
 }
 
 export interface OperationHistory {
@@ -72,8 +72,8 @@ async function activitiesOf(
     const decision = name === 'observeAndDecide' ? ((await decode(result)) as Decision | undefined) : undefined;
     const outcome = completed ? 'completed' : 'failed';
     const [input] = scheduledEvent.activityTaskScheduledEventAttributes?.input?.payloads ?? [];
-    const target = ((await decode(input)) ?? {}) as ActivityRun['place'];
-    return [{ name, scheduledAt: timeOf(scheduledEvent), endedAt: timeOf(event), outcome, decision, place: target }];
+    const target = ((await decode(input)) ?? {}) as ActivityRun['target'];
+    return [{ name, scheduledAt: timeOf(scheduledEvent), endedAt: timeOf(event), outcome, decision, target: target }];
   });
   return (await Promise.all(runs)).flat();
 }

@@ -10,7 +10,7 @@ export function processorMilliseconds(pid: number): number {
 }
 
 /** Memory of a process in kilobytes: `VmRSS` is resident memory now, `VmHWM` its peak, `RssAnon` its private part. */
-export function memoryOf(pid: number, field: 'VmRSS' | 'VmHWM' | 'RssAnon'): number {
+export function memoryKilobytesOf(pid: number, field: 'VmRSS' | 'VmHWM' | 'RssAnon'): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   return Number(new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(status)?.[1] ?? 0);
 }

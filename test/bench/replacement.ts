@@ -5,7 +5,7 @@ import type { LabNode } from '../../lab/lab-node.ts';
 import { activitiesText, roundsText } from './bootstrap.ts';
 import { secondsText, type Figure } from './figures.ts';
 import { operationsSince } from './operation-history.ts';
-import type { BenchLab } from './site.ts';
+import type { BenchLab } from './bench-lab.ts';
 
 const [originalName, spareName] = ['cp-3', 'spare-1'];
 

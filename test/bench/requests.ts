@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 
 /** The number of requests that this process sent during a measurement. */
-export interface Requests {
+export interface RequestCounts {
   /** HTTP/1 requests through `node:http` or `node:https`. */
   http: number;
   /** HTTP/2 streams, that is, gRPC calls. */
@@ -10,15 +10,15 @@ export interface Requests {
   fetch: number;
 }
 
-const channels: [keyof Requests, string][] = [
+const channels: [keyof RequestCounts, string][] = [
   ['http', 'http.client.request.start'],
   ['grpc', 'http2.client.stream.created'],
   ['fetch', 'undici:request:create'],
 ];
 
 /** Counts requests through the diagnostics channels of Node.js, so the measured code needs no instrumentation. */
-export async function countRequests(work: () => Promise<void>): Promise<Requests> {
-  const counted: Requests = { http: 0, grpc: 0, fetch: 0 };
+export async function countRequests(work: () => Promise<void>): Promise<RequestCounts> {
+  const counted: RequestCounts = { http: 0, grpc: 0, fetch: 0 };
   const listeners = channels.map(([kind, channel]) => ({ channel, listen: () => void (counted[kind] += 1) }));
   for (const { channel, listen } of listeners) subscribe(channel, listen);
   try {

@@ -4,7 +4,7 @@ import { LabError } from '../../lab/errors.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import { manyObjects } from '../e2e/manifests.ts';
 import { secondsText, p50AndP95Text, roundedText, type Figure } from './figures.ts';
-import type { BenchLab } from './site.ts';
+import type { BenchLab } from './bench-lab.ts';
 
 /** Measures how long it takes to apply user-defined objects, and to reconcile them when unchanged. The objects stay in the cluster. */
 export async function resources(site: BenchLab, rounds: number): Promise<Figure[]> {
@@ -16,7 +16,7 @@ export async function resources(site: BenchLab, rounds: number): Promise<Figure[
   const argv = ['resource', 'set', file, '--wait', '--cluster', site.cluster];
   const { code, stderr } = await site.lab.run('cke-client', argv);
   const applyMs = performance.now() - began;
-  if (code !== 0) throw new LabError({ what: 'the objects were not applied', why: stderr, cure: argv.join(' ') });
+  if (code !== 0) throw new LabError({ what: 'the objects were not applied', why: stderr, fix: argv.join(' ') });
   for (let warmUp = 0; warmUp < 3; warmUp++) await site.reconcile();
   const durations: number[] = [];
   for (let round = 0; round < rounds; round++) durations.push(await site.reconcile());

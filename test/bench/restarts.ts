@@ -4,7 +4,7 @@ import { writeDeclaration } from '../../lab/demo-declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
 import { requestCountsText, gapsBetweenWrites, applyWithClients, type ApplyMeasurement } from './clients.ts';
 import { quantile, secondsText, roundedText, type Figure } from './figures.ts';
-import type { BenchLab } from './site.ts';
+import type { BenchLab } from './bench-lab.ts';
 
 /** Maximum number of changes to etcd's flags. Each change restarts all three members. */
 const maxFlagChanges = 4;
@@ -59,7 +59,7 @@ function longestGaps({ operations, writes }: ApplyMeasurement): number[] {
     .flatMap(({ activities }) => activities)
     .filter(({ name }) => restartActivityNames.includes(name));
   const gaps = gapsBetweenWrites(writes).map((durationMs, index) => ({ durationMs, began: writes[index] ?? 0 }));
-  return [...Map.groupBy(restartActivities, ({ place }) => place.node).values()].map((runs) => {
+  return [...Map.groupBy(restartActivities, ({ target }) => target.node).values()].map((runs) => {
     const began = Math.min(...runs.map(({ scheduledAt }) => scheduledAt));
     const ended = Math.max(...runs.map(({ endedAt }) => endedAt));
     return Math.max(

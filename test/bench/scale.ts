@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
 import { exponent, measureGrowth } from './scale/growth.ts';
 import { inOwnNetwork } from '../fleet/own-network.ts';
-import { measureFleetObservations, observationColumns } from './scale/looks.ts';
+import { measureFleetObservations, observationColumns } from './scale/observations.ts';
 import { printTable } from './scale/print-table.ts';
 import type { ProgramOptions } from './scale/program.ts';
 

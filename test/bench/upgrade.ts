@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { applyDeclaration, initialise, saveKubeconfig, waitForNodes } from '../../lab/demo-cluster.ts';
 import { writeDeclaration } from '../../lab/demo-declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
-import { presentVersions, previousVersions } from '../../lab/versions.ts';
+import { currentVersions, previousVersions } from '../../lab/versions.ts';
 import { requestCountsText, gapsBetweenWrites, applyWithClients } from './clients.ts';
 import { quantile, secondsText, roundedText, type Figure } from './figures.ts';
 import type { OperationHistory } from './operation-history.ts';
-import type { BenchLab } from './site.ts';
+import type { BenchLab } from './bench-lab.ts';
 
 /**
  * Builds a cluster of 3 control planes and 2 worker nodes at older versions. Then upgrades first Kubernetes and then etcd by one minor
@@ -22,10 +22,10 @@ export async function upgrade(site: BenchLab): Promise<Figure[]> {
   await site.waitUntilConverged();
   const kubernetesUpgrade = await applyWithClients(
     site,
-    writeVersionedDeclaration(site, { ...previousVersions, kubernetes: presentVersions.kubernetes }),
+    writeVersionedDeclaration(site, { ...previousVersions, kubernetes: currentVersions.kubernetes }),
   );
   await site.waitUntilConverged();
-  const etcdUpgrade = await applyWithClients(site, writeVersionedDeclaration(site, presentVersions));
+  const etcdUpgrade = await applyWithClients(site, writeVersionedDeclaration(site, currentVersions));
   const spans = nodeUpgradeSpans(kubernetesUpgrade.operations);
   const slowest = Math.max(...spans.map(({ began, ended }) => ended - began));
   return [
@@ -76,8 +76,8 @@ function writeVersionedDeclaration(
 function nodeUpgradeSpans(operations: OperationHistory[]): { began: number; ended: number }[] {
   const nodeActivities = operations
     .flatMap(({ activities }) => activities)
-    .filter(({ place: { component = '' } }) => ['kubelet', 'kube-proxy'].includes(component));
-  return [...Map.groupBy(nodeActivities, ({ place }) => place.node).values()].map((runs) => ({
+    .filter(({ target: { component = '' } }) => ['kubelet', 'kube-proxy'].includes(component));
+  return [...Map.groupBy(nodeActivities, ({ target }) => target.node).values()].map((runs) => ({
     began: Math.min(...runs.map(({ scheduledAt }) => scheduledAt)),
     ended: Math.max(...runs.map(({ endedAt }) => endedAt)),
   }));

@@ -1,5 +1,5 @@
 import { env } from 'node:process';
-import type { Boundary } from '../e2e/deaths.ts';
+import type { Boundary } from '../e2e/worker-kills.ts';
 
 /** Every activity in the replacement of a healthy control plane, in the order in which each is first called. */
 const replacement = [

@@ -1,12 +1,12 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { pickReplacementNodes } from '../e2e/replacement-nodes.ts';
-import { replaceDespiteDeaths } from '../e2e/deaths.ts';
-import { reportsNodeBlocker } from '../e2e/power-loss.ts';
+import { replaceNodeDespiteWorkerKills } from '../e2e/worker-kills.ts';
+import { reportsNodeBlocker } from '../e2e/node-blocker.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { lab, memberNames, until } from '../e2e/story.ts';
+import { lab, memberNames, until } from '../e2e/harness.ts';
 import type { DowntimeExcuses } from '../e2e/under-load.ts';
 import { boundariesOf } from './boundaries.ts';
-import { scenarioTimeoutSeconds, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
+import { scenarioTimeoutSeconds, expectSurvivesEachDeath, untilSettled } from './expect-survives.ts';
 
 const waitOptions = { seconds: scenarioTimeoutSeconds, everyMilliseconds: 500 };
 
@@ -25,7 +25,7 @@ async function powerLossScenario() {
   const { outgoing, remaining, incoming } = await pickReplacementNodes();
   const [victim = ''] = remaining;
   return async (excuses: DowntimeExcuses) => {
-    const replacing = replaceDespiteDeaths(outgoing, incoming);
+    const replacing = replaceNodeDespiteWorkerKills(outgoing, incoming);
     replacing.catch(() => undefined);
     await until(
       'the new member',
@@ -40,6 +40,6 @@ async function powerLossScenario() {
     await lab.node(victim).powerOn();
     await replacing;
     await untilSettled([...remaining, incoming], [outgoing]);
-    excuses.readmit(victim);
+    excuses.stopExcusing(victim);
   };
 }

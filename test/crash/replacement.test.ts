@@ -1,12 +1,17 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { pickReplacementNodes } from '../e2e/replacement-nodes.ts';
-import { boundaryText, replaceDespiteDeaths } from '../e2e/deaths.ts';
+import { boundaryText, replaceNodeDespiteWorkerKills } from '../e2e/worker-kills.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { lab, memberNames, replaceNode, until, untilConverged } from '../e2e/story.ts';
+import { lab, memberNames, replaceNode, until, untilConverged } from '../e2e/harness.ts';
 import { activitiesSince } from '../e2e/temporal-server.ts';
 import type { DowntimeExcuses } from '../e2e/under-load.ts';
 import { boundariesOf, replacementActivities, splitIntoExtraRuns } from './boundaries.ts';
-import { scenarioTimeoutSeconds, expectSurvivesDeaths, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
+import {
+  scenarioTimeoutSeconds,
+  expectSurvivesDeaths,
+  expectSurvivesEachDeath,
+  untilSettled,
+} from './expect-survives.ts';
 
 const healthyRuns = splitIntoExtraRuns(boundariesOf.healthy).map((run) => ({
   run,
@@ -42,7 +47,7 @@ describe('a dead control plane is replaced and comes back later, and the Tempora
 async function healthyNodeScenario() {
   const { outgoing, remaining, incoming } = await pickReplacementNodes();
   return async () => {
-    await replaceDespiteDeaths(outgoing, incoming);
+    await replaceNodeDespiteWorkerKills(outgoing, incoming);
     await untilSettled([...remaining, incoming], [outgoing]);
   };
 }
@@ -52,7 +57,7 @@ async function deadNodeScenario() {
   return async (downtime: DowntimeExcuses) => {
     downtime.excuse(outgoing);
     await lab.node(outgoing).powerOff();
-    await replaceDespiteDeaths(outgoing, incoming);
+    await replaceNodeDespiteWorkerKills(outgoing, incoming);
     const members = [...remaining, incoming].sort().join();
     const waitOptions = { seconds: scenarioTimeoutSeconds, everyMilliseconds: 2000 };
     await until('the new members', async () => (await memberNames()).join() === members || undefined, waitOptions);

@@ -7,7 +7,7 @@ import { rotatables, type Rotatable } from '../../cluster/certificates/trust.ts'
 import { writeAtomically } from '../../lab/state.ts';
 import type { RotationProgress } from '../../workflows/contracts.ts';
 import { newIdentity, retryingApiClient } from '../e2e/api-client.ts';
-import { withDeathAtEach } from '../e2e/deaths.ts';
+import { withWorkerKillAtEachBoundary } from '../e2e/worker-kills.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { sampleCredentials, captureCredentials } from '../e2e/credential-probes.ts';
 import { webhookConfiguration, webhookSecret } from '../e2e/manifests.ts';
@@ -20,10 +20,10 @@ import {
   kubectl,
   lab,
   reconcile,
-  seconds,
+  formatSeconds,
   status,
   until,
-} from '../e2e/story.ts';
+} from '../e2e/harness.ts';
 import { issuersOf, expectOnlyNewCaPublished, rotate } from '../e2e/rotations.ts';
 import { sampleTlsConnections, tlsClientsOf } from '../e2e/tls-connections.ts';
 
@@ -83,7 +83,7 @@ describe('CAs are rotated while Temporal workers die and components keep communi
     const sampler = tlsClientsOf(ca).length > 0 ? sampleTlsConnections(ca) : sampleCredentials(ca);
     const begun = performance.now();
     const { from, to } = await (deathMode === 'at each boundary' ? rotateThroughDeaths(ca) : rotate(ca));
-    printMeasurement(`rotation of ${ca}`, seconds(performance.now() - begun));
+    printMeasurement(`rotation of ${ca}`, formatSeconds(performance.now() - begun));
     const [answered, { samples, accepted, unreachable, rejections }] = [await client.stop(), await sampler.stop()];
     printMeasurement(`requests answered during the rotation of ${ca}`, answered);
     printMeasurement(
@@ -111,7 +111,7 @@ describe('CAs are rotated while Temporal workers die and components keep communi
 async function rotateThroughDeaths(ca: Rotatable): Promise<RotationProgress> {
   const skippedBoundaries = [...coveredBoundaries].filter((boundary) => !caSpecificBoundary.test(boundary));
   let ended: RotationProgress | undefined;
-  const deathBoundaries = await withDeathAtEach(async () => {
+  const deathBoundaries = await withWorkerKillAtEachBoundary(async () => {
     ended = await rotate(ca);
   }, skippedBoundaries);
   for (const boundary of deathBoundaries) coveredBoundaries.add(boundary);

@@ -1,24 +1,24 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import { boundaryText, retryUntilDeclared, type Boundary } from '../e2e/deaths.ts';
+import { boundaryText, retryUntilDeclared, type Boundary } from '../e2e/worker-kills.ts';
 import { spare } from '../e2e/declaration.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, lab } from '../e2e/story.ts';
-import { otherSpare, withControlPlanes } from '../e2e/sizes.ts';
+import { apply, lab } from '../e2e/harness.ts';
+import { secondSpare, withControlPlanes } from '../e2e/control-plane-sets.ts';
 import { boundariesOf, splitIntoExtraRuns } from './boundaries.ts';
-import { expectSurvivesDeaths, expectSurvivesEachDeath, untilSettled } from './surviving.ts';
+import { expectSurvivesDeaths, expectSurvivesEachDeath, untilSettled } from './expect-survives.ts';
 
 const three = ['cp-1', 'cp-2', 'cp-3'];
-const added = [spare, otherSpare];
+const added = [spare, secondSpare];
 const five = [...three, ...added];
 const none: Boundary[] = [];
 
 beforeAll(async () => {
   await ensureCluster();
-  await lab.addNode(otherSpare);
+  await lab.addNode(secondSpare);
 });
 afterAll(async () => {
   await ensureCluster();
-  await lab.removeNode(otherSpare);
+  await lab.removeNode(secondSpare);
 });
 
 const [growing, shrinking] = [splitIntoExtraRuns(boundariesOf.additions), splitIntoExtraRuns(boundariesOf.removals)];

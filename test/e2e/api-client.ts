@@ -1,7 +1,7 @@
 import { request } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse } from 'yaml';
-import { cluster, lab, run } from './story.ts';
+import { cluster, lab, run } from './harness.ts';
 
 /** The credentials in a kubeconfig, as PEM. */
 export interface Identity {

@@ -9,7 +9,7 @@ import type { HistoryEntry } from '../../activities/store/history.ts';
 import { allContainers } from './containers.ts';
 import { declaredNames, nodeEntry, writeDeclaration } from './declaration.ts';
 import { kubernetesNodes, ensureCluster } from './cluster-setup.ts';
-import { apply, cke, cluster, history, lab, lastReport, reconcile, run, status, until } from './story.ts';
+import { apply, cke, cluster, history, lab, lastReport, reconcile, run, status, until } from './harness.ts';
 
 const signingKey = 'a-test-signing-key';
 const nodeToRemove = 'worker-2';
@@ -101,7 +101,7 @@ describe('approval of risky steps, saved plans, and pausing', () => {
     });
     const secondApproval = await cke('approve', approvedFingerprint, '--cluster', cluster);
     expect(secondApproval.code).toBe(1);
-    expect(secondApproval.stderr).toContain('does not wait for an answer');
+    expect(secondApproval.stderr).toContain('matches no pending approval');
     expect(await answersForRemovedNode()).toEqual(new Set(['rejected', 'approved']));
   });
 

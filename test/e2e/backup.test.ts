@@ -6,7 +6,7 @@ import { backupWorkflowId } from '../../workflows/contracts.ts';
 import { writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
 import { ensureCluster } from './cluster-setup.ts';
-import { apply, cluster, lab, run, status, until } from './story.ts';
+import { apply, cluster, lab, run, status, until } from './harness.ts';
 import { withTemporal } from './temporal-server.ts';
 
 const jsonFlags = ['--cluster', cluster, '--output', 'json'];

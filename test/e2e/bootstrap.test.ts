@@ -4,7 +4,7 @@ import { repository } from '../../lab/state.ts';
 import { containerIds, changedContainers } from './containers.ts';
 import { declaredNames, writeDeclaration } from './declaration.ts';
 import { freshLab, kubernetesNodes, prepareKubectl } from './cluster-setup.ts';
-import { apply, printMeasurement, history, kubectl, lab, reconcile, seconds, until } from './story.ts';
+import { apply, printMeasurement, history, kubectl, lab, reconcile, formatSeconds, until } from './harness.ts';
 
 describe('from five bare machines to a cluster', () => {
   beforeAll(async () => {
@@ -15,7 +15,7 @@ describe('from five bare machines to a cluster', () => {
   test('apply converges, and five nodes are Ready', async () => {
     const begun = performance.now();
     const report = await apply(writeDeclaration());
-    printMeasurement('bootstrap of 3 control planes and 2 workers', seconds(performance.now() - begun));
+    printMeasurement('bootstrap of 3 control planes and 2 workers', formatSeconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [], waits: [] });
     await prepareKubectl();
     const nodes = await kubernetesNodes();
@@ -43,7 +43,10 @@ describe('from five bare machines to a cluster', () => {
     const [before, historyBefore] = [await containerIds(), await history()];
     const begun = performance.now();
     const report = await reconcile();
-    printMeasurement('reconcile of a cluster that is as declared, with cke-client', seconds(performance.now() - begun));
+    printMeasurement(
+      'reconcile of a cluster that is as declared, with cke-client',
+      formatSeconds(performance.now() - begun),
+    );
     expect(report).toMatchObject({ outcome: 'converged', done: [], rounds: 1 });
     expect(changedContainers(before, await containerIds())).toEqual([]);
     expect(await history()).toEqual(historyBefore);

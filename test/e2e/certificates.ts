@@ -5,10 +5,10 @@ import type { Authority } from '../../cluster/certificates/certificate.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { fromJson } from './json.ts';
 import { decodeBase64 } from './api-client.ts';
-import { cluster, run } from './story.ts';
+import { cluster, run } from './harness.ts';
 
 /** A certificate and a key that are stored together on a node. */
-export interface Pair {
+export interface CertificateKeyPair {
   readonly node: string;
   readonly path: string;
   readonly serial: string;
@@ -17,7 +17,7 @@ export interface Pair {
 }
 
 /** Every certificate and key pair on a node, whether in adjacent .crt and .key files or inside a kubeconfig. */
-export async function pairsOn(node: LabNode): Promise<Pair[]> {
+export async function certificateKeyPairsOn(node: LabNode): Promise<CertificateKeyPair[]> {
   const files = await filesOn(node);
   return [...files].flatMap(([path, text]) => {
     const found = path.endsWith('/kubeconfig') ? pairFromKubeconfig(text) : pairFromFiles(files, path, text);
@@ -33,7 +33,7 @@ async function filesOn(node: LabNode): Promise<Map<string, string>> {
   return new Map(parts.map((part) => [part.slice(0, part.indexOf('\n')), part.slice(part.indexOf('\n') + 1)]));
 }
 
-type PairDetails = Pick<Pair, 'serial' | 'keyMatches'> | undefined;
+type PairDetails = Pick<CertificateKeyPair, 'serial' | 'keyMatches'> | undefined;
 
 function pairFromFiles(files: ReadonlyMap<string, string>, path: string, text: string): PairDetails {
   const key = files.get(path.replace(/\.crt$/u, '.key'));

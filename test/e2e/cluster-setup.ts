@@ -5,7 +5,7 @@ import type { UpOptions } from '../../lab/up.ts';
 import { allContainers } from './containers.ts';
 import { e2eKubernetesVersion, spare, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { apply, cluster, kubeconfig, kubectl, lab, run, until, untilConverged } from './story.ts';
+import { apply, cluster, kubeconfig, kubectl, lab, run, until, untilConverged } from './harness.ts';
 
 /**
  * Recreates the lab's nodes and its Temporal, Vault and management etcd, then prepares Vault and the credentials. No cluster exists and no

@@ -6,25 +6,25 @@ import { access } from './conformance/access.ts';
 import { admission } from './conformance/admission.ts';
 import type { Check } from './conformance/check.ts';
 import { claims } from './conformance/claims.ts';
-import { containers } from './conformance/containers.ts';
+import { containerChecks } from './conformance/containers.ts';
 import { crdChecks } from './conformance/definitions.ts';
-import { disruptive } from './conformance/disruptive.ts';
+import { disruptiveChecks } from './conformance/disruptive.ts';
 import { jobs } from './conformance/jobs.ts';
 import type { Kinds } from './conformance/kinds.ts';
-import { garbageCollectionChecks } from './conformance/lifetimes.ts';
+import { garbageCollectionChecks } from './conformance/garbage-collection.ts';
 import { apiMachineryChecks } from './conformance/machinery.ts';
-import { dnsChecks } from './conformance/names.ts';
+import { dnsChecks } from './conformance/dns.ts';
 import { createCheckNamespace } from './conformance/check-namespace.ts';
 import { probes } from './conformance/probes.ts';
 import { quotas } from './conformance/quotas.ts';
-import { scheduling } from './conformance/scheduling.ts';
+import { schedulingChecks } from './conformance/scheduling.ts';
 import { security } from './conformance/security.ts';
 import { services } from './conformance/services.ts';
-import { storage } from './conformance/storage.ts';
+import { storageChecks } from './conformance/storage.ts';
 import { workloads } from './conformance/workloads.ts';
 import { webhooks } from './conformance/webhooks.ts';
 import { ensureCluster } from './cluster-setup.ts';
-import { kubectl, lab, until } from './story.ts';
+import { kubectl, lab, until } from './harness.ts';
 
 let openedApi: Api | undefined;
 const api = (): Api => openedApi ?? expect.fail('the cluster was not set up');
@@ -55,12 +55,12 @@ afterAll(async () => {
 });
 
 /** Checks that take about a minute start first, so that the other checks run in the meantime. */
-const slowFirst = [...jobs.toReversed(), ...storage, ...claims, ...containers, ...probes, ...workloads];
+const slowFirst = [...jobs.toReversed(), ...storageChecks, ...claims, ...containerChecks, ...probes, ...workloads];
 const rest = [
   ...services,
   ...dnsChecks,
   ...security,
-  ...scheduling,
+  ...schedulingChecks,
   ...access,
   ...quotas,
   ...admission,
@@ -76,8 +76,8 @@ describe.concurrent('conformance checks that run concurrently', () => {
 });
 
 describe('disruptive conformance checks, which run one at a time', () => {
-  for (const check of disruptive) test(check.what, () => run(check));
+  for (const check of disruptiveChecks) test(check.what, () => run(check));
   test('there are at least 60 checks in total', () => {
-    expect(checks.length + disruptive.length).toBeGreaterThanOrEqual(60);
+    expect(checks.length + disruptiveChecks.length).toBeGreaterThanOrEqual(60);
   });
 });

@@ -3,7 +3,7 @@ import { components } from '../../cluster/components/component.ts';
 import type { IssuedCertificate } from '../../cluster/certificates/certificate.ts';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { fromJson } from './json.ts';
-import { lab } from './story.ts';
+import { lab } from './harness.ts';
 
 export interface Container {
   readonly node: string;

@@ -1,5 +1,5 @@
 import { allContainers, dockerOf } from './containers.ts';
-import { lab } from './story.ts';
+import { lab } from './harness.ts';
 import { components } from '../../cluster/components/component.ts';
 
 export interface CreationRecorder {

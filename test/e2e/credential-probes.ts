@@ -3,7 +3,7 @@ import { kmsPluginAuthority } from '../../cluster/certificates/certificate.ts';
 import { tokenSigner, type Rotatable } from '../../cluster/certificates/trust.ts';
 import { decodeBase64, requestStatus, newIdentity, type Identity } from './api-client.ts';
 import { fromJson } from './json.ts';
-import { cluster, kubectl, lab } from './story.ts';
+import { cluster, kubectl, lab } from './harness.ts';
 import {
   identityOf,
   probeTlsEndpoint,

@@ -3,7 +3,7 @@ import { env } from 'node:process';
 import type { Document } from 'yaml';
 import { exampleDeclaration } from '../../lab/demo-declaration.ts';
 import { writeAtomically } from '../../lab/state.ts';
-import { cluster, lab } from './story.ts';
+import { cluster, lab } from './harness.ts';
 
 /** The reconcile interval. It outlasts a test, so every fix that a test sees was triggered by an event and not by the timer. */
 const intervalSeconds = 900;

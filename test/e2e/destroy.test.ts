@@ -3,11 +3,11 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { vaultWorkflowId, type DestructionProgress } from '../../workflows/contracts.ts';
 import { allContainers } from './containers.ts';
-import { withDeaths } from './deaths.ts';
+import { withWorkerKills } from './worker-kills.ts';
 import { declaredNames, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
 import { prepareKubectl, ensureCluster } from './cluster-setup.ts';
-import { apply, cke, cluster, printMeasurement, history, lab, reconcile, seconds, status } from './story.ts';
+import { apply, cke, cluster, printMeasurement, history, lab, reconcile, formatSeconds, status } from './harness.ts';
 import { hasSchedule } from './temporal-server.ts';
 import { expectClusterIntact } from './intact.ts';
 
@@ -41,13 +41,13 @@ describe('destroying a cluster', () => {
     await lab.node(unreachableNode).powerOff();
     const begun = performance.now();
     // Kill the Temporal worker after the activity's second call, which is for a control plane. The first call is for a worker node.
-    const { code, stdout, stderr } = await withDeaths(
+    const { code, stdout, stderr } = await withWorkerKills(
       [{ activity: 'stopCondemnedMember', when: 'after', nth: 2 }],
       () => cke('destroy', '--cluster', cluster, '--confirm', cluster, '--output', 'json'),
     );
     printMeasurement(
       'destroy 5 nodes, with the Temporal worker killed and one node off',
-      seconds(performance.now() - begun),
+      formatSeconds(performance.now() - begun),
     );
     expect(code, stderr).toBe(3);
     const { cleaned, left } = fromJson<DestructionProgress>(stdout);

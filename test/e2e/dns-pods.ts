@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { fromJson } from './json.ts';
 import { ensureCluster } from './cluster-setup.ts';
-import { kubectl, lab, until } from './story.ts';
+import { kubectl, lab, until } from './harness.ts';
 
 export interface Pod {
   metadata: { name: string; uid: string };

@@ -12,7 +12,7 @@ import {
   startPods,
   execInDnsPod,
 } from './dns-pods.ts';
-import { apply, kubectl, lab, status, until } from './story.ts';
+import { apply, kubectl, lab, status, until } from './harness.ts';
 
 beforeAll(startPods);
 afterAll(deletePods);

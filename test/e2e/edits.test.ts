@@ -5,7 +5,7 @@ import { containerIds, changedContainers } from './containers.ts';
 import { declaredNames, nodeEntry, spare, workerNames, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
 import { freshSpare, kubernetesNodes, ensureCluster, untilReady } from './cluster-setup.ts';
-import { apply, printMeasurement, kubectl, lab, planOf, reconcile, seconds } from './story.ts';
+import { apply, printMeasurement, kubectl, lab, planOf, reconcile, formatSeconds } from './harness.ts';
 
 interface Edit {
   readonly what: string;
@@ -59,7 +59,7 @@ describe('an edit of the declaration changes only what is necessary, as plan pre
     expect(changedContainers(before, await containerIds()), 'plan recreates no container').toEqual([]);
     const begun = performance.now();
     const report = await apply(file);
-    printMeasurement(`${what}: apply`, `${seconds(performance.now() - begun)}, ${report.done.length} steps`);
+    printMeasurement(`${what}: apply`, `${formatSeconds(performance.now() - begun)}, ${report.done.length} steps`);
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(changedContainers(before, await containerIds())).toEqual([...recreated].sort());
     expect((await planOf()).steps).toEqual([]);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runningProcess } from '../../lab/processes.ts';
-import { lab } from './story.ts';
+import { lab } from './harness.ts';
 import { runningActivities, withTemporal } from './temporal-server.ts';
 
 /** Resumes frozen processes. */

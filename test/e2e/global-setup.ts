@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { env } from 'node:process';
 import { loadWorkflowBundle } from '../../worker/bundle.ts';
-import { lab } from './story.ts';
+import { lab } from './harness.ts';
 
 /** With CKE_E2E_KEEP=1 an existing lab is reused and is left running afterwards, so that you can inspect it. */
 const keep = env['CKE_E2E_KEEP'] === '1';

@@ -3,11 +3,11 @@ import { componentsOf } from '../../cluster/components/component-spec.ts';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import { controlPlaneNames } from '../../cluster/declaration/nodes.ts';
 import { parseDeclaration } from '../../cluster/declaration/parse.ts';
-import { canonicalSerial, pairsOn, serialsForNodes } from './certificates.ts';
+import { canonicalSerial, certificateKeyPairsOn, serialsForNodes } from './certificates.ts';
 import { allContainers, certificatesOf } from './containers.ts';
 import type { Container } from './containers.ts';
 import { acceptedDeclaration } from './servers.ts';
-import { printMeasurement, lab, status } from './story.ts';
+import { printMeasurement, lab, status } from './harness.ts';
 
 interface IntactClusterInput {
   readonly declaration: string;
@@ -64,7 +64,9 @@ async function expectConsistentCertificates(
   interruptedFileSets: number,
 ): Promise<void> {
   const pairs = (
-    await Promise.all([...new Set(containers.map(({ node }) => node))].map((name) => pairsOn(lab.node(name))))
+    await Promise.all(
+      [...new Set(containers.map(({ node }) => node))].map((name) => certificateKeyPairsOn(lab.node(name))),
+    )
   ).flat();
   expect(
     pairs.filter(({ keyMatches }) => !keyMatches),

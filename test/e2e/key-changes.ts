@@ -1,6 +1,6 @@
 import type { EncryptionRecord, KeyChangeStage } from '../../cluster/encryption/key-change.ts';
 import { fromJson } from './json.ts';
-import { cke, cluster, until } from './story.ts';
+import { cke, cluster, until } from './harness.ts';
 
 /** On a busy machine, updating the API servers one after another takes minutes. */
 export const keyChangeWaitOptions = { seconds: 840, everyMilliseconds: 500 };

@@ -4,7 +4,7 @@ import { containerOn, dockerOf } from './containers.ts';
 import type { Container } from './containers.ts';
 import type { Component } from '../../cluster/components/component.ts';
 import { ensureCluster } from './cluster-setup.ts';
-import { printMeasurement, history, lab, percentile, reconcile, seconds, until } from './story.ts';
+import { printMeasurement, history, lab, percentile, reconcile, formatSeconds, until } from './harness.ts';
 
 /**
  * Generous, because the machine may be busy. The periodic reconcile runs only every 15 minutes, so a recovery within this time must
@@ -31,7 +31,7 @@ describe('a component that is killed is back at once, without waiting for the pe
       const [p50, p95] = [percentile(times, 0.5), percentile(times, 0.95)];
       printMeasurement(
         `recovery time after ${how}, ${times.length} components`,
-        `p50 ${seconds(p50)}, p95 ${seconds(p95)}`,
+        `p50 ${formatSeconds(p50)}, p95 ${formatSeconds(p95)}`,
       );
     }
   });

@@ -5,7 +5,7 @@ import { execPath } from 'node:process';
 import { run } from '../../lab/command.ts';
 import { repository } from '../../lab/state.ts';
 import packageJson from '../../package.json' with { type: 'json' };
-import { lab } from './story.ts';
+import { lab } from './harness.ts';
 
 /**
  * Adds a machine that has Node.js and the cke-client package. The machine's user can log in to the manager over SSH. Returns a function

@@ -11,7 +11,7 @@ import { repository } from '../../lab/state.ts';
 import { runAsCkeUser } from '../fixtures/person.ts';
 import { writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
-import { cluster, lab } from './story.ts';
+import { cluster, lab } from './harness.ts';
 import { startUpstreamDns } from './upstream-dns.ts';
 
 /** A machine of the lab with Docker, the images that docker-compose.yml names, and a checkout in the home of its user. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { pickReplacementNodes } from './replacement-nodes.ts';
 import { kubernetesNodes, ensureCluster, untilClean } from './cluster-setup.ts';
-import { printMeasurement, lab, replaceNode, seconds, untilConverged } from './story.ts';
+import { printMeasurement, lab, replaceNode, formatSeconds, untilConverged } from './harness.ts';
 import { underLoad } from './under-load.ts';
 import { expectMembers, expectLabAsDeclared } from './intact.ts';
 
@@ -35,7 +35,10 @@ describe('another machine replaces a control plane while clients write', () => {
       await lab.node(outgoing).powerOn();
       const begun = performance.now();
       await untilClean(outgoing);
-      printMeasurement('from power-on until the machine is cleaned automatically', seconds(performance.now() - begun));
+      printMeasurement(
+        'from power-on until the machine is cleaned automatically',
+        formatSeconds(performance.now() - begun),
+      );
       await untilConverged(300);
       await expectLabAsDeclared();
     });
@@ -48,5 +51,5 @@ async function replace(old: string, replacement: string): Promise<void> {
   const report = await replaceNode(old, replacement);
   // On a busy machine the first operation may give up on a step. A later operation completes the work automatically.
   if (report.outcome !== 'converged') await untilConverged(400);
-  printMeasurement(`${old} → ${replacement}: ${report.outcome}`, seconds(performance.now() - begun));
+  printMeasurement(`${old} → ${replacement}: ${report.outcome}`, formatSeconds(performance.now() - begun));
 }

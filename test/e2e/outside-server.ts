@@ -5,7 +5,7 @@ import { createServer } from 'node:https';
 import type { Server, ServerOptions } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { fromJson } from './json.ts';
-import { lab } from './story.ts';
+import { lab } from './harness.ts';
 
 /** The host's address on the lab's network. Nodes and pods can reach a server that listens on it. */
 export const outsideAddress = (): string => lab.node('cp-1').address.replace(/\d+$/u, '1');

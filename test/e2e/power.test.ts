@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ensureCluster, untilReady } from './cluster-setup.ts';
 import { fromJson } from './json.ts';
-import { printMeasurement, kubectl, lab, reconcile, seconds, status, until } from './story.ts';
+import { printMeasurement, kubectl, lab, reconcile, formatSeconds, status, until } from './harness.ts';
 
 /** The control plane to power off. Meanwhile a client on `clientNode` retries its requests through that node's rivers. */
 const victim = 'cp-2';
@@ -32,7 +32,7 @@ describe('a control plane loses its power', () => {
     const { longestGapMs, answers } = client.stop();
     printMeasurement(
       'longest failure of a client that retries through rivers',
-      `${seconds(longestGapMs)}, ${answers} answers`,
+      `${formatSeconds(longestGapMs)}, ${answers} answers`,
     );
     expect(longestGapMs).toBeLessThan(maxOutageSeconds * 1000);
   });
@@ -43,7 +43,7 @@ describe('a control plane loses its power', () => {
     await untilReady(victim, 'True');
     await untilHealthy();
     await untilEtcdService({ ready: [victim, ...survivors], notReady: [] });
-    printMeasurement('from power-on until the node recovers automatically', seconds(performance.now() - begun));
+    printMeasurement('from power-on until the node recovers automatically', formatSeconds(performance.now() - begun));
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 });

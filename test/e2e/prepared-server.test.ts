@@ -3,7 +3,7 @@ import type { PreparedNode } from '../../client/prepare-nodes.ts';
 import { nodeEntry, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
 import { ensureCluster, untilReady } from './cluster-setup.ts';
-import { apply, cke, lab } from './story.ts';
+import { apply, cke, lab } from './harness.ts';
 
 const newServer = 'fresh-1';
 

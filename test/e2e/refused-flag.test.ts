@@ -7,7 +7,7 @@ import { allContainers, containerIds, changedContainers } from './containers.ts'
 import type { Container } from './containers.ts';
 import { writeDeclaration } from './declaration.ts';
 import { ensureCluster } from './cluster-setup.ts';
-import { apply, cke, cluster, printMeasurement, lastReport, seconds, until } from './story.ts';
+import { apply, cke, cluster, printMeasurement, lastReport, formatSeconds, until } from './harness.ts';
 import { withTemporal } from './temporal-server.ts';
 
 const flag = '--no-such-flag';
@@ -28,7 +28,7 @@ describe.each(cases)('%s is given an unknown flag', (option, component) => {
     before.ids = await containerIds();
     const begun = performance.now();
     const report = await apply(writeDeclaration((document) => addFlag(document, option)));
-    printMeasurement(`refused argument of ${component}: duration of apply`, seconds(performance.now() - begun));
+    printMeasurement(`refused argument of ${component}: duration of apply`, formatSeconds(performance.now() - begun));
     expect(report.outcome).toMatch(/^(failed|blocked)$/);
     const [canary, ...extra] = await containersWithFlag(component);
     expect(extra, 'tried on more than one node').toEqual([]);

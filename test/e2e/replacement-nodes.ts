@@ -1,5 +1,5 @@
 import { acceptedDeclaration } from './servers.ts';
-import { lab, reconcile, untilConverged } from './story.ts';
+import { lab, reconcile, untilConverged } from './harness.ts';
 
 export interface ReplacementNodes {
   /** The control plane to be replaced. */

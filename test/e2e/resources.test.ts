@@ -18,9 +18,9 @@ import {
   lastReport,
   reconcile,
   run,
-  seconds,
+  formatSeconds,
   until,
-} from './story.ts';
+} from './harness.ts';
 
 interface LiveObject {
   metadata: { name: string; resourceVersion: string };
@@ -96,7 +96,7 @@ describe('user-defined Kubernetes objects', () => {
     expect(new Set(objects.map(({ kind }) => kind)).size).toBeGreaterThanOrEqual(20);
     const began = Date.now();
     const report = await setResources(objects);
-    printMeasurement('500 objects, from the file into the cluster', seconds(Date.now() - began));
+    printMeasurement('500 objects, from the file into the cluster', formatSeconds(Date.now() - began));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(await list('configmap')).toHaveLength(255);
     expect(await list('widgets.shop.example.com')).toHaveLength(20);
@@ -121,7 +121,7 @@ describe('user-defined Kubernetes objects', () => {
     const before = await list('configmap');
     const began = Date.now();
     const report = await reconcile();
-    printMeasurement('reconciliation of 500 unchanged objects', seconds(Date.now() - began));
+    printMeasurement('reconciliation of 500 unchanged objects', formatSeconds(Date.now() - began));
     expect(report).toMatchObject({ outcome: 'converged', done: [] });
     expect((await cke('resource', 'diff', writeManifestFile(objects), '--cluster', cluster)).code).toBe(0);
     const after = await list('configmap');
@@ -161,7 +161,7 @@ describe('user-defined Kubernetes objects', () => {
     await run('cke-client', 'resource', 'set', writeManifestFile([kept]), '--cluster', cluster);
     const began = Date.now();
     await until('the new object', async () => (await get('configmap', 'kept')).data?.['key'], { seconds: 60 });
-    printMeasurement('from the end of `resource set` to the object', seconds(Date.now() - began));
+    printMeasurement('from the end of `resource set` to the object', formatSeconds(Date.now() - began));
     await run('cke-client', 'resource', 'delete', 'configmap', 'default/kept', '--cluster', cluster);
     expect(await reconcile()).toMatchObject({ outcome: 'converged' });
     expect((await get('configmap', 'kept')).data).toEqual({ key: 'stays' });

@@ -4,7 +4,7 @@ import type { RotationProgress } from '../../workflows/contracts.ts';
 import { newIdentity, type Identity } from './api-client.ts';
 import { fromJson } from './json.ts';
 import { prepareKubectl } from './cluster-setup.ts';
-import { cke, cluster, kubectl, run } from './story.ts';
+import { cke, cluster, kubectl, run } from './harness.ts';
 
 /** Rotates a CA from the command line, including the restart of pods that hold the old CA, and waits until it is done. */
 export async function rotate(authority: Rotatable): Promise<RotationProgress> {

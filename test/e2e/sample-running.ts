@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { containerOn } from './containers.ts';
-import { lab } from './story.ts';
+import { lab } from './harness.ts';
 
 export interface RunningSampler {
   /** Stops sampling. For each sample in which the component was down on more than one node, returns the names of those nodes. */

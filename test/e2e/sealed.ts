@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cke, cluster, printMeasurement, lab, seconds, until } from './story.ts';
+import { cke, cluster, printMeasurement, lab, formatSeconds, until } from './harness.ts';
 
 /**
  * Seals Vault, waits until `status` reports that it is sealed, and keeps it sealed for at least `sealedSeconds`. Then runs
@@ -10,7 +10,7 @@ export async function whileSealed(sealedSeconds: number, meanwhile: () => Promis
   const sealedAt = performance.now();
   try {
     await until('status reports that Vault is sealed', reportsVaultSealed, { seconds: 120, everyMilliseconds: 1000 });
-    printMeasurement('from sealing Vault until status reports it', seconds(performance.now() - sealedAt));
+    printMeasurement('from sealing Vault until status reports it', formatSeconds(performance.now() - sealedAt));
     await sleep(Math.max(0, sealedSeconds * 1000 - (performance.now() - sealedAt)));
     await meanwhile();
   } finally {

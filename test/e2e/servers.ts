@@ -4,7 +4,7 @@ import { acceptedDeclarations } from '../../activities/declarations.ts';
 import { loadSettings } from '../../activities/settings.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { closePorts, openPorts } from '../../worker/ports.ts';
-import { cluster, lab } from './story.ts';
+import { cluster, lab } from './harness.ts';
 
 /** The latest accepted declaration, read from the management etcd. */
 export function acceptedDeclaration(): Promise<Declaration> {

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { makeCsr } from '../fixtures/csr.ts';
 import { fromJson } from './json.ts';
 import { ensureCluster } from './cluster-setup.ts';
-import { printMeasurement, kubectl, lab, seconds, until } from './story.ts';
+import { printMeasurement, kubectl, lab, formatSeconds, until } from './harness.ts';
 
 interface SigningRequest {
   status: { certificate?: string; conditions?: { type: string; message: string }[] };
@@ -55,7 +55,7 @@ describe('kubectl certificate approve', () => {
     await createAndApprove({ name: aliceCsr, subject: '/O=story-viewers/CN=alice', signer, usages: ['client auth'] });
     const approvedAt = performance.now();
     const issued = await until('the certificate', async () => (await csrStatus(aliceCsr)).certificate, { seconds: 60 });
-    printMeasurement('from the approval to the certificate', seconds(performance.now() - approvedAt));
+    printMeasurement('from the approval to the certificate', formatSeconds(performance.now() - approvedAt));
     writeFileSync(certificate, Buffer.from(issued, 'base64'));
 
     const kubeconfig = readFileSync(lab.paths.kubeconfig, 'utf8');

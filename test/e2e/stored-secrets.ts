@@ -7,7 +7,7 @@ import { declarationOf } from '../../activities/declarations.ts';
 import { loadSettings } from '../../activities/settings.ts';
 import { controlPlanes } from '../../cluster/declaration/nodes.ts';
 import { closePorts, openPorts } from '../../worker/ports.ts';
-import { cluster, lab } from './story.ts';
+import { cluster, lab } from './harness.ts';
 
 export const namespace = 'keys';
 const path = `/api/v1/namespaces/${namespace}/secrets`;

@@ -4,7 +4,7 @@ import { openVault } from '../../client/session.ts';
 import { connectTemporal } from '../../client/temporal.ts';
 import { operationWorkflowId } from '../../workflows/contracts.ts';
 import { operationsSince } from '../bench/operation-history.ts';
-import { cluster, lab, until } from './story.ts';
+import { cluster, lab, until } from './harness.ts';
 
 /** Connects to the lab's Temporal, runs `use`, and closes the connection. */
 export async function withTemporal<T>(use: (client: Client) => Promise<T>): Promise<T> {

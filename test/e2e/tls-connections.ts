@@ -6,7 +6,7 @@ import type { Rotatable } from '../../cluster/certificates/trust.ts';
 import { repeatUntilStopped } from './repeat.ts';
 import type { Identity } from './api-client.ts';
 import { declaredNames } from './declaration.ts';
-import { lab } from './story.ts';
+import { lab } from './harness.ts';
 
 /** A component acting as a TLS client: its node, the files with its certificate and trusted CAs, and the endpoints it connects to. */
 interface TlsClient {

@@ -6,7 +6,7 @@ import { allContainers } from './containers.ts';
 import { nodeEntry, spare, writeDeclaration } from './declaration.ts';
 import { fromJson } from './json.ts';
 import { freshSpare, ensureCluster } from './cluster-setup.ts';
-import { cke, cluster, lab, reconcile, run } from './story.ts';
+import { cke, cluster, lab, reconcile, run } from './harness.ts';
 
 const other = 'neighbour';
 

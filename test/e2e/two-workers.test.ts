@@ -3,7 +3,7 @@ import { containerIds, containerOn, changedContainers } from './containers.ts';
 import { recordCreations } from './creations.ts';
 import { declaredNames, workerNames, writeDeclaration } from './declaration.ts';
 import { ensureCluster } from './cluster-setup.ts';
-import { apply, printMeasurement, lab, reconcile, seconds, until } from './story.ts';
+import { apply, printMeasurement, lab, reconcile, formatSeconds, until } from './harness.ts';
 import { untilActivityRuns } from './temporal-server.ts';
 
 describe('two Temporal workers run at once, and one is killed during an operation', () => {
@@ -33,7 +33,7 @@ describe('two Temporal workers run at once, and one is killed during an operatio
     await untilActivityRuns('replaceContainer');
     process.kill(firstPid, 'SIGKILL');
     const report = await applied;
-    printMeasurement('two workers, one killed: apply', seconds(performance.now() - begun));
+    printMeasurement('two workers, one killed: apply', formatSeconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(changedContainers(before, await containerIds())).toEqual(expectedRecreated);
     expect(await creations.end()).toEqual(Object.fromEntries(expectedRecreated.map((key) => [key, 1])));

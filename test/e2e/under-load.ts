@@ -6,14 +6,14 @@ import { sampleMembers } from '../workload/sample-members.ts';
 import { startWorkload } from '../workload/workload.ts';
 import { containerOn } from './containers.ts';
 import { clientCredentials } from './servers.ts';
-import { printMeasurement, lab, seconds } from './story.ts';
+import { printMeasurement, lab, formatSeconds } from './harness.ts';
 
 /** Lets a test mark the nodes that it takes down itself, so that their downtime is not blamed on the manager. */
 export interface DowntimeExcuses {
   /** From now on, ignore this node's downtime, because the test causes it. */
   excuse(node: string): void;
   /** The node is back, so its downtime counts again. */
-  readmit(node: string): void;
+  stopExcusing(node: string): void;
 }
 
 /**
@@ -41,7 +41,7 @@ export async function underLoad<T>(
   let failure: unknown;
   const result = await scenario({
     excuse: (node) => void excused.add(node),
-    readmit: (node) => void excused.delete(node),
+    stopExcusing: (node) => void excused.delete(node),
   }).catch((error: unknown) => {
     failure = error;
     return undefined;
@@ -51,7 +51,7 @@ export async function underLoad<T>(
   const history = await workload.stop();
   const { acknowledged, refused, unknown, reads, longestGap } = tally(history);
   const counts = `${acknowledged} acknowledged, ${refused} refused, ${unknown} unanswered, ${reads} reads, ${samples.length} etcd samples`;
-  printMeasurement(measurementLabel, `${counts}; longest time without a write ${seconds(longestGap)}`);
+  printMeasurement(measurementLabel, `${counts}; longest time without a write ${formatSeconds(longestGap)}`);
   expect(checkHistory(history), 'violations of linearizability').toEqual([]);
   expect(checkMembers(samples), 'unsafe states of the etcd members').toEqual([]);
   if (failure !== undefined) throw failure;

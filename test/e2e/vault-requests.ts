@@ -1,6 +1,6 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { cluster, lab, run } from './story.ts';
+import { cluster, lab, run } from './harness.ts';
 import { fromJson } from './json.ts';
 
 export interface VaultRequests {

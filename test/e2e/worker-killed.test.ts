@@ -6,7 +6,7 @@ import type { OperationReport } from '../../cluster/plan.ts';
 import { recordCreations } from './creations.ts';
 import { writeDeclaration } from './declaration.ts';
 import { freshLab, prepareKubectl } from './cluster-setup.ts';
-import { apply, printMeasurement, lab, reconcile, seconds, untilConverged } from './story.ts';
+import { apply, printMeasurement, lab, reconcile, formatSeconds, untilConverged } from './harness.ts';
 import { runningActivities, withTemporal } from './temporal-server.ts';
 import { expectClusterIntact } from './intact.ts';
 
@@ -32,7 +32,7 @@ describe('the worker is killed with SIGKILL at five different moments of a boots
     const begun = performance.now();
     const applied = apply(file);
     const kills = await withTemporal((client) => killAtEachMoment(client, applied));
-    printMeasurement('bootstrap with five kills of the worker', seconds(performance.now() - begun));
+    printMeasurement('bootstrap with five kills of the worker', formatSeconds(performance.now() - begun));
     printMeasurement(
       'killed in the middle of',
       kills.map(({ activity, fileSets }) => `${activity} (${fileSets})`).join(', '),

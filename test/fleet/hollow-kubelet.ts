@@ -14,7 +14,7 @@ export interface ApiCall {
 }
 
 /** Sends a request to the API server and returns the status and body. Throws if the server can't be reached. */
-export type AskApi = (call: ApiCall) => Promise<{ status: number; answer: unknown }>;
+export type CallApi = (call: ApiCall) => Promise<{ status: number; answer: unknown }>;
 
 export const administrator = 'fleet';
 
@@ -22,7 +22,7 @@ export const administrator = 'fleet';
  * A client for the API server at `address`. It authenticates with the front-proxy client certificate from that control plane's `files`,
  * and names the user in a header of each request, so that all kubelets can share connections.
  */
-export function createApiClient(address: string, files: HollowFiles): AskApi {
+export function createApiClient(address: string, files: HollowFiles): CallApi {
   const pki = (name: string) => files.published(`/etc/kubernetes/pki/${name}`);
   const agent = new Agent({ keepAlive: true, maxSockets: 10 });
   return ({ method, path, user, body }) =>
@@ -59,7 +59,7 @@ export interface HollowKubelet {
 const leaseRenewalSeconds = 10;
 
 /** Registers a node as Ready, and renews its lease until `stopped` is aborted. */
-export async function runKubelet(api: AskApi, kubelet: HollowKubelet, stopped: AbortSignal): Promise<void> {
+export async function runKubelet(api: CallApi, kubelet: HollowKubelet, stopped: AbortSignal): Promise<void> {
   const { name } = kubelet;
   const user = `system:node:${name}`;
   const nodes = '/api/v1/nodes';
@@ -88,7 +88,7 @@ export async function runKubelet(api: AskApi, kubelet: HollowKubelet, stopped: A
 }
 
 /** Marks cluster DNS and the nodes' DNS caches as ready, because no real controllers or pods run. */
-export async function runControllers(api: AskApi, nodes: number, stopped: AbortSignal): Promise<void> {
+export async function markDnsReady(api: CallApi, nodes: number, stopped: AbortSignal): Promise<void> {
   const workloads = '/apis/apps/v1/namespaces/kube-system';
   const daemonSetStatus = { currentNumberScheduled: nodes, desiredNumberScheduled: nodes, numberReady: nodes };
   const patchStatus = async (path: string, status: object) =>

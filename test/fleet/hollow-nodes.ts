@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer as createHttpServer, type ServerResponse } from 'node:http';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { containerLabels } from '../../activities/labels.ts';
+import { containerLabels } from '../../activities/container-labels.ts';
 import { parseSpec } from '../../cluster/components/drift.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { createHollowSshd } from './hollow-sshd.ts';
@@ -26,7 +26,7 @@ export interface HollowNodes {
   /** Returns the current counters, summed over all nodes. */
   count: () => Counts;
   /** Sends a Docker `die` event for the node's kubelet. The node's container list does not change. */
-  reportDeath: (node: string) => void;
+  emitKubeletExit: (node: string) => void;
   close: () => void;
 }
 
@@ -86,7 +86,7 @@ export async function startHollowNodes(fleet: HollowFleet): Promise<HollowNodes>
   return {
     port,
     count: () => ({ ...counts, ...sshd.counts, streams: streams.size }),
-    reportDeath: (node) => {
+    emitKubeletExit: (node) => {
       const event = { Action: 'die', Actor: { ID: '1', Attributes: { name: 'kubelet' } }, timeNano: Date.now() * 1e6 };
       for (const [stream, name] of streams) if (name === node) stream.write(`${JSON.stringify(event)}\n`);
     },

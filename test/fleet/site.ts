@@ -18,7 +18,7 @@ import { makeDirectories, pathsOf, repository, type LabRecord } from '../../lab/
 import { resolveTools } from '../../lab/toolchain.ts';
 import { servers } from '../../lab/up.ts';
 import { endWorkers, startWorkers } from '../../lab/workers.ts';
-import type { FleetAnswer, FleetOrder, WholeFleetOptions } from './whole-fleet.ts';
+import type { FleetAnswer, FleetCommand, WholeFleetOptions } from './whole-fleet.ts';
 
 /** A manager with real Temporal, Vault and etcd, and a fleet of simulated nodes to build a cluster on. */
 export interface FleetSite {
@@ -40,7 +40,7 @@ export interface FleetSite {
   /** PID of the process that simulates the nodes. */
   hollowNodesPid: () => number;
   /** Sends a command to the process that simulates the nodes, and returns its answer. */
-  sendOrder: (order: FleetOrder) => Promise<FleetAnswer>;
+  sendOrder: (order: FleetCommand) => Promise<FleetAnswer>;
   close: () => Promise<void>;
 }
 

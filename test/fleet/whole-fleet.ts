@@ -13,7 +13,7 @@ import { runHealthPort, runProgram, runProxy, untilAborted } from './control-pla
 import { declareFleet } from './declare-fleet.ts';
 import { createHollowDocker, type HollowDocker, type RunContainer } from './hollow-docker.ts';
 import { createHollowFiles, type HollowFiles } from './hollow-files.ts';
-import { createApiClient, runControllers, runKubelet, type AskApi } from './hollow-kubelet.ts';
+import { createApiClient, markDnsReady, runKubelet, type CallApi } from './hollow-kubelet.ts';
 import { latencyOf } from './hollow-nodes.ts';
 import { createHollowSshd } from './hollow-sshd.ts';
 import { nodeFacts } from './node-facts.ts';
@@ -31,7 +31,7 @@ export interface WholeFleetOptions {
 export type Fault = 'none' | 'silent' | 'garbage' | 'slow';
 
 /** A command to this process. `tell` only returns the counters; `kill` kills a container; `break` injects a fault into nodes. */
-export type FleetOrder =
+export type FleetCommand =
   | { order: 'tell' }
   | { order: 'kill'; node: string; component: string }
   | { order: 'break'; nodes: string[]; fault: Fault };
@@ -60,7 +60,7 @@ interface HollowNode {
   docker: HollowDocker;
 }
 
-let api: AskApi | undefined;
+let api: CallApi | undefined;
 
 /** Returns the function that simulates the containers of a node. */
 function containerRunnerFor(node: Pick<HollowNode, 'name' | 'address' | 'files'>): RunContainer {
@@ -90,7 +90,7 @@ function containerRunnerFor(node: Pick<HollowNode, 'name' | 'address' | 'files'>
           ? runProxy(files.published(`/etc/rivers/${container.name}/haproxy.cfg`), stopped)
           : runUntilStopped();
       case 'kube-controller-manager':
-        runControllers(apiServer(), nodes.length, stopped).catch(logError);
+        markDnsReady(apiServer(), nodes.length, stopped).catch(logError);
         return runHealthPort({ container, files, port: ports.controllerManager }, stopped);
       case 'kube-scheduler':
         return runHealthPort({ container, files, port: ports.scheduler }, stopped);
@@ -105,7 +105,7 @@ function containerRunnerFor(node: Pick<HollowNode, 'name' | 'address' | 'files'>
   };
 }
 
-function apiServer(): AskApi {
+function apiServer(): CallApi {
   const [first] = hollowNodes;
   if (first === undefined) throw new Error('the fleet has no control plane');
   return (api ??= createApiClient(first.address, first.files));
@@ -158,7 +158,7 @@ function serveHealthPort(component: string, port: number): void {
 serveHealthPort('kubelet', ports.kubeletHealth);
 serveHealthPort('kube-proxy', ports.proxyHealth);
 
-async function executeFleetOrder(order: FleetOrder): Promise<Partial<FleetAnswer>> {
+async function executeFleetOrder(order: FleetCommand): Promise<Partial<FleetAnswer>> {
   if (order.order === 'kill') {
     const milliseconds = await byName.get(order.node)?.docker.kill(order.component);
     return milliseconds === undefined ? {} : { milliseconds };
@@ -172,7 +172,7 @@ async function executeFleetOrder(order: FleetOrder): Promise<Partial<FleetAnswer
   return {};
 }
 
-process.on('message', (order: FleetOrder) => {
+process.on('message', (order: FleetCommand) => {
   executeFleetOrder(order)
     .then((result) => {
       const { user, system } = process.cpuUsage();

@@ -35,7 +35,7 @@ beforeAll(async () => {
   const { ca } = peopleCa.credentials('ca');
   gateway = await serveEtcdGateway({
     address: '127.0.0.1:0',
-    shown: { ...etcd.authority.credentials('gateway'), ca },
+    serverCredentials: { ...etcd.authority.credentials('gateway'), ca },
     etcd: connection,
     rightsOf: (person) => store.access.rightsOf(person),
   });

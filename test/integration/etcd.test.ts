@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { createEtcdClusters, type EtcdClusters } from '../../activities/etcd/clusters.ts';
 import { EtcdCallError, openEtcdGateway } from '../../activities/etcd/gateway.ts';
 import type { EtcdMember, EtcdObservation } from '../../cluster/observation.ts';
-import { presentVersions } from '../../lab/versions.ts';
+import { currentVersions } from '../../lab/versions.ts';
 import { etcdTargetOf, startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 
 let etcd: TestEtcd;
@@ -43,7 +43,7 @@ describe('observing an etcd cluster', () => {
     expect(seen).toMatchObject({ state: 'observed', authentication: 'disabled' });
     expect(membersOf(seen)).toHaveLength(3);
     for (const member of membersOf(seen)) {
-      expect(member).toMatchObject({ role: 'voter', sync: 'synced', version: presentVersions.etcd, alarms: [] });
+      expect(member).toMatchObject({ role: 'voter', sync: 'synced', version: currentVersions.etcd, alarms: [] });
       expect(member.id).toMatch(/^\d{15,20}$/u);
     }
     expect(
@@ -59,7 +59,7 @@ describe('observing an etcd cluster', () => {
   });
 
   test('each member reports the etcd version that can read its data', async () => {
-    const minor = presentVersions.etcd.replace(/\d+$/u, '0');
+    const minor = currentVersions.etcd.replace(/\d+$/u, '0');
     const versions = async () =>
       membersOf(await clusters.withDataVersions(etcdTargetOf(etcd), await observe())).map(
         ({ dataVersion }) => dataVersion,

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { startHollowNodes } from '../fleet/hollow-nodes.ts';
-import { fleetFixture, createFleetObserver } from '../fleet/look-at-fleet.ts';
+import { fleetFixture, createFleetObserver } from '../fleet/fleet-observer.ts';
 
 test('with 100 nodes, a new Temporal worker logs in only once per reachable node, although it observes and watches the nodes', async () => {
   const fixture = fleetFixture({ nodes: 100, latency: 50, seed: 7, silent: 5, closed: 5 });
@@ -8,7 +8,7 @@ test('with 100 nodes, a new Temporal worker logs in only once per reachable node
   const temporalWorker = createFleetObserver(fixture, hollow.port);
   try {
     temporalWorker.watch();
-    const { nodes } = await temporalWorker.look();
+    const { nodes } = await temporalWorker.observeAll();
     const unreachable = Object.keys(nodes).filter((name) => nodes[name]?.state === 'unreachable');
     expect(unreachable.toSorted()).toEqual([...fixture.fleet.closed, ...fixture.fleet.silent].toSorted());
     await expect.poll(() => hollow.count().streams, { timeout: 60_000 }).toBe(90);
@@ -29,21 +29,21 @@ test('between full observations, only control planes and nodes that have sent an
     temporalWorker.close();
     hollow.close();
   });
-  const countListCalls = async (look: typeof temporalWorker.look) => {
+  const countListCalls = async (look: typeof temporalWorker.observeAll) => {
     const before = hollow.count().lists;
     await look();
     return hollow.count().lists - before;
   };
   const longTimeout = { timeout: 60_000 };
   temporalWorker.watch();
-  await expect.poll(() => countListCalls(temporalWorker.lookAtChanged), longTimeout).toBe(3);
-  expect(await countListCalls(temporalWorker.look)).toBe(60);
-  hollow.reportDeath('worker-9');
-  await expect.poll(() => countListCalls(temporalWorker.lookAtChanged), longTimeout).toBe(4);
-  expect((await temporalWorker.lookAtChanged()).nodes['worker-9']?.state).toBe('observed');
+  await expect.poll(() => countListCalls(temporalWorker.observeChanged), longTimeout).toBe(3);
+  expect(await countListCalls(temporalWorker.observeAll)).toBe(60);
+  hollow.emitKubeletExit('worker-9');
+  await expect.poll(() => countListCalls(temporalWorker.observeChanged), longTimeout).toBe(4);
+  expect((await temporalWorker.observeChanged()).nodes['worker-9']?.state).toBe('observed');
   hollow.close();
   await expect
-    .poll(async () => (await temporalWorker.lookAtChanged()).nodes['worker-9']?.state, longTimeout)
+    .poll(async () => (await temporalWorker.observeChanged()).nodes['worker-9']?.state, longTimeout)
     .toBe('unreachable');
 });
 
@@ -59,7 +59,7 @@ test('the Temporal worker that computes the plan skips nodes that another Tempor
   });
   const countListCalls = async (digests: string[]) => {
     const before = hollow.count().lists;
-    await planningWorker.lookAtUnconfirmed(digests);
+    await planningWorker.observeUnconfirmed(digests);
     return hollow.count().lists - before;
   };
   planningWorker.watch();

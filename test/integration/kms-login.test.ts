@@ -87,7 +87,7 @@ test('a transit key that was created for signing instead of encryption is report
   for (const call of [mount, key]) await server.operator.write({ ...call, token: server.rootToken, shape: anything });
   credentialsByCluster.set('delta', (await initialise('delta', ['127.0.0.1/32'])).credentials);
   expect(await complaintOf(vault.transitKey({ cluster: 'delta' }))).toMatchObject({
-    message: 'delta: the transit key can neither wrap nor unwrap',
+    message: 'delta: the transit key’s type does not support encryption and decryption',
     got: 'cke/delta/transit/keys/secrets of type ed25519',
     fix: expect.stringContaining('init delta --kms-from'),
   });

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { ContainerEvent } from '../../activities/node/container-events.ts';
 import type { NodeDocker } from '../../activities/node/docker.ts';
 import type { ContainerSpec } from '../../cluster/components/spec.ts';
-import { presentVersions } from '../../lab/versions.ts';
+import { currentVersions } from '../../lab/versions.ts';
 import { complaintOf, startTestNode, type TestNode } from '../fixtures/lab-node.ts';
 
 let testNode: TestNode;
@@ -170,7 +170,7 @@ describe('images', () => {
     expect(await docker.hasImage('haproxy:3.0.25')).toBe(true);
     expect(await docker.hasImage('haproxy:9.9.9')).toBe(false);
     const references = (await docker.images()).flatMap((image) => image.references);
-    expect(references).toContain(`registry.k8s.io/kube-apiserver:v${presentVersions.kubernetes}`);
+    expect(references).toContain(`registry.k8s.io/kube-apiserver:v${currentVersions.kubernetes}`);
   });
 
   test('are removed by name, but an image that a container uses is kept', async () => {

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from 'vitest';
-import { identityOf } from '../../activities/plan-identity.ts';
+import { planIdentityOf } from '../../activities/plan-identity.ts';
 import { acceptSavedPlan, previewAcceptance } from '../../activities/planned-change.ts';
 import { decide } from '../../cluster/decide/decide.ts';
 import { converged } from '../../cluster/decide/testing/fleet.ts';
@@ -41,7 +41,7 @@ async function previewPlan(cluster: string, declaration: string, observation: Ob
 /** What `plan --out` saves for a declaration text, if the cluster is converged at planning time. */
 async function savedPlanOf(cluster: string, declaration: string): Promise<PlannedChange> {
   const { plan, revision } = await previewPlan(cluster, declaration, originalObservation);
-  const identity = identityOf({ plan, observation: originalObservation, revision, text: declaration });
+  const identity = planIdentityOf({ plan, observation: originalObservation, revision, text: declaration });
   const rest = { version: 1, madeAt: new Date().toISOString(), by: 'alice' } as const;
   return { ...rest, cluster, declaration, revision, identity };
 }

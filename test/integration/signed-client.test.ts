@@ -28,7 +28,7 @@ let admin: ClientCredentials;
 
 beforeAll(async () => {
   vaultServer = await startVault();
-  const connection = { addresses: [vaultServer.address], caFile: vaultServer.caFile, deadline: 60_000 };
+  const connection = { addresses: [vaultServer.address], caFile: vaultServer.caFile, timeoutMilliseconds: 60_000 };
   const { credentials } = await initialiseCluster({ ...connection, token: vaultServer.rootToken, cluster });
   vault = createVault({ ...connection, credentials: async () => credentials });
   etcd = await startTestEtcd(1);
@@ -68,7 +68,7 @@ test('the API server authenticates a user by a certificate signed for a CSR, and
     declarations: { get: async () => ({ declaration, revision: 1 }) },
     fence: { mayAct: async () => undefined },
     kubernetes: {
-      openRequest: (input) => kubernetes.openRequest({ ...input, ...servers }),
+      readPendingRequest: (input) => kubernetes.readPendingRequest({ ...input, ...servers }),
       answerRequest: (input) => kubernetes.answerRequest({ ...input, ...servers }),
     },
     credentials: { kubernetes: async () => admin } as never,

@@ -208,7 +208,7 @@ test('an operator can pause a cluster and record issued certificates, but cannot
   const refused = 'does not let otto change this';
   await expect(declare(operator)).rejects.toThrow(refused);
   await expect(operator.inventory.setTemplate(cluster, { text: '', replaces: 0, by: 'x' })).rejects.toThrow(refused);
-  await expect(operator.reboots.ask(cluster, 'worker-1', 'x')).rejects.toThrow(refused);
+  await expect(operator.reboots.enqueue(cluster, 'worker-1', 'x')).rejects.toThrow(refused);
   const removal = { put: new Map(), remove: ['v1/Namespace/-/a'], by: 'x' };
   await expect(operator.resources.change(cluster, removal)).rejects.toThrow(refused);
   await operator.reboots.pause(cluster, { by: 'otto', because: 'a test' });
@@ -252,7 +252,7 @@ test('an administrator can also record who rotated the SSH key, but cannot write
   await administrator.loginKeys.append(cluster, { at, by: 'ada', change: 'used', fingerprint: 'SHA256:AAAA' });
   const refused = { complaint: { want: expect.stringContaining('the manager itself') } };
   await expect(declare(administrator)).rejects.toMatchObject(refused);
-  await expect(administrator.reboots.ask(cluster, 'worker-1', 'x')).rejects.toMatchObject(refused);
+  await expect(administrator.reboots.enqueue(cluster, 'worker-1', 'x')).rejects.toMatchObject(refused);
   await expect(administrator.access.revoke('otto')).rejects.toMatchObject(refused);
 });
 

@@ -129,8 +129,8 @@ describe('fencing', () => {
     const cluster = uniqueClusterName();
     const oldEpoch = await epochs.acquire(cluster);
     const epoch = await epochs.acquire(cluster);
-    const request = await reboots.ask(cluster, 'n', 'alice');
-    expect(await reboots.ask(cluster, 'n', 'bob')).toEqual(request);
+    const request = await reboots.enqueue(cluster, 'n', 'alice');
+    expect(await reboots.enqueue(cluster, 'n', 'bob')).toEqual(request);
     const begun = { ...request, begun: { at: request.at, bootId: 'b-1' } };
     expect(await codeOf(reboots.update(cluster, 'n', begun, { epoch: oldEpoch }))).toBe('Fenced');
     await reboots.update(cluster, 'n', begun, { epoch });
@@ -138,7 +138,7 @@ describe('fencing', () => {
     const told = { at: request.at, bootId: 'b-1' };
     const postponed = { times: 1, because: 'no such program', until: '2126-01-01T00:00:00.000Z', told };
     await reboots.update(cluster, 'n', { ...request, postponed }, { epoch });
-    const repeated = await reboots.ask(cluster, 'n', 'bob');
+    const repeated = await reboots.enqueue(cluster, 'n', 'bob');
     expect(repeated, 'a repeated request ends the postponement').toMatchObject({
       ...request,
       postponed: { times: 1, told },
@@ -161,24 +161,24 @@ describe('fencing', () => {
     const oldEpoch = await epochs.acquire(cluster);
     const epoch = await epochs.acquire(cluster);
     const request = { address: '10.0.0.9', machineType: 'a', operation: 'b', by: 'alice', source: 'person' } as const;
-    const created = await repairs.ask(cluster, request);
-    expect(await repairs.ask(cluster, { ...request, by: 'bob' })).toEqual(created);
+    const created = await repairs.enqueue(cluster, request);
+    expect(await repairs.enqueue(cluster, { ...request, by: 'bob' })).toEqual(created);
     const advanceStep = (record: RepairRecord) => ({ ...record, step: record.step + 1 });
     expect(await codeOf(repairs.change(cluster, request.address, advanceStep, { epoch: oldEpoch }))).toBe('Fenced');
     expect(await repairs.change(cluster, request.address, advanceStep, { epoch })).toEqual({ ...created, step: 1 });
     const postponed = { times: 1, because: 'a budget', until: '2126-01-01T00:00:00.000Z' };
     await repairs.change(cluster, request.address, (record) => ({ ...record, postponed }), { epoch });
     expect(
-      await repairs.ask(cluster, { ...request, operation: 'c' }),
+      await repairs.enqueue(cluster, { ...request, operation: 'c' }),
       'a request for another repair operation keeps the postponement',
     ).toMatchObject({ postponed });
-    const repeated = await repairs.ask(cluster, request);
+    const repeated = await repairs.enqueue(cluster, request);
     expect(Date.parse(repeated.postponed?.until ?? '')).toBeLessThanOrEqual(Date.now());
     expect(await repairs.delete(cluster, request.address), 'an unfinished repair is not deleted').toBeUndefined();
     expect(await repairs.cancel(cluster, request.address, 'bob')).toMatchObject({ over: { result: 'cancelled' } });
     expect(await repairs.change(cluster, request.address, advanceStep, { epoch })).toBeUndefined();
     expect((await records.all(cluster)).repairs).toMatchObject({ '10.0.0.9': { step: 1, by: 'alice' } });
-    expect(await repairs.ask(cluster, { ...request, by: 'bob' })).toMatchObject({ by: 'bob', step: 0 });
+    expect(await repairs.enqueue(cluster, { ...request, by: 'bob' })).toMatchObject({ by: 'bob', step: 0 });
   });
 
   test('repair requests from an inventory skip machines that have a stored repair, and respect the limit', async () => {
@@ -187,7 +187,7 @@ describe('fencing', () => {
     const requestFor = (address: string) =>
       ({ address, machineType: 'a', operation: 'b', by: 'sabakan', source: 'inventory' }) as const;
     const ask = (addresses: string[], limit: number) =>
-      repairs.askForInventory(cluster, addresses.map(requestFor), { most: limit });
+      repairs.enqueueFromInventory(cluster, addresses.map(requestFor), { most: limit });
     expect(await ask(['10.0.0.1', '10.0.0.2'], 1)).toEqual({ added: [], tooMany: 1 });
     expect(await ask(['10.0.0.1', '10.0.0.2'], 2)).toEqual({ added: ['10.0.0.1', '10.0.0.2'], tooMany: 0 });
     await repairs.cancel(cluster, '10.0.0.1', 'alice');

@@ -84,10 +84,10 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  testIfAvailable('kubeconfigs can be issued for groups that were never used before', async ({ worker }) => {
+  testIfAvailable('kubeconfigs can be issued for groups that were never used before', async ({ workerVault }) => {
     for (const organizations of [['ops', 'dev'], ['system:masters', 'dev'], ['cke:administrators-eu']]) {
       const request = { ...requestForKind('admin'), commonName: 'alice', organizations };
-      const { certificate } = await worker().issue({ cluster, request });
+      const { certificate } = await workerVault().issue({ cluster, request });
       const subject = organizations.toSorted().map((group) => `O=${group}`);
       expect(new X509Certificate(certificate).subject).toBe(`${subject.join(' + ')}\nCN=alice`);
     }
@@ -96,9 +96,9 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   testIfAvailable(
     'a repeated init deletes PKI roles that allow too much, even if nothing else is left to do',
     async (setup) => {
-      const { server, worker, init } = setup;
+      const { server, workerVault, init } = setup;
       const request = { ...requestForKind('admin'), organizations: ['ops'] };
-      await worker().issue({ cluster, request });
+      await workerVault().issue({ cluster, request });
       await init();
       const planted = {
         'ca-kubernetes/roles/mine': {},
@@ -124,11 +124,11 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   testIfAvailable(
     'if a role is missing, the error names the command that writes it, and that command works',
     async (setup) => {
-      const { server, worker, init } = setup;
+      const { server, workerVault, init } = setup;
       const path = `cke/${cluster}/ca-kubernetes/roles/scheduler`;
       await server.operator.remove({ path, token: server.rootToken });
       const input = { cluster, request: requestForKind('scheduler') };
-      await expect(worker().issue(input)).rejects.toMatchObject({
+      await expect(workerVault().issue(input)).rejects.toMatchObject({
         complaint: {
           message:
             'production: Vault cannot issue a certificate with the role scheduler, and only an operator may write that role',
@@ -137,17 +137,17 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
           remedy: 'retry',
         },
       });
-      expect(await codeOf(worker().issue({ cluster, request: requestForKind('kubelet') }))).toBe('no error');
+      expect(await codeOf(workerVault().issue({ cluster, request: requestForKind('kubelet') }))).toBe('no error');
       expect(await init()).toEqual(['wrote the PKI roles scheduler']);
-      expect(await codeOf(worker().issue(input))).toBe('no error');
+      expect(await codeOf(workerVault().issue(input))).toBe('no error');
     },
   );
 
   testIfAvailable(
     'the limit on certificate lifetimes does not apply to CAs: they are valid for ten years, also after a rotation',
-    async ({ worker }) => {
-      await worker().prepareIssuer({ cluster, of: 'etcd-peer', name: 'next' });
-      const bundle = await worker().authorityBundle({ cluster, authority: 'etcd-peer' });
+    async ({ workerVault }) => {
+      await workerVault().prepareIssuer({ cluster, of: 'etcd-peer', name: 'next' });
+      const bundle = await workerVault().authorityBundle({ cluster, authority: 'etcd-peer' });
       const expiries = bundle
         .split(/(?<=-----END CERTIFICATE-----\n)/u)
         .map((pem) => new X509Certificate(pem).validToDate);
@@ -157,10 +157,10 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
 
   testIfAvailable(
     'a certificate lifetime over a year needs a new run of init, and the error says so',
-    async ({ worker, init }) => {
+    async ({ workerVault, init }) => {
       const lifetimeHours = 10_000;
       const input = { cluster, request: { ...requestForKind('scheduler'), lifetimeHours } };
-      const error = await worker()
+      const error = await workerVault()
         .issue(input)
         .catch((reason: unknown) => reason);
       expect(error instanceof CkeError && error.complaint).toMatchObject({
@@ -171,19 +171,19 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
         change.replace(/ of .* to /u, ' to '),
       );
       expect(new Set(changes)).toEqual(new Set([`limited certificates to ${lifetimeHours} hours`]));
-      expect(await codeOf(worker().issue(input))).toBe('no error');
+      expect(await codeOf(workerVault().issue(input))).toBe('no error');
     },
   );
 
   testIfAvailable(
     'a token has a hard expiry, and the worker logs in again automatically',
-    async ({ server, worker, init }) => {
+    async ({ server, workerVault, init }) => {
       const path = `auth/approle/role/cke-${cluster}`;
       const role = z.object({ data: z.object({ token_explicit_max_ttl: z.number() }) });
       const token = server.rootToken;
       expect((await server.operator.read({ path, token, shape: role }))?.data.token_explicit_max_ttl).toBe(86_400);
       await server.operator.write({ path, token, body: { token_explicit_max_ttl: 8 }, shape: anyResponse });
-      const runningWorker = worker();
+      const runningWorker = workerVault();
       for (const seconds of [0, 3, 3, 3, 3]) {
         await sleep(seconds * 1000);
         expect(await codeOf(runningWorker.firstCiphers({ cluster }))).toBe('no error');
@@ -192,9 +192,9 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     },
   );
 
-  testIfAvailable('a login that is bound to a network works only from there', async ({ worker, init }) => {
+  testIfAvailable('a login that is bound to a network works only from there', async ({ workerVault, init }) => {
     const tryRead = () =>
-      worker()
+      workerVault()
         .firstCiphers({ cluster })
         .then(
           () => 'works',
@@ -211,7 +211,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   testIfAvailable(
     'a cluster initialised by an older release keeps working, and init upgrades its Vault setup',
     async (setup) => {
-      const { server, worker, init } = setup;
+      const { server, workerVault, init } = setup;
       const write = (path: string, body: Record<string, unknown>) =>
         server.operator.write({ path, token: server.rootToken, body, shape: anyResponse });
       await write(`sys/policies/acl/cke-${cluster}`, { policy: olderPolicy });
@@ -222,9 +222,9 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       await write(`cke/${cluster}/ca-kubernetes/roles/planted`, { allow_any_name: true, max_ttl: '87600h' });
       const issueAll = async () => {
         for (const one of certificateKinds.filter((name) => name !== 'vault-kms'))
-          expect(await codeOf(worker().issue({ cluster, request: requestForKind(one) })), one).toBe('no error');
-        const issuer = await worker().currentIssuer({ cluster, of: 'kubernetes' });
-        expect(await codeOf(worker().issue({ cluster, request: { ...requestForKind('kubelet'), issuer } }))).toBe(
+          expect(await codeOf(workerVault().issue({ cluster, request: requestForKind(one) })), one).toBe('no error');
+        const issuer = await workerVault().currentIssuer({ cluster, of: 'kubernetes' });
+        expect(await codeOf(workerVault().issue({ cluster, request: { ...requestForKind('kubelet'), issuer } }))).toBe(
           'no error',
         );
       };

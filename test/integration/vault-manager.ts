@@ -29,7 +29,7 @@ export interface TestManager {
   /** The credentials currently in the worker's files. */
   credentials: () => Promise<AppRoleCredentials>;
   /** Creates the Vault client of a Temporal worker. It uses this manager's credential files, or `copy` (older credentials) if given. */
-  worker: (copy?: AppRoleCredentials) => Vault;
+  workerVault: (copy?: AppRoleCredentials) => Vault;
   /** Initialises the cluster in Vault, saves the worker's credentials, and returns the changes that were made. */
   init: (options?: Partial<InitialiseOptions>) => Promise<string[]>;
   /** Runs `cke-client` with the settings and an operator's token. `variables` are added to the environment. */
@@ -70,7 +70,7 @@ export async function startManager(program: string): Promise<TestManager> {
     cluster,
     credentials,
     init,
-    worker: (copy) => {
+    workerVault: (copy) => {
       let copiedCredentials = copy;
       return createVault({
         ...connection,

@@ -55,8 +55,8 @@ async function listen(server: Server): Promise<number> {
   return port;
 }
 
-function clientOf(addresses: string[], deadline = 10_000) {
-  return createVaultClient({ addresses, caFile: vault.caFile, deadline });
+function clientOf(addresses: string[], timeoutMilliseconds = 10_000) {
+  return createVaultClient({ addresses, caFile: vault.caFile, timeoutMilliseconds });
 }
 
 /** Awaits a call that must fail, checks that its error contains no secret, and returns the error's fields. */

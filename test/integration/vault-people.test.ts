@@ -48,7 +48,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
    * and Vault clients that use the logins in that file.
    */
   async function laptopOf(
-    { server, cke, worker }: TestManager,
+    { server, cke, workerVault }: TestManager,
     person: string,
     flags: string[],
     managerEnv: Record<string, string> = {},
@@ -65,13 +65,13 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       const [roleId = '', secretId = ''] = ['role-id', 'secret-id'].map((id) =>
         files[`credentials/${name}/${id}`]?.trim(),
       );
-      return worker({ roleId, secretId });
+      return workerVault({ roleId, secretId });
     };
     return { runCke: (args: string[]) => cke(args, laptopEnv), vaultOf, vault: vaultOf(cluster) };
   }
 
   /** An operator who calls Vault directly, as with the `vault` command. */
-  async function operatorWithVault({ server, worker }: TestManager) {
+  async function operatorWithVault({ server, workerVault }: TestManager) {
     const call = { client: server.operator, token: server.rootToken, cluster };
     const login = await makePersonLogin(call, { person: 'olga', role: 'operator', days: 1, namespace: 'default' });
     const body = { role_id: login.roleId, secret_id: login.secretId };
@@ -83,7 +83,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
         body: fields,
         shape: issueResponse,
       });
-    return { vault: worker(login), write };
+    return { vault: workerVault(login), write };
   }
 
   testIfAvailable(
@@ -211,7 +211,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     const again = await laptopOf(setup, 'lea', ['--role', 'operator']);
     expect((await again.runCke(['kubeconfig'])).code).toBe(0);
     expect((await runCke(['kubeconfig'])).stderr).toBe(refused.stderr);
-    expect(await setup.worker().firstCiphers({ cluster })).toBeDefined();
+    expect(await setup.workerVault().firstCiphers({ cluster })).toBeDefined();
     const unknown = await setup.cke(['vault', 'revoke-access', '--login', 'nobody']);
     expect(unknown.stderr).toContain('nobody has no login to Vault of their own');
   });

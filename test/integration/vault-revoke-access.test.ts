@@ -38,34 +38,37 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   const tryIssue = (vault: Vault) =>
     codeOf(vault.issue({ cluster: 'production', request: requestForKind('scheduler') }));
 
-  testIfAvailable('a copied login survives rotate-secret-id, but not revoke-access', async ({ worker, ...setup }) => {
-    const running = worker();
-    const thief = worker(await createExtraSecretId(setup.server, await setup.credentials()));
-    expect(await tryIssue(running)).toBe('no error');
+  testIfAvailable(
+    'a copied login survives rotate-secret-id, but not revoke-access',
+    async ({ workerVault, ...setup }) => {
+      const running = workerVault();
+      const thief = workerVault(await createExtraSecretId(setup.server, await setup.credentials()));
+      expect(await tryIssue(running)).toBe('no error');
 
-    const rotated = await setup.cke(['vault', 'rotate-secret-id']);
-    expect(rotated.stdout).toContain('cke-client vault revoke-access --cluster production');
-    expect(await tryIssue(thief)).toBe('no error');
+      const rotated = await setup.cke(['vault', 'rotate-secret-id']);
+      expect(rotated.stdout).toContain('cke-client vault revoke-access --cluster production');
+      expect(await tryIssue(thief)).toBe('no error');
 
-    const revoked = await setup.cke(['vault', 'revoke-access', '--yes']);
-    expect(revoked.code, revoked.stderr).toBe(0);
-    expect(revoked.stdout).toMatch(
-      /production: ended 2 secret-ids and [2-9] tokens; this machine has a new secret-id/u,
-    );
-    expect(await tryIssue(thief)).toBe('VaultDenied');
-    expect(await codeOf(thief.renewSecretId({ cluster: 'production', when: 'now' }))).toBe('VaultDenied');
-    expect(await tryIssue(running)).toBe('no error');
-    expect(await setup.init()).toEqual([]);
-  });
+      const revoked = await setup.cke(['vault', 'revoke-access', '--yes']);
+      expect(revoked.code, revoked.stderr).toBe(0);
+      expect(revoked.stdout).toMatch(
+        /production: ended 2 secret-ids and [2-9] tokens; this machine has a new secret-id/u,
+      );
+      expect(await tryIssue(thief)).toBe('VaultDenied');
+      expect(await codeOf(thief.renewSecretId({ cluster: 'production', when: 'now' }))).toBe('VaultDenied');
+      expect(await tryIssue(running)).toBe('no error');
+      expect(await setup.init()).toEqual([]);
+    },
+  );
 
-  testIfAvailable('the logins of another cluster keep working', async ({ server, worker, cke }) => {
+  testIfAvailable('the logins of another cluster keep working', async ({ server, workerVault, cke }) => {
     const { credentials } = await initialiseCluster({
       addresses: [server.address],
       caFile: server.caFile,
       token: server.rootToken,
       cluster: 'staging',
     });
-    const other = worker(credentials);
+    const other = workerVault(credentials);
     expect(await codeOf(other.firstCiphers({ cluster: 'staging' }))).toBe('no error');
     expect((await cke(['vault', 'revoke-access', '--yes'])).code).toBe(0);
     expect(await codeOf(other.firstCiphers({ cluster: 'staging' }))).toBe('no error');
@@ -73,8 +76,8 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
 
   testIfAvailable(
     'nothing is changed without confirmation, or without an authorised token',
-    async ({ worker, cke }) => {
-      const running = worker();
+    async ({ workerVault, cke }) => {
+      const running = workerVault();
       const unconfirmed = await cke(['vault', 'revoke-access']);
       expect(unconfirmed).toMatchObject({
         code: 1,

@@ -17,7 +17,7 @@ let appRole: AppRoleCredentials;
 
 beforeAll(async () => {
   server = await startVault();
-  const connection = { addresses: [server.address], caFile: server.caFile, deadline: 60_000 };
+  const connection = { addresses: [server.address], caFile: server.caFile, timeoutMilliseconds: 60_000 };
   appRole = (await initialiseCluster({ ...connection, token: server.rootToken, cluster: 'alpha' })).credentials;
   vault = createVault({ ...connection, credentials: async () => appRole });
 });
@@ -111,7 +111,7 @@ test('with the policy of an older release, the error names the command that wide
     code: 'VaultDenied',
     fix: 'cke-client init alpha',
   });
-  const connection = { addresses: [server.address], caFile: server.caFile, deadline: 60_000 };
+  const connection = { addresses: [server.address], caFile: server.caFile, timeoutMilliseconds: 60_000 };
   await initialiseCluster({ ...connection, token: server.rootToken, cluster: 'alpha', credentials: appRole });
   expect((await sign(makeCsr('/CN=alice'), clientSpec)).subject).toBe('CN=alice');
 });

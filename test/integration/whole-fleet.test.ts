@@ -9,7 +9,7 @@ test(
   'two Temporal workers build a cluster of 100 simulated nodes, and keep managing healthy nodes while other nodes are unhealthy',
   testOptions,
   async () => {
-    const script = fileURLToPath(import.meta.resolve('../fleet/story.ts'));
+    const script = fileURLToPath(import.meta.resolve('../fleet/whole-fleet-scenario.ts'));
     expect(await inOwnNetwork(script, [])).toBe(0);
   },
 );

@@ -13,7 +13,7 @@ import { fromJson } from '../e2e/json.ts';
 import { outsideAddress, serveOutside } from '../e2e/outside-server.ts';
 import type { OutsideServer } from '../e2e/outside-server.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { cke, cluster, kubectl, lab, reconcile, until } from '../e2e/story.ts';
+import { cke, cluster, kubectl, lab, reconcile, until } from '../e2e/harness.ts';
 
 const group = 'weather.example.com';
 const apiService = `v1.${group}`;

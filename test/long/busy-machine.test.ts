@@ -4,7 +4,7 @@ import { loadavg } from 'node:os';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, printMeasurement, lab, seconds } from '../e2e/story.ts';
+import { apply, printMeasurement, lab, formatSeconds } from '../e2e/harness.ts';
 import { controlPlanes } from './upgrading.ts';
 
 const busyProcesses = 60;
@@ -45,7 +45,7 @@ test(
         const { outcome, failed, blockers } = await apply(declareVerbosity(1 + (change % 2)));
         printMeasurement(
           `change ${change}, load ${loadavg()[0]?.toFixed(0)}: apply`,
-          seconds(performance.now() - begun),
+          formatSeconds(performance.now() - begun),
         );
         expect({ outcome, failed, blockers }).toEqual({ outcome: 'converged', failed: [], blockers: [] });
       }

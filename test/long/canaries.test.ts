@@ -10,7 +10,7 @@ import {
   collectRefusalOutput,
   setSecret,
   type Secret,
-} from './planted.ts';
+} from './canary-secrets.ts';
 import {
   clusterEtcd,
   commandLines,
@@ -21,9 +21,9 @@ import {
   temporalDatabase,
   workerLogs,
   workerMetrics,
-} from './searched.ts';
+} from './leak-locations.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, cke, cluster, printMeasurement, lab, run, until } from '../e2e/story.ts';
+import { apply, cke, cluster, printMeasurement, lab, run, until } from '../e2e/harness.ts';
 
 /** The most verbose logging, for both the Temporal worker and its libraries. */
 const debugEnv = { CKE_LOG_LEVEL: 'debug', DEBUG: '*' };

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { retryingApiClient } from '../e2e/api-client.ts';
-import { pairsOn } from '../e2e/certificates.ts';
+import { certificateKeyPairsOn } from '../e2e/certificates.ts';
 import { containerIds } from '../e2e/containers.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
-import { issueFromUntrustedCa, issueFromClusterCa, type ForgedPair } from './forged.ts';
+import { issueFromUntrustedCa, issueFromClusterCa, type CertificateAndKey } from './issue-certificates.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, cke, cluster, stepsDoneSince, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
+import { apply, cke, cluster, stepsDoneSince, printMeasurement, lab, formatSeconds, until } from '../e2e/harness.ts';
 import { countVaultRequests } from '../e2e/vault-requests.ts';
 
 const controlPlanes = declaredNames.filter((name) => name.startsWith('cp-'));
@@ -21,7 +21,7 @@ interface Case {
   readonly damage: (context: {
     address: string;
     read: (file: string) => Promise<string>;
-  }) => Promise<Partial<ForgedPair>>;
+  }) => Promise<Partial<CertificateAndKey>>;
   readonly because: RegExp;
 }
 
@@ -66,7 +66,7 @@ const cases: readonly Case[] = [
         commonName: 'cp-2',
         address: lab.node('cp-2').address,
       }),
-    because: /etcd on cp-1.*pki\/server\.crt names others than it should/u,
+    because: /etcd on cp-1.*pki\/server\.crt has the wrong names/u,
   },
   {
     what: 'a kubelet key that does not match its certificate',
@@ -83,7 +83,7 @@ const cases: readonly Case[] = [
     node: 'cp-1',
     path: `${kubernetesDirectory}/scheduler/scheduler`,
     damage: async ({ read }) => ({ certificate: (await read('crt')).slice(0, 400) }),
-    because: /kube-scheduler on cp-1.*scheduler\.crt is no certificate, or part of one/u,
+    because: /kube-scheduler on cp-1.*scheduler\.crt is truncated or not a certificate/u,
   },
 ];
 
@@ -121,7 +121,7 @@ describe('certificates on nodes', () => {
           everyMilliseconds: 1000,
         },
       );
-    printMeasurement('six damaged certificates found and repaired', seconds(Date.now() - begun));
+    printMeasurement('six damaged certificates found and repaired', formatSeconds(Date.now() - begun));
     await until('a passing certificates check', async () => (await checkPasses()) || undefined, {
       seconds: 180,
       everyMilliseconds: 1000,
@@ -142,7 +142,7 @@ describe('certificates on nodes', () => {
     });
     printMeasurement(
       'renewal of all certificates on 3 control planes and 2 workers',
-      seconds(performance.now() - begun),
+      formatSeconds(performance.now() - begun),
     );
     printMeasurement(
       'Vault requests for each certificate',
@@ -166,7 +166,7 @@ async function checkPasses(): Promise<boolean> {
 }
 
 async function certificateKeyPairs() {
-  return (await Promise.all(declaredNames.map((name) => pairsOn(lab.node(name))))).flat();
+  return (await Promise.all(declaredNames.map((name) => certificateKeyPairsOn(lab.node(name))))).flat();
 }
 
 async function mismatchedPairs() {

@@ -6,7 +6,7 @@ import { repository } from '../../lab/state.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { apply, cluster, kubectl, lab, run, until } from '../e2e/story.ts';
+import { apply, cluster, kubectl, lab, run, until } from '../e2e/harness.ts';
 import { shellBlocksOfChapter } from './guide.ts';
 import { moduleSources } from './sources.ts';
 

@@ -4,7 +4,7 @@ import type { PreparedNode } from '../../client/prepare-nodes.ts';
 import { nodeEntry, spare, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { ensureCluster, untilReady } from '../e2e/cluster-setup.ts';
-import { apply, cke, kubectl, lab, run, status } from '../e2e/story.ts';
+import { apply, cke, kubectl, lab, run, status } from '../e2e/harness.ts';
 
 const node = 'old-1';
 const pod = 'tenant';

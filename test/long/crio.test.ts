@@ -4,8 +4,8 @@ import { containerOn } from '../e2e/containers.ts';
 import { declaredNames, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { freshLab, prepareKubectl, untilReady } from '../e2e/cluster-setup.ts';
-import { apply, printMeasurement, kubectl, lab, reconcile, run, seconds, until } from '../e2e/story.ts';
-import { crioPrograms, crioSocket, startCrio } from './crio.ts';
+import { apply, printMeasurement, kubectl, lab, reconcile, run, formatSeconds, until } from '../e2e/harness.ts';
+import { collectCrioPrograms, crioSocket, startCrio } from './crio.ts';
 import { startRegistry } from './registry.ts';
 import type { Registry } from './registry.ts';
 
@@ -23,7 +23,7 @@ describe('a cluster runs its pods on CRI-O', () => {
     registry = await startRegistry();
     const images = imageRecipes.flatMap(({ name, forPods }) => (forPods === 'yes' ? [name] : []));
     for (const name of [...images, busyboxImage]) await registry.push(name, name);
-    const programs = await crioPrograms();
+    const programs = await collectCrioPrograms();
     for (const name of declaredNames) await startCrio(name, programs, registry);
     await lab.startWorkers();
   });
@@ -42,7 +42,7 @@ describe('a cluster runs its pods on CRI-O', () => {
     );
     for (const workload of ['daemonset/node-dns', 'deployment/cluster-dns'])
       await kubectl('rollout', 'status', '--namespace', 'kube-system', workload, '--timeout=240s');
-    printMeasurement('bootstrap with CRI-O, DNS serving', seconds(performance.now() - begun));
+    printMeasurement('bootstrap with CRI-O, DNS serving', formatSeconds(performance.now() - begun));
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 

@@ -6,7 +6,7 @@ import { runtimeForNodes } from '../../lab/node/runtime.ts';
 import { Progress } from '../../lab/progress.ts';
 import { cacheDirectory } from '../../lab/state.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
-import { lab, until } from '../e2e/story.ts';
+import { lab, until } from '../e2e/harness.ts';
 import type { Registry } from './registry.ts';
 import { moduleSources, unpackPackages } from './sources.ts';
 
@@ -16,7 +16,7 @@ export const crioSocket = '/var/run/crio/crio.sock';
 const programsDirectoryOnNode = '/var/lib/crio-programs';
 
 /** Collects CRI-O and its helpers in one directory: `crio` and `pinns` from CRI-O's Go module, `conmon` and its library from Debian. */
-export async function crioPrograms(): Promise<string> {
+export async function collectCrioPrograms(): Promise<string> {
   const directory = join(cacheDirectory(), 'crio');
   const crio = (await resolveTools(['crio'], new Progress()))('crio');
   mkdirSync(directory, { recursive: true });

@@ -8,7 +8,18 @@ import { allContainers, containerIds, dockerOf, changedContainers, type Containe
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { beginKeyChange, untilKeyChanged, readEncryptionRecord } from '../e2e/key-changes.ts';
 import { freshLab, prepareKubectl } from '../e2e/cluster-setup.ts';
-import { apply, cke, cluster, printMeasurement, kubectl, lab, planOf, run, seconds, until } from '../e2e/story.ts';
+import {
+  apply,
+  cke,
+  cluster,
+  printMeasurement,
+  kubectl,
+  lab,
+  planOf,
+  run,
+  formatSeconds,
+  until,
+} from '../e2e/harness.ts';
 
 const withDefaults1 = (document: Document): void => document.set('defaults', 1);
 const withDefaults2 = (document: Document): void => document.set('defaults', 2);
@@ -68,7 +79,10 @@ describe('a cluster declared with `defaults: 1`, the older set of default settin
     );
     const begun = performance.now();
     expect(await apply(writeDeclaration(withDefaults2))).toMatchObject({ outcome: 'converged', failed: [] });
-    printMeasurement('switch to defaults 2 for 3 control planes and 2 workers', seconds(performance.now() - begun));
+    printMeasurement(
+      'switch to defaults 2 for 3 control planes and 2 workers',
+      formatSeconds(performance.now() - begun),
+    );
     await expectContainersIsolated();
   });
 

@@ -21,9 +21,9 @@ import {
   lab,
   reconcile,
   run,
-  seconds,
+  formatSeconds,
   until,
-} from '../e2e/story.ts';
+} from '../e2e/harness.ts';
 import { startUpstreamDns } from '../e2e/upstream-dns.ts';
 
 const externalAddress = '192.0.2.7';
@@ -73,7 +73,10 @@ describe('names outside of the cluster', () => {
       );
       expect(found.addresses).toEqual([externalAddress]);
     }
-    printMeasurement('new dns_servers in effect on all nodes', `${seconds(performance.now() - begun)} after apply`);
+    printMeasurement(
+      'new dns_servers in effect on all nodes',
+      `${formatSeconds(performance.now() - begun)} after apply`,
+    );
     expect(await podUidsAndRestarts()).toEqual(before);
   });
 });

@@ -3,7 +3,7 @@ import { containerOn } from '../e2e/containers.ts';
 import { workerNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { ensureCluster, untilReady } from '../e2e/cluster-setup.ts';
-import { printMeasurement, kubectl, lab, reconcile, run, seconds, until } from '../e2e/story.ts';
+import { printMeasurement, kubectl, lab, reconcile, run, formatSeconds, until } from '../e2e/harness.ts';
 
 const node = workerNames[0] ?? '';
 const pod = 'survivor';
@@ -38,7 +38,7 @@ describe('Docker is restarted on a node', () => {
       await until(`${name} after the restart`, () => isRunning(name), { seconds: 60 });
     printMeasurement(
       'from Docker’s restart until the components run, without a Temporal worker',
-      seconds(performance.now() - startedAt),
+      formatSeconds(performance.now() - startedAt),
     );
     await untilReady(node, 'True');
     expect(await podContainer()).toEqual(before);

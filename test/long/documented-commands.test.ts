@@ -5,12 +5,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseDocument } from 'yaml';
 import { repository } from '../../lab/state.ts';
-import { presentVersions } from '../../lab/versions.ts';
-import { loseData } from '../e2e/emptied.ts';
-import { lab } from '../e2e/story.ts';
+import { currentVersions } from '../../lab/versions.ts';
+import { loseData } from '../e2e/etcd-data-loss.ts';
+import { lab } from '../e2e/harness.ts';
 import { shellBlocksOfChapter, applySubstitutions, type GuideSubstitution, inlineCommands } from './guide.ts';
 import {
-  inReaderDirectory,
+  inUserDirectory,
   declaredNodes,
   directory,
   editDeclaration,
@@ -18,7 +18,7 @@ import {
   chapterCommandLines,
   runDocumentedCommands,
   untilShown,
-} from './reader.ts';
+} from './documented-run.ts';
 import { typeAtTerminal } from './terminal.ts';
 
 /**
@@ -27,7 +27,7 @@ import { typeAtTerminal } from './terminal.ts';
  */
 const testOptions = { retry: 0, timeout: 900_000 };
 
-const prodToDemo: GuideSubstitution = { guide: 'prod', here: 'demo' };
+const prodToDemo: GuideSubstitution = { find: 'prod', replaceWith: 'demo' };
 const confirmWithYes = { 'Type yes': 'yes' };
 const debianRelease = 'forky';
 
@@ -56,8 +56,8 @@ beforeAll(async () => {
   await lab.down();
   await lab.up({ controlPlanes: 0, workers: 0, images: 'kms too' });
   await runInCheckout(startDemoCommand);
-  copyFileSync(join(lab.paths.directory, 'cluster.yaml'), inReaderDirectory('cluster.yaml'));
-  copyFileSync(lab.paths.kubeconfig, inReaderDirectory('admin.kubeconfig'));
+  copyFileSync(join(lab.paths.directory, 'cluster.yaml'), inUserDirectory('cluster.yaml'));
+  copyFileSync(lab.paths.kubeconfig, inUserDirectory('admin.kubeconfig'));
   powerOnLoop = keepPowered();
 });
 afterAll(async () => {
@@ -95,7 +95,7 @@ test('reboots wait for an approval (reboots.md, approvals.md)', testOptions, asy
     ...(await runDocumentedCommands(status, { code: 3 })).matchAll(/cke-client approve (\w+)/gu),
   ];
   const withFingerprint = (index: number) => ({
-    instead: [{ guide: '3f9c2a71d04be85c6a10', here: approvalRequests[index]?.[1] ?? '' }],
+    substitutions: [{ find: '3f9c2a71d04be85c6a10', replaceWith: approvalRequests[index]?.[1] ?? '' }],
   });
   expect(await runDocumentedCommands(reject, withFingerprint(0))).toContain('It will not be carried out');
   expect(await runDocumentedCommands(approve, withFingerprint(1))).toContain('It begins now');
@@ -146,15 +146,17 @@ spec:
 test('Kubernetes objects are managed in the cluster (resources.md)', testOptions, async () => {
   const lines = chapterCommandLines('resources.md', 'Kubernetes objects');
   const [diff = '', set = '', chart = '', list = '', get = '', remove = ''] = lines;
-  mkdirSync(inReaderDirectory('manifests'));
-  writeFileSync(inReaderDirectory('manifests/web.yaml'), webManifests);
+  mkdirSync(inUserDirectory('manifests'));
+  writeFileSync(inUserDirectory('manifests/web.yaml'), webManifests);
   writeFileSync(
-    inReaderDirectory('rendered.yaml'),
+    inUserDirectory('rendered.yaml'),
     'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: chart, namespace: web }\n',
   );
   expect(await runDocumentedCommands(diff, { code: 2 })).toContain('+ Deployment web/api');
   expect(await runDocumentedCommands(set)).toContain('converged');
-  await runDocumentedCommands(chart, { instead: [{ guide: /^helm template [^|]*/gu, here: 'cat rendered.yaml ' }] });
+  await runDocumentedCommands(chart, {
+    substitutions: [{ find: /^helm template [^|]*/gu, replaceWith: 'cat rendered.yaml ' }],
+  });
   expect(await runDocumentedCommands(list)).toMatch(/Deployment web\/api +applied/u);
   expect(await runDocumentedCommands(get)).toContain('cke.lab/echo:1');
   expect(await runDocumentedCommands(remove)).toContain('- Deployment web/api');
@@ -164,9 +166,9 @@ test('the manager’s secrets are stored in Vault (backups.md, images.md, notifi
   const [bucket = ''] = shellBlocksOfChapter('backups.md', 'Where the snapshots are', 1);
   const [login = ''] = shellBlocksOfChapter('images.md', 'Private registries', 1);
   const [webhooks = ''] = shellBlocksOfChapter('notifications.md', 'Notifications', 1);
-  await runDocumentedCommands(bucket, { instead: [{ guide: 'cke/NAME', here: 'cke/demo' }] });
-  await runDocumentedCommands(login, { instead: [prodToDemo] });
-  await runDocumentedCommands(webhooks, { instead: [prodToDemo] });
+  await runDocumentedCommands(bucket, { substitutions: [{ find: 'cke/NAME', replaceWith: 'cke/demo' }] });
+  await runDocumentedCommands(login, { substitutions: [prodToDemo] });
+  await runDocumentedCommands(webhooks, { substitutions: [prodToDemo] });
   expect(await runDocumentedCommands('vault kv get -mount=cke/demo/secrets registries')).toMatch(/harbor +robot:…/u);
 });
 
@@ -179,8 +181,8 @@ test('the commands for troubleshooting name resolution work (dns.md)', testOptio
   const [pod = ''] = (await runDocumentedCommands('kubectl -n kube-system get pods -l k8s-app=unbound -o name')).split(
     '\n',
   );
-  const name = { guide: 'NAME', here: 'kubernetes.default.svc.cluster.local' };
-  expect(await runDocumentedCommands(lookup, { instead: [{ guide: 'POD', here: pod }, name] })).toContain(
+  const name = { find: 'NAME', replaceWith: 'kubernetes.default.svc.cluster.local' };
+  expect(await runDocumentedCommands(lookup, { substitutions: [{ find: 'POD', replaceWith: pod }, name] })).toContain(
     'kubernetes.default',
   );
 });
@@ -190,7 +192,7 @@ test('a cluster and a node are paused and resumed (operations.md, nodes.md)', te
   const [workOnNode = ''] = shellBlocksOfChapter('nodes.md', 'Work on a node', 1);
   expect(await runDocumentedCommands(pause)).toContain('paused');
   expect(await runDocumentedCommands(resume)).toContain('resumed');
-  await runDocumentedCommands(workOnNode, { instead: [{ guide: 'worker-3', here: 'worker-2' }] });
+  await runDocumentedCommands(workOnNode, { substitutions: [{ find: 'worker-3', replaceWith: 'worker-2' }] });
 });
 
 test('people get access through a CertificateSigningRequest (certificates.md)', testOptions, async () => {
@@ -219,14 +221,14 @@ test('the nodes of the cluster are generated from an inventory (inventory.md)', 
     const role = isControlPlane ? 'cs' : 'compute';
     return { serial: hostname, address, hostname, role };
   });
-  writeFileSync(inReaderDirectory('machines.json'), JSON.stringify(machines));
-  copyFileSync(inReaderDirectory('cluster.yaml'), inReaderDirectory('template.yaml'));
+  writeFileSync(inUserDirectory('machines.json'), JSON.stringify(machines));
+  copyFileSync(inUserDirectory('cluster.yaml'), inUserDirectory('template.yaml'));
   editDeclaration((document) => {
     document.set('nodes', [
       { user: 'cke', control_plane: true, labels: { 'cke.cybozu.com/role': 'cs' } },
       { user: 'cke', labels: { 'cke.cybozu.com/role': 'compute' } },
     ]);
-    document.set('inventory', { command: ['cat', inReaderDirectory('machines.json')] });
+    document.set('inventory', { command: ['cat', inUserDirectory('machines.json')] });
     document.set('constraints', { control_plane_count: 3 });
   }, 'template.yaml');
   expect(await runDocumentedCommands(plan, { code: 2 })).toContain('Next: cke-client inventory set template.yaml');
@@ -249,7 +251,7 @@ test('a control plane is replaced (nodes.md)', testOptions, async () => {
   const [replace = ''] = shellBlocksOfChapter('nodes.md', 'Replace a node', 1);
   const { address } = await lab.addNode('cp-7', { system: debianRelease });
   const output = await runDocumentedCommands(replace, {
-    instead: [{ guide: '10.0.0.17', here: address }],
+    substitutions: [{ find: '10.0.0.17', replaceWith: address }],
     answers: confirmWithYes,
   });
   expect(output, 'a control plane gets no keys before a person has confirmed its host key').toMatch(/cp-7 .* SHA256:/u);
@@ -263,15 +265,15 @@ test('a field that requires a stopped kubelet is changed (nodes.md)', testOption
     'nodes.md',
     'Fields that need a stopped kubelet',
   );
-  const instead = [{ guide: 'gpu-1', here: 'worker-2' }];
-  await runDocumentedCommands(pause, { instead });
+  const substitutions = [{ find: 'gpu-1', replaceWith: 'worker-2' }];
+  await runDocumentedCommands(pause, { substitutions });
   await lab.node('worker-2').exec(['sh', '-c', stop]);
   const kind = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration' };
   const kubelet = { config: { ...kind, topologyManagerPolicy: 'best-effort' } };
   editDeclaration((document) => document.set('pools', [{ name: 'static-cpus', kubelet }]));
   editNode('worker-2', { pool: 'static-cpus' });
   await runDocumentedCommands(apply);
-  await runDocumentedCommands(resume, { instead });
+  await runDocumentedCommands(resume, { substitutions });
   expect(await runDocumentedCommands('cke-client reconcile --wait')).toContain('converged');
 });
 
@@ -281,16 +283,16 @@ test('the new host key of a reinstalled machine is accepted (errors.md)', testOp
   await node.exec(['sh', '-c', 'cd /etc/ssh; rm ssh_host_*; ssh-keygen -q -t ed25519 -N "" -f ssh_host_ed25519_key']);
   await node.powerOff();
   await untilShown('cke-client status', /NodeHostKeyChanged/u);
-  const instead = [
-    { guide: 'ADDRESS', here: node.address },
-    { guide: / +#.*/gu, here: ' | ssh-keygen -lf -' },
+  const scanSubstitutions = [
+    { find: 'ADDRESS', replaceWith: node.address },
+    { find: / +#.*/gu, replaceWith: ' | ssh-keygen -lf -' },
   ];
-  const key = /SHA256:\S+/u.exec(await runDocumentedCommands(scan, { instead }))?.[0] ?? '';
+  const key = /SHA256:\S+/u.exec(await runDocumentedCommands(scan, { substitutions: scanSubstitutions }))?.[0] ?? '';
   const substitutions = [
-    { guide: 'NODE', here: 'worker-2' },
-    { guide: 'SHA256:…', here: key },
+    { find: 'NODE', replaceWith: 'worker-2' },
+    { find: 'SHA256:…', replaceWith: key },
   ];
-  await runDocumentedCommands(accept, { instead: substitutions });
+  await runDocumentedCommands(accept, { substitutions });
   expect(await runDocumentedCommands('cke-client reconcile --wait')).toContain('converged');
 });
 
@@ -298,13 +300,13 @@ test('certificates and keys are renewed (certificates.md, keys.md, secrets-encry
   const [certificates = '', issueCredentials = ''] = shellBlocksOfChapter('certificates.md', 'Certificates', 2);
   const [rotateCa = ''] = shellBlocksOfChapter('keys.md', 'Rotate a CA', 1);
   const [rotateSecretsKey = ''] = shellBlocksOfChapter('secrets-encryption.md', 'Rotate the key, or', 1);
-  expect(await runDocumentedCommands(certificates)).toMatch(/sound +worker-1/u);
-  expect(await runDocumentedCommands(issueCredentials, { instead: [{ guide: 'NAME', here: 'app' }] })).toContain(
-    'BEGIN CERTIFICATE',
-  );
+  expect(await runDocumentedCommands(certificates)).toMatch(/intact +worker-1/u);
+  expect(
+    await runDocumentedCommands(issueCredentials, { substitutions: [{ find: 'NAME', replaceWith: 'app' }] }),
+  ).toContain('BEGIN CERTIFICATE');
   // Use another CA, because a rotation of the `kubernetes` CA waits until a person has restarted the pods.
-  const instead = [{ guide: 'kubernetes', here: 'kubernetes-webhook' }];
-  expect(await runDocumentedCommands(rotateCa, { instead })).toContain('kubernetes-webhook is rotated');
+  const substitutions = [{ find: 'kubernetes', replaceWith: 'kubernetes-webhook' }];
+  expect(await runDocumentedCommands(rotateCa, { substitutions })).toContain('kubernetes-webhook is rotated');
   expect(await runDocumentedCommands(rotateSecretsKey)).toContain('Secrets are encrypted with secretbox key-2');
 });
 
@@ -312,7 +314,7 @@ test('the encryption key for Secrets moves into Vault (secrets-encryption.md)', 
   const [prepare = '', change = ''] = shellBlocksOfChapter('secrets-encryption.md', 'Keys that never leave Vault', 2);
   const [apply = '', rotate = ''] = change.split('\n');
   const { gateway, ports, subnet } = lab.record();
-  await runDocumentedCommands(prepare, { instead: [prodToDemo, { guide: '10.0.0.0/28', here: subnet }] });
+  await runDocumentedCommands(prepare, { substitutions: [prodToDemo, { find: '10.0.0.0/28', replaceWith: subnet }] });
   const vault = { address: `https://${gateway}:${ports.vault}`, ca: readFileSync(lab.paths.pki('ca.crt'), 'utf8') };
   editDeclaration((document) => document.set('secrets_encryption', { provider: 'kms', vault }));
   // Exit code 3 (blocked): the cluster waits for `rotate-key`.
@@ -325,7 +327,7 @@ const forProd = (commands: string) => `cd prod\nexport CKE_CLUSTER=prod\n${comma
 
 /** Creates prod's cluster.yaml as documented, then adds the options that the lab's machines need. */
 async function declareProd(create: string): Promise<void> {
-  rmSync(inReaderDirectory('prod/cluster.yaml'), { force: true });
+  rmSync(inUserDirectory('prod/cluster.yaml'), { force: true });
   const answers = {
     'Name of the cluster': 'prod',
     'addresses of the control planes': lab.node('server-1').address,
@@ -334,7 +336,7 @@ async function declareProd(create: string): Promise<void> {
     ...confirmWithYes,
   };
   await runDocumentedCommands(forProd(create), { answers });
-  const { options } = parseDocument(readFileSync(inReaderDirectory('cluster.yaml'), 'utf8')).toJS() as {
+  const { options } = parseDocument(readFileSync(inUserDirectory('cluster.yaml'), 'utf8')).toJS() as {
     options: unknown;
   };
   editDeclaration((document) => {
@@ -355,10 +357,10 @@ test(
     const [upgrade = ''] = shellBlocksOfChapter('servers.md', 'Container runtimes', 1);
     const [rotate = ''] = shellBlocksOfChapter('keys.md', 'Rotate the SSH key', 1);
     await lab.addNode('server-1', { system: debianRelease, setup: 'as-installed' });
-    mkdirSync(inReaderDirectory('prod'));
+    mkdirSync(inUserDirectory('prod'));
     const [publicKey = ''] = /^ssh-ed25519 \S+/mu.exec(await runDocumentedCommands(forProd(init))) ?? [];
     expect(await runDocumentedCommands(forProd(printKey)), 'the same key').toContain(publicKey);
-    await asRoot(applySubstitutions(createUser, [{ guide: 'PUBLIC-KEY', here: publicKey }]), 'kate');
+    await asRoot(applySubstitutions(createUser, [{ find: 'PUBLIC-KEY', replaceWith: publicKey }]), 'kate');
     await declareProd(create);
     const ready = '1 of 1 node ready';
     expect(await runDocumentedCommands(forProd(prepare), { answers: confirmWithYes })).toContain(ready);
@@ -366,11 +368,13 @@ test(
     await runDocumentedCommands(forProd(plan), { code: 2 });
     expect(await runDocumentedCommands(forProd(apply.join('\n')))).toContain('converged');
     expect(
-      await runDocumentedCommands(forProd(prepareOneServer), { instead: [{ guide: 'worker-4', here: 'cp-1' }] }),
+      await runDocumentedCommands(forProd(prepareOneServer), {
+        substitutions: [{ find: 'worker-4', replaceWith: 'cp-1' }],
+      }),
     ).toContain(ready);
-    expect(await runDocumentedCommands(forProd(upgrade), { instead: [{ guide: 'worker-1', here: 'cp-1' }] })).toContain(
-      ready,
-    );
+    expect(
+      await runDocumentedCommands(forProd(upgrade), { substitutions: [{ find: 'worker-1', replaceWith: 'cp-1' }] }),
+    ).toContain(ready);
     await runDocumentedCommands(forProd(rotate));
     expect(await runDocumentedCommands(forProd('cke-client reconcile --wait'))).toContain('converged');
   },
@@ -379,11 +383,11 @@ test(
 test('Kubernetes is upgraded, and an etcd downgrade is enabled and cancelled (upgrades.md)', testOptions, async () => {
   const [versions = '', , plan = '', pull = '', apply = ''] = chapterCommandLines('upgrades.md', 'Upgrade Kubernetes');
   const [downgradeCommands = ''] = shellBlocksOfChapter('upgrades.md', 'Go back to an older etcd', 1);
-  expect(await runDocumentedCommands(forProd(versions))).toContain(presentVersions.kubernetes);
+  expect(await runDocumentedCommands(forProd(versions))).toContain(currentVersions.kubernetes);
   // The lab has no later patch release, so tag the current images with that version too.
-  const nextPatch = presentVersions.kubernetes.replace(/\d+$/u, (patch) => String(Number(patch) + 1));
-  const retagScript = `docker images --format '{{.Repository}}:{{.Tag}}' | sed -n 's/:v${presentVersions.kubernetes}$//p' |
-  while read -r name; do docker tag "$name:v${presentVersions.kubernetes}" "$name:v${nextPatch}"; done`;
+  const nextPatch = currentVersions.kubernetes.replace(/\d+$/u, (patch) => String(Number(patch) + 1));
+  const retagScript = `docker images --format '{{.Repository}}:{{.Tag}}' | sed -n 's/:v${currentVersions.kubernetes}$//p' |
+  while read -r name; do docker tag "$name:v${currentVersions.kubernetes}" "$name:v${nextPatch}"; done`;
   await lab.node('server-1').exec(['sh', '-c', retagScript]);
   editDeclaration((document) => document.set('kubernetes_version', nextPatch), 'prod/cluster.yaml');
   expect(await runDocumentedCommands(forProd(plan), { code: 2 })).toContain('kube-apiserver');
@@ -393,8 +397,8 @@ test('Kubernetes is upgraded, and an etcd downgrade is enabled and cancelled (up
   // Unset the lab's ETCDCTL_ variables, which point to the management etcd.
   const enableDowngrade = forProd(`unset "\${!ETCDCTL_@}"\n${downgradeCommands}`);
   expect(await runDocumentedCommands(enableDowngrade)).toContain('Downgrade enable success');
-  const cancelDowngrade = { guide: 'downgrade enable 3.6', here: 'downgrade cancel' };
-  expect(await runDocumentedCommands(enableDowngrade, { instead: [cancelDowngrade] })).toContain(
+  const cancelDowngrade = { find: 'downgrade enable 3.6', replaceWith: 'downgrade cancel' };
+  expect(await runDocumentedCommands(enableDowngrade, { substitutions: [cancelDowngrade] })).toContain(
     'Downgrade cancel success',
   );
 });
@@ -405,8 +409,8 @@ test('a cluster is destroyed, built again, and destroyed by a script (daily.md)'
     'daily.md',
     'Build another cluster',
   );
-  const instead = [{ guide: 'staging', here: 'prod' }];
-  await runDocumentedCommands(destroy, { instead, answers: { "Type the cluster's name": 'prod' } });
+  const substitutions = [{ find: 'staging', replaceWith: 'prod' }];
+  await runDocumentedCommands(destroy, { substitutions, answers: { "Type the cluster's name": 'prod' } });
   // Skip the documented reboot, because it would erase the SSH user on this lab machine. The reboot only serves to clear the old pod
   // network's bridge, and this machine has no such bridge.
   expect(await runDocumentedCommands(forProd(init))).toMatch(/^ssh-ed25519 \S+/mu);
@@ -414,7 +418,7 @@ test('a cluster is destroyed, built again, and destroyed by a script (daily.md)'
   await runDocumentedCommands(forProd(validate));
   await runDocumentedCommands(forProd(plan), { code: 2 });
   expect(await runDocumentedCommands(forProd(apply.join('\n')))).toMatch(/converged[^]*cp-1 +(?:Not)?Ready/u);
-  await runDocumentedCommands(byScript, { instead });
+  await runDocumentedCommands(byScript, { substitutions });
 });
 
 test(
@@ -461,11 +465,11 @@ test('the cluster continues without its lost control planes (backups.md)', testO
       declaredNodes().filter(({ hostname }) => !lost.includes(hostname)),
     ),
   );
-  const instead = [{ guide: 'cp-2 cp-3', here: lost.join(' ') }];
-  expect(await runDocumentedCommands(apply, { instead, answers: confirmWithYes, code: 3 })).toContain(
+  const substitutions = [{ find: 'cp-2 cp-3', replaceWith: lost.join(' ') }];
+  expect(await runDocumentedCommands(apply, { substitutions, answers: confirmWithYes, code: 3 })).toContain(
     "etcd can't be observed",
   );
-  expect(await runDocumentedCommands(allowBlocked(recover), { instead, answers: confirmWithYes })).not.toContain(
+  expect(await runDocumentedCommands(allowBlocked(recover), { substitutions, answers: confirmWithYes })).not.toContain(
     'cke-client approve',
   );
   await untilShown('cke-client reconcile --wait', /converged/u);
@@ -475,8 +479,8 @@ test('a snapshot is restored (backups.md)', testOptions, async () => {
   const [restore = ''] = shellBlocksOfChapter('backups.md', 'Restore a snapshot', 1);
   await loseData('cp-1');
   await untilShown('cke-client status', /EtcdUnavailable/u);
-  const instead = [{ guide: 'PLACE', here: snapshot.location }];
-  await runDocumentedCommands(allowBlocked(restore), { instead, answers: { "Type the cluster's name": 'demo' } });
+  const substitutions = [{ find: 'PLACE', replaceWith: snapshot.location }];
+  await runDocumentedCommands(allowBlocked(restore), { substitutions, answers: { "Type the cluster's name": 'demo' } });
   await untilShown('cke-client reconcile --wait', /converged/u);
 });
 
@@ -487,17 +491,19 @@ test('a snapshot is restored onto a new machine (backups.md)', testOptions, asyn
   await lab.removeNode('cp-1');
   editNode('cp-1', { address, hostname: 'cp-4' });
   // Prepare only cp-4: the command needs sudo, which the lab's other nodes lack.
-  const onlyCp4 = { guide: 'cluster.yaml', here: 'cluster.yaml cp-4' };
-  expect(await runDocumentedCommands(prepare, { instead: [onlyCp4], answers: confirmWithYes })).toContain(
+  const onlyCp4 = { find: 'cluster.yaml', replaceWith: 'cluster.yaml cp-4' };
+  expect(await runDocumentedCommands(prepare, { substitutions: [onlyCp4], answers: confirmWithYes })).toContain(
     '1 of 1 node ready',
   );
-  const instead = [{ guide: 'cp-1 cp-2 cp-3', here: 'cp-1' }];
-  await runDocumentedCommands(plan, { instead: [...instead, { guide: / +#.*/gu, here: ' || test $? -gt 1' }] });
-  expect(await runDocumentedCommands(apply, { instead, answers: confirmWithYes, code: 3 })).toContain(
+  const substitutions = [{ find: 'cp-1 cp-2 cp-3', replaceWith: 'cp-1' }];
+  await runDocumentedCommands(plan, {
+    substitutions: [...substitutions, { find: / +#.*/gu, replaceWith: ' || test $? -gt 1' }],
+  });
+  expect(await runDocumentedCommands(apply, { substitutions, answers: confirmWithYes, code: 3 })).toContain(
     "etcd can't be observed",
   );
   await runDocumentedCommands(allowBlocked(restore), {
-    instead: [...instead, { guide: 'PLACE', here: snapshot.location }],
+    substitutions: [...substitutions, { find: 'PLACE', replaceWith: snapshot.location }],
     answers: { "Type the cluster's name": 'demo' },
   });
   await untilShown('cke-client reconcile --wait', /converged/u);
@@ -506,6 +512,6 @@ test('a snapshot is restored onto a new machine (backups.md)', testOptions, asyn
 
 /** Runs commands as root on server-1. Replaces the user name `cke` in them with `name`, because lab machines already have that user. */
 function asRoot(commands: string, name: string, input?: string): Promise<string> {
-  const substituted = applySubstitutions(commands, [{ guide: /\bcke\b/gu, here: name }]);
+  const substituted = applySubstitutions(commands, [{ find: /\bcke\b/gu, replaceWith: name }]);
   return lab.node('server-1').exec(['bash', '-ec', `cd /root\n${substituted}`], input);
 }

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isPortOpen } from '../../lab/node/machine.ts';
 import { dockerOf } from '../e2e/containers.ts';
-import { putDataAside } from '../e2e/emptied.ts';
+import { putDataAside } from '../e2e/etcd-data-loss.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { printMeasurement, lab, reconcile, seconds, status, until } from '../e2e/story.ts';
+import { printMeasurement, lab, reconcile, formatSeconds, status, until } from '../e2e/harness.ts';
 import { underLoad } from '../e2e/under-load.ts';
 
 const victim = 'cp-3';
@@ -28,7 +28,10 @@ describe('an etcd member’s data directory is emptied by hand', () => {
         seconds: 90,
         everyMilliseconds: 1000,
       });
-      printMeasurement('from emptying the directory until the status reports it', seconds(Date.now() - emptiedAt));
+      printMeasurement(
+        'from emptying the directory until the status reports it',
+        formatSeconds(Date.now() - emptiedAt),
+      );
       expect((await reconcile()).blockers.map(({ gate, node: where }) => `${gate} ${where}`)).toContain(
         `W-05 ${victim}`,
       );

@@ -4,7 +4,7 @@ import type { OperationReport } from '../../cluster/plan.ts';
 import { pickReplacementNodes } from '../e2e/replacement-nodes.ts';
 import { allContainers, containerIds } from '../e2e/containers.ts';
 import { recordCreations } from '../e2e/creations.ts';
-import { replaceDespiteDeaths } from '../e2e/deaths.ts';
+import { replaceNodeDespiteWorkerKills } from '../e2e/worker-kills.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { freezeDuringActivity, resumeFrozen, withFrozenWorkers } from '../e2e/freezing.ts';
 import { ensureCluster, untilClean } from '../e2e/cluster-setup.ts';
@@ -15,10 +15,10 @@ import {
   lab,
   memberNames,
   reconcile,
-  seconds,
+  formatSeconds,
   until,
   untilConverged,
-} from '../e2e/story.ts';
+} from '../e2e/harness.ts';
 import { underLoad } from '../e2e/under-load.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
@@ -45,7 +45,7 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
     const { outgoing, remaining, incoming } = await pickReplacementNodes();
     await underLoad('replacement with a worker that adds the member late', async () => {
       await withFrozenWorkers(['addLearner'], async (frozen) => {
-        const replacing = replaceDespiteDeaths(outgoing, incoming);
+        const replacing = replaceNodeDespiteWorkerKills(outgoing, incoming);
         await until('a member added by another worker', () => isMember(incoming), {
           seconds: 400,
           everyMilliseconds: 500,
@@ -65,11 +65,11 @@ describe('a Temporal worker is frozen (SIGSTOP) while it makes a change, and wak
     await underLoad('replacement with four frozen workers', async () => {
       const begun = performance.now();
       const frozen = await withFrozenWorkers(etcdChangeActivities, async () => {
-        await replaceDespiteDeaths(outgoing, incoming);
+        await replaceNodeDespiteWorkerKills(outgoing, incoming);
         await untilClean(outgoing);
         await untilConverged(400);
       });
-      printMeasurement('replacement with four frozen workers', seconds(performance.now() - begun));
+      printMeasurement('replacement with four frozen workers', formatSeconds(performance.now() - begun));
       expect(await reconcile(), 'an operation after the freeze').toMatchObject({ outcome: 'converged', done: [] });
       await expectHarmless(frozen);
     });

@@ -32,7 +32,7 @@ function runChapter(
 const runOnManager = (commands: string): Promise<string> => runAsCkeUser(lab.node('manager'), commands);
 
 const addressSubstitutions = (): GuideSubstitution[] =>
-  servers.map((name, index) => ({ guide: `10.0.0.1${index + 1}`, here: lab.node(name).address }));
+  servers.map((name, index) => ({ find: `10.0.0.1${index + 1}`, replaceWith: lab.node(name).address }));
 
 /** A shell expression that reads one field from the saved output of `vault operator init`. */
 const vaultInitField = (field: string): string =>
@@ -95,23 +95,23 @@ test(
     const [installOnDebian = '', , joinDockerGroup = ''] = shellBlocksOfChapter(page, '1.');
     await runOnManager(installOnDebian + joinDockerGroup);
     const doctor = await runChapter('2.', '~/cke', [
-      { guide: 'compose exec', here: 'compose exec -T' },
-      { guide: '-key-threshold=1', here: '-key-threshold=1 -format=json >~/vault.json' },
-      { guide: 'operator unseal', here: `operator unseal "${vaultInitField('unseal_keys_b64')}"` },
+      { find: 'compose exec', replaceWith: 'compose exec -T' },
+      { find: '-key-threshold=1', replaceWith: '-key-threshold=1 -format=json >~/vault.json' },
+      { find: 'operator unseal', replaceWith: `operator unseal "${vaultInitField('unseal_keys_b64')}"` },
     ]);
     expect(doctor).toContain('All is well.');
     const setVaultToken = {
-      guide: 'cke-client init',
-      here: `VAULT_TOKEN="${vaultInitField('root_token')}" cke-client init`,
+      find: 'cke-client init',
+      replaceWith: `VAULT_TOKEN="${vaultInitField('root_token')}" cke-client init`,
     };
-    const saveInitOutput = { guide: /init first$/gm, here: 'init first >~/init' };
-    const pasteSshKey = { guide: /^read .*$/gm, here: "key=$(grep '^ssh-ed25519 ' ~/init)" };
+    const saveInitOutput = { find: /init first$/gm, replaceWith: 'init first >~/init' };
+    const pasteSshKey = { find: /^read .*$/gm, replaceWith: "key=$(grep '^ssh-ed25519 ' ~/init)" };
     await runChapter('3.', '~', [setVaultToken, saveInitOutput, pasteSshKey, ...addressSubstitutions()]);
     await runChapter('4.', '~/cluster', [
       ...addressSubstitutions(),
-      { guide: /^curl .*?^END\n/gms, here: networkSetupScript },
+      { find: /^curl .*?^END\n/gms, replaceWith: networkSetupScript },
     ]);
-    await runChapter('5.', '~/cluster', [{ guide: 'prepare cluster.yaml', here: 'prepare cluster.yaml --yes' }]);
+    await runChapter('5.', '~/cluster', [{ find: 'prepare cluster.yaml', replaceWith: 'prepare cluster.yaml --yes' }]);
     expect(await runChapter('6.', '~/cluster')).toContain('converged');
     const cidrs = '{range .items[*]}{.metadata.name}={.spec.podCIDR} {end}';
     const podCidrs = await runOnManager(
@@ -129,9 +129,9 @@ test(
     const forwarding = 'for way in -s -d; do iptables -I FORWARD $way 10.244.0.0/16 -j ACCEPT; done';
     for (const name of servers) await lab.node(name).exec(['sh', '-ec', forwarding]);
     const answer = await runChapter('7.', '~/cluster', [
-      { guide: /^curl --fail .*$/gm, here: 'cp ~/kubectl .' },
-      { guide: 'nginx:1.29', here: 'cke.lab/echo:1' },
-      { guide: '--port=80', here: '--port=80 --target-port=8080' },
+      { find: /^curl --fail .*$/gm, replaceWith: 'cp ~/kubectl .' },
+      { find: 'nginx:1.29', replaceWith: 'cke.lab/echo:1' },
+      { find: '--port=80', replaceWith: '--port=80 --target-port=8080' },
       ...addressSubstitutions().slice(0, 1),
     ]);
     expect(answer).toMatch(/page-\S+ answers GET/);

@@ -6,9 +6,9 @@ import { repository } from '../../lab/state.ts';
 /** A substitution in a documented command, needed because the lab has no Internet, uses other addresses, or runs unattended. */
 export interface GuideSubstitution {
   /** The text to find in the documented command. */
-  readonly guide: string | RegExp;
+  readonly find: string | RegExp;
   /** The text to run in its place. */
-  readonly here: string;
+  readonly replaceWith: string;
 }
 
 /** For each test file: the pages and headings whose commands it runs. A heading is matched by its beginning. */
@@ -131,9 +131,9 @@ export function shellBlocksOfChapter(page: string, chapter: string, count?: numb
 
 /** Applies the substitutions to the commands. Fails if a substitution matches nothing. */
 export function applySubstitutions(commands: string, substitutions: readonly GuideSubstitution[]): string {
-  return substitutions.reduce((script, { guide, here }) => {
-    const changed = script.replaceAll(guide, () => here);
-    expect(changed, `the documented commands must contain ${String(guide)}`).not.toBe(script);
+  return substitutions.reduce((script, { find, replaceWith }) => {
+    const changed = script.replaceAll(find, () => replaceWith);
+    expect(changed, `the documented commands must contain ${String(find)}`).not.toBe(script);
     return changed;
   }, commands);
 }

@@ -13,7 +13,7 @@ import program from '../../package.json' with { type: 'json' };
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { cluster, lab } from '../e2e/story.ts';
+import { cluster, lab } from '../e2e/harness.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-installed-'));
 

@@ -29,10 +29,10 @@ import {
   lab,
   reconcile,
   run,
-  seconds,
+  formatSeconds,
   status,
   until,
-} from '../e2e/story.ts';
+} from '../e2e/harness.ts';
 import { shellBlocksOfChapter } from './guide.ts';
 
 const secretCount = 500;
@@ -117,7 +117,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     const begun = performance.now();
     await beginKeyChange();
     await untilKeyChanged();
-    printMeasurement('500 Secrets from secretbox to kms', seconds(performance.now() - begun));
+    printMeasurement('500 Secrets from secretbox to kms', formatSeconds(performance.now() - begun));
     expect((await readEncryptionRecord()).settled).toEqual(['kms v1']);
     expect(Object.keys(await storedVersions())).toEqual(['v1, wrapped by v1']);
     expect(await reconcile()).toMatchObject({ outcome: 'converged' });
@@ -137,7 +137,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     await untilKeyChanged();
     printMeasurement(
       'another version of the transit key for 500 Secrets, Vault sealed for 40 s',
-      seconds(performance.now() - begun),
+      formatSeconds(performance.now() - begun),
     );
     expect(Object.keys(await storedVersions())).toEqual(['v2, wrapped by v2']);
     expect(await minDecryptionVersion()).toBe(2);
@@ -150,7 +150,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     const ids = await containerIds();
     const begun = performance.now();
     const { from, to } = await rotate('vault-kms');
-    printMeasurement('rotation of vault-kms', seconds(performance.now() - begun));
+    printMeasurement('rotation of vault-kms', formatSeconds(performance.now() - begun));
     expect(from).not.toBe(to);
     expect(await issuersOf('vault-kms')).toEqual([to]);
     expect(changedContainers(ids, await containerIds())).toEqual(controlPlanes.map((name) => `${name}/vault-kms`));

@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { presentVersions } from '../../lab/versions.ts';
+import { currentVersions } from '../../lab/versions.ts';
 import { declaredNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { getViaPortForward } from './port-forward.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { cluster, kubectl, lab, run, until } from '../e2e/story.ts';
+import { cluster, kubectl, lab, run, until } from '../e2e/harness.ts';
 
 interface Pods {
   items: { metadata: { name: string }; spec: { nodeName: string } }[];
@@ -35,7 +35,7 @@ describe('kubectl with the kubeconfig that cke-client issues', () => {
     const { serverVersion } = fromJson<{ serverVersion: { gitVersion: string } }>(
       await kubectl('version', '--output', 'json'),
     );
-    expect(serverVersion.gitVersion).toBe(`v${presentVersions.kubernetes}`);
+    expect(serverVersion.gitVersion).toBe(`v${currentVersions.kubernetes}`);
     expect(await kubectl('get', '--raw', '/readyz')).toBe('ok');
     expect(await kubectl('get', '--raw', '/livez?verbose')).toContain('livez check passed');
     expect(await kubectl('auth', 'whoami')).toMatch(/Groups\s+\[cke:administrators system:authenticated\]/u);

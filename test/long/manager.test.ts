@@ -13,10 +13,10 @@ import {
   type ManagerMachine,
   writeSshKey,
 } from '../e2e/manager-machine.ts';
-import { cluster, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
+import { cluster, printMeasurement, lab, formatSeconds, until } from '../e2e/harness.ts';
 import { runAsCkeUser } from '../fixtures/person.ts';
 import { codeBlocksOfPage, shellBlocksOfChapter, applySubstitutions, type GuideSubstitution } from './guide.ts';
-import { directory, runDocumentedCommands, type DocumentedRunOptions } from './reader.ts';
+import { directory, runDocumentedCommands, type DocumentedRunOptions } from './documented-run.ts';
 
 const vault = { unsealKeys: [''], rootToken: '' };
 
@@ -29,7 +29,7 @@ function nextUnsealKey(): string {
 
 /** Adds a prompt to the documented `read` command, and pastes the root token at that prompt. */
 const pastingToken = (...substitutions: GuideSubstitution[]): DocumentedRunOptions => ({
-  instead: [{ guide: 'read -rs', here: 'read -rsp Paste:' }, ...substitutions],
+  substitutions: [{ find: 'read -rs', replaceWith: 'read -rsp Paste:' }, ...substitutions],
   answers: { Paste: vault.rootToken },
 });
 
@@ -40,7 +40,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   /** Types documented commands into an SSH session on the manager. */
   async function runOnManager(
     commands: string,
-    { instead = [], ...options }: DocumentedRunOptions = {},
+    { substitutions: instead = [], ...options }: DocumentedRunOptions = {},
     workingDirectory = '~/cke',
   ) {
     const { node } = manager;
@@ -62,7 +62,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   async function untilDoctorPasses(): Promise<void> {
     const [doctor = ''] = shellBlocksOfChapter('client.md', 'On the manager', 1);
     const doctorCommands = applySubstitutions(doctor, [
-      { guide: 'cke-client doctor', here: 'cke-client doctor || true' },
+      { find: 'cke-client doctor', replaceWith: 'cke-client doctor || true' },
     ]);
     const doctorPasses = async () => (await runOnManager(doctorCommands)).includes('All is well') || undefined;
     await until('cke-client doctor to pass', doctorPasses, { seconds: 300, everyMilliseconds: 5_000 });
@@ -88,7 +88,11 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     );
     const [init = '', listAuditDevices = ''] = shellBlocksOfChapter('keys.md', 'An operator', 2);
     const envSubstitution = fillInEnv({ POSTGRES_PASSWORD: 'one', CKE_UID: '$(id -u)' });
-    await runOnManager(start, { instead: [{ guide: 'clone …', here: 'clone ~/released' }, envSubstitution] }, '~');
+    await runOnManager(
+      start,
+      { substitutions: [{ find: 'clone …', replaceWith: 'clone ~/released' }, envSubstitution] },
+      '~',
+    );
     const output = await runOnManager(initialise);
     vault.unsealKeys = [...output.matchAll(/Unseal Key \d: (\S+)/gu)].map(([, key = '']) => key);
     vault.rootToken = /Initial Root Token: (\S+)/u.exec(output)?.[1] ?? '';
@@ -98,8 +102,8 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     expect(await runOnManager(listAuditDevices, pastingToken())).toContain('file/');
 
     await writeSshKey(manager);
-    const initSubstitution = { guide: 'init prod', here: `init ${cluster} --ssh-key id_ed25519` };
-    expect(await runOnManager(`token=${vault.rootToken}\n${init}`, { instead: [initSubstitution] })).toMatch(
+    const initSubstitution = { find: 'init prod', replaceWith: `init ${cluster} --ssh-key id_ed25519` };
+    expect(await runOnManager(`token=${vault.rootToken}\n${init}`, { substitutions: [initSubstitution] })).toMatch(
       /^ssh-ed25519 \S+/mu,
     );
     await declare(manager);
@@ -127,7 +131,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const address = manager.node.address;
 
     const laptop = await laptopWithClient(install);
-    await runOnManager(onManager, pastingToken({ guide: 'alice@manager.example.com', here: `cke@${address}` }));
+    await runOnManager(onManager, pastingToken({ find: 'alice@manager.example.com', replaceWith: `cke@${address}` }));
     expect(await manager.run('stat --format %a login.cke')).toBe('600\n');
     expect(await manager.run(`grep -rlF ${vault.rootToken} . || true`), 'files with the token').toBe('');
     const logIn = async () =>
@@ -137,11 +141,14 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const [temporalCommands = ''] = shellBlocksOfChapter('manager-care.md', 'Read what Temporal stores');
     const ports = ['7232', '9465'].map((port) => `-L ${port}:127.0.0.1:${port}`).join(' ');
     await laptop(`ssh -f -N ${ports} cke@${address} >/dev/null 2>&1`);
-    const workflow = { guide: 'cluster/NAME', here: `cluster/${cluster}` };
+    const workflow = { find: 'cluster/NAME', replaceWith: `cluster/${cluster}` };
     expect(await laptop(applySubstitutions(temporalCommands, [workflow]))).toContain('WorkflowExecutionStarted');
 
     const [createViewerLogin = ''] = shellBlocksOfChapter('client.md', 'Roles', 1);
-    await runOnManager(createViewerLogin, pastingToken({ guide: 'bob@manager.example.com', here: `cke@${address}` }));
+    await runOnManager(
+      createViewerLogin,
+      pastingToken({ find: 'bob@manager.example.com', replaceWith: `cke@${address}` }),
+    );
     expect(await logIn()).toContain(cluster);
     expect(await laptop('cke-client history')).toContain('converged');
     const refused = await laptop('cke-client pause --reason "a test" 2>&1 || true');
@@ -228,7 +235,7 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     const [createBackup = '', check = ''] = shellBlocksOfChapter('manager-care.md', 'Backups', 2);
     const begun = performance.now();
     await runOnManager(createBackup, { answers: { 'Operator token': vault.rootToken } });
-    printMeasurement('a backup', seconds(performance.now() - begun));
+    printMeasurement('a backup', formatSeconds(performance.now() - begun));
     const controlC = '\u0003';
     await runOnManager(check, { answers: { 'Unseal Key': controlC }, code: 1 });
     expect(await manager.run('docker volume ls --quiet')).not.toContain('cke-check');
@@ -242,9 +249,9 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   test('cron backs up the manager every night, and keeps the last good backup (manager-care.md)', async () => {
     const line = codeBlocksOfPage('manager-care.md').find(({ language }) => language === 'crontab')?.text ?? '';
     const nightlyBackup = applySubstitutions(line, [
-      { guide: /^(\S+ ){5}/gu, here: '' },
-      { guide: '/mnt/backups', here: '~/backups' },
-      { guide: String.raw`\%`, here: '%' },
+      { find: /^(\S+ ){5}/gu, replaceWith: '' },
+      { find: '/mnt/backups', replaceWith: '~/backups' },
+      { find: String.raw`\%`, replaceWith: '%' },
     ]);
     const findBackups = 'find ~/backups -name "manager-*.backup" -size +0';
     expect(await manager.run(`mkdir -p ~/backups\n${nightlyBackup}${findBackups}`)).toMatch(/manager-\d\.backup/u);
@@ -268,10 +275,10 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
       manager = await addManagerMachine('manager-2');
       await manager.run(`base64 --decode >manager.backup <<'END'\n${backup}END`);
       const values = fillInEnv({ POSTGRES_PASSWORD: 'two', BACKUP_PASSWORD: password, CKE_UID: '$(id -u)' });
-      await runOnManager(`${configure}\n${build}`, { instead: [values] });
+      await runOnManager(`${configure}\n${build}`, { substitutions: [values] });
       const begun = performance.now();
       expect(await runOnManager(runRestore)).toContain(`clusters: ${cluster}`);
-      printMeasurement('restore', seconds(performance.now() - begun));
+      printMeasurement('restore', formatSeconds(performance.now() - begun));
       await unsealVault(unseal);
       await untilDoctorPasses();
       await declare(manager);
@@ -301,14 +308,16 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
     // Simulate Ctrl-C once the container cke-restored-etcd exists, then restore again.
     // `timeout` is only there to forward the signal to all processes of the script.
     const interrupted = {
-      guide: restore,
-      here: `timeout 600 ${restore} </dev/null &
+      find: restore,
+      replaceWith: `timeout 600 ${restore} </dev/null &
 until docker container inspect cke-restored-etcd >/dev/null 2>&1; do kill -0 $!; sleep 0.5; done
 kill -INT $!
 if wait $!; then exit 1; fi
 ${restore}`,
     };
-    await runOnManager(rollbackCommands.join('\n'), { instead: [{ guide: 'RELEASE', here: 'HEAD~1' }, interrupted] });
+    await runOnManager(rollbackCommands.join('\n'), {
+      substitutions: [{ find: 'RELEASE', replaceWith: 'HEAD~1' }, interrupted],
+    });
     expect(await manager.run('git status --porcelain --untracked-files=no docker-compose.yml')).toBe('');
     await unsealVault(unseal);
     await untilDoctorPasses();
@@ -335,8 +344,8 @@ git commit --quiet --all --message 'next release'`;
 
 /** Sets the .env values that a `# fill in` comment on the page asks the reader to set. */
 const fillInEnv = (values: Readonly<Record<string, string>>): GuideSubstitution => ({
-  guide: /# fill in .*/gu,
-  here: Object.entries(values)
+  find: /# fill in .*/gu,
+  replaceWith: Object.entries(values)
     .map(([name, value]) => `; sed -i "s/^${name}=.*/${name}=${value}/" .env`)
     .join(''),
 });

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { pickReplacementNodes } from '../e2e/replacement-nodes.ts';
-import { replaceDespiteDeaths, withDeaths, type Boundary } from '../e2e/deaths.ts';
+import { replaceNodeDespiteWorkerKills, withWorkerKills, type Boundary } from '../e2e/worker-kills.ts';
 import { ensureCluster, untilClean } from '../e2e/cluster-setup.ts';
-import { printMeasurement, memberNames, reconcile, seconds, untilConverged } from '../e2e/story.ts';
+import { printMeasurement, memberNames, reconcile, formatSeconds, untilConverged } from '../e2e/harness.ts';
 import { underLoad } from '../e2e/under-load.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
@@ -28,14 +28,14 @@ describe('the Temporal worker is killed right after it has made a change, before
     const { outgoing, remaining, incoming } = await pickReplacementNodes();
     await underLoad('replacement with the worker killed after each change', async () => {
       const begun = performance.now();
-      await withDeaths(killPoints, async () => {
-        await replaceDespiteDeaths(outgoing, incoming);
+      await withWorkerKills(killPoints, async () => {
+        await replaceNodeDespiteWorkerKills(outgoing, incoming);
         await untilClean(outgoing);
         await untilConverged(400);
       });
       printMeasurement(
         `replacement with the Temporal worker killed ${killPoints.length} times`,
-        seconds(performance.now() - begun),
+        formatSeconds(performance.now() - begun),
       );
       expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [] });
       expect(await memberNames()).toEqual([...remaining, incoming].sort());

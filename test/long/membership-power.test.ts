@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { pickReplacementNodes } from '../e2e/replacement-nodes.ts';
-import { reportsNodeBlocker } from '../e2e/power-loss.ts';
+import { reportsNodeBlocker } from '../e2e/node-blocker.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { lab, memberNames, reconcile, replaceNode, until, untilConverged } from '../e2e/story.ts';
+import { lab, memberNames, reconcile, replaceNode, until, untilConverged } from '../e2e/harness.ts';
 import { underLoad } from '../e2e/under-load.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
@@ -34,7 +34,7 @@ describe('a control plane is replaced, while clients write', () => {
         seconds: 300,
         everyMilliseconds: 2000,
       });
-      load.readmit(victim);
+      load.stopExcusing(victim);
       await untilConverged(300);
       expect(await reconcile()).toMatchObject({ outcome: 'converged', blockers: [] });
       await expectLabAsDeclared();

@@ -1,23 +1,23 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { spare } from '../e2e/declaration.ts';
-import { applyUntilConverged, otherSpare, withControlPlanes } from '../e2e/sizes.ts';
+import { applyUntilConverged, secondSpare, withControlPlanes } from '../e2e/control-plane-sets.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { cke, lab, memberNames, reconcile, untilConverged } from '../e2e/story.ts';
+import { cke, lab, memberNames, reconcile, untilConverged } from '../e2e/harness.ts';
 import { underLoad } from '../e2e/under-load.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const three = ['cp-1', 'cp-2', 'cp-3'];
-const five = [...three, spare, otherSpare];
+const five = [...three, spare, secondSpare];
 
 describe('the cluster grows from three control planes to five and shrinks back, while clients write', () => {
   beforeAll(async () => {
     await ensureCluster();
-    await lab.addNode(otherSpare);
+    await lab.addNode(secondSpare);
   });
   afterAll(async () => {
     await lab.node('cp-3').powerOn();
     await ensureCluster();
-    await lab.removeNode(otherSpare);
+    await lab.removeNode(secondSpare);
   });
 
   test('3 → 5: learners are added one at a time', () =>
@@ -38,7 +38,7 @@ describe('the cluster grows from three control planes to five and shrinks back, 
       expect(await memberNames()).toEqual(five.toSorted());
       await lab.node('cp-3').powerOn();
       await untilConverged(180);
-      load.readmit('cp-3');
+      load.stopExcusing('cp-3');
       expect(await memberNames()).toEqual(five.toSorted());
     }));
 

@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { spare } from '../e2e/declaration.ts';
-import { applyUntilConverged, otherSpare, withControlPlanes } from '../e2e/sizes.ts';
+import { applyUntilConverged, secondSpare, withControlPlanes } from '../e2e/control-plane-sets.ts';
 import { ensureCluster, untilClean } from '../e2e/cluster-setup.ts';
-import { cke, lab, memberNames, reconcile } from '../e2e/story.ts';
+import { cke, lab, memberNames, reconcile } from '../e2e/harness.ts';
 import { underLoad } from '../e2e/under-load.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const before = ['cp-1', 'cp-2', 'cp-3'];
-const added = [otherSpare, 'spare-3'];
+const added = [secondSpare, 'spare-3'];
 const after = [spare, ...added];
 
 describe('one declaration replaces all three control planes with other machines, while clients write', () => {

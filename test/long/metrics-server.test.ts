@@ -10,7 +10,7 @@ import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { freshLab, prepareKubectl } from '../e2e/cluster-setup.ts';
 import { moduleSources } from './sources.ts';
-import { apply, cke, cluster, kubectl, lab, planOf, reconcile, until } from '../e2e/story.ts';
+import { apply, cke, cluster, kubectl, lab, planOf, reconcile, until } from '../e2e/harness.ts';
 
 const source = join(import.meta.dirname, 'metrics-server.yaml');
 const image = 'registry.k8s.io/metrics-server/metrics-server:v0.8.0';

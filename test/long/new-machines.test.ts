@@ -5,7 +5,7 @@ import { stringify } from 'yaml';
 import type { BackupOutcome } from '../../activities/contracts/operations.ts';
 import { spare, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { otherSpare, withControlPlanes } from '../e2e/sizes.ts';
+import { secondSpare, withControlPlanes } from '../e2e/control-plane-sets.ts';
 import { freshLab, kubernetesNodes, prepareKubectl, ensureCluster } from '../e2e/cluster-setup.ts';
 import {
   apply,
@@ -17,14 +17,14 @@ import {
   memberNames,
   reconcileIsNoOp,
   run,
-  seconds,
+  formatSeconds,
   until,
-} from '../e2e/story.ts';
+} from '../e2e/harness.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 import { startBucket } from './bucket.ts';
 
 const oldControlPlanes = ['cp-1', 'cp-2', 'cp-3'];
-const addedMachines = [otherSpare, 'spare-3'];
+const addedMachines = [secondSpare, 'spare-3'];
 const newControlPlanes = [spare, ...addedMachines];
 
 describe(
@@ -94,7 +94,7 @@ describe(
       const { code, stderr } = await restore('--lost', ...oldControlPlanes);
       expect([0, 3], stderr).toContain(code);
       await until('an operation that finds nothing to do', reconcileIsNoOp, { seconds: 900, everyMilliseconds: 2000 });
-      printMeasurement('restore onto new machines', seconds(performance.now() - begun));
+      printMeasurement('restore onto new machines', formatSeconds(performance.now() - begun));
       expect(await memberNames()).toEqual(newControlPlanes.toSorted());
     });
 

@@ -17,7 +17,7 @@ import {
   type ManagerMachine,
   type VaultKeys,
 } from '../e2e/manager-machine.ts';
-import { cluster, kubectl, lab, until } from '../e2e/story.ts';
+import { cluster, kubectl, lab, until } from '../e2e/harness.ts';
 
 /** Every later release must be able to take over a manager that was installed from this commit or a newer one. */
 const oldestSupportedCommit = 'd74172c';

@@ -6,7 +6,7 @@ import type { Container } from '../e2e/containers.ts';
 import { declaredNames, nodeEntry, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, printMeasurement, kubectl, lab, planOf, run, seconds } from '../e2e/story.ts';
+import { apply, printMeasurement, kubectl, lab, planOf, run, formatSeconds } from '../e2e/harness.ts';
 
 /** The extra argument for each component, and the text that must then appear on its command line or in HAProxy's configuration. */
 const extraArguments: Record<string, { args: string; expectedText: string }> = {
@@ -55,7 +55,7 @@ describe('extra arguments, binds and environment variables for every component, 
     const begun = performance.now();
     const report = await apply(writeDeclaration(declareAllExtras));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
-    printMeasurement('apply with extra options for every component', seconds(performance.now() - begun));
+    printMeasurement('apply with extra options for every component', formatSeconds(performance.now() - begun));
     const ours = await ourContainers();
     expect(new Set(ours.map(({ name }) => name))).toEqual(new Set(components.filter((one) => one !== 'vault-kms')));
     for (const one of ours) await expectExtraOptions(one);

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import process from 'node:process';
-import { lab } from '../e2e/story.ts';
+import { lab } from '../e2e/harness.ts';
 
 /**
  * Starts `kubectl port-forward` on a local port that kubectl picks, returns the response to `GET /`, and stops kubectl.

@@ -1,14 +1,14 @@
 import type { Document } from 'yaml';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { presentVersions } from '../../lab/versions.ts';
+import { currentVersions } from '../../lab/versions.ts';
 import { allContainers, containerIds, dockerOf, changedContainers } from '../e2e/containers.ts';
 import { declaredNames, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { startRegistry } from './registry.ts';
 import type { Registry } from './registry.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, cke, cluster, kubectl, lab, run } from '../e2e/story.ts';
+import { apply, cke, cluster, kubectl, lab, run } from '../e2e/harness.ts';
 
-const proxyNameAndTag = `kube-proxy:v${presentVersions.kubernetes}`;
+const proxyNameAndTag = `kube-proxy:v${currentVersions.kubernetes}`;
 const upstreamProxyImage = `registry.k8s.io/${proxyNameAndTag}`;
 const vaultKey = 'lab';
 const node = workerNames[0] ?? '';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loseData } from '../e2e/emptied.ts';
+import { loseData } from '../e2e/etcd-data-loss.ts';
 import { prepareKubectl, ensureCluster } from '../e2e/cluster-setup.ts';
 import {
   cke,
@@ -10,9 +10,9 @@ import {
   memberNames,
   reconcileIsNoOp,
   reconcile,
-  seconds,
+  formatSeconds,
   until,
-} from '../e2e/story.ts';
+} from '../e2e/harness.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const configMapNames = Array.from({ length: 50 }, (_, index) => `written-${index}`);
@@ -64,7 +64,7 @@ describe(
       expect(stderr).toContain('with the data of cp-1');
       expect([0, 3], stderr).toContain(code);
       await until('an operation that finds nothing to do', reconcileIsNoOp, { seconds: 900, everyMilliseconds: 2000 });
-      printMeasurement('recovery from one member', seconds(performance.now() - begun));
+      printMeasurement('recovery from one member', formatSeconds(performance.now() - begun));
       expect(await memberNames()).toEqual(['cp-1', 'cp-2', 'cp-3']);
     });
 

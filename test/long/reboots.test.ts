@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RebootView } from '../../cluster/reboot.ts';
-import { withDeathAtEach } from '../e2e/deaths.ts';
+import { withWorkerKillAtEachBoundary } from '../e2e/worker-kills.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, cke, cluster, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
+import { apply, cke, cluster, printMeasurement, kubectl, lab, formatSeconds, until } from '../e2e/harness.ts';
 
 const extraWorkers = ['worker-3', 'worker-4', 'worker-5'];
 const names = [...declaredNames, ...extraWorkers];
@@ -136,7 +136,7 @@ test('eight nodes reboot, control planes last and one by one; no disruption budg
   })();
   const begun = performance.now();
   const result = await cke('reboot', '--all', '--wait', '--cluster', cluster);
-  printMeasurement('eight nodes rebooted', seconds(performance.now() - begun));
+  printMeasurement('eight nodes rebooted', formatSeconds(performance.now() - begun));
   sampling.abort();
   await samplingLoop;
   expect(result.code, result.stderr).toBe(0);
@@ -158,7 +158,7 @@ test('eight nodes reboot, control planes last and one by one; no disruption budg
 
 test('the Temporal worker dies before and after each activity of a reboot: the machine reboots once and is uncordoned', async () => {
   poweredOnOrder.length = 0;
-  const deaths = await withDeathAtEach(async () => {
+  const deaths = await withWorkerKillAtEachBoundary(async () => {
     const { code, stderr } = await cke('reboot', 'worker-2', '--wait', '--cluster', cluster);
     expect(code, stderr).toBe(0);
     await untilAllUncordoned();

@@ -6,7 +6,7 @@ import { run as runProgram } from '../../lab/command.ts';
 import { cacheDirectory } from '../../lab/state.ts';
 import { dockerOf } from '../e2e/containers.ts';
 import { declaredNames } from '../e2e/declaration.ts';
-import { lab, until } from '../e2e/story.ts';
+import { lab, until } from '../e2e/harness.ts';
 import { unpackPackages } from './sources.ts';
 
 const port = 5443;

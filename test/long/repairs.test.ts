@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RepairView } from '../../cluster/repair.ts';
-import { withDeathAtEach } from '../e2e/deaths.ts';
+import { withWorkerKillAtEachBoundary } from '../e2e/worker-kills.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, cke, cluster, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
+import { apply, cke, cluster, printMeasurement, kubectl, lab, formatSeconds, until } from '../e2e/harness.ts';
 
 /** Holds scripts and files that the Temporal worker can access, whichever user it runs as. */
 const directory = mkdtempSync(join(tmpdir(), 'cke-repairs-'));
@@ -134,7 +134,7 @@ test('a worker node and a control plane that have lost power are power-cycled, o
     await lab.node(name).powerOff();
     const begun = performance.now();
     const { code, stderr } = await requestRepair(name, 'unreachable');
-    printMeasurement(`${name} repaired`, seconds(performance.now() - begun));
+    printMeasurement(`${name} repaired`, formatSeconds(performance.now() - begun));
     expect(code, stderr).toBe(0);
     expect(powerCycleRequests().slice(before)).toEqual([lab.node(name).address]);
     expect(await repairOf(name)).toMatchObject({ stage: 'succeeded' });
@@ -152,7 +152,7 @@ test('a healthy machine is left alone', async () => {
 test('the Temporal worker dies before and after each activity of a repair: the node is power-cycled once and uncordoned', async () => {
   const before = powerCycleRequests().length;
   writeFileSync(needsPowerCycleFile, '');
-  const deaths = await withDeathAtEach(async () => {
+  const deaths = await withWorkerKillAtEachBoundary(async () => {
     const { code, stderr } = await requestRepair('worker-2', 'degraded');
     expect(code, stderr).toBe(0);
     await untilReady('worker-2');

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { BackupOutcome } from '../../activities/contracts/operations.ts';
-import { boundaryText, withDeaths, type Boundary } from '../e2e/deaths.ts';
-import { dataDirectory, loseData } from '../e2e/emptied.ts';
+import { boundaryText, withWorkerKills, type Boundary } from '../e2e/worker-kills.ts';
+import { dataDirectory, loseData } from '../e2e/etcd-data-loss.ts';
 import { fromJson } from '../e2e/json.ts';
 import { prepareKubectl, ensureCluster } from '../e2e/cluster-setup.ts';
 import {
@@ -14,9 +14,9 @@ import {
   reconcileIsNoOp,
   reconcile,
   run,
-  seconds,
+  formatSeconds,
   until,
-} from '../e2e/story.ts';
+} from '../e2e/harness.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const controlPlanes = ['cp-1', 'cp-2', 'cp-3'];
@@ -62,11 +62,11 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
 
   test(`etcd restarts from the snapshot, although the Temporal worker is killed ${killPoints.map(boundaryText).join(', ')}`, async () => {
     const begun = performance.now();
-    await withDeaths(killPoints, async () => {
+    await withWorkerKills(killPoints, async () => {
       await until('a recorded restore request', requestRestore, { seconds: 300, everyMilliseconds: 1000 });
       await until('an operation that finds nothing to do', reconcileIsNoOp, { seconds: 900, everyMilliseconds: 2000 });
     });
-    printMeasurement('restore while the worker is killed repeatedly', seconds(performance.now() - begun));
+    printMeasurement('restore while the worker is killed repeatedly', formatSeconds(performance.now() - begun));
     expect(await memberNames()).toEqual(controlPlanes);
   });
 
@@ -93,7 +93,7 @@ describe('etcd is restored from a snapshot', { timeout: 1_200_000 }, () => {
   /** Requests the restore. The test retries this while Temporal workers are being killed; a repeated request starts no second restore. */
   async function requestRestore(): Promise<true | undefined> {
     const { stderr } = await restore('--accept-loss', '--no-wait');
-    return /the restore is ordered|the cluster is healthy/u.test(stderr) || undefined;
+    return /the restore is requested|the cluster is healthy/u.test(stderr) || undefined;
   }
 });
 

@@ -6,7 +6,7 @@ import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { captureCredentials } from '../e2e/credential-probes.ts';
 import { issuersOf, rotate } from '../e2e/rotations.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, cke, cluster, printMeasurement, reconcile, seconds, status } from '../e2e/story.ts';
+import { apply, cke, cluster, printMeasurement, reconcile, formatSeconds, status } from '../e2e/harness.ts';
 
 /** This test rotates only the etcd peer CA, because etcd could lose its quorum during that rotation. `npm run test:ca` rotates all CAs. */
 const rotated: readonly Rotatable[] = ['etcd-peer'];
@@ -30,7 +30,7 @@ describe('CAs are rotated while a client sends requests and retries failures', {
     const client = retryingApiClient(controlPlanes);
     const begun = performance.now();
     const { from, to } = await rotate(authority);
-    printMeasurement(`rotation of ${authority}`, seconds(performance.now() - begun));
+    printMeasurement(`rotation of ${authority}`, formatSeconds(performance.now() - begun));
     const answered = await client.stop();
     printMeasurement(`requests answered during the rotation of ${authority}`, answered);
     expect(answered).toBeGreaterThan(0);

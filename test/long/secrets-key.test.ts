@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { beginKeyChange, untilKeyChanged, untilKeyChangeStage, readEncryptionRecord } from '../e2e/key-changes.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { cke, cluster, printMeasurement, lab, seconds } from '../e2e/story.ts';
+import { cke, cluster, printMeasurement, lab, formatSeconds } from '../e2e/harness.ts';
 import {
   createSecrets,
   readAndWrite,
@@ -50,7 +50,7 @@ describe('the encryption key is rotated while 500 Secrets are read and written',
     await untilKeyChanged();
     printMeasurement(
       'key rotation for 500 Secrets, worker killed and Vault sealed',
-      seconds(performance.now() - rotation.begun),
+      formatSeconds(performance.now() - rotation.begun),
     );
   });
 

@@ -6,7 +6,7 @@ import { fromJson } from '../e2e/json.ts';
 import { outsideAddress, serveOutside } from '../e2e/outside-server.ts';
 import type { OutsideServer } from '../e2e/outside-server.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, printMeasurement, kubectl, lab, seconds, until } from '../e2e/story.ts';
+import { apply, printMeasurement, kubectl, lab, formatSeconds, until } from '../e2e/harness.ts';
 
 const controlPlanes = declaredNames.filter((name) => !workerNames.includes(name));
 const [, acceptedNode = ''] = workerNames;
@@ -101,7 +101,7 @@ describe('component settings take effect in the cluster', () => {
     extender = await serveOutside((_, body) => ({ status: 200, body: extenderFilter(body) }));
     const begun = performance.now();
     const report = await apply(writeDeclaration(withSettings(extender)));
-    printMeasurement('audit log, extender and another mode of kube-proxy', seconds(performance.now() - begun));
+    printMeasurement('audit log, extender and another mode of kube-proxy', formatSeconds(performance.now() - begun));
     expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
   });
   afterAll(async () => {

@@ -11,7 +11,7 @@ import { repository } from '../../lab/state.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
 import { startBareControlPlanes } from '../e2e/manager-machine.ts';
-import { cluster, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
+import { cluster, printMeasurement, lab, formatSeconds, until } from '../e2e/harness.ts';
 import { runAsCkeUser } from '../fixtures/person.ts';
 import { shellBlocksOfChapter, applySubstitutions, type GuideSubstitution } from './guide.ts';
 
@@ -76,10 +76,10 @@ chown -R cke: .`,
   ]);
 }
 
-export const noTerminal: GuideSubstitution = { guide: 'compose exec', here: 'compose exec -T' };
+export const noTerminal: GuideSubstitution = { find: 'compose exec', replaceWith: 'compose exec -T' };
 
 export const addressSubstitutions = (): GuideSubstitution[] =>
-  managers().map(({ address }, index) => ({ guide: `10.0.0.2${index + 1}`, here: address }));
+  managers().map(({ address }, index) => ({ find: `10.0.0.2${index + 1}`, replaceWith: address }));
 
 export const runInDeployDirectory = (machine: LabNode, commands: string): Promise<string> =>
   runAsCkeUser(machine, `cd ~/cke/deploy/three\n${commands}`);
@@ -102,15 +102,15 @@ export async function startManager(): Promise<void> {
   await Promise.all(managers().map(installDocker));
   const begun = performance.now();
   await runAsCkeUser(first, applySubstitutions(shellBlocksOfChapter(page, '2.').join(''), addressSubstitutions()));
-  printMeasurement('set-up.sh', seconds(performance.now() - begun));
+  printMeasurement('set-up.sh', formatSeconds(performance.now() - begun));
   const [initialise = '', , switchOnAudit = ''] = shellBlocksOfChapter(page, '3.', 3);
   const oneKey = {
-    guide: '-key-shares=5 -key-threshold=3',
-    here: '-key-shares=1 -key-threshold=1 -format=json >~/vault.json',
+    find: '-key-shares=5 -key-threshold=3',
+    replaceWith: '-key-shares=1 -key-threshold=1 -format=json >~/vault.json',
   };
   await runAsCkeUser(first, applySubstitutions(initialise, [noTerminal, oneKey]));
   for (const machine of managers()) await unseal(machine);
-  const token = { guide: 'read -rs VAULT_TOKEN', here: `VAULT_TOKEN='${(await vaultKeys()).rootToken}'` };
+  const token = { find: 'read -rs VAULT_TOKEN', replaceWith: `VAULT_TOKEN='${(await vaultKeys()).rootToken}'` };
   expect(await runAsCkeUser(first, applySubstitutions(switchOnAudit, [noTerminal, token]))).toContain(
     'Enabled the file audit device',
   );
@@ -136,7 +136,7 @@ export async function unseal(machine: LabNode): Promise<void> {
     { seconds: 120, everyMilliseconds: 1000 },
   );
   const [, command = ''] = shellBlocksOfChapter(page, '3.');
-  const key = { guide: 'operator unseal', here: `operator unseal '${(await vaultKeys()).unsealKey}'` };
+  const key = { find: 'operator unseal', replaceWith: `operator unseal '${(await vaultKeys()).unsealKey}'` };
   await runAsCkeUser(machine, applySubstitutions(command, [noTerminal, key]));
 }
 
@@ -201,6 +201,6 @@ export async function replaceWorkerDuring(clientMachine: LabNode, event: () => P
   await until(`a container on ${newWorker}`, async () => (await hasContainers(newWorker)) || undefined, waitOptions);
   await event();
   const output = await replacing;
-  printMeasurement(`${oldWorker} → ${newWorker}`, seconds(performance.now() - begun));
+  printMeasurement(`${oldWorker} → ${newWorker}`, formatSeconds(performance.now() - begun));
   return output;
 }

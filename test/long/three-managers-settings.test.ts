@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { LabNode } from '../../lab/lab-node.ts';
 import { containerOn } from '../e2e/containers.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
-import { cluster, lab } from '../e2e/story.ts';
+import { cluster, lab } from '../e2e/harness.ts';
 import { startUpstreamDns } from '../e2e/upstream-dns.ts';
 import { runAsCkeUser } from '../fixtures/person.ts';
 import { shellBlocksOfChapter, applySubstitutions } from './guide.ts';
@@ -65,9 +65,9 @@ test('a manager whose Temporal uses an external PostgreSQL builds a cluster', te
   await database.exec(['sh', '-ec', startPostgresql]);
   const ca = await database.exec(['cat', '/etc/postgresql/17/main/ca.crt']);
   const envFile = applySubstitutions(shellBlocksOfChapter(page, 'Your own PostgreSQL').join(''), [
-    { guide: /-----BEGIN.*END CERTIFICATE-----/gs, here: ca.trim() },
-    { guide: '…', here: password },
-    { guide: '5432', here: '6432' },
+    { find: /-----BEGIN.*END CERTIFICATE-----/gs, replaceWith: ca.trim() },
+    { find: '…', replaceWith: password },
+    { find: '5432', replaceWith: '6432' },
   ]);
   const [first] = managers();
   await runAsCkeUser(first, `cat >~/cke/deploy/three/.env <<'END'\n${envFile}END`);

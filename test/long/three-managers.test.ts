@@ -6,7 +6,7 @@ import program from '../../package.json' with { type: 'json' };
 import { containerIds, containerOn, changedContainers } from '../e2e/containers.ts';
 import { addLaptop } from '../e2e/laptop.ts';
 import { managerMachine, writeEnvFileCommand } from '../e2e/manager-machine.ts';
-import { cluster, printMeasurement, lab, seconds, until } from '../e2e/story.ts';
+import { cluster, printMeasurement, lab, formatSeconds, until } from '../e2e/harness.ts';
 import { runAsCkeUser } from '../fixtures/person.ts';
 import { shellBlocksOfChapter, applySubstitutions, type GuideSubstitution } from './guide.ts';
 import {
@@ -72,11 +72,11 @@ test(
     const [command = ''] = shellBlocksOfChapter(page, 'People');
     const { rootToken } = await vaultKeys();
     const makeLogin = (...substitutions: GuideSubstitution[]) => {
-      const token = { guide: 'read -rs token', here: `token='${rootToken}'` };
+      const token = { find: 'read -rs token', replaceWith: `token='${rootToken}'` };
       const commands = applySubstitutions(command, [
         ...substitutions,
         token,
-        { guide: 'alice@10.0.0.21', here: `cke@${first.address}` },
+        { find: 'alice@10.0.0.21', replaceWith: `cke@${first.address}` },
       ]);
       return runAsCkeUser(first, `${commands}cat login.cke`);
     };
@@ -94,8 +94,8 @@ test(
     expect(await laptop('cke-client status 2>&1 || true')).toContain('does not know alice');
 
     const viewerLogin = await makeLogin(
-      { guide: 'login-file alice', here: 'login-file vera' },
-      { guide: 'operator', here: 'viewer' },
+      { find: 'login-file alice', replaceWith: 'login-file vera' },
+      { find: 'operator', replaceWith: 'viewer' },
     );
     await laptop('cat >login.cke && cke-client login login.cke', viewerLogin);
     expect(await laptop('cke-client history')).toContain('converged');
@@ -193,9 +193,9 @@ test(
     await installDocker(replacement);
     const commands = applySubstitutions(shellBlocksOfChapter(page, 'Replace a machine').join(''), [
       noTerminal,
-      { guide: '10.0.0.21', here: first.address },
-      { guide: '10.0.0.22', here: second.address },
-      { guide: '10.0.0.24', here: replacement.address },
+      { find: '10.0.0.21', replaceWith: first.address },
+      { find: '10.0.0.22', replaceWith: second.address },
+      { find: '10.0.0.24', replaceWith: replacement.address },
     ]);
     await runAsCkeUser(first, `export VAULT_TOKEN='${(await vaultKeys()).rootToken}'\n${commands}`);
     await unseal(replacement);
@@ -223,13 +223,13 @@ test(
     const next = '99.0.0';
     const bumpVersionCommand = `"sed -i 's/\\(version.*\\|cke-.*\\)${program.version}/\\1${next}/' cke/package.json cke/deploy/three/docker-compose.yml"`;
     const upgrade = applySubstitutions(shellBlocksOfChapter(page, 'Upgrade').join(''), [
-      { guide: 'git -C cke pull', here: bumpVersionCommand },
+      { find: 'git -C cke pull', replaceWith: bumpVersionCommand },
       ...addressSubstitutions(),
     ]);
     const before = await containerIds();
     const begun = performance.now();
     const upgrading = runAsCkeUser(first, upgrade).then(() =>
-      printMeasurement('upgrade', seconds(performance.now() - begun)),
+      printMeasurement('upgrade', formatSeconds(performance.now() - begun)),
     );
     upgrading.catch(() => undefined);
     const hasImage = async () =>

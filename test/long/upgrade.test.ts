@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { PlanPreview } from '../../cluster/saved-plan.ts';
-import { presentVersions, previousVersions } from '../../lab/versions.ts';
+import { currentVersions, previousVersions } from '../../lab/versions.ts';
 import type { ImagesProgress } from '../../workflows/contracts.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { cke, lab, planOf, status, until } from '../e2e/story.ts';
+import { cke, lab, planOf, status, until } from '../e2e/harness.ts';
 import {
   buildClusterWithWorkload,
   controlPlanes,
@@ -12,10 +12,10 @@ import {
   expectEtcdVersion,
   expectNoDrift,
   expectUpgradeOrder,
-  expectVersion,
-  podsOf,
-  upgradeTo,
-  withClients,
+  expectKubeletVersion,
+  podSummaries,
+  applyUpgrade,
+  withRiversClients,
 } from './upgrading.ts';
 
 /** Writes the declaration of the shared test cluster with these versions. */
@@ -50,7 +50,7 @@ describe('a cluster is upgraded while clients use it', () => {
   );
 
   test('images can be pulled to the nodes in advance', async () => {
-    const file = declarationWith({ ...previousVersions, kubernetes: presentVersions.kubernetes });
+    const file = declarationWith({ ...previousVersions, kubernetes: currentVersions.kubernetes });
     const result = await cke('images', 'pull', file, '--output', 'json');
     expect(result.code, result.stderr).toBe(0);
     expect(fromJson<ImagesProgress>(result.stdout)).toMatchObject({ of: 5, done: 5, failed: [] });
@@ -71,7 +71,7 @@ describe('a cluster is upgraded while clients use it', () => {
   });
 
   test('plan shows the rounds of the upgrade and the disruption that each step causes', async () => {
-    const plan = await planOf(declarationWith({ ...previousVersions, kubernetes: presentVersions.kubernetes }));
+    const plan = await planOf(declarationWith({ ...previousVersions, kubernetes: currentVersions.kubernetes }));
     const { forecast } = plan as PlanPreview;
     const steps = forecast.rounds.flatMap((round) => round.steps);
     for (const name of controlPlanes)
@@ -84,32 +84,32 @@ describe('a cluster is upgraded while clients use it', () => {
   });
 
   test('a minor Kubernetes upgrade replaces the API servers one by one, then the other components, and no request fails', async () => {
-    const pods = await podsOf('app=echo');
-    const file = declarationWith({ ...previousVersions, kubernetes: presentVersions.kubernetes });
-    await withClients('upgrade of Kubernetes', () => upgradeTo(presentVersions.kubernetes, file));
+    const pods = await podSummaries('app=echo');
+    const file = declarationWith({ ...previousVersions, kubernetes: currentVersions.kubernetes });
+    await withRiversClients('upgrade of Kubernetes', () => applyUpgrade(currentVersions.kubernetes, file));
     await expectUpgradeOrder();
-    await expectVersion(presentVersions.kubernetes);
-    expect(await podsOf('app=echo'), 'pods that were there before').toEqual(pods);
+    await expectKubeletVersion(currentVersions.kubernetes);
+    expect(await podSummaries('app=echo'), 'pods that were there before').toEqual(pods);
     await expectNoDrift();
   });
 
   test('a minor etcd upgrade restarts one member at a time, and no request fails', async () => {
-    const report = await withClients('upgrade of etcd', () =>
-      upgradeTo(`etcd ${presentVersions.etcd}`, declarationWith(presentVersions)),
+    const report = await withRiversClients('upgrade of etcd', () =>
+      applyUpgrade(`etcd ${currentVersions.etcd}`, declarationWith(currentVersions)),
     );
     const restarts = report.done.filter((step) => step.startsWith('restart the etcd member'));
     expect(restarts.map((step) => /cp-\d/.exec(step)?.[0] ?? step).sort()).toEqual(controlPlanes);
-    await expectEtcdVersion(presentVersions.etcd);
+    await expectEtcdVersion(currentVersions.etcd);
     await expectNoDrift();
   });
 
   test('a minor etcd downgrade is accepted only after etcdctl downgrade enable, and no request fails', async () => {
-    const file = declarationWith({ ...presentVersions, etcd: previousVersions.etcd });
+    const file = declarationWith({ ...currentVersions, etcd: previousVersions.etcd });
     const refused = await cke('apply', file, '--yes');
     expect(refused.stderr).toContain('etcdctl downgrade enable 3.6');
     await etcdctl('downgrade', 'enable', '3.6');
     await until('all members have converted their data for etcd 3.6', hasDataVersion36, { seconds: 60 });
-    await withClients('minor downgrade of etcd', () => upgradeTo(`etcd ${previousVersions.etcd}`, file));
+    await withRiversClients('minor downgrade of etcd', () => applyUpgrade(`etcd ${previousVersions.etcd}`, file));
     await expectEtcdVersion(previousVersions.etcd);
     await expectNoDrift();
   });

@@ -9,7 +9,17 @@ import { fromJson } from '../e2e/json.ts';
 import { sampleRunning } from '../e2e/sample-running.ts';
 import { freshLab, prepareKubectl } from '../e2e/cluster-setup.ts';
 import { clientCredentials } from '../e2e/servers.ts';
-import { apply, cluster, printMeasurement, kubectl, lab, reconcile, run, seconds, status } from '../e2e/story.ts';
+import {
+  apply,
+  cluster,
+  printMeasurement,
+  kubectl,
+  lab,
+  reconcile,
+  run,
+  formatSeconds,
+  status,
+} from '../e2e/harness.ts';
 import { underLoad } from '../e2e/under-load.ts';
 import { startRiversClients } from '../workload/rivers-clients.ts';
 
@@ -19,7 +29,7 @@ export const controlPlanes = declaredNames.filter((name) => !workerNames.include
  * Runs `change` under load, while an extra client on every node sends requests through rivers and retries failed attempts.
  * Checks that none of these requests fails, and that neither etcd nor kube-apiserver is ever down on several nodes at once.
  */
-export async function withClients<T>(what: string, change: () => Promise<T>): Promise<T> {
+export async function withRiversClients<T>(what: string, change: () => Promise<T>): Promise<T> {
   const { kubernetes } = await clientCredentials();
   const nodes = declaredNames.map((name) => lab.node(name));
   return underLoad(what, async () => {
@@ -42,10 +52,10 @@ export async function withClients<T>(what: string, change: () => Promise<T>): Pr
 }
 
 /** Applies a declaration, checks that the cluster converges, and prints how long the apply took. */
-export async function upgradeTo(what: string, file: string): Promise<OperationReport> {
+export async function applyUpgrade(what: string, file: string): Promise<OperationReport> {
   const begun = performance.now();
   const report = await apply(file);
-  printMeasurement(`${what}: apply`, `${seconds(performance.now() - begun)}, ${report.done.length} steps`);
+  printMeasurement(`${what}: apply`, `${formatSeconds(performance.now() - begun)}, ${report.done.length} steps`);
   expect(report).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
   return report;
 }
@@ -82,7 +92,7 @@ interface NodeList {
   }[];
 }
 
-export async function expectVersion(kubernetes: string): Promise<void> {
+export async function expectKubeletVersion(kubernetes: string): Promise<void> {
   const { items } = fromJson<NodeList>(await kubectl('get', 'nodes', '--output', 'json'));
   const nodeSummaries = items.map(({ metadata, status: { nodeInfo, conditions } }) => {
     const ready = conditions.find(({ type }) => type === 'Ready')?.status;
@@ -128,7 +138,7 @@ interface PodList {
 }
 
 /** Returns the name, UID and restart count of each pod. */
-export async function podsOf(selector: string): Promise<string[]> {
+export async function podSummaries(selector: string): Promise<string[]> {
   const { items } = fromJson<PodList>(await kubectl('get', 'pods', '--selector', selector, '--output', 'json'));
   return items
     .map(({ metadata, status: { containerStatuses = [] } }) => {

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { retryingApiClient } from '../e2e/api-client.ts';
-import { pairsOn, type Pair } from '../e2e/certificates.ts';
+import { certificateKeyPairsOn, type CertificateKeyPair } from '../e2e/certificates.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { issuersOf, rotate } from '../e2e/rotations.ts';
 import { whileSealed } from '../e2e/sealed.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, cke, cluster, printMeasurement, lab, reconcile, seconds, status } from '../e2e/story.ts';
+import { apply, cke, cluster, printMeasurement, lab, reconcile, formatSeconds, status } from '../e2e/harness.ts';
 import { untilActivityRuns } from '../e2e/temporal-server.ts';
 
 const sealedSeconds = 30;
@@ -34,7 +34,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     expect(code, stderr).toBe(0);
     printMeasurement(
       'rotation of all leaf certificates, Vault sealed in the middle',
-      seconds(performance.now() - begun),
+      formatSeconds(performance.now() - begun),
     );
     await client.stop();
     expect(client.failed, 'requests that failed despite retries').toEqual([]);
@@ -52,7 +52,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
     await untilActivityRuns('installFiles');
     await whileSealed(sealedSeconds, async () => expect(await stageNow()).toBe('reissue'));
     const { from, to } = await rotating;
-    printMeasurement('rotation of the server CA, Vault sealed in the middle', seconds(performance.now() - begun));
+    printMeasurement('rotation of the server CA, Vault sealed in the middle', formatSeconds(performance.now() - begun));
     await client.stop();
     expect(client.failed, 'requests that failed despite retries').toEqual([]);
     expect(await issuersOf('server')).toEqual([to]);
@@ -61,7 +61,7 @@ describe('Vault is sealed while certificates are rotated', { timeout: 900_000 },
   });
 });
 
-const allPairs = async (): Promise<Pair[]> =>
-  (await Promise.all(declaredNames.map((name) => pairsOn(lab.node(name))))).flat();
+const allPairs = async (): Promise<CertificateKeyPair[]> =>
+  (await Promise.all(declaredNames.map((name) => certificateKeyPairsOn(lab.node(name))))).flat();
 
 const stageNow = async (): Promise<string | undefined> => (await status()).rotations[0]?.rotation.stage;

@@ -1,20 +1,20 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { olderKubernetes, presentVersions, previousVersions } from '../../lab/versions.ts';
+import { olderKubernetes, currentVersions, previousVersions } from '../../lab/versions.ts';
 import { writeDeclaration } from '../e2e/declaration.ts';
-import { cke, lab, planOf } from '../e2e/story.ts';
+import { cke, lab, planOf } from '../e2e/harness.ts';
 import {
   buildClusterWithWorkload,
   expectEtcdVersion,
   expectNoDrift,
   expectUpgradeOrder,
-  expectVersion,
-  podsOf,
-  upgradeTo,
-  withClients,
+  expectKubeletVersion,
+  podSummaries,
+  applyUpgrade,
+  withRiversClients,
 } from './upgrading.ts';
 
 const [oldest, next] = olderKubernetes;
-const upgrades = [...olderKubernetes.slice(1), presentVersions.kubernetes];
+const upgrades = [...olderKubernetes.slice(1), currentVersions.kubernetes];
 
 /** Sets only kubernetes_version, as a user would. All images, including etcd's, follow from that version. */
 const declarationAt = (version: string) => writeDeclaration((document) => document.set('kubernetes_version', version));
@@ -32,17 +32,17 @@ describe('a cluster is upgraded from the oldest minor version to the newest whil
 
   // The test is not retried: a retry would have to downgrade the cluster first, and downgrades are refused.
   test('the minor versions are applied in order, and no request fails', { timeout: 7_200_000, retry: 0 }, async () => {
-    const pods = await podsOf('app=echo');
+    const pods = await podSummaries('app=echo');
     await expectEtcdVersion(previousVersions.etcd);
-    await withClients(`${oldest} → ${presentVersions.kubernetes}`, async () => {
+    await withRiversClients(`${oldest} → ${currentVersions.kubernetes}`, async () => {
       for (const version of upgrades) {
-        await upgradeTo(version, declarationAt(version));
+        await applyUpgrade(version, declarationAt(version));
         await expectUpgradeOrder();
-        await expectVersion(version);
+        await expectKubeletVersion(version);
         await expectNoDrift();
       }
     });
-    await expectEtcdVersion(presentVersions.etcd);
-    expect(await podsOf('app=echo'), 'the upgrades replaced no pod').toEqual(pods);
+    await expectEtcdVersion(currentVersions.etcd);
+    expect(await podSummaries('app=echo'), 'the upgrades replaced no pod').toEqual(pods);
   });
 });

@@ -5,7 +5,7 @@ const filesToRunFirst = [
   // The slowest files start first, so that none of them is still running alone at the end.
   'integration/kms-rotation',
   'integration/vault-people',
-  'integration/mute-servers',
+  'integration/unresponsive-servers',
   'integration/vault-revoke-access',
   'workflow/packages',
   'workflow/operation',

@@ -28,17 +28,17 @@ export const keepsVoterQuorum: Acceptance = (world, after) => {
  * Runs the checks of `apply` (client/change-rules.ts). Compares the new declaration with the accepted one. If the change removes a control
  * plane or upgrades to another minor version, also checks a fresh observation.
  */
-export const passesApplyChecks: Acceptance = (world, wished) => {
+export const passesApplyChecks: Acceptance = (world, proposed) => {
   const accepted = newestDeclaration(world);
-  if (controlPlanes(wished).length % 2 === 0 || !keepsControlPlanesDuringBootstrap(world, wished)) return false;
-  if (validateChange(accepted, wished).length > 0) return false;
-  const newControlPlanes = controlPlaneNames(wished);
+  if (controlPlanes(proposed).length % 2 === 0 || !keepsControlPlanesDuringBootstrap(world, proposed)) return false;
+  if (validateChange(accepted, proposed).length > 0) return false;
+  const newControlPlanes = controlPlaneNames(proposed);
   const removesControlPlane = controlPlaneNames(accepted).some((name) => !newControlPlanes.includes(name));
-  if (!removesControlPlane && !isMinorUpgrade(accepted, wished)) return true;
+  if (!removesControlPlane && !isMinorUpgrade(accepted, proposed)) return true;
   const view = viewCluster({ declaration: accepted, revision: world.declarations.length, observation: observe(world) });
   const problems = [
-    ...controlPlaneRemovalProblems({ accepted, wished, etcd: view.etcd }),
-    ...judgeObservedUpgrade({ accepted, wished, view }),
+    ...controlPlaneRemovalProblems({ accepted, proposed, etcd: view.etcd }),
+    ...judgeObservedUpgrade({ accepted, proposed, view }),
   ];
   return problems.length === 0;
 };

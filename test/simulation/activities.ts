@@ -19,10 +19,10 @@ import { hostOf } from './model/world.ts';
  */
 export function modelActivities(simulation: Simulation, run: Run): StepActivities {
   const { world, calls } = simulation;
-  const places = modelPlaces(simulation, run);
+  const nodeLookup = modelPlaces(simulation, run);
   const fence = modelFence(simulation);
   const pause = (seconds: number) => calls.sleep(seconds);
-  const ports = { ...modelEtcdPorts(simulation, run), places, fence, pause };
+  const ports = { ...modelEtcdPorts(simulation, run), nodeLookup, fence, pause };
   const kubernetes = modelKubernetes(simulation, run);
   const requireNodeReachable = ({ node }: { node: string }) => calls.read(hostOf(world, node), () => undefined);
   const activities: Partial<StepActivities> = {
@@ -40,16 +40,16 @@ export function modelActivities(simulation: Simulation, run: Run): StepActivitie
         run,
         host,
         act: () => {
-          host.prepared = 'yes';
+          host.hasFileContainer = 'yes';
         },
       });
     },
-    ...containerActivities({ places, fence }),
+    ...containerActivities({ nodeLookup, fence }),
     ...etcdActivities({ ...ports, recordEncryption: () => Promise.resolve() }),
     ...membershipActivities({ ...ports, snapshotBeforeChange: () => takeModelSnapshot(simulation) }),
     // Only the activities in `simulation.hooks` drain nodes for reboots, so the reboot store can be empty here.
     ...departureActivities({ ...ports, kubernetes, store: { ...ports.store, reboots: {} as Store['reboots'] } }),
-    ...waitingActivities(simulation, { fence, places }),
+    ...waitingActivities(simulation, { fence, nodeLookup }),
     ...kubernetesActivities(simulation, { fence, run }),
     ...simulation.hooks.activities?.(run),
   };

@@ -1,7 +1,7 @@
 import { mayRemoveFailedVoter } from '../../cluster/etcd/removal.ts';
-import { approveAll, addIdenticalRevision, rejections } from './answers.ts';
+import { approveAll, addIdenticalRevision, rejections } from './approval-events.ts';
 import { endFaults } from './events.ts';
-import { lacksLeavingVoter, lostMembers } from './faults.ts';
+import { lostQuorumWithLeavingVoter, lostMembers } from './faults.ts';
 import { isMemberUp, memberOn } from './model/etcd.ts';
 import { observe } from './model/observe.ts';
 import { logTrace, recordViolation } from './model/world.ts';
@@ -22,7 +22,7 @@ export async function converge(simulation: Simulation, operatorBehaviour: Operat
   endFaults(simulation);
   await runUntilAtRest(simulation, operatorBehaviour);
   if (world.violations.length > 0) return;
-  if (lacksLeavingVoter(world) && simulation.lastReport?.outcome === 'blocked') return;
+  if (lostQuorumWithLeavingVoter(world) && simulation.lastReport?.outcome === 'blocked') return;
   if (applyUpgradeAdvice(simulation)) await runUntilAtRest(simulation, operatorBehaviour);
   if (rejections(world).length > 0) {
     checkRejectionHandled(simulation);

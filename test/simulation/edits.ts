@@ -10,7 +10,7 @@ import {
   type FleetShape,
 } from './model/fleet.ts';
 import { newestDeclaration, logTrace } from './model/world.ts';
-import { addOrRemoveNodesEdit, roleChange } from './node-edits.ts';
+import { addOrRemoveNodesEdit, roleChangeEdit } from './node-edits.ts';
 import { pick } from './schedules.ts';
 import type { Simulation } from './simulation.ts';
 import { pickEtcdUpgrade, pickKubernetesUpgrade } from './upgrade-edits.ts';
@@ -38,7 +38,7 @@ export interface EditContext {
   simulation: Simulation;
   shape: FleetShape;
   /** The components whose options may be edited. */
-  edited: readonly EditableComponent[];
+  editedComponents: readonly EditableComponent[];
   /** The kinds of edit to choose from. A kind that is listed more often is chosen more often. */
   edits: readonly EditKind[];
   isAccepted: Acceptance;
@@ -57,13 +57,13 @@ export function edit(context: EditContext, choice: number): void {
 }
 
 function changeOf(
-  { shape, edited, edits }: EditContext,
+  { shape, editedComponents, edits }: EditContext,
   declaration: Declaration,
   choice: number,
 ): DeclarationEdit | undefined {
   const kind = pick(edits, choice);
   const remainingChoice = Math.floor(choice / edits.length);
-  const editedComponent = pick(edited, remainingChoice);
+  const editedComponent = pick(editedComponents, remainingChoice);
   switch (kind) {
     case 'args': {
       const argument = `--v=${(remainingChoice >> 3) % 3}`;
@@ -84,13 +84,13 @@ function changeOf(
       return { name: `label ${value} on ${name}`, apply: (before) => withTierLabel(before, name, value) };
     }
     case 'role':
-      return roleChange(declaration, remainingChoice);
+      return roleChangeEdit(declaration, remainingChoice);
     case 'kubernetes version':
       return pickKubernetesUpgrade(declaration, remainingChoice);
     case 'etcd version':
       return pickEtcdUpgrade(declaration, remainingChoice);
     default:
-      return addOrRemoveNodesEdit({ kind, shape, declaration, rest: remainingChoice });
+      return addOrRemoveNodesEdit({ kind, shape, declaration, choice: remainingChoice });
   }
 }
 

@@ -4,7 +4,7 @@ import { putEtcdRecord, recordViolation, type World } from './model/world.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Run } from './calls.ts';
 import { memberOn, transferLeadership } from './model/etcd.ts';
-import { lookAtEtcd, createModelMembershipClient } from './membership-ports.ts';
+import { observeEtcdWithSyncTimes, createModelMembershipClient } from './membership-ports.ts';
 import type { Simulation } from './simulation.ts';
 
 type EtcdPorts = Parameters<typeof etcdActivities>[0];
@@ -58,10 +58,10 @@ const without = <T>(entries: Record<string, T> = {}, name: string): Record<strin
   Object.fromEntries(Object.entries(entries).filter(([key]) => key !== name));
 
 /**
- * Simulated dependencies ("ports") of the real etcd activities, except `places` (node access) and `fence`. Only the methods that the
+ * Simulated dependencies ("ports") of the real etcd activities, except `nodeLookup` and `fence`. Only the methods that the
  * activities call are implemented.
  */
-export function modelEtcdPorts(simulation: Simulation, run: Run): Omit<EtcdPorts, 'places' | 'fence'> {
+export function modelEtcdPorts(simulation: Simulation, run: Run): Omit<EtcdPorts, 'nodeLookup' | 'fence'> {
   const { world, calls } = simulation;
   const ports = {
     declarations: {
@@ -90,7 +90,7 @@ export function modelEtcdPorts(simulation: Simulation, run: Run): Omit<EtcdPorts
       },
     },
     etcd: {
-      observe: async () => lookAtEtcd(simulation),
+      observe: async () => observeEtcdWithSyncTimes(simulation),
       ...createModelMembershipClient(simulation, run),
       moveLeader: ({ to }: { to: string }) =>
         calls.effect({
@@ -108,5 +108,5 @@ export function modelEtcdPorts(simulation: Simulation, run: Run): Omit<EtcdPorts
         }),
     },
   };
-  return ports as unknown as Omit<EtcdPorts, 'places' | 'fence'>;
+  return ports as unknown as Omit<EtcdPorts, 'nodeLookup' | 'fence'>;
 }

@@ -1,6 +1,6 @@
 import { passesApplyChecks, keepsVoterQuorum, type Acceptance } from './acceptance.ts';
 import type { EditKind } from './edits.ts';
-import { isUpkeepSeed } from './fleets.ts';
+import { isUpgradeSeed } from './fleets.ts';
 import { editableComponents, type EditableComponent } from './model/fleet.ts';
 import { pick } from './schedules.ts';
 
@@ -18,7 +18,7 @@ export interface EventProfile {
   /** The event kinds to pick from. A kind is repeated to make it more likely. */
   kinds: EventKind[];
   /** The components whose options may be edited. */
-  edited: readonly EditableComponent[];
+  editedComponents: readonly EditableComponent[];
   /** The declaration edits to pick from. An edit is repeated to make it more likely. */
   edits: readonly EditKind[];
   /** Decides whether an edited declaration is accepted. */
@@ -56,32 +56,32 @@ const versionEdits: EditKind[] = ['kubernetes version', 'kubernetes version', 'k
 const eventProfiles = withOperatorBehaviour({ isAccepted: keepsVoterQuorum, people: 'are silent' }, [
   {
     kinds: weightedKinds({ 'go on': 13, time: 2, 'break call': 1, crash: 1, edit: 1, blur: 1, heal: 1, harm: 4 }),
-    edited: editableComponents,
+    editedComponents: editableComponents,
     edits: usualEdits,
   },
   {
     kinds: weightedKinds({ 'go on': 12, time: 1, 'break call': 3, crash: 4, edit: 2, blur: 0, heal: 1, harm: 1 }),
-    edited: ['kube-api', 'etcd'],
+    editedComponents: ['kube-api', 'etcd'],
     edits: usualEdits,
   },
   {
     kinds: weightedKinds({ 'go on': 14, time: 3, 'break call': 1, crash: 1, edit: 4, blur: 1, heal: 0, harm: 0 }),
-    edited: editableComponents,
+    editedComponents: editableComponents,
     edits: usualEdits,
   },
   {
     kinds: weightedKinds({ 'go on': 11, time: 3, 'break call': 1, crash: 0, edit: 2, blur: 4, heal: 2, harm: 1 }),
-    edited: ['kube-api', 'etcd', 'etcd-rivers', 'kubelet'],
+    editedComponents: ['kube-api', 'etcd', 'etcd-rivers', 'kubelet'],
     edits: usualEdits,
   },
   {
     kinds: weightedKinds({ 'go on': 13, time: 3, 'break call': 1, crash: 1, edit: 2, blur: 1, heal: 1, harm: 2 }),
-    edited: ['etcd'],
+    editedComponents: ['etcd'],
     edits: membershipEdits,
   },
   {
     kinds: weightedKinds({ 'go on': 14, time: 4, 'break call': 2, crash: 2, edit: 1, blur: 0, heal: 1, harm: 0 }),
-    edited: ['etcd'],
+    editedComponents: ['etcd'],
     edits: membershipEdits,
   },
 ]);
@@ -90,7 +90,7 @@ const eventProfiles = withOperatorBehaviour({ isAccepted: keepsVoterQuorum, peop
 const upgradeEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyChecks, people: 'say yes in the end' }, [
   {
     kinds: weightedKinds({ 'go on': 16, time: 2, 'break call': 1, crash: 1, edit: 2, answer: 1, harm: 1 }),
-    edited: editableComponents,
+    editedComponents: editableComponents,
     edits: versionEdits,
   },
   {
@@ -105,12 +105,12 @@ const upgradeEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyChec
       harm: 2,
       answer: 2,
     }),
-    edited: ['kube-api', 'kube-scheduler', 'kubelet'],
+    editedComponents: ['kube-api', 'kube-scheduler', 'kubelet'],
     edits: [...versionEdits, 'args', 'bad flag', 'good again', 'label'],
   },
   {
     kinds: weightedKinds({ 'go on': 12, time: 2, 'break call': 2, crash: 2, edit: 2, blur: 1, heal: 1, answer: 2 }),
-    edited: ['etcd'],
+    editedComponents: ['etcd'],
     edits: [...versionEdits, 'swap', 'role', 'another worker', 'no worker'],
   },
   {
@@ -125,12 +125,12 @@ const upgradeEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyChec
       harm: 1,
       answer: 2,
     }),
-    edited: ['etcd'],
+    editedComponents: ['etcd'],
     edits: ['role', 'role', 'swap all', 'swap all', 'swap', 'shrink', 'grow', 'kubernetes version'],
   },
   {
     kinds: weightedKinds({ 'go on': 15, time: 2, edit: 2, answer: 5 }),
-    edited: ['kube-api', 'etcd'],
+    editedComponents: ['kube-api', 'etcd'],
     edits: [...versionEdits, 'no worker', 'another worker', 'swap', 'args'],
   },
 ]);
@@ -151,4 +151,4 @@ function weightedKinds(weights: Partial<Record<EventKind, number>>): EventKind[]
 }
 
 export const eventProfileOf = (seed: number): EventProfile =>
-  pick(isUpkeepSeed(seed) ? upgradeEventProfiles : eventProfiles, Math.floor(seed / 7));
+  pick(isUpgradeSeed(seed) ? upgradeEventProfiles : eventProfiles, Math.floor(seed / 7));

@@ -1,5 +1,5 @@
 import { components } from '../../cluster/components/component.ts';
-import { playApprovalEvent } from './answers.ts';
+import { playApprovalEvent } from './approval-events.ts';
 import { edit, removeBadFlagsEdit } from './edits.ts';
 import { injectFault, restoreHost } from './faults.ts';
 import { powerOn } from './model/engine.ts';

@@ -1,6 +1,6 @@
 import { controlPlanes, isControlPlane } from '../../cluster/declaration/nodes.ts';
 import { crashContainer, powerOff, powerOn, stop } from './model/engine.ts';
-import { diskOf, endMember, hasQuorum, voters } from './model/etcd.ts';
+import { recordedDisk, handleEtcdExit, hasQuorum, voters } from './model/etcd.ts';
 import { directoryState } from './model/observe.ts';
 import { hostOf, newestDeclaration, logTrace, type Host, type World } from './model/world.ts';
 import { pick } from './schedules.ts';
@@ -45,17 +45,17 @@ export function injectFault(world: World, choice: number): void {
  * cluster that has lost a majority of its disks.
  */
 function emptyEtcdDirectory(world: World, host: Host): void {
-  const disk = diskOf(world, host);
+  const disk = recordedDisk(world, host);
   if (disk === undefined || disk.content === 'empty' || world.records.etcd.state !== 'done') return;
   const alreadyLost = [...world.hosts.values()].filter(
-    (other) => other !== host && directoryState(world, other) !== 'intact' && diskOf(world, other),
+    (other) => other !== host && directoryState(world, other) !== 'intact' && recordedDisk(world, other),
   );
   const tolerableLosses = Math.floor((voters(world).length - 1) / 2);
   if (alreadyLost.length >= tolerableLosses) return;
   logTrace(world, `the etcd directory of ${host.name} is emptied`);
   disk.emptied = 'while running';
   const container = host.containers.get('etcd');
-  if (container?.state !== 'running' || host.power === 'off') endMember(world, host);
+  if (container?.state !== 'running' || host.power === 'off') handleEtcdExit(world, host);
 }
 
 export function restoreHost(world: World, choice: number): void {
@@ -76,7 +76,7 @@ export function lostMembers(world: World): string[] {
 }
 
 /** Whether etcd has no quorum, and a voter that is no longer declared as a control plane has lost its data. */
-export function lacksLeavingVoter(world: World): boolean {
+export function lostQuorumWithLeavingVoter(world: World): boolean {
   const leavingWithoutData = voters(world).filter(
     ({ node }) =>
       !isControlPlane(newestDeclaration(world), node) && directoryState(world, hostOf(world, node)) !== 'intact',

@@ -9,22 +9,22 @@ export interface Fleet {
 }
 
 const fleets: Fleet[] = [
-  { shape: { controlPlanes: 3, workers: 1, spares: 1, spareMasters: 2 }, from: 'converged' },
-  { shape: { controlPlanes: 3, workers: 1, spares: 1, spareMasters: 3 }, from: 'converged' },
-  { shape: { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 1 }, from: 'fresh' },
-  { shape: { controlPlanes: 3, workers: 2, spares: 1, spareMasters: 2 }, from: 'converged' },
-  { shape: { controlPlanes: 1, workers: 1, spares: 1, spareMasters: 2 }, from: 'converged' },
-  { shape: { controlPlanes: 1, workers: 1, spares: 0, spareMasters: 0 }, from: 'fresh' },
-  { shape: { controlPlanes: 5, workers: 1, spares: 0, spareMasters: 1 }, from: 'converged' },
+  { shape: { controlPlanes: 3, workers: 1, spares: 1, spareControlPlanes: 2 }, from: 'converged' },
+  { shape: { controlPlanes: 3, workers: 1, spares: 1, spareControlPlanes: 3 }, from: 'converged' },
+  { shape: { controlPlanes: 3, workers: 1, spares: 0, spareControlPlanes: 1 }, from: 'fresh' },
+  { shape: { controlPlanes: 3, workers: 2, spares: 1, spareControlPlanes: 2 }, from: 'converged' },
+  { shape: { controlPlanes: 1, workers: 1, spares: 1, spareControlPlanes: 2 }, from: 'converged' },
+  { shape: { controlPlanes: 1, workers: 1, spares: 0, spareControlPlanes: 0 }, from: 'fresh' },
+  { shape: { controlPlanes: 5, workers: 1, spares: 0, spareControlPlanes: 1 }, from: 'converged' },
 ];
 
 /**
  * Seeds from this number up simulate version upgrades and changes of node roles. Smaller seeds don't, so that the regression seeds still
  * reproduce their bugs.
  */
-export const firstUpkeepSeed = 1_000_000_000;
+export const firstUpgradeSeed = 1_000_000_000;
 
-export const isUpkeepSeed = (seed: number): boolean => seed >= firstUpkeepSeed;
+export const isUpgradeSeed = (seed: number): boolean => seed >= firstUpgradeSeed;
 
 const olderVersions = { kubernetes: '1.33.13', etcd: '3.6.14' };
 const allApprovalReasons: ApprovalReason[] = [
@@ -36,37 +36,37 @@ const allApprovalReasons: ApprovalReason[] = [
 ];
 
 const upgradeFleets: Fleet[] = [
-  { shape: { controlPlanes: 3, workers: 2, spares: 1, spareMasters: 1, ...olderVersions }, from: 'converged' },
-  { shape: { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 3, ...olderVersions }, from: 'converged' },
+  { shape: { controlPlanes: 3, workers: 2, spares: 1, spareControlPlanes: 1, ...olderVersions }, from: 'converged' },
+  { shape: { controlPlanes: 3, workers: 1, spares: 0, spareControlPlanes: 3, ...olderVersions }, from: 'converged' },
   {
     shape: {
       controlPlanes: 3,
       workers: 2,
       spares: 0,
-      spareMasters: 1,
+      spareControlPlanes: 1,
       ...olderVersions,
       approvals: allApprovalReasons,
     },
     from: 'converged',
   },
   {
-    shape: { controlPlanes: 3, workers: 3, spares: 0, spareMasters: 1, ...olderVersions, drains: 2 },
+    shape: { controlPlanes: 3, workers: 3, spares: 0, spareControlPlanes: 1, ...olderVersions, maxConcurrentDrains: 2 },
     from: 'converged',
   },
-  { shape: { controlPlanes: 5, workers: 2, spares: 0, spareMasters: 1, ...olderVersions }, from: 'converged' },
-  { shape: { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 1, ...olderVersions }, from: 'fresh' },
+  { shape: { controlPlanes: 5, workers: 2, spares: 0, spareControlPlanes: 1, ...olderVersions }, from: 'converged' },
+  { shape: { controlPlanes: 3, workers: 1, spares: 0, spareControlPlanes: 1, ...olderVersions }, from: 'fresh' },
   {
     shape: {
       controlPlanes: 1,
       workers: 2,
       spares: 1,
-      spareMasters: 2,
+      spareControlPlanes: 2,
       ...olderVersions,
-      drains: 1,
+      maxConcurrentDrains: 1,
       approvals: allApprovalReasons,
     },
     from: 'converged',
   },
 ];
 
-export const fleetOf = (seed: number): Fleet => pick(isUpkeepSeed(seed) ? upgradeFleets : fleets, seed);
+export const fleetOf = (seed: number): Fleet => pick(isUpgradeSeed(seed) ? upgradeFleets : fleets, seed);

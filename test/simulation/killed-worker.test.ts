@@ -48,7 +48,7 @@ const repair: Repair = {
 };
 
 const requestedAt = new Date(0).toISOString();
-const shape = { controlPlanes: 3, workers: 2, spares: 0, spareMasters: 0 };
+const shape = { controlPlanes: 3, workers: 2, spares: 0, spareControlPlanes: 0 };
 const specCache = createSpecCache();
 
 interface Scenario {

@@ -72,7 +72,7 @@ export function machineActivities({
 }: MachineActivityContext): Partial<StepActivities> {
   const { world, calls } = simulation;
   const { store, declarations, credentials } = modelEtcdPorts(simulation, run);
-  const places = modelPlaces(simulation, run);
+  const nodeLookup = modelPlaces(simulation, run);
   const machineOf = (name: string) =>
     worker.killable({ bootId: () => machines.bootId(name), reboot: async () => machines.requestReboot(name) });
   const uncordon = ({ node }: { node: string }) =>
@@ -85,10 +85,10 @@ export function machineActivities({
     declarations,
     credentials,
     fence: worker.killable(modelFence(simulation)),
-    places: {
-      ...places,
-      at: async (mandate: Parameters<typeof places.at>[0]) => ({
-        ...(await places.at(mandate)),
+    nodeLookup: {
+      ...nodeLookup,
+      declared: async (mandate: Parameters<typeof nodeLookup.declared>[0]) => ({
+        ...(await nodeLookup.declared(mandate)),
         machine: machineOf(mandate.node),
       }),
     },

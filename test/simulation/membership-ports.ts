@@ -37,7 +37,7 @@ export function createModelMembershipClient(simulation: Simulation, run: Run): M
   };
   type Ports = Parameters<typeof createMembershipClient>[0];
   const ports = {
-    facts: async () => requireObservedEtcd(lookAtEtcd(simulation)),
+    observe: async () => requireObservedEtcd(observeEtcdWithSyncTimes(simulation)),
     gatewayOf: (_reach: unknown, _member: EtcdMember) => gateway,
     syncedGateway: () => gateway,
   } as unknown as Ports;
@@ -51,7 +51,7 @@ export async function takeModelSnapshot({ world, safety }: Simulation): Promise<
 }
 
 /** Observes etcd and adds how long each member has been in sync or out of sync. Those durations reset when the manager crashes. */
-export function lookAtEtcd({ world, syncTracker }: Simulation): EtcdObservation {
+export function observeEtcdWithSyncTimes({ world, syncTracker }: Simulation): EtcdObservation {
   return syncTracker.note('model', observeEtcd(world));
 }
 

@@ -1,5 +1,5 @@
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
-import { controlPlanes, nodeNamed, workers } from '../../cluster/declaration/nodes.ts';
+import { controlPlanes, nodeNamed, workerNodesOf } from '../../cluster/declaration/nodes.ts';
 import type { DeclarationEdit } from './change.ts';
 import { spareControlPlane, spareWorker, type FleetShape } from './model/fleet.ts';
 import { pick } from './schedules.ts';
@@ -13,17 +13,17 @@ interface NodesChange {
   shape: FleetShape;
   declaration: Declaration;
   /** A number from the schedule that selects the control plane to remove. */
-  rest: number;
+  choice: number;
 }
 
 /** An edit that adds free machines to the declaration, removes declared nodes, or does both. */
-export function addOrRemoveNodesEdit({ kind, shape, declaration, rest }: NodesChange): DeclarationEdit | undefined {
+export function addOrRemoveNodesEdit({ kind, shape, declaration, choice }: NodesChange): DeclarationEdit | undefined {
   const masters = controlPlanes(declaration);
-  const workerNodes = workers(declaration);
+  const workerNodes = workerNodesOf(declaration);
   const free = freeMachines(shape, declaration);
   const freeMasters = free.filter(({ control_plane }) => control_plane);
   const freeWorkers = free.filter(({ control_plane }) => !control_plane);
-  const departing = pick(masters, rest);
+  const departing = pick(masters, choice);
   switch (kind) {
     case 'another worker':
       return replaceNodesEdit([], freeWorkers.slice(0, 1));
@@ -38,13 +38,13 @@ export function addOrRemoveNodesEdit({ kind, shape, declaration, rest }: NodesCh
     case 'grow':
       return freeMasters.length < 2 ? undefined : replaceNodesEdit([], freeMasters.slice(0, 2));
     case 'shrink':
-      return masters.length < 5 ? undefined : replaceNodesEdit([departing, pick(masters, rest + 1)], []);
+      return masters.length < 5 ? undefined : replaceNodesEdit([departing, pick(masters, choice + 1)], []);
   }
 }
 
 function freeMachines(shape: FleetShape, declaration: Declaration): NodeDeclaration[] {
   return [
-    ...Array.from({ length: shape.spareMasters }, (_, index) => spareControlPlane(declaration, shape, index)),
+    ...Array.from({ length: shape.spareControlPlanes }, (_, index) => spareControlPlane(declaration, shape, index)),
     ...Array.from({ length: shape.spares }, (_, index) => spareWorker(declaration, shape, index)),
     ...initialNodes(shape, declaration),
   ].filter(
@@ -77,8 +77,8 @@ function replaceNodesEdit(removed: NodeDeclaration[], added: NodeDeclaration[]):
 }
 
 /** A role change: a worker node and a control plane swap roles, or two nodes with the same role both take the other role. */
-export function roleChange(declaration: Declaration, choice: number): DeclarationEdit | undefined {
-  const [masters, workerNodes] = [controlPlanes(declaration), workers(declaration)];
+export function roleChangeEdit(declaration: Declaration, choice: number): DeclarationEdit | undefined {
+  const [masters, workerNodes] = [controlPlanes(declaration), workerNodesOf(declaration)];
   const [master, worker] = [masters[choice % masters.length], workerNodes[choice % Math.max(1, workerNodes.length)]];
   const pairs = [master && worker ? [master, worker] : [], workerNodes.slice(0, 2), masters.slice(-2)];
   const flipped = pick(pairs, choice >> 4);

@@ -1,6 +1,6 @@
 import { createSpecCache, type SpecCache } from './spec-cache.ts';
 import { shrink } from './schedules.ts';
-import { subjects, type Subject } from './subjects.ts';
+import { simulationKinds, type SimulationKind } from './simulation-kinds.ts';
 
 /** A range of seeds, starting at `from`. Each seed yields one schedule. */
 export interface Seeds {
@@ -9,7 +9,7 @@ export interface Seeds {
   /** The number of entries in each schedule. */
   length: number;
   /** What the schedules simulate: changes to a cluster's nodes, or rotations of its certificates and keys. */
-  about: Subject;
+  about: SimulationKind;
 }
 
 /** A schedule that violates a property, with the command that replays the shortest failing version of it. */
@@ -30,7 +30,7 @@ export interface PlayedSeed {
 /** Plays the schedules one after the other. */
 export async function* playSeeds({ from, count, length, about }: Seeds): AsyncGenerator<PlayedSeed> {
   const specCache = createSpecCache();
-  const { scheduleOf, run } = subjects[about];
+  const { scheduleOf, run } = simulationKinds[about];
   for (let seed = from; seed < from + count; seed += 1) {
     const schedule = scheduleOf(seed, length);
     const { seconds, violations } = await run({ schedule, specCache });
@@ -52,16 +52,16 @@ interface FailingSchedule {
   specCache: SpecCache;
   schedule: number[];
   property: string;
-  about: Subject;
+  about: SimulationKind;
 }
 
 async function shortestReplayCommand({ specCache, schedule, property, about }: FailingSchedule): Promise<string> {
   const shorter = await shrink(schedule, async (part) => {
-    const { violations } = await subjects[about].run({ schedule: part, specCache });
+    const { violations } = await simulationKinds[about].run({ schedule: part, specCache });
     return violations[0]?.property === property;
   });
   return replayCommand(shorter, about);
 }
 
-export const replayCommand = (schedule: readonly number[], about: Subject): string =>
-  `npm run simulate -- ${subjects[about].option}--replay ${schedule.join(',')}`;
+export const replayCommand = (schedule: readonly number[], about: SimulationKind): string =>
+  `npm run simulate -- ${simulationKinds[about].option}--replay ${schedule.join(',')}`;

@@ -1,10 +1,10 @@
 import type { Fence } from '../../activities/fence.ts';
 import type { FileSet } from '../../activities/node/file-set.ts';
 import type { NodeDocker } from '../../activities/node/docker.ts';
-import { fileContainerName } from '../../activities/node/our-names.ts';
+import { fileContainerName } from '../../activities/node/container-names.ts';
 import type { NodeMandate } from '../../activities/contracts/mandates.ts';
 import { filesDigest } from '../../activities/render-files.ts';
-import type { BarePlace, NodePlace, Places } from '../../activities/steps/places.ts';
+import type { LimitedNodeAccess, NodeAccess, NodeLookup } from '../../activities/steps/node-lookup.ts';
 import type { Component } from '../../cluster/components/component.ts';
 import { shouldRunComponent } from '../../cluster/components/component-spec.ts';
 import type { ComponentSpec } from '../../cluster/components/spec.ts';
@@ -24,23 +24,28 @@ import type { Simulation } from './simulation.ts';
 import { checkVersionSkew } from './version-properties.ts';
 
 /** Lets the real activities act on the model's hosts, through the same interfaces as on real hosts. */
-export function modelPlaces(simulation: Simulation, run: Run): Places {
+export function modelPlaces(simulation: Simulation, run: Run): NodeLookup {
   const { world, specCache } = simulation;
   const limitedAccess = (
     declaration: Declaration,
     node: NodeDeclaration,
     specTextOf: (component: Component) => string,
-  ): BarePlace => {
+  ): LimitedNodeAccess => {
     const host = hostOf(world, node.name);
     const docker = modelDocker({ simulation, run, host, specTextOf }) as NodeDocker;
-    return { declaration, node, docker, files: modelFiles(simulation, run, host) as unknown as BarePlace['files'] };
+    return {
+      declaration,
+      node,
+      docker,
+      files: modelFiles(simulation, run, host) as unknown as LimitedNodeAccess['files'],
+    };
   };
   const declarationOf = ({ revision }: NodeMandate) => {
     const declaration = world.declarations[revision - 1];
     if (declaration === undefined) throw stalePlanError(`there is no revision ${revision}`);
     return declaration;
   };
-  const departed = async (mandate: NodeMandate): Promise<BarePlace> => {
+  const departed = async (mandate: NodeMandate): Promise<LimitedNodeAccess> => {
     const declaration = declarationOf(mandate);
     const known = world.records.nodes?.[mandate.node];
     if (known === undefined) throw stalePlanError(`${mandate.node} is not on record`);
@@ -48,7 +53,7 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
       throw stalePlanError(`${mandate.node} is still declared, so it must not be cleaned up`);
     return limitedAccess(declaration, departedNode(mandate.node, known), throwNoSpecWanted);
   };
-  const fullAccess = (declaration: Declaration, node: NodeDeclaration): NodePlace => {
+  const fullAccess = (declaration: Declaration, node: NodeDeclaration): NodeAccess => {
     const wanted = (component: Component) => {
       const specInput = wantedSpec({ declaration, observation: world, node }, component);
       if (specInput === undefined) throw stalePlanError(`${node.name} has no membership`);
@@ -68,7 +73,7 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
   };
   return {
     departed,
-    anywhere: async (mandate) => {
+    declaredOrDeparted: async (mandate) => {
       const declaration = declarationOf(mandate);
       const node = nodeNamed(declaration, mandate.node);
       return node === undefined ? departed(mandate) : limitedAccess(declaration, node, throwNoSpecWanted);
@@ -77,7 +82,7 @@ export function modelPlaces(simulation: Simulation, run: Run): Places {
       const declaration = declarationOf(mandate);
       return fullAccess(declaration, nodeNamed(declaration, mandate.node) ?? (await departed(mandate)).node);
     },
-    at: async (mandate) => {
+    declared: async (mandate) => {
       const declaration = declarationOf(mandate);
       const node = nodeNamed(declaration, mandate.node);
       if (node === undefined) throw stalePlanError(`${mandate.node} is not in revision ${mandate.revision}`);
@@ -119,7 +124,7 @@ function modelDocker({ simulation, run, host, specTextOf }: DockerInput): Partia
     removeImage: () => Promise.resolve('in-use'),
     inspect: (idOrName) =>
       calls.read(host, () => {
-        if (idOrName === fileContainerName) return host.prepared === 'yes' ? fileContainer : undefined;
+        if (idOrName === fileContainerName) return host.hasFileContainer === 'yes' ? fileContainer : undefined;
         return toInspectResult(find(idOrName));
       }),
     create: ({ name, labels }) =>
@@ -179,7 +184,7 @@ const fileContainer = {
 };
 
 function removeFileContainer(host: Host): 'removed' {
-  host.prepared = 'no';
+  host.hasFileContainer = 'no';
   return 'removed';
 }
 

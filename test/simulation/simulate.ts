@@ -1,14 +1,14 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { firstUpkeepSeed } from './fleets.ts';
+import { firstUpgradeSeed } from './fleets.ts';
 import { playOnLanes } from './lanes.ts';
 import { createSpecCache } from './spec-cache.ts';
 import type { Seeds } from './play-seeds.ts';
-import { isSubject, subjects, type Subject } from './subjects.ts';
+import { isSimulationKind, simulationKinds, type SimulationKind } from './simulation-kinds.ts';
 
 const usage = `npm run simulate -- [--schedules 200000] [--from 1] [--length 120] [--lanes CORES] [--about fleet|rotations]
-    runs one fault schedule per seed, with --lanes threads; Ctrl-C stops the run and prints a summary
-    with seeds from ${firstUpkeepSeed} up, versions and roles also change, and operators answer approval requests
+    runs one fault schedule of --length events per seed, on --lanes threads; Ctrl-C stops the run and prints a summary
+    with seeds from ${firstUpgradeSeed} up, versions and roles also change, and operators answer approval requests
 npm run simulate -- [--about rotations] --replay 7,2318,…
     plays one schedule and prints its events`;
 
@@ -28,7 +28,7 @@ const { values } = parseArgs({
   },
 });
 
-if (values.help || !isSubject(values.about)) console.log(usage);
+if (values.help || !isSimulationKind(values.about)) console.log(usage);
 else if (values.replay !== undefined) await replay(values.replay.split(',').map(Number), values.about);
 else
   await simulate(
@@ -36,8 +36,8 @@ else
     Number(values.lanes),
   );
 
-async function replay(schedule: number[], about: Subject): Promise<void> {
-  const { trace, violations } = await subjects[about].run({ schedule, specCache: createSpecCache() });
+async function replay(schedule: number[], about: SimulationKind): Promise<void> {
+  const { trace, violations } = await simulationKinds[about].run({ schedule, specCache: createSpecCache() });
   console.log(trace.join('\n'));
   if (violations.length > 0) process.exitCode = 1;
 }

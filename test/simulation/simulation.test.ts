@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { firstUpkeepSeed } from './fleets.ts';
+import { firstUpgradeSeed } from './fleets.ts';
 import { createSpecCache } from './spec-cache.ts';
 import { regressions } from './regressions.ts';
 import { runSchedule } from './run-schedule.ts';
@@ -12,7 +12,7 @@ const seedRanges: [what: string, firstSeed: number][] =
   chosenSeed === undefined
     ? [
         ['machines and managers fail', 910_000],
-        ['versions and roles change, and operators answer approval requests', firstUpkeepSeed + 910_000],
+        ['versions and roles change, and operators answer approval requests', firstUpgradeSeed + 910_000],
       ]
     : [['from the chosen seed on', Number(chosenSeed)]];
 

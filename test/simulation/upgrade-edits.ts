@@ -41,13 +41,13 @@ export function advisedDeclaration(world: World, advice: string): Declaration | 
   const minor = /declare a version of (\d+\.\d+) first/u.exec(advice)?.[1];
   const version = kubernetesVersions.find((one) => minor !== undefined && one.startsWith(`${minor}.`));
   if (version === undefined) return undefined;
-  const [accepted, wished] = [
+  const [accepted, proposed] = [
     newestDeclaration(world),
     editToKubernetesVersion(version).apply(newestDeclaration(world)),
   ];
   const view = viewCluster({ declaration: accepted, revision: world.declarations.length, observation: observe(world) });
-  return allowRevertOfUnusedVersion(validateChange(accepted, wished), { wished, view }).length === 0
-    ? wished
+  return allowRevertOfUnusedVersion(validateChange(accepted, proposed), { proposed, view }).length === 0
+    ? proposed
     : undefined;
 }
 

@@ -32,12 +32,12 @@ export function checkVersionSkew({ world, host, container, decision }: Container
     const broken = ruleBroken(container.component, version, other);
     if (broken !== undefined) recordViolation(world, broken, skewViolationText({ host, container }, version, other));
   }
-  const { agreedVersion } = world.etcd;
-  if (container.component === 'etcd' && agreedVersion && minorsAhead(agreedVersion, version) > 0)
+  const { clusterVersion } = world.etcd;
+  if (container.component === 'etcd' && clusterVersion && minorsAhead(clusterVersion, version) > 0)
     recordViolation(
       world,
       'S-04',
-      `etcd ${minorOf(version)} was started on ${host.name} on data of ${minorOf(agreedVersion)}`,
+      `etcd ${minorOf(version)} was started on ${host.name} on data of ${minorOf(clusterVersion)}`,
     );
 }
 

@@ -1,6 +1,6 @@
 import type { StepActivities } from '../../activities/contracts/steps.ts';
 import type { Fence } from '../../activities/fence.ts';
-import type { Places } from '../../activities/steps/places.ts';
+import type { NodeLookup } from '../../activities/steps/node-lookup.ts';
 import { controlPlaneNames } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { isSynced, memberOn } from './model/etcd.ts';
@@ -15,7 +15,7 @@ const timeoutSeconds = 30;
 /** Simulated versions of the activities that wait. They use the simulation's clock. */
 export function waitingActivities(
   simulation: Simulation,
-  { fence, places }: { fence: Fence; places: Places },
+  { fence, nodeLookup }: { fence: Fence; nodeLookup: NodeLookup },
 ): WaitingActivities {
   const { world, calls } = simulation;
 
@@ -59,7 +59,7 @@ export function waitingActivities(
         return unsynced.length === 0 ? undefined : `${unsynced.join(', ')} not in sync`;
       });
       if (because !== undefined) throw failure('NotHealthy', `etcd does not serve: ${because}`);
-      await places.at({ ...mandate, node: names[0] ?? '' });
+      await nodeLookup.declared({ ...mandate, node: names[0] ?? '' });
       await fence.mayAct(mandate);
       const { etcd } = world.records;
       if (etcd.state !== 'started') return;

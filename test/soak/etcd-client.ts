@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { openEtcdClient } from '../../activities/etcd/client.ts';
 import { clientUrl } from '../../activities/etcd/gateways.ts';
 import { clientCredentials } from '../e2e/servers.ts';
-import { lab } from '../e2e/story.ts';
+import { lab } from '../e2e/harness.ts';
 
 export interface EtcdLoad {
   /** Requests that failed on every retry, with their errors. */

@@ -18,7 +18,7 @@ import {
   type ManagerMachine,
   type VaultKeys,
 } from '../e2e/manager-machine.ts';
-import { printMeasurement, lab, seconds, until } from '../e2e/story.ts';
+import { printMeasurement, lab, formatSeconds, until } from '../e2e/harness.ts';
 import { checkHistory, tally } from '../workload/check.ts';
 import { startWorkload, type Workload } from '../workload/workload.ts';
 
@@ -64,7 +64,10 @@ test(`for ${minutes} minutes, operations survive restarts of each manager contai
     const history = await workload.stop();
     const { acknowledged, refused, unknown } = tally(history);
     const writes = `${acknowledged} writes acknowledged, ${refused} refused, ${unknown} unanswered`;
-    printMeasurement(`${restarted} restarted`, `converged after ${seconds(performance.now() - since)}; ${writes}`);
+    printMeasurement(
+      `${restarted} restarted`,
+      `converged after ${formatSeconds(performance.now() - since)}; ${writes}`,
+    );
     expect(checkHistory(history), 'inconsistencies in the clients’ writes and reads').toEqual([]);
   }
   printMeasurement('requests to the API answered', await api.stop());

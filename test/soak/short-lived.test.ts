@@ -4,9 +4,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { retryingApiClient } from '../e2e/api-client.ts';
 import { declaredNames, writeDeclaration } from '../e2e/declaration.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
-import { apply, printMeasurement, history, seconds, untilConverged } from '../e2e/story.ts';
+import { apply, printMeasurement, history, formatSeconds, untilConverged } from '../e2e/harness.ts';
 import { retryingEtcdClient } from './etcd-client.ts';
-import { sampleCertificates } from './served.ts';
+import { sampleCertificates } from './certificate-sampler.ts';
 
 /** 20 minutes, unless `CKE_SOAK_MINUTES` is set. The minimum is 5 minutes, so that every certificate is renewed twice. */
 const minutes = Math.max(5, Number(env['CKE_SOAK_MINUTES'] ?? 20));
@@ -26,7 +26,7 @@ describe(`certificates valid for ${lifetimeMinutes} minutes, in a run of ${minut
     await ensureCluster();
     const begun = performance.now();
     const { outcome } = await apply(writeShortLivedDeclaration());
-    printMeasurement(`switch to short-lived certificates: ${outcome}`, seconds(performance.now() - begun));
+    printMeasurement(`switch to short-lived certificates: ${outcome}`, formatSeconds(performance.now() - begun));
   });
   afterAll(async () => {
     await apply(writeDeclaration());

@@ -26,9 +26,9 @@ function pathsOf(kind: CertificateKind): string[] {
 }
 
 test.each(certificateKinds)('a certificate of kind %s is installed at the paths listed in the catalogue', (kind) => {
-  const { holder, places } = certificateLocations[kind];
+  const { holder, locations } = certificateLocations[kind];
   const isOnNodes = components.some((component) => component === holder);
-  expect(pathsOf(kind)).toEqual(isOnNodes ? [...places].sort() : []);
+  expect(pathsOf(kind)).toEqual(isOnNodes ? [...locations].sort() : []);
 });
 
 test('only root can read a private key or a kubeconfig', () => {
@@ -53,7 +53,7 @@ function requestOf(kind: CertificateKind): CertificateRequest {
 }
 
 function rowOf(kind: CertificateKind): string[] {
-  const { holder, places, lifetime } = certificateLocations[kind];
+  const { holder, locations, lifetime } = certificateLocations[kind];
   const { authority, commonName, organizations, dnsNames, ipAddresses, usages } = requestOf(kind);
   const component = components.find((one) => one === holder);
   return [
@@ -63,7 +63,7 @@ function rowOf(kind: CertificateKind): string[] {
     [...dnsNames, ...ipAddresses].map((name) => name.replace('192.0.2.1', 'ADDRESS')).join(' ') || '–',
     usages.join(', '),
     lifetime,
-    `${holder}: ${places.join(', ')}`,
+    `${holder}: ${locations.join(', ')}`,
     component === undefined ? '–' : certificateReloadMethod(component),
   ];
 }

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { fillPlaceholders } from '../../client/testing/filled-in.ts';
+import { fillPlaceholders } from '../../client/testing/fill-placeholders.ts';
 import { parsedLine } from '../../client/testing/parsed-line.ts';
 import { argumentsOfCalls } from '../../client/testing/typed-commands.ts';
 import { type Block, codeBlocksOfPage, pages, inlineCommands, chaptersByTestFile } from '../long/guide.ts';

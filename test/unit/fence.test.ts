@@ -225,7 +225,7 @@ function activitiesIn(world: World, effects: string[]) {
     epoch: world.isBeingDestroyed ? mandate.epoch : 0,
   };
   const ports = {
-    places: { at, departed: at, anywhere: at, ofMember: at },
+    nodeLookup: { declared: at, departed: at, declaredOrDeparted: at, ofMember: at },
     fence: {
       mayAct: () => Promise.reject(new CkeError({ code: 'Fenced', message: 'a newer one has begun', remedy: 'never' })),
     },
@@ -257,7 +257,7 @@ function activitiesIn(world: World, effects: string[]) {
     kubernetes: fakePort(effects, {
       schedulability: async () => 'schedulable',
       builtInObjects: async () => builtIn,
-      openRequest: async () => ({ asked: { state: 'unreadable' } }),
+      readPendingRequest: async () => ({ contents: { state: 'unreadable' } }),
     }),
     vault: fakePort(effects, {}),
     recordEncryption: async () => void effects.push('recordEncryption'),

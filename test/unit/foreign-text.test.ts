@@ -11,7 +11,7 @@ import { historyText } from '../../client/commands/history.ts';
 import { planText } from '../../client/commands/plan.ts';
 import { explanationText } from '../../client/commands/why.ts';
 import { explainFailure } from '../../client/failure.ts';
-import { rendered } from '../../client/output.ts';
+import { formatData } from '../../client/output.ts';
 import { coloured as paint } from '../../client/paint.ts';
 import { ProgressView } from '../../client/progress.ts';
 import { reportText } from '../../client/report.ts';
@@ -190,7 +190,7 @@ describe('untrusted text is escaped on a terminal', () => {
 
   test.each(['json', 'yaml'] as const)('%s output holds the same data, without raw control characters', (format) => {
     const data = { [hostile]: [hostile, `${hostile}\n${hostile}`, 'plain', 'two\nlines\n'], report };
-    const text = rendered({ data, format, asText: () => '' });
+    const text = formatData({ data, format, asText: () => '' });
     expect(text).not.toMatch(controlCharacter);
     expect(format === 'json' ? JSON.parse(text) : parse(text)).toEqual(data);
   });

@@ -32,7 +32,7 @@ const etcdView = (synced: string): EtcdView => ({
 const changeWithEtcdState = (to: string, synced: string) =>
   controlPlaneRemovalProblems({
     accepted: accepted(document(controlPlanesAt(1, 2, 3))),
-    wished: accepted(to),
+    proposed: accepted(to),
     etcd: etcdView(synced),
   });
 const otherClusters = [{ cluster: 'other', nodes: [{ name: 'w-7', address: '10.0.0.2' }] }];
@@ -55,7 +55,7 @@ const rows: Row[] = [
   { title: 'a downgrade', validate: () => change(version('1.34.4'), version('1.33.9')), expectedProblem: 'downgrade /kubernetes_version', messagePattern: /1\.34\.4 or later/ },
   { title: 'etcd below the minimum version', validate: () => refused(document({ x: 'images: {etcd: "quay.io/coreos/etcd:v3.5.9"}' })), expectedProblem: 'etcd-version /images/etcd', messagePattern: /3\.6\.14.*older versions are insecure/ },
   { title: 'removes 2 of 3 control planes', validate: () => change(document(controlPlanesAt(1, 2, 3)), document(controlPlanesAt(1))), expectedProblem: 'control-plane-majority /nodes', messagePattern: /1 of 3.*1 < quorum 2.*rolling_replace/ },
-  { title: 'replaces all 3 control planes at once', validate: () => change(document(controlPlanesAt(1, 2, 3)), document(controlPlanesAt(4, 5, 6))), expectedProblem: 'control-plane-majority /nodes', messagePattern: /0 of 3.*majority overlap.*rolling_replace: true/ },
+  { title: 'replaces all 3 control planes at once', validate: () => change(document(controlPlanesAt(1, 2, 3)), document(controlPlanesAt(4, 5, 6))), expectedProblem: 'control-plane-majority /nodes', messagePattern: /0 of 3.*a majority.*rolling_replace: true/ },
   { title: 'replaces all 3 control planes with rolling_replace', validate: () => change(document(controlPlanesAt(1, 2, 3)), document({ ...controlPlanesAt(4, 5, 6), ...rolling })) },
   { title: 'replaces the control plane that is down', validate: () => changeWithEtcdState(document(controlPlanesAt(1, 3, 4)), '13'), },
   { title: 'removes a healthy control plane and keeps the one that is down', validate: () => changeWithEtcdState(document(controlPlanesAt(1, 3, 4)), '12'), expectedProblem: 'control-plane-margin /nodes', messagePattern: /10\.0\.0\.3 is unsynced.*margin -1.*bring back or replace 10\.0\.0\.3 first/ },

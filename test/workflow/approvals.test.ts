@@ -4,7 +4,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { DrainNode } from '../../cluster/steps/node-steps.ts';
 import { complaintOf } from '../../client/failure.ts';
 import { approve, clusterWorkflowId, operationWorkflowId, reject } from '../../workflows/contracts.ts';
-import { record } from './record.ts';
+import { recordHistory } from './record.ts';
 import { nodeAttributesStep, nothingToDo, scriptActivities, decisionWithSteps } from './script.ts';
 import { withTestCluster, until, type TestCluster } from './test-cluster.ts';
 
@@ -53,7 +53,11 @@ describe('a step that waits for approval', () => {
         .getHandle(operationWorkflowId(testCluster.cluster))
         .describe();
       expect(operation.status.name).toBe('COMPLETED');
-      await record({ type: 'reconcile', name: 'needs-approval', workflowId: operationWorkflowId(testCluster.cluster) });
+      await recordHistory({
+        type: 'reconcile',
+        name: 'needs-approval',
+        workflowId: operationWorkflowId(testCluster.cluster),
+      });
     });
   });
 
@@ -94,7 +98,11 @@ describe('a step that waits for approval', () => {
       ]);
       expect(scripted.calls).toEqual(['evictPods w-9']);
       expect(status.lastReport?.pending).toBeUndefined();
-      await record({ type: 'clusterWorkflow', name: 'approved', workflowId: clusterWorkflowId(testCluster.cluster) });
+      await recordHistory({
+        type: 'clusterWorkflow',
+        name: 'approved',
+        workflowId: clusterWorkflowId(testCluster.cluster),
+      });
     });
   });
 
@@ -135,7 +143,7 @@ describe('an invalid answer to an approval request is refused, and the error nam
     await withTestCluster('refused', scripted, async (testCluster) => {
       await testCluster.waitForTicket(await testCluster.request());
       expect(await errorTextOf(answerWith(testCluster, approve, '00000000000000000000'))).toBe(
-        'ApprovalRefused: refused: 00000000000000000000 does not wait for an answer',
+        'ApprovalRefused: refused: 00000000000000000000 matches no pending approval',
       );
       expect(await errorTextOf(answerWith(testCluster, approve, ''))).toContain(
         'needs a fingerprint and the person’s name',

@@ -4,7 +4,7 @@ import type { ScriptedActivities } from './script.ts';
 import { nodeAttributesStep, scriptActivities, decisionWithSteps } from './script.ts';
 import { gate, withTestCluster, until, type TestCluster } from './test-cluster.ts';
 import { clusterWorkflowId, operationWorkflowId, wake } from '../../workflows/contracts.ts';
-import { record } from './record.ts';
+import { recordHistory } from './record.ts';
 
 /** Waits for `count` observations in total. Use this for operations that the entity starts itself: they have no ticket to wait for. */
 const waitForObservations = (scripted: ScriptedActivities, count: number) =>
@@ -41,7 +41,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
       await waitForStrayOperation();
       expect(scripted.looks).toHaveLength(4);
       expect(concurrency.max).toBe(1);
-      await record({
+      await recordHistory({
         type: 'clusterWorkflow',
         name: 'requests-while-running',
         workflowId: clusterWorkflowId(testCluster.cluster),
@@ -64,7 +64,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
       await waitForObservations(scripted, 3);
       await waitForStrayOperation();
       expect(scripted.looks).toHaveLength(3);
-      await record({
+      await recordHistory({
         type: 'clusterWorkflow',
         name: 'wake-not-covered',
         workflowId: clusterWorkflowId(testCluster.cluster),
@@ -107,7 +107,11 @@ describe('the long-running workflow of a cluster (the entity)', () => {
       await waitForObservations(scripted, 3);
       expect(Date.now() - startedAt).toBeGreaterThan(1_900);
       expect((await testCluster.status()).because).toBe('the interval has passed');
-      await record({ type: 'clusterWorkflow', name: 'interval', workflowId: clusterWorkflowId(testCluster.cluster) });
+      await recordHistory({
+        type: 'clusterWorkflow',
+        name: 'interval',
+        workflowId: clusterWorkflowId(testCluster.cluster),
+      });
     });
   });
 
@@ -124,7 +128,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
       expect(status.lastReport?.outcome).toBe('cancelled');
       const again = await testCluster.waitForTicket(await testCluster.request());
       expect(again.lastReport?.outcome).toBe('converged');
-      await record({
+      await recordHistory({
         type: 'clusterWorkflow',
         name: 'operation-cancelled',
         workflowId: clusterWorkflowId(testCluster.cluster),
@@ -158,7 +162,7 @@ describe('the long-running workflow of a cluster (the entity)', () => {
       const status = await testCluster.waitForTicket(ticket);
       expect(status.completedTicket).toBe(ticket);
       expect(scripted.looks).toHaveLength(ticket);
-      await record({
+      await recordHistory({
         type: 'clusterWorkflow',
         name: 'continued-as-new',
         workflowId: clusterWorkflowId(testCluster.cluster),

@@ -33,7 +33,12 @@ export async function startGateway(authority: TestAuthority, roleOf: GatewayOpti
   await once(tlsProxy, 'listening');
   const { port } = tlsProxy.address() as AddressInfo;
   const temporal = { address: `127.0.0.1:${port}`, ...authority.credentials('manager') };
-  const gateway = await serveTemporalGateway({ address: '127.0.0.1:0', shown: serverCredentials, temporal, roleOf });
+  const gateway = await serveTemporalGateway({
+    address: '127.0.0.1:0',
+    serverCredentials: serverCredentials,
+    temporal,
+    roleOf,
+  });
   const address = `127.0.0.1:${gateway.port}`;
   const connections: Connection[] = [];
   return {

@@ -3,7 +3,7 @@ import { execPath } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { expect, inject, test } from 'vitest';
 import { operationWorkflowId } from '../../workflows/contracts.ts';
-import { record } from './record.ts';
+import { recordHistory } from './record.ts';
 import { scriptActivities } from './script.ts';
 import { connectTestCluster, withTestCluster, until } from './test-cluster.ts';
 
@@ -27,6 +27,6 @@ test('when a worker is killed in the middle of a step, another worker completes 
     const { lastReport } = await reconnected.waitForTicket(ticket);
     expect(lastReport).toMatchObject({ outcome: 'converged', epoch: 1, failed: [] });
     expect(scripted.calls).toEqual(['updateNodeAttributes cp-1']);
-    await record({ type: 'reconcile', name: 'worker-killed', workflowId: operationWorkflowId(cluster) });
+    await recordHistory({ type: 'reconcile', name: 'worker-killed', workflowId: operationWorkflowId(cluster) });
   });
 });

@@ -3,7 +3,7 @@ import type { WebhookNotification } from '../../activities/contracts/operations.
 import { CkeError } from '../../cluster/errors.ts';
 import type { Plan } from '../../cluster/plan.ts';
 import { clusterWorkflowId } from '../../workflows/contracts.ts';
-import { record } from './record.ts';
+import { recordHistory } from './record.ts';
 import { nothingToDo, scriptActivities } from './script.ts';
 import { withTestCluster, until } from './test-cluster.ts';
 
@@ -46,7 +46,11 @@ test('a blocker and its resolution each cause one notification, and a failing we
       'chat: converged: declaration revision 1',
     ]);
     expect(attempts).toBe(3);
-    await record({ type: 'clusterWorkflow', name: 'tells-people', workflowId: clusterWorkflowId(testCluster.cluster) });
+    await recordHistory({
+      type: 'clusterWorkflow',
+      name: 'tells-people',
+      workflowId: clusterWorkflowId(testCluster.cluster),
+    });
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import { operationWorkflowId } from '../../workflows/contracts.ts';
-import { record } from './record.ts';
+import { recordHistory } from './record.ts';
 import { nodeAttributesStep, nothingToDo, scriptActivities, decisionWithSteps } from './script.ts';
 import { withTestCluster, until } from './test-cluster.ts';
 
@@ -23,7 +23,7 @@ describe('an operation', () => {
       const status = await testCluster.waitForTicket(await testCluster.request());
       expect(status.lastReport).toMatchObject({ outcome: 'paused', done: [] });
       expect(scripted.calls).toEqual([]);
-      await record({ type: 'reconcile', name: 'paused', workflowId: operationWorkflowId(testCluster.cluster) });
+      await recordHistory({ type: 'reconcile', name: 'paused', workflowId: operationWorkflowId(testCluster.cluster) });
     });
   });
 
@@ -40,7 +40,11 @@ describe('an operation', () => {
       expect(lastReport).toMatchObject({ outcome: 'failed', done: titles, failed: [{ code: 'CrashLoop' }] });
       expect(scripted.looks[0]?.setAside).toEqual([]);
       expect(scripted.looks[1]?.setAside).toMatchObject([{ step: 'update-node-attributes', node: 'cp-2' }]);
-      await record({ type: 'reconcile', name: 'one-unit-fails', workflowId: operationWorkflowId(testCluster.cluster) });
+      await recordHistory({
+        type: 'reconcile',
+        name: 'one-unit-fails',
+        workflowId: operationWorkflowId(testCluster.cluster),
+      });
     });
   });
 
@@ -58,7 +62,11 @@ describe('an operation', () => {
         { step: 'update attributes of cp-1: a label is missing', code: 'VaultSealed', message: 'Vault is sealed' },
       ]);
       expect(scripted.calls).toHaveLength(4);
-      await record({ type: 'reconcile', name: 'vault-sealed', workflowId: operationWorkflowId(testCluster.cluster) });
+      await recordHistory({
+        type: 'reconcile',
+        name: 'vault-sealed',
+        workflowId: operationWorkflowId(testCluster.cluster),
+      });
       await until('the operation is repeated', async () =>
         (await testCluster.status()).lastReport?.outcome === 'converged' ? true : undefined,
       );
@@ -84,7 +92,7 @@ describe('an operation', () => {
     await withTestCluster('waiting', scripted, async (testCluster) => {
       const { lastReport } = await testCluster.waitForTicket(await testCluster.request());
       expect(lastReport).toMatchObject({ outcome: 'converged', rounds: 4 });
-      await record({ type: 'reconcile', name: 'waiting', workflowId: operationWorkflowId(testCluster.cluster) });
+      await recordHistory({ type: 'reconcile', name: 'waiting', workflowId: operationWorkflowId(testCluster.cluster) });
     });
   });
 
@@ -133,13 +141,13 @@ describe('an operation', () => {
       expect(lastReport).toMatchObject({ outcome: 'failed', rounds: 46, epoch: 1, failed: [{ code: 'CrashLoop' }] });
       expect(lastReport?.done).toHaveLength(45);
       expect(scripted.looks.at(-1)).toMatchObject({ epoch: 1, setAside: [{ node: 'cp-2' }] });
-      await record({
+      await recordHistory({
         type: 'reconcile',
         name: 'many-rounds-first-run',
         workflowId: operationWorkflowId(testCluster.cluster),
         runId,
       });
-      await record({
+      await recordHistory({
         type: 'reconcile',
         name: 'many-rounds-last-run',
         workflowId: operationWorkflowId(testCluster.cluster),
@@ -168,8 +176,8 @@ describe('a step on many nodes', () => {
       );
       expect(events.length).toBeLessThan(1_000);
       if (count !== 51) return;
-      await record({ type: 'reconcile', name: 'batches', workflowId: operationWorkflowId(testCluster.cluster) });
-      await record({
+      await recordHistory({ type: 'reconcile', name: 'batches', workflowId: operationWorkflowId(testCluster.cluster) });
+      await recordHistory({
         type: 'batch',
         name: 'second-of-two',
         workflowId: `${operationWorkflowId(testCluster.cluster)}/1/round-1/step-0/batch-1`,

@@ -90,5 +90,5 @@ test('cke-client reports an error if the Node.js version is older than package.j
   const manifest = { ...manifestOf('cke-client'), engines: { node: '>=99' } };
   writeFileSync(join(modulesOf('cke-client'), 'cke-client', 'package.json'), JSON.stringify(manifest));
   const result = await runClient('cke-client', 'versions');
-  expect(result).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('want  Node >=99') });
+  expect(result).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('want  Node.js >=99') });
 });

@@ -17,7 +17,7 @@ interface RecordOptions {
 }
 
 /** Writes a run's history to test/histories/<type>/<name>.json when CKE_RECORD_HISTORIES is set. */
-export async function record({ type, name, workflowId, runId }: RecordOptions): Promise<void> {
+export async function recordHistory({ type, name, workflowId, runId }: RecordOptions): Promise<void> {
   if (env['CKE_RECORD_HISTORIES'] === undefined) return;
   const argv = ['workflow', 'show', '--address', inject('temporalAddress'), '--workflow-id', workflowId];
   const runIdArgs = runId === undefined ? [] : ['--run-id', runId];

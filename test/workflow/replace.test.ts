@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { CkeError } from '../../cluster/errors.ts';
 import { replaceWorkflowId, replacementProgress, type ReplaceNode } from '../../workflows/contracts.ts';
 import type { replaceNode } from '../../workflows/index.ts';
-import { record } from './record.ts';
+import { recordHistory } from './record.ts';
 import { scriptActivities } from './script.ts';
 import { withTestCluster, until, type TestCluster } from './test-cluster.ts';
 
@@ -57,7 +57,7 @@ describe('a person cancels a node replacement', () => {
       await cancelAndExpectCancelled(handle);
       const { requestedTicket } = await testCluster.status();
       expect((await testCluster.waitForTicket(requestedTicket)).lastReport?.outcome).toBe('converged');
-      await record({
+      await recordHistory({
         type: 'replaceNode',
         name: 'cancelled-late',
         workflowId: replaceWorkflowId(testCluster.cluster, 'cp-2'),
@@ -79,6 +79,10 @@ test('a replacement polls its progress until it is done', async () => {
     await testCluster.waitForTicket(await testCluster.request());
     const handle = await replace(testCluster);
     expect(await handle.result()).toMatchObject({ revision: 2 });
-    await record({ type: 'replaceNode', name: 'done', workflowId: replaceWorkflowId(testCluster.cluster, 'cp-2') });
+    await recordHistory({
+      type: 'replaceNode',
+      name: 'done',
+      workflowId: replaceWorkflowId(testCluster.cluster, 'cp-2'),
+    });
   });
 });

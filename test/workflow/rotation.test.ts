@@ -11,7 +11,7 @@ import type { RotationActivities, RotationCheckResult } from '../../activities/c
 import { CkeError } from '../../cluster/errors.ts';
 import { directRotation, rotationProgress, rotationWorkflowId } from '../../workflows/contracts.ts';
 import type { RotationProgress } from '../../workflows/contracts.ts';
-import { record } from './record.ts';
+import { recordHistory } from './record.ts';
 import { scriptActivities } from './script.ts';
 import { withTestCluster, until, type TestCluster } from './test-cluster.ts';
 
@@ -80,7 +80,7 @@ describe('the rotation of a CA', () => {
       expect(stages).toEqual(['trust-both']);
       expect(await handle.result()).toMatchObject({ stage: 'done', from: 'root-1', direction: 'forward' });
       expect(stages).toEqual(['trust-both', 'reissue', 'drop-old', 'settled']);
-      await record({
+      await recordHistory({
         type: 'rotateAuthority',
         name: 'stages',
         workflowId: rotationWorkflowId(testCluster.cluster, peerCa),
@@ -154,7 +154,7 @@ describe('the rotation of a CA', () => {
         await handle.result();
         expect([...new Set(settledStages)]).toEqual(['trust-both', 'reissue', 'drop-old']);
         const workflowId = rotationWorkflowId(testCluster.cluster, of);
-        if (of === 'vault-kms') await record({ type: 'rotateAuthority', name: 'plugins', workflowId });
+        if (of === 'vault-kms') await recordHistory({ type: 'rotateAuthority', name: 'plugins', workflowId });
       });
     }
   });
@@ -174,7 +174,7 @@ describe('the rotation of a CA', () => {
       await until('drop-old', async () => stages.includes('drop-old') || undefined);
       blockedStage = '';
       expect(await handle.result()).toMatchObject({ stage: 'done', to: 'root-1', direction: 'back' });
-      await record({
+      await recordHistory({
         type: 'rotateAuthority',
         name: 'turned-back',
         workflowId: rotationWorkflowId(testCluster.cluster, peerCa),

@@ -3,7 +3,7 @@ import { NativeConnection } from '@temporalio/worker';
 import { expect, inject, test } from 'vitest';
 import { serveQueue } from '../../worker/temporal.ts';
 import { clusterWorkflowId, operationWorkflowId, wake, watchQueue } from '../../workflows/contracts.ts';
-import { record } from './record.ts';
+import { recordHistory } from './record.ts';
 import { scriptActivities } from './script.ts';
 import { withTestCluster, until } from './test-cluster.ts';
 
@@ -37,7 +37,7 @@ test('Temporal workers share the observation of a large cluster; the worker that
         return queues.at(-1) === taskQueue || undefined;
       });
       expect(looks.at(-1)?.nodeDigests).toEqual(['digest-0', 'digest-2']);
-      await record({ type: 'reconcile', name: 'shared-look', workflowId: operationWorkflowId('shared') });
+      await recordHistory({ type: 'reconcile', name: 'shared-look', workflowId: operationWorkflowId('shared') });
       await testCluster.client.workflow
         .getHandle(clusterWorkflowId('shared'))
         .signal(wake, { because: 'a container died' });

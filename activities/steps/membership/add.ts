@@ -6,7 +6,7 @@ import { requireAllowed } from '../../../cluster/etcd/require-allowed.ts';
 import { mayStartEmpty } from '../../../cluster/etcd/directory.ts';
 import { stableSeconds, secondsInSyncState, type ObservedEtcd } from '../../../cluster/etcd/quorum.ts';
 import type { NodeMandate } from '../../contracts/mandates.ts';
-import { readLabels } from '../../labels.ts';
+import { readLabels } from '../../container-labels.ts';
 import { replaceContainer } from '../containers.ts';
 import { staleMembershipError } from '../etcd-bootstrap.ts';
 import { memberDataAtRiskError, updateMembership, requireMembership } from './record.ts';
@@ -14,7 +14,7 @@ import { etcdAccessOf, observeEtcdOrThrow, observeEtcdUntilAllowed, type EtcdPor
 
 /** Adds a member as a learner. Its id is recorded before its process starts. */
 export async function addLearner(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const { declaration, node } = await ports.places.at(mandate);
+  const { declaration, node } = await ports.nodeLookup.declared(mandate);
   const etcdAccess = await etcdAccessOf(ports, declaration);
   const staying = controlPlaneNames(declaration);
   const learner = { peerUrl: peerUrl(node.address), wantedSize: staying.length, staying };
@@ -36,7 +36,7 @@ export async function addLearner(ports: EtcdPorts, mandate: NodeMandate): Promis
  * again.
  */
 export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const learnerNode = await ports.places.at(mandate);
+  const learnerNode = await ports.nodeLookup.declared(mandate);
   const membership = await requireMembership(ports, mandate);
   if (membership.state !== 'first-start') throw staleMembershipError(mandate.node);
   const etcd = await observeEtcdOrThrow(ports, learnerNode.declaration);
@@ -49,7 +49,7 @@ export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Prom
     const { record } = await ports.store.records.getEtcdRecord(mandate.cluster);
     requireAllowed(mayStartEmpty({ record, ...(member && { member }) }), `start the etcd learner on ${mandate.node}`);
   }
-  await replaceContainer({ place: learnerNode, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
+  await replaceContainer({ nodeAccess: learnerNode, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
 }
 
 /**
@@ -58,7 +58,7 @@ export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Prom
  */
 export async function promoteLearner(ports: EtcdPorts, mandate: NodeMandate & { memberId: string }): Promise<void> {
   const { memberId } = mandate;
-  const learnerNode = await ports.places.at(mandate);
+  const learnerNode = await ports.nodeLookup.declared(mandate);
   const promotionFacts = (seen: ObservedEtcd) => ({
     memberId,
     staying: controlPlaneNames(learnerNode.declaration),

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { etcdWith, memberOf } from '../../../cluster/etcd/test-members.ts';
 import type { Membership } from '../../../cluster/observation.ts';
 import { removeMember } from './remove.ts';
-import { mandate, fakeEtcdPorts, type FakeEtcdState } from './testing/scene.ts';
+import { mandate, fakeEtcdPorts, type FakeEtcdState } from './testing/fake-etcd-ports.ts';
 
 const settled = (memberId: string): Membership => ({ directory: `m-${memberId}`, memberId, state: 'settled' });
 const memberships = { 'cp-1': settled('1'), 'cp-2': settled('2'), 'cp-3': settled('3'), 'cp-9': settled('9') };

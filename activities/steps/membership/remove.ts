@@ -1,5 +1,5 @@
 import { etcdDataDirectory } from '../../../cluster/components/etcd.ts';
-import { departedGraceSeconds } from '../../../cluster/decide/membership-failed.ts';
+import { failedVoterGraceSeconds } from '../../../cluster/decide/membership-failed.ts';
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';
 import { controlPlanes, isControlPlane, controlPlaneNames } from '../../../cluster/declaration/nodes.ts';
 import { requireAllowed } from '../../../cluster/etcd/require-allowed.ts';
@@ -68,7 +68,7 @@ const failedVoterFacts = ({ memberId, manner }: Removal, etcd: ObservedEtcd) => 
   memberId,
   cause: failureCause(memberById(etcd, memberId), manner === 'lost-data' ? 'directory-lost' : 'not-declared'),
   failedSeconds: secondsInSyncState(etcd, memberId, 'not'),
-  graceSeconds: departedGraceSeconds,
+  graceSeconds: failedVoterGraceSeconds,
 });
 
 /**
@@ -76,7 +76,7 @@ const failedVoterFacts = ({ memberId, manner }: Removal, etcd: ObservedEtcd) => 
  * the member can be started again.
  */
 async function requireDataStillLost(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const nodeAccess = await ports.places.at(mandate);
+  const nodeAccess = await ports.nodeLookup.declared(mandate);
   const membership = await requireMembership(ports, mandate);
   const container = await nodeAccess.docker.inspect('etcd');
   const state = await nodeAccess.files.directoryState(etcdDataDirectory(nodeAccess.declaration, membership.directory));

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { etcdWith, memberOf } from '../../../cluster/etcd/test-members.ts';
 import type { Membership } from '../../../cluster/observation.ts';
 import { recordRemoval, stopRemovedMember, trashDirectory } from './retire.ts';
-import { mandate, fakeEtcdPorts, type FakeEtcdState } from './testing/scene.ts';
+import { mandate, fakeEtcdPorts, type FakeEtcdState } from './testing/fake-etcd-ports.ts';
 
 const node = 'cp-9';
 const nodeMandate = { ...mandate, node };

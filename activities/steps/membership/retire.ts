@@ -5,7 +5,7 @@ import type { ObservedEtcd } from '../../../cluster/etcd/quorum.ts';
 import { allowed, refused, type Verdict } from '../../../cluster/etcd/verdict.ts';
 import type { Membership } from '../../../cluster/observation.ts';
 import type { NodeMandate } from '../../contracts/mandates.ts';
-import { readLabels } from '../../labels.ts';
+import { readLabels } from '../../container-labels.ts';
 import { stopAndRemove } from '../stop-and-remove.ts';
 import { updateMembership, removedMembership } from './record.ts';
 import { observeEtcdOrThrow, type EtcdPorts } from '../etcd-access.ts';
@@ -35,16 +35,16 @@ function checkMemberRemoved(etcd: ObservedEtcd, node: string, { memberId }: Memb
 
 /** Stops and removes the container of a removed member. */
 export async function stopRemovedMember(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const place = await ports.places.anywhere(mandate);
+  const nodeAccess = await ports.nodeLookup.declaredOrDeparted(mandate);
   const membership = await removedMembership(ports, mandate);
   if (membership === undefined) return;
   requireAllowed(
-    checkMemberRemoved(await observeEtcdOrThrow(ports, place.declaration), mandate.node, membership),
+    checkMemberRemoved(await observeEtcdOrThrow(ports, nodeAccess.declaration), mandate.node, membership),
     `stop etcd on ${mandate.node}`,
   );
-  const container = await place.docker.inspect('etcd');
+  const container = await nodeAccess.docker.inspect('etcd');
   if (container === undefined || readLabels(container.labels).cluster !== mandate.cluster) return;
-  const { docker } = place;
+  const { docker } = nodeAccess;
   await stopAndRemove({ docker, fence: ports.fence, mandate, containerId: container.id, seconds: 30 });
 }
 
@@ -53,22 +53,22 @@ export async function stopRemovedMember(ports: EtcdPorts, mandate: NodeMandate):
  * need not be read from the data.
  */
 export async function trashDirectory(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const place = await ports.places.anywhere(mandate);
+  const nodeAccess = await ports.nodeLookup.declaredOrDeparted(mandate);
   const membership = await removedMembership(ports, mandate);
   if (membership?.memberId === undefined) return;
-  const container = await place.docker.inspect('etcd');
-  const etcd = await observeEtcdOrThrow(ports, place.declaration);
-  const from = etcdDataDirectory(place.declaration, membership.directory);
+  const container = await nodeAccess.docker.inspect('etcd');
+  const etcd = await observeEtcdOrThrow(ports, nodeAccess.declaration);
+  const from = etcdDataDirectory(nodeAccess.declaration, membership.directory);
   const { memberId } = membership;
   const verdict = mayWipe({
-    directory: { state: await place.files.directoryState(from), memberId, clusterId: etcd.clusterId },
+    directory: { state: await nodeAccess.files.directoryState(from), memberId, clusterId: etcd.clusterId },
     container: container === undefined ? 'absent' : container.state === 'running' ? 'running' : 'stopped',
     etcd,
-    peerUrl: peerUrl(place.node.address),
-    condemned: 'no',
+    peerUrl: peerUrl(nodeAccess.node.address),
+    dataLossApproved: 'no',
   });
   requireAllowed(verdict, `put the data directory ${from} on ${mandate.node} into the trash`);
   await ports.fence.mayAct(mandate);
   const name = trashName({ memberId, epoch: mandate.epoch, at: Math.floor(Date.now() / 1000) });
-  await place.files.renamePath({ from, to: etcdDataDirectory(place.declaration, `trash/${name}`) });
+  await nodeAccess.files.renamePath({ from, to: etcdDataDirectory(nodeAccess.declaration, `trash/${name}`) });
 }

@@ -10,7 +10,7 @@ export const resourceLabelValue = 'user';
 /** If this annotation is `disabled` or `false`, the object is kept when its definition is deleted. */
 const pruneAnnotation = 'cke.cybozu.com/prune';
 /** Annotation that requests a certificate for a Secret. Its value is the name of the Service that the certificate is for. */
-export const issueAnnotation = 'cke.cybozu.com/issue-cert';
+export const issueCertAnnotation = 'cke.cybozu.com/issue-cert';
 
 /** Fields that an API server writes. `kubectl get --output yaml` prints them, too. */
 const serverFields = [
@@ -92,6 +92,6 @@ export function isSelfDeleting({ apiVersion, kind, spec }: KubernetesObject): bo
 
 /** The Service that a Secret's `issue-cert` annotation requests a certificate for. Undefined for other objects. */
 export function serviceToCertify(object: KubernetesObject): { namespace: string; name: string } | undefined {
-  const name = isSecret(object) ? object.metadata.annotations?.[issueAnnotation] : undefined;
+  const name = isSecret(object) ? object.metadata.annotations?.[issueCertAnnotation] : undefined;
   return name === undefined ? undefined : { namespace: object.metadata.namespace ?? 'default', name };
 }

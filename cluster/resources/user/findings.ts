@@ -2,7 +2,7 @@ import { whyRenew, lifetimesOf } from '../../certificates/expiry.ts';
 import { signingIssuer, trustedIssuers } from '../../certificates/trust.ts';
 import type { Declaration } from '../../declaration/declaration.ts';
 import { isInBackoff, type AppliedResource, type Attempts } from './applied.ts';
-import { keyOf, nameOf, type ResourceKey } from './resource-key.ts';
+import { resourceKeyOfName, parseResourceKey, type ResourceKey } from './resource-key.ts';
 
 /** The observed state of user-defined objects. */
 export interface ResourceFindings {
@@ -118,10 +118,10 @@ function whyApply(
   const record = applied.get(key);
   if (record?.revision === undefined) return { because: 'it is new' };
   if (record.revision !== revision) return { because: 'its definition changed' };
-  const { group, kind, name } = nameOf(key);
+  const { group, kind, name } = parseResourceKey(key);
   if (unknown.has(`${group}/${kind}`)) return undefined;
   const { namespace } = record;
-  const liveObject = live.get(keyOf({ group, kind, name, ...(namespace !== undefined && { namespace }) }));
+  const liveObject = live.get(resourceKeyOfName({ group, kind, name, ...(namespace !== undefined && { namespace }) }));
   if (liveObject === undefined) return record.passing ? undefined : { because: 'it is missing' };
   if (liveObject.fields !== record.fields)
     return { because: `${liveObject.lastWriter ?? 'somebody'} changed fields that are ours`, changedByOthers: true };

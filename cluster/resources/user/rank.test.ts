@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { definitionOf, isExemptFromPruning, withResourceLabel, serviceToCertify } from './definition.ts';
 import { inRankOrder, hasCascadingDeletion } from './rank.ts';
-import { describeResource, nameOf, resourceKey } from './resource-key.ts';
+import { describeResource, parseResourceKey, resourceKey } from './resource-key.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
 const object = (apiVersion: string, kind: string, metadata: object = {}): KubernetesObject => ({
@@ -27,7 +27,7 @@ test('in which order are objects applied?', () => {
     ['v1', 'Namespace'],
   ];
   const ordered = inRankOrder(kinds.map(([apiVersion, kind]) => key(apiVersion, kind)));
-  expect(ordered.map((one) => nameOf(one).kind)).toEqual(kinds.map(([, kind]) => kind).toReversed());
+  expect(ordered.map((one) => parseResourceKey(one).kind)).toEqual(kinds.map(([, kind]) => kind).toReversed());
 });
 
 test('a custom kind with the name of a built-in kind is not treated as built-in', () => {

@@ -1,4 +1,4 @@
-import { nameOf, type ResourceKey } from './resource-key.ts';
+import { parseResourceKey, type ResourceKey } from './resource-key.ts';
 import { isBuiltInGroup } from './scope.ts';
 
 /**
@@ -45,7 +45,7 @@ const [workloadRank, otherRank, lastRank] = [
  * validates them may be one of those workloads.
  */
 export function rankOf(key: ResourceKey): number {
-  const { group, kind } = nameOf(key);
+  const { group, kind } = parseResourceKey(key);
   if (!isBuiltInGroup(group)) return otherRank;
   if (kindsAppliedLast.includes(kind) || policies.includes(kind)) return lastRank;
   if (workloads.includes(kind)) return workloadRank;
@@ -63,6 +63,6 @@ export const isWorkload = (key: ResourceKey): boolean => rankOf(key) === workloa
 
 /** Whether deleting the object also deletes other objects or data, such as the contents of a Namespace. Such a deletion needs approval. */
 export function hasCascadingDeletion(key: ResourceKey): boolean {
-  const { group, kind } = nameOf(key);
+  const { group, kind } = parseResourceKey(key);
   return isBuiltInGroup(group) && ['CustomResourceDefinition', 'Namespace', 'PersistentVolumeClaim'].includes(kind);
 }

@@ -25,22 +25,22 @@ export function resourceKey({
   metadata,
 }: Pick<KubernetesObject, 'apiVersion' | 'kind' | 'metadata'>) {
   const { namespace, name } = metadata;
-  return keyOf({ group: groupOf(apiVersion), kind, name, ...(namespace !== undefined && { namespace }) });
+  return resourceKeyOfName({ group: groupOf(apiVersion), kind, name, ...(namespace !== undefined && { namespace }) });
 }
 
-export function keyOf({ group, kind, namespace, name }: ResourceName): ResourceKey {
+export function resourceKeyOfName({ group, kind, namespace, name }: ResourceName): ResourceKey {
   return [group || none, kind, namespace ?? none, name].join('/');
 }
 
 /** The parts of a key. No part contains a slash. */
-export function nameOf(key: ResourceKey): ResourceName {
+export function parseResourceKey(key: ResourceKey): ResourceName {
   const [group = none, kind = '', namespace = none, name = ''] = key.split('/');
   return { group: group === none ? '' : group, kind, name, ...(namespace !== none && { namespace }) };
 }
 
 /** Formats a key for messages, e.g. `Deployment web/api`, `Widget.example.com default/a` or `Namespace web`. */
 export function describeResource(key: ResourceKey): string {
-  const { group, kind, namespace, name } = nameOf(key);
+  const { group, kind, namespace, name } = parseResourceKey(key);
   const omitGroup = !group.includes('.') || group.endsWith('.k8s.io');
   return `${omitGroup ? kind : `${kind}.${group}`} ${namespace === undefined ? name : `${namespace}/${name}`}`;
 }

@@ -14,7 +14,7 @@ import { fleetYaml } from '../../fleet/declare-fleet.ts';
 import { openFleetSite, type FleetSite } from '../../fleet/site.ts';
 import type { Fault } from '../../fleet/whole-fleet.ts';
 import { quantile, secondsText, p50AndP95Text, roundedText } from '../figures.ts';
-import { memoryOf, processorMilliseconds } from '../process-figures.ts';
+import { memoryKilobytesOf, processorMilliseconds } from '../process-figures.ts';
 import { costOfReconcile, reconcileOnce } from '../reconcile.ts';
 import { largestPayload } from './payloads.ts';
 import { printTable } from './print-table.ts';
@@ -142,7 +142,8 @@ async function measureKillsAndRollout(bench: Bench, verbosity: number): Promise<
 
 async function measureMemory(bench: Bench): Promise<Row[]> {
   const reconciles = bench.rounds * 5;
-  const residentMegabytes = () => Math.max(...bench.site.workerPids().map((pid) => memoryOf(pid, 'VmRSS'))) / 1024;
+  const residentMegabytes = () =>
+    Math.max(...bench.site.workerPids().map((pid) => memoryKilobytesOf(pid, 'VmRSS'))) / 1024;
   for (let index = 0; index < reconciles / 10; index++) await reconcile(bench);
   const before = residentMegabytes();
   for (let index = reconciles / 10; index < reconciles; index++) await reconcile(bench);
@@ -166,7 +167,7 @@ async function measureFaultyFleet(bench: Bench): Promise<Row[]> {
   await sleep(readCountSeconds * 1000);
   const reads = await countReads(site, readCountSeconds);
   const recoveryTimes = await measureKillRecovery(bench, healthy);
-  const peakMegabytes = Math.max(...site.workerPids().map((pid) => memoryOf(pid, 'VmHWM'))) / 1024;
+  const peakMegabytes = Math.max(...site.workerPids().map((pid) => memoryKilobytesOf(pid, 'VmHWM'))) / 1024;
   const extraReadsPerSecond = (reads.vault + reads.etcd - baseline.vault - baseline.etcd) / readCountSeconds;
   const faultyNodes = names.slice(healthy);
   await site.sendOrder({ order: 'break', nodes: faultyNodes, fault: 'none' });

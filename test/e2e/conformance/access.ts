@@ -1,7 +1,7 @@
 import type { V1TokenReview } from '@kubernetes/client-node';
 import { expect } from 'vitest';
 import { fromJson } from '../json.ts';
-import { until } from '../story.ts';
+import { until } from '../harness.ts';
 import type { Check } from './check.ts';
 import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';

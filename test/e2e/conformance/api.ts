@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Identity } from '../api-client.ts';
 import { fromJson } from '../json.ts';
 
-export interface CheckRequest {
+export interface ConformanceRequest {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** Includes the query string. */
   readonly path: string;
@@ -27,7 +27,7 @@ export class Refused extends Error {
   override readonly name = 'Refused';
   readonly status: number;
 
-  constructor(req: CheckRequest, { status, text }: Answer) {
+  constructor(req: ConformanceRequest, { status, text }: Answer) {
     super(`${req.method ?? 'GET'} ${req.path} is answered with ${status}: ${statusMessageOf(text)}`);
     this.status = status;
   }
@@ -36,9 +36,9 @@ export class Refused extends Error {
 /** A client for one API server. It authenticates as the cluster's administrator and keeps its connections alive. */
 export interface Api {
   /** Returns the response, whatever its status. */
-  request(req: CheckRequest): Promise<Answer>;
+  request(req: ConformanceRequest): Promise<Answer>;
   /** Returns the parsed JSON of the response. @throws Refused */
-  json<T>(req: CheckRequest): Promise<T>;
+  json<T>(req: ConformanceRequest): Promise<T>;
   close(): void;
 }
 
@@ -47,11 +47,11 @@ export function openApi(address: string, { ca, cert, key }: Identity): Api {
   const agentOptions = { keepAlive: true, timeout: 30_000 };
   const adminAgent = new Agent({ ca, cert, key, ...agentOptions, maxSockets: 32 });
   const agentWithoutCert = new Agent({ ca, ...agentOptions, maxSockets: 8 });
-  const sendRequest = (req: CheckRequest) =>
+  const sendRequest = (req: ConformanceRequest) =>
     send(req.token === undefined ? adminAgent : agentWithoutCert, `https://${address}:6443`, req);
   return {
     request: sendRequest,
-    json: async <T>(req: CheckRequest) => {
+    json: async <T>(req: ConformanceRequest) => {
       const answer = await sendRequest(req);
       if (answer.status >= 300) throw new Refused(req, answer);
       return fromJson<T>(answer.text);
@@ -63,7 +63,7 @@ export function openApi(address: string, { ca, cert, key }: Identity): Api {
   };
 }
 
-function send(agent: Agent, server: string, req: CheckRequest): Promise<Answer> {
+function send(agent: Agent, server: string, req: ConformanceRequest): Promise<Answer> {
   const body = req.body === undefined ? undefined : JSON.stringify(req.body);
   const headers = {
     Accept: 'application/json',

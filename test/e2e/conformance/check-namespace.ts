@@ -1,5 +1,5 @@
-import { lab, until } from '../story.ts';
-import type { Api, CheckRequest } from './api.ts';
+import { lab, until } from '../harness.ts';
+import type { Api, ConformanceRequest } from './api.ts';
 import { Refused } from './api.ts';
 import { apiVersionOf, isClusterWide, pathOf } from './kinds.ts';
 import type { Kind, Kinds } from './kinds.ts';
@@ -78,7 +78,7 @@ function checkNamespaceOf(api: Api, namespace: string): CheckNamespace {
   const clusterScopedPaths: string[] = [];
   const pathFor = (kind: Kind, name?: string, subresource?: string) =>
     pathOf(kind, { namespace, ...(name !== undefined && { name }), ...(subresource !== undefined && { subresource }) });
-  const createRequest = (kind: Kind, name: string, body: Body<Kind>): CheckRequest => ({
+  const createRequest = (kind: Kind, name: string, body: Body<Kind>): ConformanceRequest => ({
     method: 'POST',
     path: pathFor(kind),
     body: { ...body, apiVersion: apiVersionOf(kind), kind, metadata: Object.assign({}, body.metadata, { name }) },

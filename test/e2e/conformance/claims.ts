@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { workerNames } from '../declaration.ts';
-import { until } from '../story.ts';
+import { until } from '../harness.ts';
 import type { Check } from './check.ts';
 import { waitOptions } from './check-namespace.ts';
 import { pod, startPod, sleepContainer } from './pods.ts';

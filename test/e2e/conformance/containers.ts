@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { lab } from '../story.ts';
+import { lab } from '../harness.ts';
 import type { Check } from './check.ts';
 import {
   probeTiming,
@@ -16,7 +16,7 @@ import {
   containerWaitingReason,
 } from './pods.ts';
 
-export const containers: Check[] = [
+export const containerChecks: Check[] = [
   {
     what: 'a pod gets its name, node, addresses, service account and limits through environment variables',
     run: async (ns) => {

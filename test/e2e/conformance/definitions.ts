@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { fromJson } from '../json.ts';
-import { until } from '../story.ts';
+import { until } from '../harness.ts';
 import type { Answer } from './api.ts';
 import type { Check } from './check.ts';
 import { waitOptions } from './check-namespace.ts';

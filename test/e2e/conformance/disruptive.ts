@@ -1,7 +1,7 @@
 import type { V1Pod, V1Taint } from '@kubernetes/client-node';
 import { expect } from 'vitest';
 import { declaredNames } from '../declaration.ts';
-import { until } from '../story.ts';
+import { until } from '../harness.ts';
 import type { Check } from './check.ts';
 import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
@@ -10,7 +10,7 @@ import { isReady, pod, startPod, untilPodScheduled, sleepContainer, createUnsche
 const hostnameLabel = 'kubernetes.io/hostname';
 
 /** Checks that would disturb other checks. They run one at a time, after all other checks have ended. */
-export const disruptive: Check[] = [
+export const disruptiveChecks: Check[] = [
   {
     what: 'a NoExecute taint evicts pods that do not tolerate it, and keeps new ones from being scheduled',
     run: async (ns) => {

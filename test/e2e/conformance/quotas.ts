@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { until } from '../story.ts';
+import { until } from '../harness.ts';
 import type { Check } from './check.ts';
 import { waitOptions } from './check-namespace.ts';
 import { pod, startPod, sleepContainer } from './pods.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { declaredNames, workerNames } from '../declaration.ts';
-import { until } from '../story.ts';
+import { until } from '../harness.ts';
 import type { Check } from './check.ts';
 import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';
@@ -40,7 +40,7 @@ const removeExtendedResource = (ns: CheckNamespace, node: string, resourceName: 
     contentType: 'application/merge-patch+json',
   });
 
-export const scheduling: Check[] = [
+export const schedulingChecks: Check[] = [
   {
     what: 'an unschedulable pod reports the reason, and is scheduled once a node matches',
     run: async (ns) => {

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { declaredNames, workerNames } from '../declaration.ts';
-import { lab, until } from '../story.ts';
+import { lab, until } from '../harness.ts';
 import type { Check } from './check.ts';
 import type { Kinds } from './kinds.ts';
 import { waitOptions } from './check-namespace.ts';

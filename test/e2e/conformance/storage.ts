@@ -16,7 +16,7 @@ import {
 
 const [node = ''] = workerNames;
 
-export const storage: Check[] = [
+export const storageChecks: Check[] = [
   {
     what: 'containers of a pod share an emptyDir; an in-memory emptyDir is a tmpfs of the requested size',
     run: async (ns) => {

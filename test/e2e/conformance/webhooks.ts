@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { fromJson } from '../json.ts';
 import { outsideAddress, serveOutside } from '../outside-server.ts';
-import { until } from '../story.ts';
+import { until } from '../harness.ts';
 import { configMapCreateRule, inCheckNamespace } from './admission.ts';
 import type { Check } from './check.ts';
 import { createWidgetCrd } from './definitions.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { declaredNames } from '../declaration.ts';
 import { fromJson } from '../json.ts';
-import { until } from '../story.ts';
+import { until } from '../harness.ts';
 import type { Check } from './check.ts';
 import { waitOptions } from './check-namespace.ts';
 import type { CheckNamespace } from './check-namespace.ts';

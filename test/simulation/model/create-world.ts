@@ -6,7 +6,7 @@ import { toEnrolledNode } from '../../../cluster/declaration/enrolled.ts';
 import { controlPlanes, nodeNamed, controlPlaneNames } from '../../../cluster/declaration/nodes.ts';
 import { attributeChanges } from '../../../cluster/node-attributes/attribute-changes.ts';
 import type { OwnedAttributes } from '../../../cluster/observation.ts';
-import { containerLabels } from '../../../activities/labels.ts';
+import { containerLabels } from '../../../activities/container-labels.ts';
 import { create } from './engine.ts';
 import type { SpecCache } from '../spec-cache.ts';
 import { spareControlPlane, spareWorker, type FleetShape } from './fleet.ts';
@@ -29,7 +29,7 @@ interface WorldOptions {
 export function freshWorld({ shape, seed, specCache }: WorldOptions): World {
   const declaration = specCache.declare(shape);
   const spareWorkers = Array.from({ length: shape.spares }, (_, index) => spareWorker(declaration, shape, index));
-  const spareControlPlanes = Array.from({ length: shape.spareMasters }, (_, index) =>
+  const spareControlPlanes = Array.from({ length: shape.spareControlPlanes }, (_, index) =>
     spareControlPlane(declaration, shape, index),
   );
   const hosts = [...declaration.nodes, ...spareWorkers, ...spareControlPlanes].map(
@@ -69,7 +69,7 @@ function bareHost(name: string, address: string): Host {
     address,
     power: 'on',
     link: 'up',
-    prepared: 'no',
+    hasFileContainer: 'no',
     containers: new Map(),
     directories: new Map(),
     fileSets: new Map(),
@@ -85,7 +85,7 @@ export function convergedWorld(options: WorldOptions): World {
   world.epoch = 1;
   seedBootstrappedEtcd(world, declaration);
   for (const node of declaration.nodes) {
-    hostOf(world, node.name).prepared = 'yes';
+    hostOf(world, node.name).hasFileContainer = 'yes';
     world.records.nodes = { ...world.records.nodes, [node.name]: toEnrolledNode(node) };
     for (const component of componentsOf(declaration, node))
       seedRunningContainer(options.specCache, world, { declaration, node, component });

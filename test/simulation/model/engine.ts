@@ -1,7 +1,7 @@
 import type { Component } from '../../../cluster/components/component.ts';
 import type { ComponentSpec } from '../../../cluster/components/spec.ts';
 import { badFlag } from './fleet.ts';
-import { endMember } from './etcd.ts';
+import { handleEtcdExit } from './etcd.ts';
 import { startMember, type MemberStart } from './etcd-process.ts';
 import { logTrace, type Host, type ModelContainer, type World } from './world.ts';
 
@@ -74,13 +74,13 @@ function launchProcess(world: World, host: Host, container: ModelContainer): Mem
 export function crashContainer(world: World, host: Host, container: ModelContainer, message: string): void {
   const restart = specOf(world, container).container.restart === 'always';
   Object.assign(container, { state: restart ? 'restarting' : 'exited', exitCode: 1, log: [message] });
-  if (container.component === 'etcd') endMember(world, host);
+  if (container.component === 'etcd') handleEtcdExit(world, host);
 }
 
 /** Simulates `docker stop`. Docker does not restart a container that was stopped this way. */
 export function stop(world: World, host: Host, container: ModelContainer, by: 'us' | 'a person'): void {
   Object.assign(container, { state: 'exited', exitCode: 137, stoppedBy: by });
-  if (container.component === 'etcd') endMember(world, host);
+  if (container.component === 'etcd') handleEtcdExit(world, host);
 }
 
 /** Docker restarts crashed containers. The real Docker backs off more each time; the model retries every 2 s. */
@@ -96,7 +96,7 @@ export function powerOff(world: World, host: Host): void {
   if (host.power === 'off') return;
   host.power = 'off';
   for (const container of host.containers.values()) {
-    if (container.state === 'running' && container.component === 'etcd') endMember(world, host);
+    if (container.state === 'running' && container.component === 'etcd') handleEtcdExit(world, host);
   }
   logTrace(world, `${host.name} is powered off`);
 }

@@ -15,9 +15,9 @@ export function startMember(world: World, host: Host, spec: ComponentSpec): Memb
     .at(-1);
   const disk = directory === undefined ? undefined : host.directories.get(directory);
   if (disk === undefined) return { state: 'no directory' };
-  const { agreedVersion } = world.etcd;
+  const { clusterVersion } = world.etcd;
   const version = cachedVersionOfImage(spec.container.image);
-  if (agreedVersion && version && minorsAhead(agreedVersion, version) > 0)
+  if (clusterVersion && version && minorsAhead(clusterVersion, version) > 0)
     return exitsWith('cluster version is newer than the version of this member');
   if (disk.content === 'data') {
     const listed = world.etcd.members.some(({ memberId }) => memberId === disk.memberId);

@@ -51,14 +51,14 @@ export function isSynced(world: World, name: string): boolean {
 }
 
 /** The data directory that the etcd record names for this host. */
-export function diskOf(world: World, host: Host): EtcdDisk | undefined {
+export function recordedDisk(world: World, host: Host): EtcdDisk | undefined {
   const { etcd } = world.records;
   const directory = etcd.state === 'never' ? undefined : etcd.memberships[host.name]?.directory;
   return directory === undefined ? undefined : host.directories.get(directory);
 }
 
 /** Simulates the exit of an etcd process: it loses the leadership, and its data if the directory was emptied while it ran. */
-export function endMember(world: World, host: Host): void {
+export function handleEtcdExit(world: World, host: Host): void {
   for (const disk of host.directories.values())
     if (disk.emptied === 'while running') Object.assign(disk, { content: 'empty', index: 0, emptied: 'no' });
   if (world.etcd.leader === host.name) world.etcd.leader = undefined;
@@ -88,7 +88,7 @@ function agreeOnVersion(world: World): void {
   });
   const [first] = versions;
   if (first !== undefined)
-    etcd.agreedVersion = versions.reduce((oldest, one) => (minorsAhead(one, oldest) < 0 ? one : oldest));
+    etcd.clusterVersion = versions.reduce((oldest, one) => (minorsAhead(one, oldest) < 0 ? one : oldest));
 }
 
 /** The leader brings its successor up to date before handing over the leadership. */

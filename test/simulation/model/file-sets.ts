@@ -7,7 +7,7 @@ export interface InstalledSet {
   certificates: IssuedCertificate[];
   epoch: number;
   /** The issuers of the certificates that the process presents, by authority. */
-  leaves: Map<string, string[]>;
+  leafIssuers: Map<string, string[]>;
   /** The CAs that the process trusts, by authority. */
   trusted: Map<string, string[]>;
   /** The keys that sign and that verify service-account tokens. The lists are empty if the set holds no such keys. */
@@ -28,7 +28,7 @@ export function parseInstalledSet({ files, manifest, by }: FileSet): InstalledSe
   return {
     ...manifest,
     epoch: by.epoch,
-    leaves: byAuthority(valuesAfter('leaf')),
+    leafIssuers: byAuthority(valuesAfter('leaf')),
     trusted: byAuthority(valuesAfter('ca')),
     tokens: { signs: valuesAfter('signs'), verifies: valuesAfter('verifies') },
     ciphers: ciphers?.split(','),

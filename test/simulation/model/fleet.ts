@@ -9,13 +9,13 @@ export interface FleetShape {
   /** Machines that may become worker nodes. */
   spares: number;
   /** Machines that may become control planes. */
-  spareMasters: number;
+  spareControlPlanes: number;
   /** The initial version of Kubernetes. */
   kubernetes?: string;
   /** The initial version of etcd. Defaults to the etcd version for that Kubernetes version. */
   etcd?: string;
   /** How many nodes may be drained at the same time for a kubelet upgrade. */
-  drains?: number;
+  maxConcurrentDrains?: number;
   /** The risks that need a person's approval. By default, only data loss does. */
   approvals?: ApprovalReason[];
 }
@@ -26,7 +26,7 @@ export function declare({
   workers,
   kubernetes = '1.34.4',
   etcd,
-  drains = 0,
+  maxConcurrentDrains = 0,
   approvals = ['data-loss'],
 }: FleetShape): Declaration {
   const lines = [
@@ -39,7 +39,7 @@ export function declare({
 kubernetes_version: ${kubernetes}
 images: {${etcd === undefined ? '' : `etcd: 'quay.io/coreos/etcd:v${etcd}'`}}
 approvals: {required_for: [${approvals.join(', ')}]}
-update_strategy: {rolling_replace: true, max_concurrent_drains: ${drains}}
+update_strategy: {rolling_replace: true, max_concurrent_drains: ${maxConcurrentDrains}}
 nodes:
 ${lines.join('\n')}
 service_subnet: 10.96.0.0/16

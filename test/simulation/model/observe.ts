@@ -10,8 +10,8 @@ import type {
   NodeObservation,
   Observation,
 } from '../../../cluster/observation.ts';
-import { readLabels } from '../../../activities/labels.ts';
-import { diskOf, isSynced, memberDisk } from './etcd.ts';
+import { readLabels } from '../../../activities/container-labels.ts';
+import { recordedDisk, isSynced, memberDisk } from './etcd.ts';
 import { healthOf, servingApiServers } from './serving.ts';
 import { kubeletVersionText, versionOf } from './versions.ts';
 import {
@@ -94,16 +94,16 @@ function observeHost(world: World, host: Host, hiddenProbes: Component[]): NodeO
   return {
     state: 'observed',
     containers,
-    preflight: host.prepared === 'yes' ? 'passed' : 'unknown',
+    preflight: host.hasFileContainer === 'yes' ? 'passed' : 'unknown',
     etcdDirectory:
-      isEtcdRunning || host.prepared === 'no' || world.records.etcd.state === 'never'
+      isEtcdRunning || host.hasFileContainer === 'no' || world.records.etcd.state === 'never'
         ? 'unknown'
         : directoryState(world, host),
   };
 }
 
 export function directoryState(world: World, host: Host): 'absent' | 'empty' | 'intact' {
-  const disk = diskOf(world, host);
+  const disk = recordedDisk(world, host);
   if (disk === undefined) return 'absent';
   return disk.content === 'empty' || disk.emptied === 'while running' ? 'empty' : 'intact';
 }

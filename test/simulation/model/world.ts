@@ -55,7 +55,7 @@ export interface Host {
   /** The network link. `cut` means that the host is partitioned. */
   link: 'up' | 'cut';
   /** Whether the file container exists. */
-  prepared: 'no' | 'yes';
+  hasFileContainer: 'no' | 'yes';
   containers: Map<Component, ModelContainer>;
   /** etcd data directories by name. */
   directories: Map<string, EtcdDisk>;
@@ -109,7 +109,7 @@ export interface ModelEtcdState {
    * etcd's cluster version: the lowest version among the members. It is updated only while all members are up. An etcd of an older minor
    * version can't read the data.
    */
-  agreedVersion?: Version;
+  clusterVersion?: Version;
 }
 
 export interface ModelMember {

@@ -5,7 +5,7 @@ const decideFile = 'cluster/decide/decide.ts';
 const recovering = 'cluster/decide/recovering-api-servers.ts';
 
 /** Mutants of the guards on API servers and rollouts. */
-export const apiServerGuards: Mutant[] = [
+export const apiServerMutants: Mutant[] = [
   ...caughtBySchedules([
     [
       'A-01',
@@ -98,6 +98,53 @@ export const apiServerGuards: Mutant[] = [
         'A-03',
         'failing API servers that may recover are replaced one at a time',
         { file: recovering, find: 'if (first !== one)', put: 'if (first.component === "etcd")' },
+      ],
+    ],
+  ),
+  // The simulation has no check for these guards, or needs tens of thousands of schedules to catch their removal.
+  ...caughtByTest(
+    {
+      project: 'unit',
+      file: 'cluster/decide/upgrade.test.ts',
+      name: 'a stopped kubelet is not started with an old spec whose version is newer than the API servers',
+    },
+    [
+      [
+        'S-02',
+        'an old spec is started only if its version fits the API servers',
+        {
+          file: decideFile,
+          find: 'withoutClashes(facts, compatible.steps)',
+          put: 'withoutClashes(facts, approvalCheck.steps)',
+        },
+      ],
+    ],
+  ),
+  ...caughtByTest(
+    { project: 'unit', file: 'cluster/decide/rollout.test.ts', name: 'rivers keeps pointing to the old API server' },
+    [
+      [
+        'A-01',
+        'rivers is not switched to control planes without an API server',
+        { file: decideFile, find: 'replacement: [whileOnlyFormerApiServersServe]', put: 'replacement: []' },
+      ],
+    ],
+  ),
+  ...caughtByTest(
+    {
+      project: 'unit',
+      file: 'cluster/decide/rollout.test.ts',
+      name: 'its scheduler and controller manager keep running',
+    },
+    [
+      [
+        'A-04',
+        'the last scheduler is not stopped before another is healthy',
+        {
+          file: 'cluster/decide/unexpected-components.ts',
+          find: 'return hasSuccessor(facts, component);',
+          put: 'return true;',
+        },
       ],
     ],
   ),

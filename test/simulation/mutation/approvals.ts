@@ -1,10 +1,10 @@
-import { caughtByUpkeep, type Mutant } from './mutant.ts';
+import { caughtByUpgradeSchedules, type Mutant } from './mutant.ts';
 
 const approvals = 'cluster/decide/approvals.ts';
 const store = 'activities/store/approvals.ts';
 
 /** Mutants of the guards on actions that need a person's approval (D-17). */
-export const approvalGuards: Mutant[] = caughtByUpkeep([
+export const approvalMutants: Mutant[] = caughtByUpgradeSchedules([
   [
     'P11',
     'a step that needs approval waits for the answer',
@@ -42,7 +42,7 @@ export const approvalGuards: Mutant[] = caughtByUpkeep([
     'an answer to an approval request expires',
     {
       file: store,
-      after: 'export function isOpen',
+      after: 'export function isApprovalValid',
       find: 'Date.parse(expiresAt) > now.getTime()',
       put: 'now.getTime() > 0',
     },

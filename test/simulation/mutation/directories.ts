@@ -14,7 +14,7 @@ export const directories: Mutant[] = caughtBySmallStates([
     'the directory of another cluster is not discarded',
     {
       file: directory,
-      find: "directory.clusterId === etcd.clusterId || condemned === 'yes'",
+      find: "directory.clusterId === etcd.clusterId || dataLossApproved === 'yes'",
       put: "directory.clusterId !== ''",
     },
   ],
@@ -29,8 +29,8 @@ export const directories: Mutant[] = caughtBySmallStates([
     {
       file: directory,
       after: 'function mayWipeUnidentified',
-      find: "if (condemned === 'yes')",
-      put: 'if (condemned !== undefined)',
+      find: "if (dataLossApproved === 'yes')",
+      put: 'if (dataLossApproved !== undefined)',
     },
   ],
   [

@@ -8,5 +8,5 @@ import { mutate } from './mutate.ts';
  */
 const { edits, search } = workerData as { edits: Parameters<typeof mutate>[0]; search: MutantSearch };
 mutate(edits);
-const { firstCatch } = await import('./search.ts');
-parentPort?.postMessage((await firstCatch(search)) ?? 'nothing');
+const { findFirstViolation } = await import('./search.ts');
+parentPort?.postMessage((await findFirstViolation(search)) ?? 'nothing');

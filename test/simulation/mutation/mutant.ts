@@ -1,4 +1,4 @@
-import { firstUpkeepSeed } from '../fleets.ts';
+import { firstUpgradeSeed } from '../fleets.ts';
 import type { MutantSearch } from './search.ts';
 import type { Edit } from './mutate.ts';
 import type { NamedTest } from './named-test.ts';
@@ -35,12 +35,12 @@ export const caughtBySchedules = (rows: MutantRow[]): Mutant[] =>
   }));
 
 /** Mutants that are caught by schedules in which versions and roles change and people answer approval requests. */
-export const caughtByUpkeep = (rows: MutantRow[]): Mutant[] =>
+export const caughtByUpgradeSchedules = (rows: MutantRow[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({
     rule,
     removes,
     edits,
-    search: { in: 'schedules', most: maxSchedulesPerMutant, from: firstUpkeepSeed },
+    search: { in: 'schedules', most: maxSchedulesPerMutant, from: firstUpgradeSeed },
   }));
 
 /** Mutants that are caught by a named test, because the removed guard is in a layer that the model does not cover. */

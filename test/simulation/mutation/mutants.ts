@@ -1,16 +1,16 @@
 import { additions } from './additions.ts';
-import { apiServerGuards } from './api-servers.ts';
-import { approvalGuards } from './approvals.ts';
+import { apiServerMutants } from './api-servers.ts';
+import { approvalMutants } from './approvals.ts';
 import { directories } from './directories.ts';
 import { etcdMembers } from './etcd-members.ts';
 import type { Mutant } from './mutant.ts';
 import { oneWriter } from './one-writer.ts';
-import { rotationGuards } from './rotations.ts';
+import { rotationMutants } from './rotations.ts';
 import { removals } from './removals.ts';
-import { membershipMutantsCaughtByTests } from './members-seen-by-tests.ts';
-import { dataSeenByTests } from './data-seen-by-tests.ts';
-import { concurrencyGuardMutants } from './operator-seen-by-tests.ts';
-import { versionGuards } from './versions.ts';
+import { membershipMutantsCaughtByTests } from './members-caught-by-tests.ts';
+import { dataMutantsCaughtByTests } from './data-caught-by-tests.ts';
+import { concurrencyGuardMutants } from './concurrency-caught-by-tests.ts';
+import { versionMutants } from './versions.ts';
 
 /**
  * At least one mutant per guard. The guards enforce the rules on etcd members (I-…), on their data (W-…), on having a single writer per
@@ -22,11 +22,11 @@ export const mutants: readonly Mutant[] = [
   ...directories,
   ...oneWriter,
   ...etcdMembers,
-  ...apiServerGuards,
+  ...apiServerMutants,
   ...membershipMutantsCaughtByTests,
-  ...dataSeenByTests,
+  ...dataMutantsCaughtByTests,
   ...concurrencyGuardMutants,
-  ...versionGuards,
-  ...approvalGuards,
-  ...rotationGuards,
+  ...versionMutants,
+  ...approvalMutants,
+  ...rotationMutants,
 ];

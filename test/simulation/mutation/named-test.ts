@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { env, execPath } from 'node:process';
 import type { Edit } from './mutate.ts';
-import { withMutatedTree } from './scratch.ts';
+import { withMutatedTree } from './mutated-tree.ts';
 
 /** A test that must fail when a guard is removed. Used for guards that are too low-level for the simulation's model. */
 export interface NamedTest {

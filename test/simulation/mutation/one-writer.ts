@@ -8,7 +8,11 @@ export const oneWriter: Mutant[] = caughtBySchedules([
   [
     'E-02',
     'the epoch is checked before a container is created',
-    deletionEdit({ file: containers, after: 'await removeOldContainer(', find: 'await fence.mayAct(mandate);' }),
+    deletionEdit({
+      file: containers,
+      after: 'await stopAndRemove({ docker, fence, mandate, containerId: existing.id',
+      find: 'await fence.mayAct(mandate);',
+    }),
   ],
   [
     'E-02',
@@ -43,8 +47,8 @@ export const oneWriter: Mutant[] = caughtBySchedules([
     'only one part of the control plane is stopped at a time (A-03)',
     {
       file: 'cluster/decide/decide.ts',
-      find: 'withoutClashes(facts, approvalCheck.steps)',
-      put: 'approvalCheck.steps',
+      find: 'withoutClashes(facts, compatible.steps)',
+      put: 'compatible.steps',
     },
   ],
 ]);

@@ -4,10 +4,10 @@ const trustFile = 'cluster/certificates/trust.ts';
 const rotationFile = 'cluster/decide/rotation.ts';
 const keyChangeFile = 'cluster/encryption/key-change.ts';
 const cipherRolloutFile = 'cluster/encryption/cipher-rollout.ts';
-const keyChangeLookFile = 'workflows/campaigns/key-change-look.ts';
+const keyChangeLookFile = 'workflows/campaigns/key-change-check.ts';
 
 /** Mutants of the guards on rotating certificates and keys. */
-export const rotationGuards: Mutant[] = caughtByRotations([
+export const rotationMutants: Mutant[] = caughtByRotations([
   [
     'C-01',
     'the new CA signs nothing until every component trusts it',

@@ -1,4 +1,4 @@
-import { isUpkeepSeed } from '../fleets.ts';
+import { isUpgradeSeed } from '../fleets.ts';
 import { createSpecCache } from '../spec-cache.ts';
 import { rotationScheduleOf, runRotationSchedule } from '../rotations/run-rotation-schedule.ts';
 import { playReversedRotation, reversedRotations } from '../rotations/reversed-rotations.ts';
@@ -23,7 +23,7 @@ export interface CaughtMutant {
 }
 
 /** The first violation caused by the missing guard, or undefined if none is found. */
-export async function firstCatch(search: MutantSearch): Promise<CaughtMutant | undefined> {
+export async function findFirstViolation(search: MutantSearch): Promise<CaughtMutant | undefined> {
   switch (search.in) {
     case 'schedules':
       return searchSchedules(search);
@@ -52,7 +52,9 @@ async function searchSchedules({
   from,
 }: Extract<MutantSearch, { in: 'schedules' }>): Promise<CaughtMutant | undefined> {
   const specCache = createSpecCache();
-  const regressionSeeds = regressions.map(([seed]) => seed).filter((seed) => isUpkeepSeed(seed) === isUpkeepSeed(from));
+  const regressionSeeds = regressions
+    .map(([seed]) => seed)
+    .filter((seed) => isUpgradeSeed(seed) === isUpgradeSeed(from));
   const seeds = [...regressionSeeds, ...Array.from({ length: most }, (_, index) => from + index)];
   for (const [scheduleIndex, seed] of seeds.entries()) {
     const { violations } = await runSchedule({ schedule: scheduleOf(seed, 120), specCache });

@@ -1,4 +1,4 @@
-import { caughtByUpkeep, type Mutant } from './mutant.ts';
+import { caughtByUpgradeSchedules, type Mutant } from './mutant.ts';
 
 const apiServers = 'cluster/decide/api-servers.ts';
 const changes = 'cluster/declaration/changes.ts';
@@ -8,7 +8,7 @@ const skew = 'cluster/decide/version-skew.ts';
  * Mutants of the version guards. The guards run in two places: in decide(), and when a declaration is accepted. If both places make the
  * same check, the mutant removes both checks.
  */
-export const versionGuards: Mutant[] = caughtByUpkeep([
+export const versionMutants: Mutant[] = caughtByUpgradeSchedules([
   [
     'S-01',
     'no API server is left more than one minor behind',

@@ -46,9 +46,9 @@ export function fileActivities(
   run: Run,
 ): Partial<StepActivities> {
   const { world, calls } = simulation;
-  const [places, fence] = [modelPlaces(simulation, run), modelFence(simulation)];
+  const [nodeLookup, fence] = [modelPlaces(simulation, run), modelFence(simulation)];
   const ports = {
-    places,
+    nodeLookup,
     fence,
     vault: modelVault(simulation, rotationState, run),
     store: modelStore(simulation, rotationState, run),

@@ -1,7 +1,7 @@
 import { CkeError } from '../../../cluster/errors.ts';
 import type { Rotatable } from '../../../cluster/certificates/trust.ts';
-import { checkKeyChange } from '../../../workflows/campaigns/key-change-look.ts';
-import { lookAtRotation } from '../../../workflows/campaigns/rotation-look.ts';
+import { checkKeyChange } from '../../../workflows/campaigns/key-change-check.ts';
+import { lookAtRotation } from '../../../workflows/campaigns/rotation-check.ts';
 import type { Run } from '../calls.ts';
 import { logTrace } from '../model/world.ts';
 import type { Simulation } from '../simulation.ts';

@@ -56,7 +56,7 @@ const rotationEventMixes = [
 
 const rotationEventProfile = (weights: [EventProfile['kinds'][number], number][], edits: EditKind[]): EventProfile => ({
   kinds: weights.flatMap(([kind, share]) => Array.from({ length: share }, () => kind)),
-  edited: ['kube-api', 'etcd', 'kubelet'],
+  editedComponents: ['kube-api', 'etcd', 'kubelet'],
   edits,
   isAccepted: keepsVoterQuorum,
   people: 'are silent',
@@ -157,13 +157,13 @@ function approveExclusions({ simulation, rotationState }: RotationScene): void {
   }
 }
 
-export const vaultForPlugins = { address: 'https://10.0.0.5:8200' };
+export const vaultForKmsPlugins = { address: 'https://10.0.0.5:8200' };
 
 function declareProvider({ simulation: { world } }: RotationScene, choice: number): void {
   const provider = pick(encryptionProviders, choice);
   if (newestDeclaration(world).secrets_encryption?.provider === provider) return;
   logTrace(world, `declared: Secrets are encrypted with ${provider}`);
-  const secrets_encryption = provider === 'kms' ? { provider, vault: vaultForPlugins } : { provider };
+  const secrets_encryption = provider === 'kms' ? { provider, vault: vaultForKmsPlugins } : { provider };
   world.declarations.push({ ...newestDeclaration(world), secrets_encryption });
 }
 

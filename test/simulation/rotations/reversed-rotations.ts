@@ -30,7 +30,7 @@ const maxRotationSeconds = 900;
 
 /** Plays the scenario to its end, or until a property is violated. */
 export async function playReversedRotation(scenario: ReversedRotation, specCache: SpecCache): Promise<RotationScene> {
-  const shape = { controlPlanes: 3, workers: 1, spares: 0, spareMasters: 0 };
+  const shape = { controlPlanes: 3, workers: 1, spares: 0, spareControlPlanes: 0 };
   const scene = await createScene({ shape, seed: 1, specCache });
   const { simulation, campaigns } = scene;
   const { world } = simulation;

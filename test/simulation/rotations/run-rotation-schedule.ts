@@ -11,15 +11,15 @@ import type { ScheduleResult } from '../run-schedule.ts';
 import { pick } from '../schedules.ts';
 import { finishCall, settle, startOperation, tick } from '../simulation.ts';
 import { whyOldKeysRemain } from './decryption.ts';
-import { playRotationEvent, vaultForPlugins } from './events.ts';
+import { playRotationEvent, vaultForKmsPlugins } from './events.ts';
 import { createScene, type RotationScene } from './scene.ts';
 import { checkSecrecy } from './secrecy.ts';
 import { whyOldIssuersRemain } from './trust.ts';
 
 const shapes: FleetShape[] = [
-  { controlPlanes: 3, workers: 1, spares: 1, spareMasters: 1 },
-  { controlPlanes: 1, workers: 1, spares: 1, spareMasters: 2 },
-  { controlPlanes: 3, workers: 0, spares: 1, spareMasters: 2 },
+  { controlPlanes: 3, workers: 1, spares: 1, spareControlPlanes: 1 },
+  { controlPlanes: 1, workers: 1, spares: 1, spareControlPlanes: 2 },
+  { controlPlanes: 3, workers: 0, spares: 1, spareControlPlanes: 2 },
 ];
 
 /** Once faults have ended, everything in progress must finish within this many simulated seconds. */
@@ -96,7 +96,7 @@ function redeclareKmsPluginIfNeeded(world: World): void {
   if (encryption === undefined || !apiServerCiphers(encryption).includes(kmsServerCipher)) return;
   world.declarations.push({
     ...newestDeclaration(world),
-    secrets_encryption: { provider: 'kms', vault: vaultForPlugins },
+    secrets_encryption: { provider: 'kms', vault: vaultForKmsPlugins },
   });
 }
 

@@ -1,5 +1,5 @@
 import { approvalFacts } from '../../../activities/approvals.ts';
-import { containerLabels } from '../../../activities/labels.ts';
+import { containerLabels } from '../../../activities/container-labels.ts';
 import { filesDigest, renderFiles } from '../../../activities/render-files.ts';
 import { componentsOf } from '../../../cluster/components/component-spec.ts';
 import type { Declaration } from '../../../cluster/declaration/declaration.ts';

@@ -38,9 +38,9 @@ export function modelKubernetesOfCampaigns(
   run: Run,
 ): Kubernetes {
   const port: Partial<Kubernetes> = {
-    namespacesWithout: async () => [],
+    namespacesWithOutdatedCa: async () => [],
     stalePods: async () => [],
-    lastingTokens: async () => [],
+    nonExpiringTokenSecrets: async () => [],
     unpublishClientCa: async () => 'not there',
     kmsKeyId: async ({ address }) => {
       const host = servingApiServers(world).find((one) => one.address === address && isReachable(one));

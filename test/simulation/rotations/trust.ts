@@ -51,8 +51,9 @@ export function checkTrust(world: World, { tokens, vault }: RotationState): void
   const presented = new Map<string, Map<string, RunningCredentials>>();
   const signerByTokenKey = new Map<string, RunningCredentials | undefined>(tokens.map(({ key }) => [key, undefined]));
   for (const presenter of runningProcesses)
-    for (const { leaves, tokens: tokenKeys } of presenter.presents) {
-      for (const [authority, issuers] of leaves) recordPresentedIssuers(presented, { authority, issuers, presenter });
+    for (const { leafIssuers, tokens: tokenKeys } of presenter.presents) {
+      for (const [authority, issuers] of leafIssuers)
+        recordPresentedIssuers(presented, { authority, issuers, presenter });
       for (const key of tokenKeys.signs) signerByTokenKey.set(key, presenter);
     }
   for (const [issuer, presenter] of presented.get(kmsPluginAuthority) ?? [])
@@ -110,7 +111,7 @@ export function whyOldIssuersRemain(world: World): string | undefined {
         const [presented, trusted] =
           rotatable === tokenSigner
             ? [set.tokens.signs, set.tokens.verifies]
-            : [set.leaves.get(rotatable) ?? [], set.trusted.get(rotatable) ?? []];
+            : [set.leafIssuers.get(rotatable) ?? [], set.trusted.get(rotatable) ?? []];
         const old = [...presented, ...trusted].find((issuer) => issuer !== wanted[0]);
         if (old !== undefined)
           return `${processLabel(one)} still presents or trusts ${old} of ${rotatable}, but the current issuer is ${wanted[0]}`;

@@ -45,25 +45,25 @@ function* wipeCasesFor({ etcd }: EtcdState): Generator<WipeFacts> {
   for (const memberId of [undefined, '1', '6', '99'])
     for (const clusterId of [undefined, '77', '66'])
       for (const container of ['stopped', 'absent', 'running', 'unknown'] as const)
-        for (const condemned of ['yes', 'no'] as const)
+        for (const dataLossApproved of ['yes', 'no'] as const)
           for (const number of [1, 9])
             yield {
               directory: { state: 'intact', ...(memberId && { memberId }), ...(clusterId && { clusterId }) },
               container,
               etcd,
               peerUrl: peerUrlOf(number),
-              condemned,
+              dataLossApproved,
             };
 }
 
 /** Returns the id of the rule that wiping this directory would break (W-01, W-03 or W-07), or undefined if wiping is safe. */
-function ruleBrokenByWiping({ directory, container, etcd, peerUrl, condemned }: WipeFacts): string | undefined {
+function ruleBrokenByWiping({ directory, container, etcd, peerUrl, dataLossApproved }: WipeFacts): string | undefined {
   if (container === 'running' || container === 'unknown') return 'W-07';
   const { memberId, clusterId } = directory;
   if (memberId === undefined) {
     const hasMemberAtPeerUrl = etcd.members.some(({ peerUrls }) => peerUrls.includes(peerUrl));
-    return hasMemberAtPeerUrl || condemned === 'no' ? 'W-03' : undefined;
+    return hasMemberAtPeerUrl || dataLossApproved === 'no' ? 'W-03' : undefined;
   }
   if (etcd.members.some(({ id }) => id === memberId)) return 'W-01';
-  return clusterId !== etcd.clusterId && condemned === 'no' ? 'W-01' : undefined;
+  return clusterId !== etcd.clusterId && dataLossApproved === 'no' ? 'W-01' : undefined;
 }

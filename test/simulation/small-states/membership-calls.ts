@@ -13,7 +13,7 @@ export type MembershipCall =
   | { kind: 'promote'; memberId: string; directory: 'matches' | 'differs' | 'unknown'; caughtUpSeconds: number }
   | { kind: 'remove healthy'; memberId: string }
   | { kind: 'remove failed'; memberId: string; cause: FailureCause | 'none' }
-  | { kind: 'remove learner'; memberId: string; recorded: string };
+  | { kind: 'remove learner'; memberId: string; recordedMemberId: string };
 
 /** Every call that could be requested in a state. One call deliberately identifies its member by name instead of by id (I-11). */
 export function possibleCallsIn({ etcd }: EtcdState): MembershipCall[] {
@@ -33,8 +33,8 @@ export function possibleCallsIn({ etcd }: EtcdState): MembershipCall[] {
       { kind: 'remove healthy', memberId },
       { kind: 'remove failed', memberId, cause: 'not-declared' },
       { kind: 'remove failed', memberId, cause: 'none' },
-      { kind: 'remove learner', memberId, recorded: memberId },
-      { kind: 'remove learner', memberId, recorded: 'another' },
+      { kind: 'remove learner', memberId, recordedMemberId: memberId },
+      { kind: 'remove learner', memberId, recordedMemberId: 'another' },
     ]),
   ];
 }
@@ -54,7 +54,7 @@ export async function receiverOf({ etcd, wantedSize, seconds }: EtcdState, call:
     return { addLearner: send, promote: send, remove: send };
   };
   const ports = {
-    facts: async () => etcd,
+    observe: async () => etcd,
     gatewayOf: (_target: unknown, { id }: EtcdMember) => gateway(id),
     syncedGateway: () => gateway('any'),
   };
@@ -87,6 +87,10 @@ function sendMembershipCall(
     case 'remove failed':
       return client.removeFailedVoter({ ...target, ...call, failedSeconds: seconds, graceSeconds });
     case 'remove learner':
-      return client.removeLearner({ ...target, memberId: call.memberId, recorded: membershipOf(call.recorded) });
+      return client.removeLearner({
+        ...target,
+        memberId: call.memberId,
+        recorded: membershipOf(call.recordedMemberId),
+      });
   }
 }

@@ -1,6 +1,6 @@
 import { etcdStates, type EtcdState } from './etcd-states.ts';
 import { possibleCallsIn, receiverOf, type MembershipCall } from './membership-calls.ts';
-import { ruleBrokenBy } from './unsafe.ts';
+import { ruleBrokenBy } from './broken-rules.ts';
 
 export interface UnsafeCall {
   rule: string;

@@ -1,0 +1,42 @@
+import { ownCredentials } from '../../activities/credentials.ts';
+import { acceptedDeclarations } from '../../activities/declarations.ts';
+import { observeCluster } from '../../activities/observe/observe-cluster.ts';
+import { closePorts, openPorts } from '../../worker/ports.ts';
+import type { BenchLab } from './bench-lab.ts';
+
+export interface BenchObserver {
+  /** Observes the cluster as a worker does at the start of each round. */
+  observe(): Promise<void>;
+  close(): void;
+}
+
+/** The same kind of client certificates that the worker uses for the cluster's etcd and API servers. */
+export async function clientCredentialsOf({ settings, cluster }: Pick<BenchLab, 'settings' | 'cluster'>) {
+  const ports = openPorts(settings);
+  try {
+    const credentials = ownCredentials(ports.vault);
+    const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
+    return { etcd: await credentials.etcd(declaration), kubernetes: await credentials.kubernetes(declaration) };
+  } finally {
+    closePorts(ports);
+  }
+}
+
+/** Sets up the worker's observation code to run in this process. */
+export async function createBenchObserver({
+  settings,
+  cluster,
+}: Pick<BenchLab, 'settings' | 'cluster'>): Promise<BenchObserver> {
+  const ports = openPorts(settings);
+  const credentials = ownCredentials(ports.vault);
+  const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
+  return {
+    async observe() {
+      const seen = await observeCluster({ ...ports, credentials }, declaration);
+      const missing = Object.entries(seen.nodes).filter(([, node]) => node.state !== 'observed');
+      if (missing.length > 0)
+        throw new Error(`could not observe these nodes: ${missing.map(([name]) => name).join(', ')}`);
+    },
+    close: () => closePorts(ports),
+  };
+}
