@@ -54,7 +54,7 @@ function setUp({
     if (unreachable.includes(name)) throw new Error(`${name} is silent`);
     return running.includes(name) ? { state: 'running' } : undefined;
   };
-  const ports = {
+  const deps = {
     store: {
       epochs: { acquire: async () => 8, current: async () => 8 },
       records: {
@@ -74,7 +74,7 @@ function setUp({
     credentials: { etcd: async () => ({}) },
   } as unknown as Parameters<typeof restoreActivities>[0];
   const requestRestore = (location = snapshotPath, lost: string[] = []) =>
-    restoreActivities(ports).beginRestore({
+    restoreActivities(deps).beginRestore({
       cluster: declaration.name,
       place: location,
       loss: 'accepted',
@@ -82,7 +82,7 @@ function setUp({
       by: 'alice',
     });
   const conclude = () => {
-    const portsWithHealthyEtcd = { ...ports, etcd: { observe: async () => observation.etcd } };
+    const portsWithHealthyEtcd = { ...deps, etcd: { observe: async () => observation.etcd } };
     return concludeBootstrap(portsWithHealthyEtcd as never, { cluster: declaration.name, revision: 1, epoch: 8 });
   };
   return { requestRestore, conclude, record: () => record };

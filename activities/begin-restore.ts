@@ -4,7 +4,7 @@ import { CkeError } from '../cluster/errors.ts';
 import { quorum } from '../cluster/etcd/quorum.ts';
 import { mayRestore, type RestoreFacts } from '../cluster/etcd/restore.ts';
 import type { EtcdMember, EtcdRecord, Membership } from '../cluster/observation.ts';
-import { downloadSnapshot, isInBucket, pathOfDownload, type DownloadPorts } from './backups/download.ts';
+import { downloadSnapshot, isInBucket, pathOfDownload, type DownloadDeps } from './backups/download.ts';
 import {
   removeDownloadedSnapshot,
   openSnapshotFile,
@@ -21,7 +21,7 @@ import { etcdAccessOf } from './steps/etcd-access.ts';
 import { newBootstrapRecord } from './steps/membership/first-membership.ts';
 import type { Store } from './store/store.ts';
 
-export interface RestorePorts extends DownloadPorts {
+export interface RestoreDeps extends DownloadDeps {
   store: Pick<Store, 'records' | 'epochs'>;
   declarations: AcceptedDeclarations;
   etcd: Pick<EtcdClusters, 'observe'>;
@@ -35,27 +35,27 @@ type ExistingEtcdRecord = Exclude<EtcdRecord, { state: 'never' }>;
  * Creates the activity that requests a restore. The activity only writes the request into the cluster's `EtcdRecord`, in the management
  * etcd. The next operation carries out the restore, and a later operation can resume it.
  */
-export function restoreActivities(ports: RestorePorts): RestoreActivities {
+export function restoreActivities(deps: RestoreDeps): RestoreActivities {
   return {
     async beginRestore(order) {
-      const { declaration } = await ports.declarations.get(order.cluster, 'latest');
-      if (isInBucket(order.place)) return beginFromBucket(ports, declaration, order);
-      return recordRestoreRequest(ports, declaration, { order, snapshot: await openSnapshotFile(order.place) });
+      const { declaration } = await deps.declarations.get(order.cluster, 'latest');
+      if (isInBucket(order.place)) return beginFromBucket(deps, declaration, order);
+      return recordRestoreRequest(deps, declaration, { order, snapshot: await openSnapshotFile(order.place) });
     },
   };
 }
 
 /** Begins a restore from a snapshot in the S3 bucket. The downloaded snapshot is kept until the restore is done or refused. */
-async function beginFromBucket(ports: RestorePorts, declaration: Declaration, order: RestoreOrder): Promise<void> {
+async function beginFromBucket(deps: RestoreDeps, declaration: Declaration, order: RestoreOrder): Promise<void> {
   const { cluster } = order;
-  const place = locationOfLocalPath(pathOfDownload(ports, declaration, order.place));
-  const etcdRecord = requireBootstrappedEtcd(cluster, (await ports.store.records.getEtcdRecord(cluster)).record);
+  const place = locationOfLocalPath(pathOfDownload(deps, declaration, order.place));
+  const etcdRecord = requireBootstrappedEtcd(cluster, (await deps.store.records.getEtcdRecord(cluster)).record);
   const isAlreadyRequested = etcdRecord.state === 'started' && etcdRecord.restore?.place === place;
   // Check the quorum first, so that gigabytes are not downloaded for a restore that is then refused.
-  if (!isAlreadyRequested) await requireLostQuorum(ports, declaration, { order, known: etcdRecord });
-  const snapshot = await downloadSnapshot(ports, declaration, order.place);
+  if (!isAlreadyRequested) await requireLostQuorum(deps, declaration, { order, known: etcdRecord });
+  const snapshot = await downloadSnapshot(deps, declaration, order.place);
   try {
-    await recordRestoreRequest(ports, declaration, { order: { ...order, place }, snapshot });
+    await recordRestoreRequest(deps, declaration, { order: { ...order, place }, snapshot });
   } catch (error) {
     if (!isAlreadyRequested) await removeDownloadedSnapshot(place);
     throw error;
@@ -68,12 +68,12 @@ interface RestoreInput {
 }
 
 async function recordRestoreRequest(
-  ports: RestorePorts,
+  deps: RestoreDeps,
   declaration: Declaration,
   { order, snapshot }: RestoreInput,
 ): Promise<void> {
   const { cluster, place, by } = order;
-  const { store } = ports;
+  const { store } = deps;
   const { record, version } = await store.records.getEtcdRecord(cluster);
   const etcdRecord = requireBootstrappedEtcd(cluster, record);
   if (etcdRecord.state === 'started' && etcdRecord.restore?.digest === snapshot.digest) {
@@ -83,7 +83,7 @@ async function recordRestoreRequest(
     await store.records.putEtcdRecord(cluster, moved, { version, epoch: await store.epochs.current(cluster) });
     return;
   }
-  await requireLostQuorum(ports, declaration, { order, known: etcdRecord });
+  await requireLostQuorum(deps, declaration, { order, known: etcdRecord });
   // Acquiring a new fencing epoch locks out running operations, whose changes would be lost in the restore.
   const epoch = await store.epochs.acquire(cluster);
   const { token, memberships } = newBootstrapRecord(declaration);
@@ -129,11 +129,11 @@ interface QuorumCheck {
  * @throws CkeError QuorumAtRisk with the member counts, or an error that names the unreachable nodes
  */
 export async function requireLostQuorum(
-  ports: RestorePorts,
+  deps: RestoreDeps,
   declaration: Declaration,
   check: QuorumCheck,
 ): Promise<void> {
-  requireRestoreAllowed(check.order, await observeRestoreFacts(ports, declaration, check));
+  requireRestoreAllowed(check.order, await observeRestoreFacts(deps, declaration, check));
 }
 
 /**
@@ -141,14 +141,14 @@ export async function requireLostQuorum(
  * @throws CkeError that names the unreachable control planes
  */
 async function observeRestoreFacts(
-  ports: RestorePorts,
+  deps: RestoreDeps,
   declaration: Declaration,
   { order, known }: QuorumCheck,
 ): Promise<RestoreFacts> {
   const { loss, lost = [] } = order;
   const commonFacts = { snapshotRevision: undefined, currentRevision: undefined, loss };
-  const { running, silent: unreachable } = await runningMembers(ports, declaration, lost);
-  const etcd = await ports.etcd.observe(await etcdAccessOf(ports, declaration));
+  const { running, silent: unreachable } = await runningMembers(deps, declaration, lost);
+  const etcd = await deps.etcd.observe(await etcdAccessOf(deps, declaration));
   const voters = etcd.state === 'observed' ? countLiveVoters(etcd.members, running) : undefined;
   if (unreachable.length > 0 && (voters === undefined || voters.synced < quorum(voters.total)))
     throw unreachableControlPlanesError(declaration.name, unreachable, lost);

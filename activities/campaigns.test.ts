@@ -7,11 +7,11 @@ test.each([
   ['worker-1', 'it was rebooted'],
   ['worker-9', 'it has left the cluster'],
 ])('the reboot of %s is no longer needed: %s', async (node, because) => {
-  const ports = {
+  const deps = {
     declarations: { get: async () => ({ declaration: declare(), revision: 1 }) },
     store: { records: { all: async () => ({ reboots: {} }) } },
   } as never;
-  const result = await campaignActivities(ports).lookAtReboot({ cluster: 'test', node });
+  const result = await campaignActivities(deps).lookAtReboot({ cluster: 'test', node });
   expect(result).toEqual({ stage: 'done', because, isNext: false });
 });
 
@@ -21,11 +21,11 @@ test('a repair request is refused while a different repair of the same machine i
   const declaration = accepted(document({ repair: `repair: {repair_procedures: [${procedure}]}` }));
   const request = { cluster: 'demo', machine: 'worker-1', machineType: 'a', operation: 'fails', by: 'bob' };
   const requestRepairDuring = (operation: string) => {
-    const ports = {
+    const deps = {
       declarations: { get: async () => ({ declaration, revision: 1 }) },
       store: { repairs: { enqueue: async () => ({ ...request, operation }) } },
     } as never;
-    return campaignActivities(ports).askForRepair(request);
+    return campaignActivities(deps).askForRepair(request);
   };
   await expect(requestRepairDuring('harmless')).rejects.toThrow('another repair is queued or running');
   await requestRepairDuring('fails');

@@ -15,13 +15,13 @@ import {
 import type { CampaignActivities, CampaignCheckResult } from './contracts/campaigns.ts';
 import { requireValidEdit, type AcceptedDeclarations } from './declarations.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
-import type { ObservePorts } from './observe/ports.ts';
+import type { ObserveDeps } from './observe/deps.ts';
 import type { Store } from './store/store.ts';
 
-interface CampaignPorts {
+interface CampaignDeps {
   store: Pick<Store, 'declarations' | 'rotations' | 'records' | 'reboots' | 'repairs'>;
   declarations: AcceptedDeclarations;
-  observe: ObservePorts;
+  observe: ObserveDeps;
 }
 
 /**
@@ -29,7 +29,7 @@ interface CampaignPorts {
  * the cluster's desired state and watches the progress. Reconciliation alone acts on the cluster, so that the safety rules are checked in
  * one place.
  */
-export function campaignActivities({ store, declarations, observe }: CampaignPorts): CampaignActivities {
+export function campaignActivities({ store, declarations, observe }: CampaignDeps): CampaignActivities {
   return {
     async acceptDeclaration({ cluster, text, baseRevision, by }) {
       const latest = await store.declarations.get(cluster, 'latest');

@@ -6,18 +6,18 @@ import { CkeError } from '../cluster/errors.ts';
 import type { FileCheck, ViewActivities } from './contracts/operations.ts';
 import type { AcceptedDeclarations } from './declarations.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
-import type { ObservePorts } from './observe/ports.ts';
+import type { ObserveDeps } from './observe/deps.ts';
 
-interface CertificateViewPorts {
+interface CertificateViewDeps {
   declarations: AcceptedDeclarations;
-  observe: ObservePorts;
+  observe: ObserveDeps;
 }
 
 /** Creates the read-only activities that list certificates and check the files on nodes. */
 export function certificateViewActivities({
   declarations,
   observe,
-}: CertificateViewPorts): Pick<ViewActivities, 'certificates' | 'checkFiles'> {
+}: CertificateViewDeps): Pick<ViewActivities, 'certificates' | 'checkFiles'> {
   return {
     certificates: async ({ cluster, ...scope }) => {
       const { declaration } = await declarations.get(cluster, 'latest');
@@ -51,7 +51,7 @@ export function certificateViewActivities({
  * `because` holds the reason.
  */
 async function checkNodeFiles(
-  { nodes }: ObservePorts,
+  { nodes }: ObserveDeps,
   declaration: Declaration,
   node: NodeDeclaration,
 ): Promise<{ node: string; because?: string }> {

@@ -27,7 +27,7 @@ export interface DeclarationChange {
 }
 
 /** The data sources of the change rules. `view` and `operation` are called only when a rule needs them. */
-export interface ChangePorts {
+export interface ChangeDeps {
   store: Pick<Store, 'declarations' | 'records'>;
   view(): Promise<ClusterView>;
   /** Whether an operation is changing the cluster. */
@@ -39,17 +39,17 @@ export interface ChangePorts {
  * the other clusters, and the running cluster.
  */
 export async function findChangeProblems(
-  ports: ChangePorts,
+  deps: ChangeDeps,
   { accepted, proposed, lost }: DeclarationChange,
 ): Promise<Problem[]> {
-  const clusterConflicts = validateEnrolment(proposed, await otherClusters(ports.store, proposed.name));
+  const clusterConflicts = validateEnrolment(proposed, await otherClusters(deps.store, proposed.name));
   if (accepted === undefined) return clusterConflicts;
   const staticProblems = [
     ...validateChange(accepted, lost ? withRollingReplace(proposed) : proposed),
     ...clusterConflicts,
   ];
-  const remaining = await allowSafeVersionChanges(ports, staticProblems, { accepted, proposed });
-  return [...remaining, ...(await observedProblems(ports, { accepted, proposed, lost }))];
+  const remaining = await allowSafeVersionChanges(deps, staticProblems, { accepted, proposed });
+  return [...remaining, ...(await observedProblems(deps, { accepted, proposed, lost }))];
 }
 
 /** Returns the new control planes that have no declared SSH host key. This is a pure function. */
@@ -76,12 +76,12 @@ function withRollingReplace(proposed: Declaration): Declaration {
  * A downgrade stays refused while an operation is running, because the operation may start the newer version.
  */
 async function allowSafeVersionChanges(
-  ports: ChangePorts,
+  deps: ChangeDeps,
   staticProblems: Problem[],
   { accepted, proposed }: { accepted: Declaration; proposed: Declaration },
 ): Promise<Problem[]> {
   if (!staticProblems.some(({ code }) => code === downgradeCode || code === minorSkippedCode)) return staticProblems;
-  const [operation, view] = await Promise.all([ports.operation(), ports.view()]);
+  const [operation, view] = await Promise.all([deps.operation(), deps.view()]);
   const problems = allowSkipIfAlreadyUpgraded(staticProblems, { proposed, view });
   const remaining = allowSafeEtcdDowngrade(allowRevertOfUnusedVersion(problems, { proposed, view }), {
     accepted,
@@ -101,14 +101,14 @@ const pauseFirstHint =
  * fields that a running kubelet can't change.
  */
 async function observedProblems(
-  ports: ChangePorts,
+  deps: ChangeDeps,
   { accepted, proposed, lost }: DeclarationChange & { accepted: Declaration },
 ): Promise<Problem[]> {
   const proposedControlPlanes = new Set(controlPlaneNames(proposed));
   const removesControlPlane = controlPlanes(accepted).some(({ name }) => !proposedControlPlanes.has(name));
   if (!removesControlPlane && !isMinorUpgrade(accepted, proposed) && !changesFrozenFields({ accepted, proposed }))
     return [];
-  const view = await ports.view();
+  const view = await deps.view();
   return [
     ...(lost
       ? lostMachinesProblems({ accepted, proposed, view, lost })

@@ -48,10 +48,10 @@ import { etcdUserActivities } from './etcd-users.ts';
 import { sshKeyActivities } from './ssh-keys.ts';
 import { vaultUpkeepActivities } from './vault-upkeep.ts';
 import type { Vault } from './vault/vault.ts';
-import { watchActivities, type WatchPorts } from './watch.ts';
+import { watchActivities, type WatchDeps } from './watch.ts';
 
 /** The external systems that activities use. Each system has one interface, called a port. */
-export interface Ports {
+export interface Deps {
   store: Store;
   vault: Vault;
   nodes: Nodes;
@@ -64,15 +64,15 @@ export interface Ports {
   /** Signals a cluster's entity workflow. */
   wake: (cluster: string, because: string) => Promise<void>;
   /** Makes this Temporal worker poll the cluster's own task queue, which holds the activities that observe the cluster. */
-  pollClusterQueue: WatchPorts['pollClusterQueue'];
+  pollClusterQueue: WatchDeps['pollClusterQueue'];
   /** Aborted when this Temporal worker shuts down. */
-  stopping: WatchPorts['stopping'];
+  stopping: WatchDeps['stopping'];
   /** Deletes the Temporal Schedules of a destroyed cluster; succeeds if there are none. */
   deleteSchedules: (cluster: string) => Promise<void>;
 }
 
 /** Creates all activities that a Temporal worker registers. */
-export function createActivities(ports: Ports): Activities {
+export function createActivities(deps: Deps): Activities {
   const {
     store,
     vault,
@@ -85,18 +85,18 @@ export function createActivities(ports: Ports): Activities {
     pollClusterQueue,
     stopping,
     deleteSchedules,
-  } = ports;
+  } = deps;
   const declarations = acceptedDeclarations(store.declarations);
   const credentials = ownCredentials(vault);
   const fence = createFence(store.epochs);
   const pause = (seconds: number) => sleep(seconds * 1000);
   const nodeLookup = createNodeLookup({ declarations, nodes, store, vault });
-  const etcdPorts = { nodeLookup, fence, declarations, store, etcd, credentials, pause };
+  const etcdDeps = { nodeLookup, fence, declarations, store, etcd, credentials, pause };
   const observe = { store, nodes, etcd, kubernetes, credentials, vault };
   const quietNodeCache = createQuietNodeCache();
   const observeWithUpgradeChecks = (declaration: Declaration) =>
     observeCluster(observe, declaration, { upgrades: 'judged' });
-  const campaignPorts = {
+  const campaignDeps = {
     store,
     declarations,
     vault,
@@ -116,7 +116,7 @@ export function createActivities(ports: Ports): Activities {
     ...viewActivities({ store, declarations, observe }),
     ...certificateViewActivities({ declarations, observe }),
   };
-  const watchSigningRequests: WatchPorts['watchSigningRequests'] = ({ cluster, ...rest }) =>
+  const watchSigningRequests: WatchDeps['watchSigningRequests'] = ({ cluster, ...rest }) =>
     followSigningRequests({
       ...rest,
       servers: async () => serversOf(credentials, (await declarations.get(cluster, 'latest')).declaration),
@@ -130,8 +130,8 @@ export function createActivities(ports: Ports): Activities {
     ...etcdUserActivities({ declarations, store, etcd, credentials }),
     ...restoreActivities({ store, declarations, etcd, nodes, credentials, vault, snapshots: snapshotDirectory }),
     ...sshKeyActivities({ declarations, nodes, vault }),
-    ...rotationActivities(campaignPorts),
-    ...keyChangeActivities({ ...campaignPorts, etcd }),
+    ...rotationActivities(campaignDeps),
+    ...keyChangeActivities({ ...campaignDeps, etcd }),
   };
   const steps = {
     ...nodeFileActivities({ nodeLookup, fence, vault, store }),
@@ -140,11 +140,11 @@ export function createActivities(ports: Ports): Activities {
     ...awaitHealthyActivity({ nodeLookup, credentials, kubernetes }),
     ...certificateActivities({ nodeLookup, fence, store }),
     ...etcdActivities({
-      ...etcdPorts,
+      ...etcdDeps,
       recordEncryption: (declaration) => recordEncryption({ store, vault }, declaration),
     }),
     ...membershipActivities({
-      ...etcdPorts,
+      ...etcdDeps,
       snapshotBeforeChange: (declaration) =>
         snapshotBeforeChange({ store, etcd, credentials, snapshotDirectory }, declaration),
     }),

@@ -5,18 +5,18 @@ import type { EtcdClusters } from './etcd/clusters.ts';
 import { etcdAccessOf } from './steps/etcd-access.ts';
 import type { Store } from './store/store.ts';
 
-interface EtcdUserPorts {
+interface EtcdUserDeps {
   declarations: AcceptedDeclarations;
   store: Pick<Store, 'records'>;
   etcd: Pick<EtcdClusters, 'ensureUser'>;
   credentials: OwnCredentials;
 }
 
-export function etcdUserActivities(ports: EtcdUserPorts): EtcdUserActivities {
+export function etcdUserActivities(deps: EtcdUserDeps): EtcdUserActivities {
   return {
     async ensureEtcdUser({ cluster, ...wanted }) {
-      const { declaration } = await ports.declarations.get(cluster, 'latest');
-      await ports.etcd.ensureUser({ ...(await etcdAccessOf(ports, declaration)), wanted });
+      const { declaration } = await deps.declarations.get(cluster, 'latest');
+      await deps.etcd.ensureUser({ ...(await etcdAccessOf(deps, declaration)), wanted });
     },
   };
 }

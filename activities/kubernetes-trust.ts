@@ -12,7 +12,7 @@ import type { Vault } from './vault/vault.ts';
  * Dependencies for checking the copies of a CA in Kubernetes objects and in pods. Kubernetes distributes these copies itself; this
  * program does not install them.
  */
-interface TrustCheckPorts {
+interface TrustCheckDeps {
   vault: Vault;
   kubernetes: Kubernetes;
   credentials: OwnCredentials;
@@ -27,7 +27,7 @@ interface RotationInput {
 
 /** The CAs that Kubernetes clients should trust in the rotation's current stage, as a PEM bundle. */
 function wantedBundle(
-  { vault }: TrustCheckPorts,
+  { vault }: TrustCheckDeps,
   { cluster, rotation }: { cluster: string; rotation: Rotation },
 ): Promise<string> {
   const issuers = trustedIssuers({ kubernetes: rotation }, 'kubernetes') ?? [];
@@ -36,19 +36,19 @@ function wantedBundle(
 
 /** Lists the reasons why Kubernetes, its pods or the KMS plugin's Vault login have not completed the rotation's current stage. */
 export async function pendingTrustReasons(
-  ports: TrustCheckPorts,
+  deps: TrustCheckDeps,
   { declaration, of, rotation }: RotationInput,
 ): Promise<string[]> {
-  if (of === kmsPluginAuthority) return kmsLoginDriftReasons(ports, { declaration, rotation });
-  const servers = await serversOf(ports.credentials, declaration);
-  if (of === tokenSigner) return rotation.stage === 'overlap' ? oldKeyTokenReasons(ports, servers, rotation) : [];
+  if (of === kmsPluginAuthority) return kmsLoginDriftReasons(deps, { declaration, rotation });
+  const servers = await serversOf(deps.credentials, declaration);
+  if (of === tokenSigner) return rotation.stage === 'overlap' ? oldKeyTokenReasons(deps, servers, rotation) : [];
   if (of !== 'kubernetes') return [];
-  const bundle = await wantedBundle(ports, { cluster: declaration.name, rotation });
-  const namespaces = await ports.kubernetes.namespacesWithOutdatedCa({ ...servers, bundle });
+  const bundle = await wantedBundle(deps, { cluster: declaration.name, rotation });
+  const namespaces = await deps.kubernetes.namespacesWithOutdatedCa({ ...servers, bundle });
   if (namespaces.length > 0)
     return [`${formatNames(namespaces)}: the ConfigMap kube-root-ca.crt is not up to date yet`];
   if (rotation.stage !== 'trust-both' || rotation.pods === 'leave') return [];
-  const stale = await ports.kubernetes.stalePods(servers);
+  const stale = await deps.kubernetes.stalePods(servers);
   return stale.map(({ pod, owner }) => {
     const isBeingRestarted = rotation.pods === 'restart' && owner !== undefined;
     const help = isBeingRestarted
@@ -59,7 +59,7 @@ export async function pendingTrustReasons(
 }
 
 async function oldKeyTokenReasons(
-  { kubernetes }: TrustCheckPorts,
+  { kubernetes }: TrustCheckDeps,
   servers: ApiServers,
   { pods, since }: Rotation,
 ): Promise<string[]> {
@@ -78,14 +78,14 @@ const formatNames = (names: string[]): string =>
  * Restarts each workload whose pods may not trust the new CA yet. A workload is restarted at most once per rotation.
  * `pendingTrustReasons` lists the pods that can't be restarted.
  */
-export async function restartPods(ports: TrustCheckPorts, { declaration, of, rotation }: RotationInput): Promise<void> {
+export async function restartPods(deps: TrustCheckDeps, { declaration, of, rotation }: RotationInput): Promise<void> {
   if (of !== 'kubernetes' || rotation.pods !== 'restart') return;
-  const servers = await serversOf(ports.credentials, declaration);
+  const servers = await serversOf(deps.credentials, declaration);
   // A pod that restarts before the new CA is published in every namespace could load the old CA again.
-  const bundle = await wantedBundle(ports, { cluster: declaration.name, rotation });
-  if ((await ports.kubernetes.namespacesWithOutdatedCa({ ...servers, bundle })).length > 0) return;
-  for (const { owner } of await ports.kubernetes.stalePods(servers))
-    if (owner) await ports.kubernetes.restartWorkload({ ...servers, workload: owner, reason: rotation.to });
+  const bundle = await wantedBundle(deps, { cluster: declaration.name, rotation });
+  if ((await deps.kubernetes.namespacesWithOutdatedCa({ ...servers, bundle })).length > 0) return;
+  for (const { owner } of await deps.kubernetes.stalePods(servers))
+    if (owner) await deps.kubernetes.restartWorkload({ ...servers, workload: owner, reason: rotation.to });
 }
 
 const configMapKeys = {
@@ -98,14 +98,14 @@ const configMapKeys = {
  * that list themselves.
  */
 export async function unpublishOldClientCa(
-  ports: TrustCheckPorts,
+  deps: TrustCheckDeps,
   { declaration, of, rotation }: RotationInput,
 ): Promise<void> {
   if (of !== 'kubernetes' && of !== 'kubernetes-aggregation') return;
   const ca = { cluster: declaration.name, authority: of };
   // Vault's old issuer is deleted only after its CA was unpublished. So if the issuer is missing, an earlier attempt has done the work.
-  if (!(await ports.vault.issuers(ca)).includes(rotation.from)) return;
-  const certificate = await ports.vault.authorityBundle({ ...ca, issuers: [rotation.from] });
-  const servers = await serversOf(ports.credentials, declaration);
-  await ports.kubernetes.unpublishClientCa({ ...servers, key: configMapKeys[of], certificate });
+  if (!(await deps.vault.issuers(ca)).includes(rotation.from)) return;
+  const certificate = await deps.vault.authorityBundle({ ...ca, issuers: [rotation.from] });
+  const servers = await serversOf(deps.credentials, declaration);
+  await deps.kubernetes.unpublishClientCa({ ...servers, key: configMapKeys[of], certificate });
 }

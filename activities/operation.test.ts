@@ -8,7 +8,7 @@ import { operationActivities, viewActivities } from './operation.ts';
 const { declaration, observation } = converged(declare());
 vi.mock('./observe/observe-cluster.ts', () => ({ observeCluster: vi.fn(async () => observation) }));
 
-type Ports = Parameters<typeof operationActivities>[0];
+type Deps = Parameters<typeof operationActivities>[0];
 
 const shortenLoginBackoff = vi.fn();
 const quiet = createQuietNodeCache();
@@ -30,7 +30,7 @@ function runRound(pause?: { by: string; because: string; at: string }, round: Pa
     declarations,
     quiet,
     observe: { nodes: { shortenLoginBackoff } },
-  } as unknown as Ports);
+  } as unknown as Deps);
   return activities.observeAndDecide({ cluster: 'test', setAside: [], requestedBy: 'timer', ...round });
 }
 
@@ -72,6 +72,6 @@ test.each([
     approvals: { list: async () => [], policy: async () => undefined },
   };
   const text = `{name: test, kubernetes_version: ${version}, service_subnet: 10.96.0.0/16, nodes: [{address: 10.0.0.11, hostname: cp-1, user: cke, control_plane: true}]}`;
-  const plan = await viewActivities({ store } as unknown as Ports).preview({ cluster: 'test', text });
+  const plan = await viewActivities({ store } as unknown as Deps).preview({ cluster: 'test', text });
   expect(plan.oldRuntimes?.flatMap((old) => old.nodes)).toEqual(nodes);
 });

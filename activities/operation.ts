@@ -19,14 +19,14 @@ import { declarationMissingError, type AcceptedDeclarations } from './declaratio
 import { planIdentityOf } from './plan-identity.ts';
 import { acceptSavedPlan, previewAcceptance } from './planned-change.ts';
 import { observeCluster, observeWorkerNodes } from './observe/observe-cluster.ts';
-import type { ObservePorts } from './observe/ports.ts';
+import type { ObserveDeps } from './observe/deps.ts';
 import { digestOfNode, type NodeQueryPolicy, type QuietNodeCache } from './observe/quiet-nodes.ts';
 import type { Store } from './store/store.ts';
 
-interface OperationPorts {
+interface OperationDeps {
   store: Pick<Store, 'epochs' | 'pauses' | 'history' | 'approvals' | 'declarations' | 'records'>;
   declarations: AcceptedDeclarations;
-  observe: ObservePorts;
+  observe: ObserveDeps;
   /** Cached observations of the worker nodes that have had no Docker event since they were observed. */
   quiet: QuietNodeCache;
   /** Called with each observation. */
@@ -34,13 +34,7 @@ interface OperationPorts {
 }
 
 /** Activities that compute the plan for each round of an operation from a new observation, and record the operation's result. */
-export function operationActivities({
-  store,
-  declarations,
-  observe,
-  quiet,
-  seen,
-}: OperationPorts): OperationActivities {
+export function operationActivities({ store, declarations, observe, quiet, seen }: OperationDeps): OperationActivities {
   return {
     observeAndDecide: async (round) => {
       const { cluster, setAside, planned, spent = [] } = round;
@@ -184,12 +178,12 @@ function isSameResult(a: Report, b: Report): boolean {
   return summary(a) === summary(b);
 }
 
-interface ViewPorts extends Omit<OperationPorts, 'store' | 'quiet'> {
+interface ViewDeps extends Omit<OperationDeps, 'store' | 'quiet'> {
   store: Pick<Store, 'declarations' | 'approvals'>;
 }
 
 /** Read-only activities. */
-export function viewActivities({ store, declarations, observe }: ViewPorts): Pick<ViewActivities, 'view' | 'preview'> {
+export function viewActivities({ store, declarations, observe }: ViewDeps): Pick<ViewActivities, 'view' | 'preview'> {
   return {
     view: async ({ cluster }) => {
       const { declaration, revision } = await declarations.get(cluster, 'latest');

@@ -38,7 +38,7 @@ function activitiesFor({ etcd = unobservableEtcd, intact = ['cp-1'], writes }: S
     downloadFile: async ({ to }: { to: string }) => writeFileSync(to, Buffer.alloc(4096, name)),
   });
   const status = { appliedIndex: '100', revision: '90' };
-  const ports = {
+  const deps = {
     store: {
       epochs: { acquire: async () => 8, current: async () => 8 },
       records: {
@@ -62,7 +62,7 @@ function activitiesFor({ etcd = unobservableEtcd, intact = ['cp-1'], writes }: S
     snapshots,
     pause: async () => undefined,
   } as unknown as Parameters<typeof recoveryActivities>[0];
-  return recoveryActivities(ports);
+  return recoveryActivities(deps);
 }
 
 const request = { cluster: declaration.name, from: 'cp-1', by: 'alice' };

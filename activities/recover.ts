@@ -10,22 +10,22 @@ import { CkeError } from '../cluster/errors.ts';
 import { mayRecoverFrom, type Survivor } from '../cluster/etcd/recovery.ts';
 import { requireSnapshot } from './backups/download.ts';
 import { locationOfLocalPath, snapshotDirectory } from './backups/snapshot-file.ts';
-import { requireBootstrappedEtcd, requireLostQuorum, restoreActivities, type RestorePorts } from './begin-restore.ts';
+import { requireBootstrappedEtcd, requireLostQuorum, restoreActivities, type RestoreDeps } from './begin-restore.ts';
 import type { RecoveryActivities, SurvivorsQuery } from './contracts/operations.ts';
 import type { EtcdClusters } from './etcd/clusters.ts';
 import type { Nodes } from './node/nodes.ts';
 import { nodeTarget } from './node/target.ts';
 import { etcdAccessOf } from './steps/etcd-access.ts';
 
-interface RecoveryPorts extends RestorePorts {
+interface RecoveryDeps extends RestoreDeps {
   etcd: Pick<EtcdClusters, 'observe' | 'statuses'>;
   nodes: Pick<Nodes, 'docker' | 'files'>;
   /** Sleeps for the given number of seconds. */
   pause: (seconds: number) => Promise<void>;
 }
 
-export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
-  const { declarations, store } = ports;
+export function recoveryActivities(deps: RecoveryDeps): RecoveryActivities {
+  const { declarations, store } = deps;
   const checkRecovery = async (query: SurvivorsQuery) => {
     const { cluster, from, place } = query;
     const { declaration } = await declarations.get(cluster, 'latest');
@@ -34,9 +34,9 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
       throw restoreInProgressError(cluster, etcdRecord.restore?.place ?? 'a snapshot');
     // Require a lost quorum only before a restore begins. A repeated request must pass even if the restored members are already running.
     if (etcdRecord.state === 'done')
-      await requireLostQuorum(ports, declaration, { order: { ...query, loss: 'accepted' }, known: etcdRecord });
-    if (place !== undefined) await requireSnapshot(ports, declaration, place);
-    const survivors = await observeMemberData(ports, declaration);
+      await requireLostQuorum(deps, declaration, { order: { ...query, loss: 'accepted' }, known: etcdRecord });
+    if (place !== undefined) await requireSnapshot(deps, declaration, place);
+    const survivors = await observeMemberData(deps, declaration);
     if (from !== undefined) requireNewestSurvivor({ cluster, from }, survivors);
     return { declaration, survivors };
   };
@@ -48,8 +48,8 @@ export function recoveryActivities(ports: RecoveryPorts): RecoveryActivities {
       // An earlier attempt of this activity already started the restore, but its Temporal worker crashed before reporting success.
       if (record.state === 'started' && record.restore?.place.endsWith(copySuffix(from))) return;
       const { declaration } = await checkRecovery(request);
-      const place = locationOfLocalPath(await copyMemberDatabase(ports, declaration, from));
-      await restoreActivities(ports).beginRestore({ cluster, ...rest, place, loss: 'accepted' });
+      const place = locationOfLocalPath(await copyMemberDatabase(deps, declaration, from));
+      await restoreActivities(deps).beginRestore({ cluster, ...rest, place, loss: 'accepted' });
     },
   };
 }
@@ -77,11 +77,11 @@ function requireNewestSurvivor({ cluster, from }: { cluster: string; from: strin
   });
 }
 
-async function observeMemberData(ports: RecoveryPorts, declaration: Declaration): Promise<Survivor[]> {
-  const statuses = await ports.etcd.statuses(await etcdAccessOf(ports, declaration));
+async function observeMemberData(deps: RecoveryDeps, declaration: Declaration): Promise<Survivor[]> {
+  const statuses = await deps.etcd.statuses(await etcdAccessOf(deps, declaration));
   const survivors = statuses.map(async ({ node, status }): Promise<Survivor> => {
     try {
-      const member = await memberDataAccess(ports, declaration, node);
+      const member = await memberDataAccess(deps, declaration, node);
       if (member === undefined || (await member.files.directoryState(member.directory)) !== 'intact')
         return { node, data: 'gone' };
       const container = await member.docker.inspect('etcd');
@@ -99,7 +99,7 @@ async function observeMemberData(ports: RecoveryPorts, declaration: Declaration)
  * Returns the data directory of a node's etcd member, with clients for the node's files and Docker. Returns undefined if no member is
  * recorded for the node.
  */
-async function memberDataAccess({ store, nodes }: RecoveryPorts, declaration: Declaration, name: string) {
+async function memberDataAccess({ store, nodes }: RecoveryDeps, declaration: Declaration, name: string) {
   const { etcd, nodes: enrolled } = await store.records.all(declaration.name);
   const node = knownNode(declaration, name, enrolled);
   const membership = etcd.state === 'never' ? undefined : etcd.memberships[name];
@@ -122,18 +122,18 @@ const unchangedSeconds = 5;
  * etcd does for a snapshot. Returns the path of the copy.
  * @throws CkeError BackupFailed when something writes to the database during the copy
  */
-async function copyMemberDatabase(ports: RecoveryPorts, declaration: Declaration, node: string): Promise<string> {
-  const member = await memberDataAccess(ports, declaration, node);
+async function copyMemberDatabase(deps: RecoveryDeps, declaration: Declaration, node: string): Promise<string> {
+  const member = await memberDataAccess(deps, declaration, node);
   if (member === undefined) throw new RangeError(`${node} passed the recovery checks, but has no recorded etcd member`);
   const { files, directory } = member;
   const database = `${directory}/member/snap/db`;
-  const snapshotDir = snapshotDirectory(declaration, ports.snapshots);
+  const snapshotDir = snapshotDirectory(declaration, deps.snapshots);
   const path = join(snapshotDir, `${new Date().toISOString().replaceAll(/[:.]/gu, '-')}${copySuffix(node)}`);
   const partial = `${path}.partial`;
   await mkdir(snapshotDir, { recursive: true, mode: 0o700 });
   try {
     const before = await files.stat(database);
-    await ports.pause(unchangedSeconds);
+    await deps.pause(unchangedSeconds);
     await files.downloadFile({ from: database, to: partial });
     const after = await files.stat(database);
     if (before.state !== 'file' || after.state !== 'file' || before.modifiedAt !== after.modifiedAt)

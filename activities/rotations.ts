@@ -13,14 +13,14 @@ import type { RotationActivities, RotationCheckResult } from './contracts/campai
 import type { OwnCredentials } from './credentials.ts';
 import type { AcceptedRevision, AcceptedDeclarations } from './declarations.ts';
 import type { Kubernetes } from './kubernetes/kubernetes.ts';
-import type { ClusterObserver } from './observe/ports.ts';
+import type { ClusterObserver } from './observe/deps.ts';
 import { unpublishOldClientCa, pendingTrustReasons, restartPods } from './kubernetes-trust.ts';
 import { syncKmsLoginTrust } from './kms-login-trust.ts';
 import type { Declarations } from './store/declarations.ts';
 import type { Store } from './store/store.ts';
 import type { Vault } from './vault/vault.ts';
 
-export interface RotationPorts {
+export interface RotationDeps {
   store: Pick<Store, 'pauses'> & { declarations: Pick<Declarations, 'putTrust'> };
   declarations: AcceptedDeclarations;
   /** Observes the cluster. */
@@ -41,12 +41,12 @@ const maxReasons = 12;
  * - update what reconciliation does not manage: the client CAs that the API servers publish, pods that trust only the old CA, and the
  *   CAs that Vault accepts for the KMS plugin's login.
  */
-export function rotationActivities(ports: RotationPorts): RotationActivities {
-  const { store, vault } = ports;
-  const now = () => ports.now().toISOString();
+export function rotationActivities(deps: RotationDeps): RotationActivities {
+  const { store, vault } = deps;
+  const now = () => deps.now().toISOString();
   return {
     async beginRotation({ cluster, of, to, by, without, pods }) {
-      const stored = await ports.declarations.get(cluster, 'latest');
+      const stored = await deps.declarations.get(cluster, 'latest');
       const existing = rotationOf(stored, of);
       if (existing !== undefined) return existing;
       requireRotatable(stored.declaration, of);
@@ -69,12 +69,12 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
         pods: pods ?? declaredPodPolicy,
         ...(insteadOf !== undefined && { insteadOf }),
       };
-      await storeTrustChange(ports, cluster, { stored, of, next: rotation, by });
+      await storeTrustChange(deps, cluster, { stored, of, next: rotation, by });
       return rotation;
     },
 
     async directRotation({ cluster, of, by, without, pods, turn }) {
-      const stored = await ports.declarations.get(cluster, 'latest');
+      const stored = await deps.declarations.get(cluster, 'latest');
       const current = rotationOf(stored, of);
       if (current === undefined) throw notRotating(cluster, of);
       const afterAnyRollback = turn === 'back' ? rolledBackRotation(current, now()) : current;
@@ -85,31 +85,31 @@ export function rotationActivities(ports: RotationPorts): RotationActivities {
         ...(pods && { pods }),
       };
       if (JSON.stringify(next) !== JSON.stringify(current))
-        await storeTrustChange(ports, cluster, { stored, of, next, by });
+        await storeTrustChange(deps, cluster, { stored, of, next, by });
       return next;
     },
 
-    lookAtRotation: ({ cluster, of }) => checkRotationStage(ports, { cluster, of }),
+    lookAtRotation: ({ cluster, of }) => checkRotationStage(deps, { cluster, of }),
 
     async advanceRotation({ cluster, of, stage }) {
-      const stored = await ports.declarations.get(cluster, 'latest');
+      const stored = await deps.declarations.get(cluster, 'latest');
       const current = rotationOf(stored, of);
       // If the stage has changed, an earlier attempt of this activity has already advanced the rotation.
       if (current?.stage !== stage) return;
-      const check = await checkRotationStage(ports, { cluster, of });
+      const check = await checkRotationStage(deps, { cluster, of });
       if (check.state !== 'complete') throw notComplete(of, check);
       if (stage === 'drop-old') await vault.retireIssuer({ cluster, of, name: current.from, successor: current.to });
-      await storeTrustChange(ports, cluster, { stored, of, next: trustAfterStage(of, current, now()), by: current.by });
+      await storeTrustChange(deps, cluster, { stored, of, next: trustAfterStage(of, current, now()), by: current.by });
     },
 
     async settleHolders({ cluster, of }) {
-      const stored = await ports.declarations.get(cluster, 'latest');
+      const stored = await deps.declarations.get(cluster, 'latest');
       const rotation = rotationOf(stored, of);
       if (rotation === undefined || (await store.pauses.get(cluster)) !== undefined) return;
       const { declaration } = stored;
-      if (of === kmsPluginAuthority) await syncKmsLoginTrust(ports, { declaration, rotation });
-      if (rotation.stage === 'trust-both') await restartPods(ports, { declaration, of, rotation });
-      if (rotation.stage === 'drop-old') await unpublishOldClientCa(ports, { declaration, of, rotation });
+      if (of === kmsPluginAuthority) await syncKmsLoginTrust(deps, { declaration, rotation });
+      if (rotation.stage === 'trust-both') await restartPods(deps, { declaration, of, rotation });
+      if (rotation.stage === 'drop-old') await unpublishOldClientCa(deps, { declaration, of, rotation });
     },
   };
 }
@@ -128,7 +128,7 @@ interface TrustChange {
 }
 
 async function storeTrustChange(
-  { store }: RotationPorts,
+  { store }: RotationDeps,
   cluster: string,
   { stored, of, next, by }: TrustChange,
 ): Promise<void> {
@@ -141,20 +141,20 @@ async function storeTrustChange(
  * components on the nodes have completed the stage.
  */
 async function checkRotationStage(
-  ports: RotationPorts,
+  deps: RotationDeps,
   { cluster, of }: { cluster: string; of: Rotatable },
 ): Promise<RotationCheckResult> {
-  const stored = await ports.declarations.get(cluster, 'latest');
+  const stored = await deps.declarations.get(cluster, 'latest');
   const rotation = rotationOf(stored, of);
   if (rotation === undefined) return { state: 'over', missing: [], more: 0 };
   const { declaration } = stored;
-  const pause = await ports.store.pauses.get(cluster);
-  const observation = await ports.look(declaration);
+  const pause = await deps.store.pauses.get(cluster);
+  const observation = await deps.look(declaration);
   const componentReasons = rotationStageObstacles({ declaration, observation, of, rotation }).map(
     ({ because }) => because,
   );
   const caCopyReasons =
-    componentReasons.length > 0 ? [] : await pendingTrustReasons(ports, { declaration, of, rotation });
+    componentReasons.length > 0 ? [] : await pendingTrustReasons(deps, { declaration, of, rotation });
   const reasons = [
     ...(pause ? [`${cluster} is paused by ${pause.by}: ${pause.because}`] : []),
     ...componentReasons,

@@ -8,7 +8,7 @@ import type { Nodes } from './node/nodes.ts';
 import { nodeTarget } from './node/target.ts';
 import type { Store } from './store/store.ts';
 
-interface MemberPorts {
+interface MemberDeps {
   store: Pick<Store, 'records'>;
   nodes: Pick<Nodes, 'docker'>;
 }
@@ -31,7 +31,7 @@ export interface RunningMembers {
  * permanently lost.
  */
 export async function runningMembers(
-  { store, nodes }: MemberPorts,
+  { store, nodes }: MemberDeps,
   declaration: Declaration,
   lost: readonly string[],
 ): Promise<RunningMembers> {

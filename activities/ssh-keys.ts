@@ -8,7 +8,7 @@ import { bastionTarget, nodeTarget, type NodeTarget } from './node/target.ts';
 import { authorizedKeyLineOf, type SshKeys } from './vault/ssh-keys.ts';
 import type { Vault } from './vault/vault.ts';
 
-interface SshKeyPorts {
+interface SshKeyDeps {
   declarations: AcceptedDeclarations;
   nodes: Pick<Nodes, 'authorizedKeys'>;
   vault: Pick<Vault, 'sshKeys'>;
@@ -18,7 +18,7 @@ interface SshKeyPorts {
  * Activities that change the authorized keys on the servers during a rotation of the SSH key. Each activity derives its work from the keys
  * in Vault, so it is idempotent.
  */
-export function sshKeyActivities({ declarations, nodes, vault }: SshKeyPorts): SshKeyActivities {
+export function sshKeyActivities({ declarations, nodes, vault }: SshKeyDeps): SshKeyActivities {
   const getServer = async (cluster: string, server: string): Promise<SshServer> => {
     const { declaration } = await declarations.get(cluster, 'latest');
     const target = targetsOf(declaration).find(({ name }) => name === server);

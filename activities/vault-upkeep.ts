@@ -5,13 +5,13 @@ import { declarationOf } from './declarations.ts';
 import type { Store } from './store/store.ts';
 import type { Vault } from './vault/vault.ts';
 
-interface MaintenancePorts {
+interface MaintenanceDeps {
   vault: Pick<Vault, 'tidy' | 'renewSecretId'>;
   store: { declarations: Pick<Store['declarations'], 'get'> };
 }
 
 /** Daily maintenance of a cluster's mounts in Vault. */
-export function vaultUpkeepActivities({ vault, store }: MaintenancePorts): VaultUpkeepActivities {
+export function vaultUpkeepActivities({ vault, store }: MaintenanceDeps): VaultUpkeepActivities {
   return {
     async tidyAuthority({ cluster, authority }) {
       // If the cluster does not use the encryption provider `kms`, the mount of the KMS plugin's CA might not exist.
@@ -22,7 +22,7 @@ export function vaultUpkeepActivities({ vault, store }: MaintenancePorts): Vault
   };
 }
 
-async function usesKmsPlugin(store: MaintenancePorts['store'], cluster: string): Promise<boolean> {
+async function usesKmsPlugin(store: MaintenanceDeps['store'], cluster: string): Promise<boolean> {
   const stored = await store.declarations.get(cluster, 'latest');
   return stored !== undefined && usesKmsProvider(declarationOf(cluster, stored));
 }

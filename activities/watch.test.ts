@@ -1,8 +1,8 @@
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { expect, test } from 'vitest';
-import { watchActivities, type WatchPorts } from './watch.ts';
+import { watchActivities, type WatchDeps } from './watch.ts';
 
-function startWatch(ports: Partial<WatchPorts>) {
+function startWatch(deps: Partial<WatchDeps>) {
   const environment = new MockActivityEnvironment();
   const activities = watchActivities({
     store: {
@@ -16,7 +16,7 @@ function startWatch(ports: Partial<WatchPorts>) {
     pollClusterQueue: async () => undefined,
     stopping: new AbortController().signal,
     wake: async () => undefined,
-    ...ports,
+    ...deps,
   });
   return { environment, ended: environment.run(() => activities.watchCluster({ cluster: 'prod', begun: 'at first' })) };
 }

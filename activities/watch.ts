@@ -12,7 +12,7 @@ import { keyOfTarget, nodeTarget } from './node/target.ts';
 import type { QuietNodeCache } from './observe/quiet-nodes.ts';
 import type { Store } from './store/store.ts';
 
-export interface WatchPorts {
+export interface WatchDeps {
   store: Pick<Store, 'watch' | 'records'>;
   declarations: AcceptedDeclarations;
   nodes: Nodes;
@@ -43,7 +43,7 @@ export function watchActivities({
   pollClusterQueue,
   stopping,
   wake,
-}: WatchPorts): WatchActivities {
+}: WatchDeps): WatchActivities {
   return {
     async watchCluster({ cluster, begun }) {
       const { cancellationSignal, info } = Context.current();

@@ -10,7 +10,7 @@ import type { Session } from './session.ts';
  */
 export function changeProblems(session: Session, change: DeclarationChange): Promise<Problem[]> {
   const cluster = change.proposed.name;
-  const ports = {
+  const deps = {
     store: session.store(),
     view: async () => askView(await session.temporal(), cluster),
     operation: async () => {
@@ -18,5 +18,5 @@ export function changeProblems(session: Session, change: DeclarationChange): Pro
       return entity?.state === 'reconciling' ? ('running' as const) : ('none' as const);
     },
   };
-  return findChangeProblems(ports, change);
+  return findChangeProblems(deps, change);
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { CkeError } from '../cluster/errors.ts';
-import { type DrainPorts, type ObservedDrainNode, drainAndUpgrade } from './drained-node.ts';
+import { type DrainDeps, type ObservedDrainNode, drainAndUpgrade } from './drained-node.ts';
 
 const old: ObservedDrainNode = { ready: 'true', runtime: 'containerd://1.7.24', pods: [] };
 const upgraded: ObservedDrainNode = { ready: 'true', runtime: 'containerd://2.1.5', pods: [] };
@@ -17,7 +17,7 @@ interface Scenario {
 async function runScenario({ observations, waitReasons = [], upgradeError, uncordon }: Scenario) {
   const calls: string[] = [];
   const recordCall = (what: string) => async () => void calls.push(what);
-  const ports: DrainPorts = {
+  const deps: DrainDeps = {
     pauseNode: recordCall('pause'),
     resumeNode: recordCall('resume'),
     whyNotDrain: async () => (calls.push('check drain allowed'), waitReasons.shift()),
@@ -36,7 +36,7 @@ async function runScenario({ observations, waitReasons = [], upgradeError, uncor
     calls.push('upgrade');
     if (upgradeError !== undefined) throw new Error(upgradeError);
   };
-  const error = await drainAndUpgrade('w-1', upgrade, ports).catch((reason: unknown) => reason);
+  const error = await drainAndUpgrade('w-1', upgrade, deps).catch((reason: unknown) => reason);
   return { calls, error, remainingObservations: observations };
 }
 

@@ -17,7 +17,7 @@ export interface ObservedDrainNode {
   pods: string[];
 }
 
-export interface DrainPorts {
+export interface DrainDeps {
   /** Pauses reconciliation of the node. @throws CkeError StoreConflict if somebody else has already paused the node */
   pauseNode: (node: string) => Promise<void>;
   /** Resumes reconciliation of the node. */
@@ -45,44 +45,44 @@ const recoverySeconds = 600;
  * not work.
  * @throws CkeError NotHealthy with the reason why a wait timed out
  */
-export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>, ports: DrainPorts): Promise<void> {
-  await ports.pauseNode(node);
+export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>, deps: DrainDeps): Promise<void> {
+  await deps.pauseNode(node);
   const waitUntilDrainable = () =>
-    pollUntilClear(() => ports.whyNotDrain(node), { ...recoveryLimits(ports, node), fix: 'cke-client status' });
+    pollUntilClear(() => deps.whyNotDrain(node), { ...recoveryLimits(deps, node), fix: 'cke-client status' });
   try {
     await waitUntilDrainable();
-    ports.print(`${node}: draining`);
+    deps.print(`${node}: draining`);
     const fix =
       'make these pods evictable (relax their PodDisruptionBudget, or add replicas) or run kubectl delete pod; then repeat the command';
-    await pollUntilClear(() => whyNotEmpty(node, ports), {
-      ...recoveryLimits(ports, node),
-      seconds: ports.drainSeconds,
+    await pollUntilClear(() => whyNotEmpty(node, deps), {
+      ...recoveryLimits(deps, node),
+      seconds: deps.drainSeconds,
       fix,
     });
     // Check again: another control plane may have failed during the drain.
     await waitUntilDrainable();
   } catch (error) {
     // Ignore a failed uncordon: the drain is recorded in the management etcd, so an operation uncordons the node after it is resumed.
-    await ports.uncordon(node).catch(() => undefined);
-    await ports.resumeNode(node);
+    await deps.uncordon(node).catch(() => undefined);
+    await deps.resumeNode(node);
     throw error;
   }
   await upgrade();
-  ports.print(`${node}: waiting until its kubelet is Ready with the new runtime`);
+  deps.print(`${node}: waiting until its kubelet is Ready with the new runtime`);
   const fix = `${node} stays drained. When it is Ready: cke-client resume --node ${node}`;
-  await pollUntilClear(() => whyNotUpgradedAndReady(node, ports), { ...recoveryLimits(ports, node), fix });
-  await ports.uncordon(node);
-  await ports.resumeNode(node);
-  ports.print(`${node}: is back in service`);
+  await pollUntilClear(() => whyNotUpgradedAndReady(node, deps), { ...recoveryLimits(deps, node), fix });
+  await deps.uncordon(node);
+  await deps.resumeNode(node);
+  deps.print(`${node}: is back in service`);
 }
 
-const recoveryLimits = ({ pauseMilliseconds }: DrainPorts, node: string) => ({
+const recoveryLimits = ({ pauseMilliseconds }: DrainDeps, node: string) => ({
   pauseMilliseconds,
   node,
   seconds: recoverySeconds,
 });
 
-async function whyNotEmpty(node: string, { evict, observe }: DrainPorts): Promise<string | undefined> {
+async function whyNotEmpty(node: string, { evict, observe }: DrainDeps): Promise<string | undefined> {
   const refused = await evict(node);
   const { pods } = await observe(node);
   if (pods.length === 0) return undefined;
@@ -93,7 +93,7 @@ async function whyNotEmpty(node: string, { evict, observe }: DrainPorts): Promis
   return `${podsLeft(pods)} on it: ${shown.join(', ')}`;
 }
 
-async function whyNotUpgradedAndReady(node: string, { observe }: DrainPorts): Promise<string | undefined> {
+async function whyNotUpgradedAndReady(node: string, { observe }: DrainDeps): Promise<string | undefined> {
   const { ready, runtime } = await observe(node);
   if (isOldRuntime(runtime)) return `its kubelet still reports ${runtime}`;
   return ready === 'true' ? undefined : 'its kubelet is not Ready';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { advice, commands, type UnmetRequirement } from '../cluster/node-needs/unmet-requirement.ts';
-import { prerequisitesText, prepareNodes, type PrerequisiteCheck, type PreparePorts } from './prepare-nodes.ts';
+import { prerequisitesText, prepareNodes, type PrerequisiteCheck, type PrepareDeps } from './prepare-nodes.ts';
 
 const noDocker: UnmetRequirement = {
   what: 'Docker is not installed',
@@ -24,7 +24,7 @@ async function runScenario({ inspections, answers = ['yes', 'yes', 'yes'], faili
   const ran: string[] = [];
   const output: string[] = [];
   const questions: string[] = [];
-  const ports: PreparePorts = {
+  const deps: PrepareDeps = {
     check: async (node) => {
       const remaining = inspections[node] ?? [];
       const lacks = (remaining.length > 1 ? remaining.shift() : remaining[0]) ?? [];
@@ -37,7 +37,7 @@ async function runScenario({ inspections, answers = ['yes', 'yes', 'yes'], faili
     confirm: async (question) => (questions.push(question), answers.shift() === 'yes'),
     print: (text) => void output.push(text),
   };
-  const nodes = await prepareNodes(Object.keys(inspections), ports);
+  const nodes = await prepareNodes(Object.keys(inspections), deps);
   return { ran, printed: output.join('\n'), questions, states: nodes.map(({ state }) => state) };
 }
 

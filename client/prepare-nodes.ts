@@ -9,7 +9,7 @@ export type PrerequisiteCheck =
 /** The result for one node, and the commands that ran there. */
 export type PreparedNode = { node: string; ran: string[] } & PrerequisiteCheck;
 
-export interface PreparePorts {
+export interface PrepareDeps {
   /** Checks a node's prerequisites. */
   check: (node: string) => Promise<PrerequisiteCheck>;
   /** Runs a command as root on a node. Returns the error text if the command failed, otherwise undefined. */
@@ -25,22 +25,22 @@ export interface PreparePorts {
  */
 export async function prepareNodes(
   names: string[],
-  ports: PreparePorts,
+  deps: PrepareDeps,
   fixKinds: readonly RequirementFix['by'][] = ['commands'],
 ): Promise<PreparedNode[]> {
   const nodes = names.map((name) => ({ name, tried: new Set<string>(), ran: [] as string[] }));
   for (;;) {
-    const checks = await Promise.all(nodes.map(async (node) => ({ node, check: await ports.check(node.name) })));
-    ports.print(prerequisitesText(checks.map(({ node, check }) => ({ node: node.name, ...check }))));
+    const checks = await Promise.all(nodes.map(async (node) => ({ node, check: await deps.check(node.name) })));
+    deps.print(prerequisitesText(checks.map(({ node, check }) => ({ node: node.name, ...check }))));
     const todo = checks
       .map(({ node, check }) => ({
         ...node,
         fixes: fixCommandsOf(check, fixKinds).filter((cure) => !node.tried.has(cure.join('\n'))),
       }))
       .filter(({ fixes }) => fixes.length > 0);
-    if (todo.length === 0 || !(await ports.confirm(`Run these as root on ${todo.map(({ name }) => name).join(', ')}?`)))
+    if (todo.length === 0 || !(await deps.confirm(`Run these as root on ${todo.map(({ name }) => name).join(', ')}?`)))
       return checks.map(({ node: { name, ran }, check }) => ({ node: name, ran, ...check }));
-    await Promise.all(todo.map((node) => runNodeFixes(node, ports)));
+    await Promise.all(todo.map((node) => runNodeFixes(node, deps)));
   }
 }
 
@@ -55,7 +55,7 @@ interface NodeToFix {
 }
 
 /** Runs the fixes one after the other. A failed command aborts only the fix that it belongs to. */
-async function runNodeFixes({ name, tried, ran, fixes }: NodeToFix, { run, print }: PreparePorts): Promise<void> {
+async function runNodeFixes({ name, tried, ran, fixes }: NodeToFix, { run, print }: PrepareDeps): Promise<void> {
   for (const fixCommands of fixes) {
     tried.add(fixCommands.join('\n'));
     for (const command of fixCommands) {

@@ -5,7 +5,7 @@ import { ports } from '../cluster/components/endpoint.ts';
 import { declare } from '../cluster/decide/testing/fleet.ts';
 import { startSilentServer } from '../test/fixtures/silent-server.ts';
 import { explainFailure } from './failure.ts';
-import { createDrainPorts } from './drain-ports.ts';
+import { createDrainDeps } from './drain-deps.ts';
 
 /** Time limit of one request. docs/client.md promises two minutes for a whole command. */
 const limitMs = 30_000;
@@ -43,16 +43,16 @@ afterAll(() => server.stop());
  */
 describe.concurrent('an API server that never responds', () => {
   const kubernetes = createKubernetes();
-  const drainPorts = createDrainPorts(session as never, declaration);
+  const drainDeps = createDrainDeps(session as never, declaration);
 
   test.each<[string, () => Promise<unknown>]>([
     ['status, nodes, why and doctor, when probing one control plane', () => kubernetes.probe({ ...servers, address })],
     ['status and plan, when observing the cluster’s objects', () => kubernetes.observe({ ...servers, declaration })],
     ['resource set --wait', () => kubernetes.applyResource({ ...servers, object })],
     ['reconcile, which compares resources', () => kubernetes.listResources({ ...servers, kinds: [object] })],
-    ['nodes prepare --upgrade-runtime, when draining', () => drainPorts.evict('worker-1')],
-    ['nodes prepare --upgrade-runtime, when observing the node', () => drainPorts.observe('worker-1')],
-    ['nodes prepare --upgrade-runtime, when uncordoning', () => drainPorts.uncordon('worker-1')],
+    ['nodes prepare --upgrade-runtime, when draining', () => drainDeps.evict('worker-1')],
+    ['nodes prepare --upgrade-runtime, when observing the node', () => drainDeps.observe('worker-1')],
+    ['nodes prepare --upgrade-runtime, when uncordoning', () => drainDeps.uncordon('worker-1')],
   ])('%s: a timeout is reported within the time limit', async (_, request) => {
     const timeout = new Promise((resolve) => setTimeout(resolve, limitMs, 'the request is still pending'));
     const outcome = await Promise.race([request().then(JSON.stringify, explainFailure), timeout]);

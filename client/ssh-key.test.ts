@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { ServerOutcome } from '../activities/contracts/access.ts';
 import type { SshKeyStage } from '../activities/vault/ssh-keys.ts';
-import { rotateSshKey, type SshKeyPorts } from './ssh-key.ts';
+import { rotateSshKey, type SshKeyDeps } from './ssh-key.ts';
 
 /** A fake of Vault and of one server with its authorised SSH keys. */
-class FakeSshKeyPorts implements SshKeyPorts {
+class FakeSshKeyDeps implements SshKeyDeps {
   vault: { used: string; next?: string; previous?: string } = { used: 'a' };
   authorised = new Set(['a']);
   isUnreachable = false;
@@ -46,30 +46,30 @@ class FakeSshKeyPorts implements SshKeyPorts {
 
 describe('rotating the SSH key', () => {
   test('the new key is used and the old key is removed', async () => {
-    const ports = new FakeSshKeyPorts();
-    expect(await rotateSshKey(ports)).toMatchObject({ state: 'done' });
-    expect([ports.vault, [...ports.authorised]]).toEqual([{ used: 'b' }, ['b']]);
+    const deps = new FakeSshKeyDeps();
+    expect(await rotateSshKey(deps)).toMatchObject({ state: 'done' });
+    expect([deps.vault, [...deps.authorised]]).toEqual([{ used: 'b' }, ['b']]);
   });
 
   test.each([0, 1, 2, 3, 4, 5, 6, 7, 8])(
     'after a kill at point %i, the server still accepts the key in use, and rerunning the command completes the rotation',
     async (killAt) => {
-      const ports = new FakeSshKeyPorts();
-      ports.killAt = killAt;
-      await expect(rotateSshKey(ports)).rejects.toThrow('killed');
-      expect(ports.authorised).toContain(ports.vault.used);
-      ports.killAt = Infinity;
-      expect(await rotateSshKey(ports)).toMatchObject({ state: 'done' });
-      expect([ports.vault, [...ports.authorised]]).toEqual([{ used: 'b' }, ['b']]);
+      const deps = new FakeSshKeyDeps();
+      deps.killAt = killAt;
+      await expect(rotateSshKey(deps)).rejects.toThrow('killed');
+      expect(deps.authorised).toContain(deps.vault.used);
+      deps.killAt = Infinity;
+      expect(await rotateSshKey(deps)).toMatchObject({ state: 'done' });
+      expect([deps.vault, [...deps.authorised]]).toEqual([{ used: 'b' }, ['b']]);
     },
   );
 
   test('the old key stays in use while a server is unreachable', async () => {
-    const ports = new FakeSshKeyPorts();
-    ports.isUnreachable = true;
-    expect(await rotateSshKey(ports)).toMatchObject({ state: 'authorising' });
-    expect([ports.vault.used, [...ports.authorised]]).toEqual(['a', ['a']]);
-    ports.isUnreachable = false;
-    expect(await rotateSshKey(ports)).toMatchObject({ state: 'done' });
+    const deps = new FakeSshKeyDeps();
+    deps.isUnreachable = true;
+    expect(await rotateSshKey(deps)).toMatchObject({ state: 'authorising' });
+    expect([deps.vault.used, [...deps.authorised]]).toEqual(['a', ['a']]);
+    deps.isUnreachable = false;
+    expect(await rotateSshKey(deps)).toMatchObject({ state: 'done' });
   });
 });

@@ -1,7 +1,7 @@
 import type { ServerOutcome } from '../activities/contracts/access.ts';
 import type { SshKeyStage } from '../activities/vault/ssh-keys.ts';
 
-export interface SshKeyPorts {
+export interface SshKeyDeps {
   stage: () => Promise<SshKeyStage>;
   createNextKey: () => Promise<void>;
   switchToNextKey: () => Promise<void>;
@@ -27,7 +27,7 @@ export async function rotateSshKey({
   deletePreviousKey,
   updateServers,
   log,
-}: SshKeyPorts): Promise<SshKeyRotation> {
+}: SshKeyDeps): Promise<SshKeyRotation> {
   if ((await stage()) !== 'withdrawing') {
     await createNextKey();
     log('a new key is in Vault; adding it to the servers and testing it');

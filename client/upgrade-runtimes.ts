@@ -1,8 +1,8 @@
 import type { RequirementFix } from '../cluster/node-needs/unmet-requirement.ts';
 import { CkeError, describeComplaint } from '../cluster/errors.ts';
-import { type DrainPorts, drainAndUpgrade } from './drained-node.ts';
+import { type DrainDeps, drainAndUpgrade } from './drained-node.ts';
 import { complaintOf } from './failure.ts';
-import { needsDrain, type PreparedNode, type PreparePorts, prepareNodes } from './prepare-nodes.ts';
+import { needsDrain, type PreparedNode, type PrepareDeps, prepareNodes } from './prepare-nodes.ts';
 
 const fixKindsOnDrainedNode: RequirementFix['by'][] = ['commands', 'commands on a drained node'];
 
@@ -12,28 +12,28 @@ const fixKindsOnDrainedNode: RequirementFix['by'][] = ['commands', 'commands on 
  */
 export async function upgradeRuntimes(
   prepared: PreparedNode[],
-  ports: PreparePorts & DrainPorts,
+  deps: PrepareDeps & DrainDeps,
 ): Promise<PreparedNode[]> {
   const names = prepared.filter(needsDrain).map(({ node }) => node);
   const question = `Upgrade the container runtime of ${names.join(', ')}? The nodes are drained and upgraded one at a time.`;
-  if (names.length === 0 || !(await ports.confirm(question))) return prepared;
+  if (names.length === 0 || !(await deps.confirm(question))) return prepared;
   const results = new Map(prepared.map((one) => [one.node, one]));
   const alreadyConfirmed = () => Promise.resolve(true);
   for (const name of names) {
     const upgrade = async () => {
-      const [result] = await prepareNodes([name], { ...ports, confirm: alreadyConfirmed }, fixKindsOnDrainedNode);
+      const [result] = await prepareNodes([name], { ...deps, confirm: alreadyConfirmed }, fixKindsOnDrainedNode);
       if (result === undefined) return;
       results.set(name, result);
       if (result.state === 'unknown' || needsDrain(result)) throw notUpgraded(name);
       // If `boot_taints` are declared, the kubelet has no restart policy, so it stays down when the upgrade restarts Docker. The manager
       // does not start the kubelet either, because the node is paused.
-      await ports.run(name, 'docker start kubelet');
+      await deps.run(name, 'docker start kubelet');
     };
     try {
-      await drainAndUpgrade(name, upgrade, ports);
+      await drainAndUpgrade(name, upgrade, deps);
     } catch (error) {
       const complaint = complaintOf(error);
-      ports.print(describeComplaint(complaint));
+      deps.print(describeComplaint(complaint));
       results.set(name, { node: name, ran: results.get(name)?.ran ?? [], state: 'unknown', error: complaint });
       break;
     }

@@ -17,7 +17,7 @@ import { createRegistry, serveHealth } from './health.ts';
 import { logLevel } from './log-level.ts';
 import { createLogger } from './logger.ts';
 import { parseKillAt, withKillAt } from './kill-at.ts';
-import { closePorts, openPorts } from './ports.ts';
+import { closeDeps, openDeps } from './deps.ts';
 import { onRenewal, ownCertificates, certificateRenewedMessage } from './renewed-certificates.ts';
 import { deleteSchedules } from './schedules.ts';
 import { connectTemporal, createWorker, serveQueue, type WorkerParts } from './temporal.ts';
@@ -44,8 +44,8 @@ async function main(): Promise<void> {
   const token = tokenFile === undefined ? undefined : readCodecToken(tokenFile);
   const connection = await connectTemporal(settings.temporal);
   const { namespace } = settings.temporal;
-  const ports = openPorts(settings);
-  const keyring = openPayloadKeyring({ settings, vault: ports.vault });
+  const deps = openDeps(settings);
+  const keyring = openPayloadKeyring({ settings, vault: deps.vault });
   const codec = createPayloadCodec(keyring);
   const dataConverter = { payloadCodecs: [codec], failureConverterPath };
   const client = new Client({ connection, namespace, dataConverter });
@@ -53,7 +53,7 @@ async function main(): Promise<void> {
   const [updateCertificateGauges, updateDrainGauges] = [registerCertificateGauges(registry), drainGauges(registry)];
   const stopping = new AbortController();
   const realActivities = createActivities({
-    ...ports,
+    ...deps,
     onObservation: (observed) => {
       updateCertificateGauges(observed);
       updateDrainGauges(observed);
@@ -96,7 +96,7 @@ async function main(): Promise<void> {
   } finally {
     health?.close();
     codecServer?.close();
-    closePorts(ports);
+    closeDeps(deps);
     await connection.close();
   }
 }

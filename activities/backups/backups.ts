@@ -2,28 +2,28 @@ import { subscriptionsOf } from '../../cluster/notification.ts';
 import type { BackupActivities } from '../contracts/operations.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
 import type { Vault } from '../vault/vault.ts';
-import { backUp, copyToBucket, type BackupPorts } from './snapshots.ts';
+import { backUp, copyToBucket, type BackupDeps } from './snapshots.ts';
 
-interface Ports extends BackupPorts {
+interface Deps extends BackupDeps {
   declarations: AcceptedDeclarations;
   vault: Pick<Vault, 'bucketCredentials'>;
 }
 
 /** Creates the activities that back up a cluster's etcd, on a schedule or on request. They change nothing in the cluster. */
-export function backupActivities({ declarations, ...ports }: Ports): BackupActivities {
-  const { records, backups } = ports.store;
+export function backupActivities({ declarations, ...deps }: Deps): BackupActivities {
+  const { records, backups } = deps.store;
   return {
     async backUpEtcd({ cluster }) {
       const { declaration } = await declarations.get(cluster, 'latest');
       const { record } = await records.getEtcdRecord(cluster);
       if (record.state !== 'done') return { outcome: 'no etcd yet' };
-      const backup = await backUp(ports, declaration);
+      const backup = await backUp(deps, declaration);
       return { outcome: 'kept', backup, ...(declaration.etcd_backup?.s3 && { copy: 'to come' }) };
     },
 
     async copyBackup({ cluster, backup }) {
       const { declaration } = await declarations.get(cluster, 'latest');
-      return copyToBucket(ports, declaration, backup);
+      return copyToBucket(deps, declaration, backup);
     },
 
     async recordFailedBackup({ cluster, because }) {

@@ -14,7 +14,7 @@ import {
   type SnapshotFile,
 } from './snapshot-file.ts';
 
-export interface DownloadPorts {
+export interface DownloadDeps {
   vault: Pick<Vault, 'bucketCredentials'>;
   /** Directory for snapshots on this machine. It is used unless the declaration sets `etcd_backup.directory`. */
   snapshots: string;
@@ -28,7 +28,7 @@ export function isInBucket(location: string): boolean {
  * Returns the local path that `s3://bucket/key` is downloaded to. The file is in the snapshot directory, but because of its suffix it
  * does not count as one of the backups to keep.
  */
-export function pathOfDownload({ snapshots }: DownloadPorts, declaration: Declaration, location: string): string {
+export function pathOfDownload({ snapshots }: DownloadDeps, declaration: Declaration, location: string): string {
   return join(snapshotDirectory(declaration, snapshots), `${basename(location)}${downloadSuffix}`);
 }
 
@@ -38,15 +38,15 @@ export function pathOfDownload({ snapshots }: DownloadPorts, declaration: Declar
  * @throws CkeError BackupFailed, InvalidRequest if no bucket is declared, NotInitialised
  */
 export async function downloadSnapshot(
-  ports: DownloadPorts,
+  deps: DownloadDeps,
   declaration: Declaration,
   location: string,
 ): Promise<SnapshotFile> {
-  const path = pathOfDownload(ports, declaration, location);
+  const path = pathOfDownload(deps, declaration, location);
   if (await stat(path).catch(() => undefined)) return verifySnapshotFile(location, path);
-  const access = await objectAccessOf(ports, declaration, location);
+  const access = await objectAccessOf(deps, declaration, location);
   const { copyFromS3, sizeInS3 } = await import('./s3.ts');
-  const directory = snapshotDirectory(declaration, ports.snapshots);
+  const directory = snapshotDirectory(declaration, deps.snapshots);
   await mkdir(directory, { recursive: true, mode: 0o700 });
   await requireDiskSpace({ location, directory, bytes: await sizeInS3(access) });
   // Each attempt writes its own file: an earlier attempt whose heartbeat timed out may still be writing.
@@ -65,15 +65,15 @@ export async function downloadSnapshot(
  * Checks that a snapshot exists at `location` (a file or an S3 object), without reading the snapshot.
  * @throws CkeError BackupFailed, InvalidRequest if no bucket is declared, NotInitialised
  */
-export async function requireSnapshot(ports: DownloadPorts, declaration: Declaration, location: string): Promise<void> {
+export async function requireSnapshot(deps: DownloadDeps, declaration: Declaration, location: string): Promise<void> {
   if (!isInBucket(location)) return requireSnapshotFile(location);
-  if (await stat(pathOfDownload(ports, declaration, location)).catch(() => undefined)) return;
+  if (await stat(pathOfDownload(deps, declaration, location)).catch(() => undefined)) return;
   const { sizeInS3 } = await import('./s3.ts');
-  await sizeInS3(await objectAccessOf(ports, declaration, location));
+  await sizeInS3(await objectAccessOf(deps, declaration, location));
 }
 
 /** Returns the S3 settings and the credentials that are needed to read the object at `location`. */
-async function objectAccessOf({ vault }: DownloadPorts, declaration: Declaration, location: string) {
+async function objectAccessOf({ vault }: DownloadDeps, declaration: Declaration, location: string) {
   const target = declaration.etcd_backup?.s3;
   if (target === undefined) throw noBucketError(declaration, location);
   const entry = target.credentials_secret;

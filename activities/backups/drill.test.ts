@@ -25,7 +25,7 @@ const keptSnapshots = [{ at, clusterId: 'c', revision: '10', bytes: 10, place }]
 async function runDrill(before: BackupRecord) {
   vi.stubEnv('PATH', directory);
   let record = before;
-  const ports = {
+  const deps = {
     declarations: { get: async () => ({ declaration: declare(), revision: 1 }) },
     store: {
       backups: {
@@ -37,7 +37,7 @@ async function runDrill(before: BackupRecord) {
     credentials: { etcd: async () => ({}) },
     vault: { issue: async () => ({}), authorityBundle: async () => '' },
   } as unknown as Parameters<typeof drillActivities>[0];
-  await drillActivities(ports)
+  await drillActivities(deps)
     .restoreForTest({ cluster: 'test' })
     .finally(() => vi.unstubAllEnvs());
   return record.drill;

@@ -22,7 +22,7 @@ import type { Vault } from '../vault/vault.ts';
 import { pathOnThisMachine } from './snapshot-file.ts';
 import { inThrowAwayEtcd, type ServerCertificate } from './throw-away-etcd.ts';
 
-interface DrillPorts {
+interface DrillDeps {
   store: Pick<Store, 'backups'>;
   credentials: Pick<OwnCredentials, 'etcd'>;
   vault: Pick<Vault, 'issue' | 'authorityBundle'>;
@@ -33,12 +33,12 @@ interface WithDeclarations {
 }
 
 /** Creates the activities for restore drills, which test a snapshot by restoring it. A drill never contacts the cluster itself. */
-export function drillActivities({ declarations, ...ports }: DrillPorts & WithDeclarations): DrillActivities {
-  const { backups } = ports.store;
+export function drillActivities({ declarations, ...deps }: DrillDeps & WithDeclarations): DrillActivities {
+  const { backups } = deps.store;
   return {
     async restoreForTest({ cluster }) {
       const { declaration } = await declarations.get(cluster, 'latest');
-      const drill = await drillNewestSnapshot(ports, declaration);
+      const drill = await drillNewestSnapshot(deps, declaration);
       await backups.change(cluster, (record) => withDrill(record, drill));
       return drill;
     },
@@ -63,8 +63,8 @@ const walBytes = 256e6;
  * the counts that the cluster had when the snapshot was taken.
  * @throws CkeError BackupFailed, or an error from Vault
  */
-async function drillNewestSnapshot(ports: DrillPorts, declaration: Declaration): Promise<Drill> {
-  const { kept, counted } = await ports.store.backups.get(declaration.name);
+async function drillNewestSnapshot(deps: DrillDeps, declaration: Declaration): Promise<Drill> {
+  const { kept, counted } = await deps.store.backups.get(declaration.name);
   const [newest] = kept.flatMap((backup) => {
     const path = pathOnThisMachine(backup.place);
     return path === undefined ? [] : [{ backup, path }];
@@ -74,9 +74,9 @@ async function drillNewestSnapshot(ports: DrillPorts, declaration: Declaration):
   const { backup, path } = newest;
   const skipReason = (await missingPrograms()) ?? (await resourceShortage(path, backup));
   if (skipReason !== undefined) return { outcome: 'skipped', at, because: skipReason };
-  const credentials = await ports.credentials.etcd(declaration);
+  const credentials = await deps.credentials.etcd(declaration);
   const restoredCounts = await inThrowAwayEtcd(
-    { path, server: await issueServerCertificate(ports, declaration) },
+    { path, server: await issueServerCertificate(deps, declaration) },
     (endpoint) => {
       const client = openEtcdClient({ endpoint, credentials, timeoutMs: etcdCallTimeoutMs });
       return countKeys(client, backup.revision).finally(() => client.close());
@@ -131,7 +131,7 @@ export function drillCertificateRequest(declaration: Declaration): CertificateRe
   });
 }
 
-async function issueServerCertificate({ vault }: DrillPorts, declaration: Declaration): Promise<ServerCertificate> {
+async function issueServerCertificate({ vault }: DrillDeps, declaration: Declaration): Promise<ServerCertificate> {
   const { name: cluster, trust } = declaration;
   const request = drillCertificateRequest(declaration);
   const issuers = trustedIssuers(trust, 'etcd-client');

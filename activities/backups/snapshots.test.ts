@@ -20,7 +20,7 @@ test('a failed upload of a snapshot is recorded, with a note about the retry, un
   const s3 = { endpoint: service.endpoint, bucket: 'b', region: 'r', prefix: '', credentials_secret: 's' };
   const declaration = { name: 'demo', etcd_backup: { schedule: '0 * * * *', retention: 2, s3 } };
   let record: BackupRecord = { kept: [localBackup] };
-  const ports = {
+  const deps = {
     store: {
       backups: {
         get: async () => record,
@@ -30,7 +30,7 @@ test('a failed upload of a snapshot is recorded, with a note about the retry, un
     },
     vault: { bucketCredentials: async () => ({ accessKeyId: 'id', secretAccessKey: 'key' }) },
   };
-  const copy = () => copyToBucket(ports, declaration as unknown as Declaration, localBackup);
+  const copy = () => copyToBucket(deps, declaration as unknown as Declaration, localBackup);
   await expect(copy()).rejects.toThrow('was not copied to the bucket b');
   expect(record.kept).toEqual([localBackup]);
   expect(record.failed?.because).toMatch(/QuotaExceeded: the bucket is full; the copy is tried again$/u);

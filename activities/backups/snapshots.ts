@@ -10,7 +10,7 @@ import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
 import { pathOnThisMachine, locationOfLocalPath } from './snapshot-file.ts';
 
-export interface BackupPorts {
+export interface BackupDeps {
   store: Pick<Store, 'records' | 'backups'>;
   etcd: Pick<EtcdClusters, 'snapshot'>;
   credentials: OwnCredentials;
@@ -32,8 +32,8 @@ const backupTimeoutMs = 20 * 60_000;
  * Takes a verified snapshot before an etcd membership change, keeps it on this machine, and records it.
  * @throws CkeError EtcdUnavailable, QuorumAtRisk, SettingsInvalid, StoreConflict
  */
-export async function snapshotBeforeChange(ports: BackupPorts, declaration: Declaration): Promise<void> {
-  await takeLocalSnapshot(ports, declaration, {
+export async function snapshotBeforeChange(deps: BackupDeps, declaration: Declaration): Promise<void> {
+  await takeLocalSnapshot(deps, declaration, {
     withinMs: preChangeSnapshotTimeoutMs,
     consequence: 'its members are not changed',
   });
@@ -43,17 +43,17 @@ export async function snapshotBeforeChange(ports: BackupPorts, declaration: Decl
  * Takes a verified snapshot, keeps it on this machine, and records it. Its etcd revision must not be below the last snapshot's (rule W-10).
  * @throws CkeError with the same codes as `snapshotBeforeChange`
  */
-export async function backUp(ports: BackupPorts, declaration: Declaration): Promise<Backup> {
-  const [previous] = (await ports.store.backups.get(declaration.name)).kept;
+export async function backUp(deps: BackupDeps, declaration: Declaration): Promise<Backup> {
+  const [previous] = (await deps.store.backups.get(declaration.name)).kept;
   const options = {
     withinMs: backupTimeoutMs,
     consequence: 'the current state is not backed up',
     ...(previous && { previous }),
   };
-  return takeLocalSnapshot(ports, declaration, options);
+  return takeLocalSnapshot(deps, declaration, options);
 }
 
-interface CopyPorts {
+interface CopyDeps {
   store: Pick<Store, 'backups'>;
   vault: Pick<Vault, 'bucketCredentials'>;
 }
@@ -62,16 +62,16 @@ interface CopyPorts {
  * Copies a snapshot from this machine to the declared bucket. Records either the copy or the failure.
  * @throws CkeError BackupFailed, NotInitialised
  */
-export async function copyToBucket(ports: CopyPorts, declaration: Declaration, backup: Backup): Promise<Backup> {
+export async function copyToBucket(deps: CopyDeps, declaration: Declaration, backup: Backup): Promise<Backup> {
   const { name: cluster, etcd_backup: backupSettings } = declaration;
   // The bucket was removed from the declaration after the snapshot was taken.
   if (backupSettings?.s3 === undefined) return backup;
   const { s3: target, retention: keep } = backupSettings;
-  const { backups } = ports.store;
+  const { backups } = deps.store;
   try {
     const path = pathOnThisMachine(backup.place);
     if (path === undefined) throw snapshotOnOtherMachine(backup);
-    const credentials = await ports.vault.bucketCredentials({ cluster, entry: target.credentials_secret });
+    const credentials = await deps.vault.bucketCredentials({ cluster, entry: target.credentials_secret });
     // The S3 client needs 10 MB of memory, so it is loaded only for clusters that back up to S3.
     const { copyToS3 } = await import('./s3.ts');
     const { place, ...pruned } = await copyToS3({ target, credentials, cluster, path, bytes: backup.bytes, keep });
@@ -98,7 +98,7 @@ function snapshotOnOtherMachine({ place }: Backup): CkeError {
 
 /** Takes a snapshot, keeps it on this machine, and records it. */
 async function takeLocalSnapshot(
-  { store, etcd, credentials, snapshotDirectory }: BackupPorts,
+  { store, etcd, credentials, snapshotDirectory }: BackupDeps,
   declaration: Declaration,
   options: Omit<SnapshotOptions, 'directory' | 'keep'>,
 ): Promise<Backup> {

@@ -11,14 +11,14 @@ import type { Store } from '../store/store.ts';
 import type { Stored } from '../store/value.ts';
 import type { Vault } from '../vault/vault.ts';
 
-export interface EncryptionRecordPorts {
+export interface EncryptionRecordDeps {
   store: Pick<Store, 'encryption'>;
   vault: Pick<Vault, 'firstCiphers' | 'transitKey'>;
 }
 
 /** Records how a new cluster encrypts its Secrets, before any of the cluster's components starts. An existing record is left unchanged. */
 export async function recordEncryption(
-  { store, vault }: EncryptionRecordPorts,
+  { store, vault }: EncryptionRecordDeps,
   declaration: Declaration,
 ): Promise<void> {
   const { name: cluster, secrets_encryption } = declaration;
@@ -32,7 +32,7 @@ export async function recordEncryption(
 }
 
 async function initialLocalCiphers(
-  vault: EncryptionRecordPorts['vault'],
+  vault: EncryptionRecordDeps['vault'],
   cluster: string,
   provider: LocalProvider | 'none' | undefined,
 ): Promise<Cipher[]> {
@@ -57,7 +57,7 @@ function withDeclaredProvider(cipher: Cipher, provider: LocalProvider | 'none' =
  * Vault had when the cluster was created.
  */
 export async function ensureEncryptionRecord(
-  { store, vault }: EncryptionRecordPorts,
+  { store, vault }: EncryptionRecordDeps,
   cluster: string,
 ): Promise<Stored<EncryptionRecord>> {
   const found = await store.encryption.get(cluster);

@@ -19,7 +19,7 @@ import type { OwnCredentials } from '../credentials.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
 import type { EtcdClusters } from '../etcd/clusters.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
-import type { ClusterObserver } from '../observe/ports.ts';
+import type { ClusterObserver } from '../observe/deps.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
 import { ensureEncryptionRecord } from './first-record.ts';
@@ -27,7 +27,7 @@ import { ensureNextCipher } from './next-cipher.ts';
 import { whyKmsVersionNotInUse } from './kms-version-in-use.ts';
 import { rewriteSecrets } from './rewrite-secrets.ts';
 
-export interface KeyChangePorts {
+export interface KeyChangeDeps {
   store: Store;
   declarations: AcceptedDeclarations;
   look: ClusterObserver;
@@ -42,23 +42,23 @@ export interface KeyChangePorts {
  * Creates the activities that rotate the key for Secrets, stage by stage. A stage begins only when the previous stage is complete on every
  * API server (C-05).
  */
-export function keyChangeActivities(ports: KeyChangePorts): EncryptionActivities {
+export function keyChangeActivities(deps: KeyChangeDeps): EncryptionActivities {
   return {
-    beginKeyChange: (input) => beginKeyChange(ports, input),
-    advanceKeyChange: (input) => advanceKeyChange(ports, input),
-    rewriteSecrets: (input) => rewriteSecrets(ports, input),
+    beginKeyChange: (input) => beginKeyChange(deps, input),
+    advanceKeyChange: (input) => advanceKeyChange(deps, input),
+    rewriteSecrets: (input) => rewriteSecrets(deps, input),
   };
 }
 
 /** Creates the key first, then the record that names the key. After a crash between the two, the next attempt reuses the key. */
-async function beginKeyChange(ports: KeyChangePorts, { cluster, by }: { cluster: string; by: string }) {
-  const { store, vault, declarations } = ports;
+async function beginKeyChange(deps: KeyChangeDeps, { cluster, by }: { cluster: string; by: string }) {
+  const { store, vault, declarations } = deps;
   const { declaration } = await declarations.get(cluster, 'latest');
-  const { value: record, version } = await ensureEncryptionRecord(ports, cluster);
+  const { value: record, version } = await ensureEncryptionRecord(deps, cluster);
   if (record.change !== undefined) return { change: describeChange(record, record.change) };
   const { to, generation } = await ensureNextCipher({ declaration, record, vault });
   if (to === writingCipher(record)) throw nothingToRotate(cluster);
-  const change = { stage: 'adding' as const, to, by, since: ports.now().toISOString() };
+  const change = { stage: 'adding' as const, to, by, since: deps.now().toISOString() };
   const begun = { ...record, generation, change };
   await store.encryption.put(cluster, begun, { version });
   return { change: describeChange(begun, change) };
@@ -75,10 +75,10 @@ function nothingToRotate(cluster: string): CkeError {
 }
 
 async function advanceKeyChange(
-  ports: KeyChangePorts,
+  deps: KeyChangeDeps,
   { cluster, secrets }: { cluster: string; secrets: 'clean' | 'unknown' },
 ): Promise<KeyChangeCheckResult> {
-  const { store, declarations, look: observe, vault } = ports;
+  const { store, declarations, look: observe, vault } = deps;
   const stored = await store.encryption.get(cluster);
   const change = stored?.value.change;
   if (stored === undefined || change === undefined)
@@ -93,9 +93,9 @@ async function advanceKeyChange(
   if (paused !== undefined)
     return { state: 'waiting', stage, servers: 'open', because: `the cluster is paused by ${paused.by}` };
   const withLatestRecord = { ...observation, records: { ...observation.records, encryption: stored.value } };
-  const approvals = approvalFacts(approvalRecords, revision, ports.now());
+  const approvals = approvalFacts(approvalRecords, revision, deps.now());
   const without = excludedNodes({ declaration, observation: withLatestRecord, approvals });
-  const rollout = await checkApiServers(ports, {
+  const rollout = await checkApiServers(deps, {
     declaration,
     observation: withLatestRecord,
     record: stored.value,
@@ -130,7 +130,7 @@ interface ApiServerKeysCheck {
 
 /** Checks that every API server uses the keys in the record. With vault-kms, each must also know the transit key's newest version. */
 async function checkApiServers(
-  { kubernetes, credentials }: KeyChangePorts,
+  { kubernetes, credentials }: KeyChangeDeps,
   input: ApiServerKeysCheck,
 ): Promise<CipherRolloutState> {
   const { record, declaration, without } = input;

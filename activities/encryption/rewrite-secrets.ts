@@ -4,7 +4,7 @@ import type { RewriteInput } from '../contracts/campaigns.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
 import { etcdAccessOf } from '../steps/etcd-access.ts';
 import { rotateTransitKeyAgain } from './rotate-transit-key.ts';
-import type { KeyChangePorts } from './key-change.ts';
+import type { KeyChangeDeps } from './key-change.ts';
 
 /** Prefix of Secrets in etcd; `<namespace>/<name>` follows. */
 const secretsKeyPrefix = '/registry/secrets/';
@@ -23,14 +23,14 @@ const timeBudgetMilliseconds = 10_000;
  * which key encrypted it. An empty patch then makes the API server rewrite the Secret.
  * @throws CkeError KubernetesRefused with the Secret's name, EtcdUnavailable and others
  */
-export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput): Promise<RewriteInput> {
-  const { store, declarations, etcd } = ports;
+export async function rewriteSecrets(deps: KeyChangeDeps, input: RewriteInput): Promise<RewriteInput> {
+  const { store, declarations, etcd } = deps;
   const { cluster } = input;
   const change = (await store.encryption.get(cluster))?.value.change;
   if (change?.stage !== 'rewriting') return { cluster, looked: 0, rewritten: 0 };
   const { declaration } = await declarations.get(cluster, 'latest');
-  const access = await etcdAccessOf(ports, declaration);
-  const rewrite = await rewriter(ports, declaration);
+  const access = await etcdAccessOf(deps, declaration);
+  const rewrite = await rewriter(deps, declaration);
   const deadline = Date.now() + timeBudgetMilliseconds;
   let { after, looked, rewritten } = input;
   for (;;) {
@@ -42,7 +42,7 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
     };
     const { entries, left, more } = await etcd.page({ ...access, query });
     if (entries.some(({ mark }) => mark === 'mislabelled')) {
-      await rotateTransitKeyAgain(ports, cluster);
+      await rotateTransitKeyAgain(deps, cluster);
       return { cluster, looked, rewritten };
     }
     const stale = entries.filter(({ mark }) => mark === 'old');
@@ -51,7 +51,7 @@ export async function rewriteSecrets(ports: KeyChangePorts, input: RewriteInput)
     [looked, rewritten, after] = [looked + entries.length, rewritten + stale.length, entries.at(-1)?.key];
     const isLast = more === 'no' || after === undefined;
     if (!isLast && Date.now() < deadline) continue;
-    await noteProgress(ports, cluster, { done: looked, of: total });
+    await noteProgress(deps, cluster, { done: looked, of: total });
     return { cluster, looked, rewritten, ...(!isLast && after !== undefined && { after }) };
   }
 }
@@ -67,7 +67,7 @@ const encryptionClassifierFor = (to: Cipher) => (value: Uint8Array) =>
  * Returns a function that rewrites Secrets through the API servers, several at a time. If a rewrite fails, the error names the Secret, and
  * the retry repeats the whole page.
  */
-async function rewriter({ kubernetes, credentials }: KeyChangePorts, declaration: Declaration) {
+async function rewriter({ kubernetes, credentials }: KeyChangeDeps, declaration: Declaration) {
   const servers = await serversOf(credentials, declaration);
   return async (keys: string[]): Promise<void> => {
     const queue = keys.map((key) => key.slice(secretsKeyPrefix.length).split('/'));
@@ -83,7 +83,7 @@ async function rewriter({ kubernetes, credentials }: KeyChangePorts, declaration
 
 /** Records the progress for `status`. After a conflict with another writer the activity is retried, which does no harm. */
 async function noteProgress(
-  { store }: KeyChangePorts,
+  { store }: KeyChangeDeps,
   cluster: string,
   progress: { done: number; of: number },
 ): Promise<void> {

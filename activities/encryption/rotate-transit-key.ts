@@ -2,7 +2,7 @@ import { kmsCipher, kmsVersion } from '../../cluster/encryption/cipher.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
 
-interface TransitRotationPorts {
+interface TransitRotationDeps {
   store: Pick<Store, 'encryption'>;
   vault: Pick<Vault, 'ensureTransitVersionAfter'>;
 }
@@ -14,7 +14,7 @@ interface TransitRotationPorts {
  * key id changes.
  * @throws CkeError StoreConflict, or an error from Vault
  */
-export async function rotateTransitKeyAgain({ store, vault }: TransitRotationPorts, cluster: string): Promise<void> {
+export async function rotateTransitKeyAgain({ store, vault }: TransitRotationDeps, cluster: string): Promise<void> {
   const stored = await store.encryption.get(cluster);
   const change = stored?.value.change;
   const version = change && kmsVersion(change.to);

@@ -30,7 +30,7 @@ export interface MembershipClient {
   removeLearner(removal: EtcdTargetWithKnownMembers & Omit<LearnerRemoval, 'etcd'>): Promise<void>;
 }
 
-interface MembershipPorts {
+interface MembershipDeps {
   /** Observes the members afresh. @throws CkeError EtcdUnavailable */
   observe(target: EtcdTargetWithKnownMembers): Promise<ObservedEtcd>;
   gatewayOf(target: EtcdTarget, member: EtcdMember): EtcdGateway;
@@ -38,28 +38,28 @@ interface MembershipPorts {
   syncedGateway(target: EtcdTarget, etcd: ObservedEtcd): EtcdGateway;
 }
 
-export function createMembershipClient(ports: MembershipPorts): MembershipClient {
+export function createMembershipClient(deps: MembershipDeps): MembershipClient {
   return {
-    addLearner: (add) => addLearner(ports, add),
-    promote: (promotion) => promote(ports, promotion),
-    removeHealthyVoter: (removal) => remove(ports, removal, (etcd) => mayRemoveHealthyVoter({ ...removal, etcd })),
-    removeFailedVoter: (removal) => remove(ports, removal, (etcd) => mayRemoveFailedVoter({ ...removal, etcd })),
-    removeLearner: (removal) => remove(ports, removal, (etcd) => mayRemoveLearner({ ...removal, etcd })),
+    addLearner: (add) => addLearner(deps, add),
+    promote: (promotion) => promote(deps, promotion),
+    removeHealthyVoter: (removal) => remove(deps, removal, (etcd) => mayRemoveHealthyVoter({ ...removal, etcd })),
+    removeFailedVoter: (removal) => remove(deps, removal, (etcd) => mayRemoveFailedVoter({ ...removal, etcd })),
+    removeLearner: (removal) => remove(deps, removal, (etcd) => mayRemoveLearner({ ...removal, etcd })),
   };
 }
 
 async function addLearner(
-  ports: MembershipPorts,
+  deps: MembershipDeps,
   input: EtcdTargetWithKnownMembers & Omit<LearnerAddition, 'etcd'>,
 ): Promise<string> {
   const action = `add a learner with the peer URL ${input.peerUrl}`;
   const findByPeerUrl = (etcd: ObservedEtcd) => etcd.members.find(({ peerUrls }) => peerUrls.includes(input.peerUrl));
-  const before = await ports.observe(input);
+  const before = await deps.observe(input);
   const existing = findByPeerUrl(before);
   if (existing) return adoptUnstartedLearner(input.cluster, existing);
   requireAllowed(mayAddLearner({ ...input, etcd: before }), `${action} to etcd of ${input.cluster}`);
-  await awaitMembershipCall(input.cluster, action, ports.syncedGateway(input, before).addLearner(input.peerUrl));
-  const added = findByPeerUrl(await ports.observe(input));
+  await awaitMembershipCall(input.cluster, action, deps.syncedGateway(input, before).addLearner(input.peerUrl));
+  const added = findByPeerUrl(await deps.observe(input));
   if (added === undefined)
     throw etcdUnavailableError(
       input.cluster,
@@ -82,17 +82,17 @@ function adoptUnstartedLearner(cluster: string, member: EtcdMember): string {
 }
 
 async function promote(
-  ports: MembershipPorts,
+  deps: MembershipDeps,
   promotion: EtcdTargetWithKnownMembers & Omit<LearnerPromotion, 'etcd'>,
 ): Promise<void> {
   const action = `promote learner ${promotion.memberId}`;
-  const before = await ports.observe(promotion);
+  const before = await deps.observe(promotion);
   if (memberById(before, promotion.memberId)?.role === 'voter') return;
   requireAllowed(mayPromote({ ...promotion, etcd: before }), `${action} of etcd of ${promotion.cluster}`);
   const leader = leaderOf(before);
   if (leader === undefined) throw etcdUnavailableError(promotion.cluster, 'it has no leader');
-  await awaitMembershipCall(promotion.cluster, action, ports.gatewayOf(promotion, leader).promote(promotion.memberId));
-  const after = memberById(await ports.observe(promotion), promotion.memberId);
+  await awaitMembershipCall(promotion.cluster, action, deps.gatewayOf(promotion, leader).promote(promotion.memberId));
+  const after = memberById(await deps.observe(promotion), promotion.memberId);
   if (after?.role !== 'voter')
     throw etcdUnavailableError(
       promotion.cluster,
@@ -101,18 +101,18 @@ async function promote(
 }
 
 async function remove(
-  ports: MembershipPorts,
+  deps: MembershipDeps,
   removal: EtcdTargetWithKnownMembers & { memberId: string },
   mayRemove: (etcd: ObservedEtcd) => Verdict,
 ): Promise<void> {
   const { cluster, memberId } = removal;
   const action = `remove member ${memberId}`;
-  const before = await ports.observe(removal);
+  const before = await deps.observe(removal);
   if (memberById(before, memberId) === undefined) return;
   requireAllowed(mayRemove(before), `${action} of etcd of ${cluster}`);
   const withoutMember = { ...before, members: before.members.filter(({ id }) => id !== memberId) };
-  await awaitMembershipCall(cluster, action, ports.syncedGateway(removal, withoutMember).remove(memberId));
-  if (memberById(await ports.observe(removal), memberId))
+  await awaitMembershipCall(cluster, action, deps.syncedGateway(removal, withoutMember).remove(memberId));
+  if (memberById(await deps.observe(removal), memberId))
     throw etcdUnavailableError(cluster, `member ${memberId} is still listed after its removal`);
 }
 

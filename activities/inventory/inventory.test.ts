@@ -8,7 +8,7 @@ import type { StoredDeclaration } from '../store/declarations.ts';
 import type { StoredTemplate } from '../store/inventory.ts';
 import type { ListedMachine } from './host-keys.ts';
 import { inventoryActivities } from './inventory.ts';
-import type { InventoryPorts } from './propose.ts';
+import type { InventoryDeps } from './propose.ts';
 
 const text = `name: prod
 service_subnet: 10.96.0.0/16
@@ -56,15 +56,15 @@ function setUp() {
       },
     },
   };
-  const ports = {
+  const deps = {
     store,
-    look: async (declaration: Parameters<InventoryPorts['look']>[0]) => {
+    look: async (declaration: Parameters<InventoryDeps['look']>[0]) => {
       const { observation } = converged(declaration);
       return { ...observation, kubernetes: state.editObservation(observation.kubernetes) };
     },
     machinesOf: async () => state.machines,
   };
-  return { state, revisions, activities: inventoryActivities(ports as unknown as InventoryPorts) };
+  return { state, revisions, activities: inventoryActivities(deps as unknown as InventoryDeps) };
 }
 
 test('only a person can start the first build of a cluster; a scheduled run cannot', async () => {

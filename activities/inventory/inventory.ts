@@ -3,11 +3,11 @@ import { inventoryNotifications, type InventoryRun } from '../../cluster/invento
 import { subscriptionsOf } from '../../cluster/notification.ts';
 import type { InventoryActivities, InventoryRunResult, TemplateOrder } from '../contracts/inventory.ts';
 import { queueRepairs } from './ask-for-repairs.ts';
-import { proposeDeclaration, type InventoryPorts } from './propose.ts';
+import { proposeDeclaration, type InventoryDeps } from './propose.ts';
 
 /** Activities that generate the next declaration from an inventory's machines. They don't change the cluster: the reconcile loop does. */
-export function inventoryActivities(ports: InventoryPorts): InventoryActivities {
-  const { declarations, inventory } = ports.store;
+export function inventoryActivities(deps: InventoryDeps): InventoryActivities {
+  const { declarations, inventory } = deps.store;
 
   const recordRunResult = async (cluster: string, run: InventoryRun): Promise<InventoryRunResult> => {
     const [previousRun, stored, latest] = await Promise.all([
@@ -23,15 +23,15 @@ export function inventoryActivities(ports: InventoryPorts): InventoryActivities 
   };
 
   return {
-    planFromInventory: async (order) => (await proposeDeclaration(ports, order)).run,
+    planFromInventory: async (order) => (await proposeDeclaration(deps, order)).run,
 
     planFromTemplate: async ({ cluster, by, text }) =>
-      (await proposeDeclaration(withTemplate(ports, { by, text }), { cluster, by })).run,
+      (await proposeDeclaration(withTemplate(deps, { by, text }), { cluster, by })).run,
 
     async applyInventory(order) {
       const { cluster, by: person = 'nobody', approved } = order;
-      const { run, accept, fleet } = await proposeDeclaration(ports, order);
-      const repairs = fleet && (await queueRepairs(ports.store, cluster, fleet));
+      const { run, accept, fleet } = await proposeDeclaration(deps, order);
+      const repairs = fleet && (await queueRepairs(deps.store, cluster, fleet));
       const by = approved === undefined ? 'inventory' : `inventory, approved by ${person}`;
       const revision = accept && (await declarations.put(cluster, accept.text, { by, ...accept.judged }));
       const effects = { ...(revision !== undefined && { revision }), ...(repairs && { repairs: repairs.asked }) };
@@ -46,10 +46,10 @@ export function inventoryActivities(ports: InventoryPorts): InventoryActivities 
 }
 
 /**
- * Returns ports whose store behaves as if this template had just been set. The template then overrides all earlier manual edits of the
+ * Returns dependencies whose store behaves as if this template had just been set. The template then overrides all earlier manual edits of the
  * declaration.
  */
-function withTemplate(ports: InventoryPorts, { by, text }: Omit<TemplateOrder, 'cluster'>): InventoryPorts {
+function withTemplate(deps: InventoryDeps, { by, text }: Omit<TemplateOrder, 'cluster'>): InventoryDeps {
   const template = async () => ({ text, by, replaces: Infinity, at: new Date().toISOString() });
-  return { ...ports, store: { ...ports.store, inventory: { ...ports.store.inventory, template } } };
+  return { ...deps, store: { ...deps.store, inventory: { ...deps.store.inventory, template } } };
 }

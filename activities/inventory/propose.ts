@@ -22,7 +22,7 @@ import { shortHashOf } from '../approvals.ts';
 import { findChangeProblems } from '../change-rules.ts';
 import type { InventoryOrder } from '../contracts/inventory.ts';
 import { declarationOf, declarationWithoutTrust, requireValidEdit, type NextDeclaration } from '../declarations.ts';
-import type { ClusterObserver } from '../observe/ports.ts';
+import type { ClusterObserver } from '../observe/deps.ts';
 import type { PutDeclarationOptions, StoredDeclaration } from '../store/declarations.ts';
 import { noInventoryError, type StoredTemplate } from '../store/inventory.ts';
 import type { Store } from '../store/store.ts';
@@ -30,7 +30,7 @@ import { generatedDeclaration, isGenerated } from './generated-declaration.ts';
 import { missingHostKeysRefusal, withHostKeys, type ListedMachine } from './host-keys.ts';
 import { listMachines } from './list-machines.ts';
 
-export interface InventoryPorts {
+export interface InventoryDeps {
   store: Pick<Store, 'declarations' | 'inventory' | 'records' | 'repairs'>;
   look: ClusterObserver;
   /** Lists the machines of the inventory. */
@@ -51,8 +51,8 @@ export interface Proposal {
  * @throws CkeError InvalidRequest if the cluster has no template
  * @throws CkeError ApprovalRefused if the approved removals differ from the pending removals
  */
-export async function proposeDeclaration(ports: InventoryPorts, order: InventoryOrder): Promise<Proposal> {
-  const { store, machinesOf = listMachines } = ports;
+export async function proposeDeclaration(deps: InventoryDeps, order: InventoryOrder): Promise<Proposal> {
+  const { store, machinesOf = listMachines } = deps;
   const { cluster, approved } = order;
   const at = new Date().toISOString();
   const [stored, latest] = await Promise.all([
@@ -64,7 +64,7 @@ export async function proposeDeclaration(ports: InventoryPorts, order: Inventory
   const earlyRefusal = latest === undefined ? refuseScheduledCreation(order) : refuseIfEditedByHand(stored, latest);
   if (earlyRefusal !== undefined) return { run: { at, outcome: 'refused', refusal: earlyRefusal } };
 
-  const observe = observeLazily(ports.look, cluster, latest);
+  const observe = observeLazily(deps.look, cluster, latest);
   const machines = await machinesOf(template.inventory);
   const fleet = { machines, declaration: template.declaration };
   const refuse = (refusal: InventoryRefusal): Proposal => ({ run: { at, outcome: 'refused', refusal }, fleet });
@@ -209,7 +209,7 @@ const controlPlaneAddressesText = (nodes: FleetFacts['nodes']): string =>
  * attempt of this run stored the revision and then failed. Returns one description per removal in that case, and undefined otherwise.
  */
 async function alreadyAppliedRemovals(
-  { declarations }: InventoryPorts['store'],
+  { declarations }: InventoryDeps['store'],
   { cluster, approved, by = 'a person' }: InventoryOrder,
   latest: StoredDeclaration | undefined,
 ): Promise<string[] | undefined> {
@@ -252,7 +252,7 @@ interface Candidate {
 }
 
 async function checkCandidate(
-  store: InventoryPorts['store'],
+  store: InventoryDeps['store'],
   { cluster, latest, text, observe, inventory }: Candidate,
 ): Promise<{ declaration: Declaration; updates: string[] } | { refusal: InventoryRefusal }> {
   const declaration = parseGeneratedText({ cluster, latest, text });
@@ -260,14 +260,14 @@ async function checkCandidate(
   const accepted = latest && declarationWithoutTrust(cluster, latest);
   const refusal = missingHostKeysRefusal({ accepted, proposed: declaration, inventory });
   if (refusal !== undefined) return { refusal };
-  const ports = {
+  const deps = {
     store,
     view: async () => viewCluster(await observe()),
     // Pretend that an operation is running, so that the change rules refuse every downgrade. A real operation may start deploying the
     // newer version at any moment.
     operation: async () => 'running' as const,
   };
-  const [problem] = await findChangeProblems(ports, { accepted, proposed: declaration });
+  const [problem] = await findChangeProblems(deps, { accepted, proposed: declaration });
   if (problem === undefined) return { declaration, updates: accepted ? updatesBetween(accepted, declaration) : [] };
   const { got, want, hint: fix } = problem;
   return { refusal: { message: 'a safety rule refuses the change', got, want, fix } };

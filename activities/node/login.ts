@@ -18,7 +18,7 @@ import type { RefusedLogins } from './refused-logins.ts';
 import type { NodeTarget } from './target.ts';
 
 /** Functions that a login needs from its caller. */
-export interface ConnectionPorts {
+export interface ConnectionDeps {
   /** Reads the cluster's SSH private key for this address, in PEM or OpenSSH format. If this throws, the login throws the same error. */
   privateKey: (cluster: string, address: string) => Promise<string>;
   hostKeys: {
@@ -29,7 +29,7 @@ export interface ConnectionPorts {
   };
 }
 
-export interface SshLoginOptions extends ConnectionPorts {
+export interface SshLoginOptions extends ConnectionDeps {
   target: NodeTarget;
   deadlines: Deadlines;
   /** Refused logins, shared by all connections of this worker. */

@@ -6,7 +6,7 @@ import { defaultDeadlines, type Deadlines } from './deadlines.ts';
 import { createNodeDocker, type NodeDocker } from './docker.ts';
 import { createEngine, type Engine } from './engine.ts';
 import { createNodeFiles, type NodeFiles } from './files.ts';
-import type { ConnectionPorts } from './login.ts';
+import type { ConnectionDeps } from './login.ts';
 import { createNodeHost, type NodeHost } from './machine.ts';
 import { preflightNode } from './preflight.ts';
 import type { NodeDeclaration } from '../../cluster/declaration/declaration.ts';
@@ -53,10 +53,10 @@ interface CachedConnection {
   fileCallQueue: CallQueue;
 }
 
-export function createNodes(ports: ConnectionPorts & { deadlines?: Deadlines }): Nodes {
-  const deadlines = ports.deadlines ?? defaultDeadlines;
+export function createNodes(deps: ConnectionDeps & { deadlines?: Deadlines }): Nodes {
+  const deadlines = deps.deadlines ?? defaultDeadlines;
   const refusedLogins = createRefusedLogins();
-  const common = { ...ports, deadlines, refused: refusedLogins };
+  const common = { ...deps, deadlines, refused: refusedLogins };
   const entries = new Map<string, CachedConnection>();
   let sweptAt = 0;
   const bastions = new Map<string, NodeConnection>();

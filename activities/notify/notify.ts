@@ -8,13 +8,13 @@ import type { AcceptedDeclarations } from '../declarations.ts';
 import type { Vault } from '../vault/vault.ts';
 import { postWebhook } from './post.ts';
 
-interface NotifyPorts {
+interface NotifyDeps {
   declarations: AcceptedDeclarations;
   vault: Pick<Vault, 'notificationSecrets'>;
 }
 
 /** The activities that send notifications. They run in their own workflow, never in an operation. Each webhook is retried separately. */
-export function notifyActivities({ declarations, vault }: NotifyPorts): NotifyActivities {
+export function notifyActivities({ declarations, vault }: NotifyDeps): NotifyActivities {
   return {
     async tellWebhook(notification) {
       const { cluster, webhook: name, story: content, at } = notification;

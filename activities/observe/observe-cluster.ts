@@ -17,7 +17,7 @@ import { mapWithConcurrency } from '../concurrency.ts';
 import type { ListedContainer } from '../node/docker.ts';
 import { probeComponent } from '../probe.ts';
 import { nodeTarget } from '../node/target.ts';
-import type { ObservePorts } from './ports.ts';
+import type { ObserveDeps } from './deps.ts';
 import { observeResources } from './observe-resources.ts';
 import { observeNode, assumeHealthySeconds, type NodeToObserve } from './observe-node.ts';
 import type { NodeQueryPolicy } from './quiet-nodes.ts';
@@ -42,24 +42,24 @@ export interface ObserveOptions {
  * missing facts are marked as unknown. Throws CkeError only when the management etcd or Vault doesn't answer.
  */
 export async function observeCluster(
-  ports: ObservePorts,
+  deps: ObserveDeps,
   declaration: Declaration,
   { files = 'as checked last', upgrades = 'not judged', lookAtNode = (_query, ask) => ask() }: ObserveOptions = {},
 ): Promise<Observation> {
   const at = new Date().toISOString();
-  const records = await ports.store.records.all(declaration.name);
-  const etcd = observeEtcdOf({ ports, declaration, records, upgrades });
-  const servers = apiServerProbes(ports, declaration);
+  const records = await deps.store.records.all(declaration.name);
+  const etcd = observeEtcdOf({ deps, declaration, records, upgrades });
+  const servers = apiServerProbes(deps, declaration);
   const departed = departedNodes(declaration, records.nodes);
   const podsOn = [...new Set([...departed.map(({ name }) => name), ...Object.keys(records.drains ?? {})])];
-  const kubernetes = observeKubernetesOf({ ports, declaration, servers, podsOn, at });
-  const health = createHealthChecker({ ports, declaration, etcd, servers });
+  const kubernetes = observeKubernetesOf({ deps, declaration, servers, podsOn, at });
+  const health = createHealthChecker({ deps, declaration, etcd, servers });
   // Newer Kubernetes versions refuse cgroup v1 by default, so read the cgroup version only if the declared version still accepts v1.
   // With a newer version, any kubelet that runs on v1 is already configured to accept it, so an upgrade needs no check.
   const needsCgroupVersion =
     upgrades === 'judged' && kubernetesMinorFacts(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = needsCgroupVersion ? 'asked for' : 'not asked for';
-  const queryNode = nodeObserver(ports, { declaration, records, fileCheck: files, cgroups }, health);
+  const queryNode = nodeObserver(deps, { declaration, records, fileCheck: files, cgroups }, health);
   const observeByPolicy = (node: NodeDeclaration) => lookAtNode({ declaration, node, records }, () => queryNode(node));
   // Await all promises together. Otherwise a rejection, for example when Vault is sealed, could go unhandled and end this process.
   const [nodes, departing, seenEtcd, seenKubernetes] = await Promise.all([
@@ -92,7 +92,7 @@ export async function observeCluster(
  * the plan is computed. Never throws.
  */
 export function observeWorkerNodes(
-  ports: ObservePorts,
+  deps: ObserveDeps,
   {
     declaration,
     nodes,
@@ -101,8 +101,8 @@ export function observeWorkerNodes(
 ): Promise<(readonly [NodeDeclaration, NodeObservation])[]> {
   const records: ClusterRecords = { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {} };
   const etcd = Promise.resolve({ state: 'unobservable', because: 'it was not asked' } as const);
-  const health = createHealthChecker({ ports, declaration, etcd, servers: new Map() });
-  const queryNode = nodeObserver(ports, { declaration, records, fileCheck: 'check when due' }, health);
+  const health = createHealthChecker({ deps, declaration, etcd, servers: new Map() });
+  const queryNode = nodeObserver(deps, { declaration, records, fileCheck: 'check when due' }, health);
   return mapWithConcurrency(nodes, maxConcurrentNodes, async (node) => [
     node,
     await lookAtNode({ declaration, node, records }, () => queryNode(node)),
@@ -110,7 +110,7 @@ export function observeWorkerNodes(
 }
 
 function nodeObserver(
-  ports: ObservePorts,
+  deps: ObserveDeps,
   common: Pick<NodeToObserve, 'declaration' | 'records' | 'fileCheck' | 'cgroups'>,
   health: ReturnType<typeof createHealthChecker>,
 ): (node: NodeDeclaration) => Promise<NodeObservation> {
@@ -119,37 +119,37 @@ function nodeObserver(
     observeNode({
       ...common,
       node,
-      docker: ports.nodes.docker(nodeTarget(declaration, node)),
-      files: () => ports.nodes.files(declaration, node),
-      authorityBundle: (authority) => ports.vault.authorityBundle({ cluster: declaration.name, authority }),
+      docker: deps.nodes.docker(nodeTarget(declaration, node)),
+      files: () => deps.nodes.files(declaration, node),
+      authorityBundle: (authority) => deps.vault.authorityBundle({ cluster: declaration.name, authority }),
       health: (component, container) => health(node, component, container),
     });
 }
 
 interface EtcdInput extends Required<Pick<ObserveOptions, 'upgrades'>> {
-  ports: ObservePorts;
+  deps: ObserveDeps;
   declaration: Declaration;
   records: ClusterRecords;
 }
 
-async function observeEtcdOf({ ports, declaration, records, upgrades }: EtcdInput): Promise<EtcdObservation> {
+async function observeEtcdOf({ deps, declaration, records, upgrades }: EtcdInput): Promise<EtcdObservation> {
   if (records.etcd.state === 'never') return { state: 'unobservable', because: 'it was never bootstrapped' };
   const etcdAccess = {
     cluster: declaration.name,
     nodes: etcdNodes(declaration, records),
-    credentials: await ports.credentials.etcd(declaration),
+    credentials: await deps.credentials.etcd(declaration),
     knownMembers: knownMembersOf(records.etcd),
   };
-  const seen = await ports.etcd.observe(etcdAccess);
-  return upgrades === 'judged' ? ports.etcd.withDataVersions(etcdAccess, seen) : seen;
+  const seen = await deps.etcd.observe(etcdAccess);
+  return upgrades === 'judged' ? deps.etcd.withDataVersions(etcdAccess, seen) : seen;
 }
 
 type ServerProbes = Map<string, Promise<Health>>;
 
-function apiServerProbes(ports: ObservePorts, declaration: Declaration): ServerProbes {
+function apiServerProbes(deps: ObserveDeps, declaration: Declaration): ServerProbes {
   const probe = async ({ address }: NodeDeclaration): Promise<Health> => {
-    const credentials = await ports.credentials.kubernetes(declaration);
-    return ports.kubernetes.probe({ cluster: declaration.name, address, credentials });
+    const credentials = await deps.credentials.kubernetes(declaration);
+    return deps.kubernetes.probe({ cluster: declaration.name, address, credentials });
   };
   const probes: ServerProbes = new Map(controlPlanes(declaration).map((node) => [node.name, probe(node)]));
   // Mark the promises as handled. They are awaited one after the other, so a probe may fail before it is awaited.
@@ -158,7 +158,7 @@ function apiServerProbes(ports: ObservePorts, declaration: Declaration): ServerP
 }
 
 interface KubernetesInput {
-  ports: ObservePorts;
+  deps: ObserveDeps;
   declaration: Declaration;
   servers: ServerProbes;
   /** Nodes whose pods are listed. */
@@ -168,7 +168,7 @@ interface KubernetesInput {
 }
 
 async function observeKubernetesOf({
-  ports,
+  deps,
   declaration,
   servers,
   podsOn,
@@ -178,29 +178,29 @@ async function observeKubernetesOf({
   for (const { name, address } of controlPlanes(declaration))
     if ((await servers.get(name))?.state === 'healthy') healthy.push(address);
   if (healthy.length === 0) return { state: 'unobservable', because: 'no API server answers that it is ready' };
-  const credentials = await ports.credentials.kubernetes(declaration);
+  const credentials = await deps.credentials.kubernetes(declaration);
   const healthyServers = { cluster: declaration.name, addresses: healthy, credentials };
   const [seen, resources] = await Promise.all([
-    ports.kubernetes.observe({ declaration, podsOn, addresses: healthy, credentials }),
-    observeResources({ ports, declaration, servers: healthyServers, at }),
+    deps.kubernetes.observe({ declaration, podsOn, addresses: healthy, credentials }),
+    observeResources({ deps, declaration, servers: healthyServers, at }),
   ]);
   return seen.state === 'observed' && resources ? { ...seen, resources } : seen;
 }
 
 interface HealthInput {
-  ports: Pick<ObservePorts, 'credentials' | 'nodes'>;
+  deps: Pick<ObserveDeps, 'credentials' | 'nodes'>;
   declaration: Declaration;
   etcd: Promise<EtcdObservation>;
   servers: ServerProbes;
 }
 
-function createHealthChecker({ ports, declaration, etcd, servers }: HealthInput) {
+function createHealthChecker({ deps, declaration, etcd, servers }: HealthInput) {
   return async (node: NodeDeclaration, component: Component, container: ListedContainer): Promise<Health> => {
     if (component === 'etcd') return healthOfMember(await etcd, node);
     if (component === 'kube-apiserver') return (await servers.get(node.name)) ?? notAControlPlane;
     if (container.upSeconds >= assumeHealthySeconds) return { state: 'healthy' };
-    const { ca } = await ports.credentials.kubernetes(declaration);
-    const openLocalPort = (port: number) => ports.nodes.openLocalPort(nodeTarget(declaration, node), port);
+    const { ca } = await deps.credentials.kubernetes(declaration);
+    const openLocalPort = (port: number) => deps.nodes.openLocalPort(nodeTarget(declaration, node), port);
     return probeComponent({ declaration, node, component, ca, openLocalPort });
   };
 }

@@ -5,10 +5,10 @@ import { groupOf, parseResourceKey, type ResourceKey } from '../../cluster/resou
 import type { AppliedResource } from '../../cluster/resources/user/applied.ts';
 import type { ListedResources } from '../kubernetes/listed-resources.ts';
 import type { ApiServers } from '../kubernetes/servers.ts';
-import type { ObservePorts } from './ports.ts';
+import type { ObserveDeps } from './deps.ts';
 
 interface ResourcesInput {
-  ports: Pick<ObservePorts, 'store' | 'kubernetes'>;
+  deps: Pick<ObserveDeps, 'store' | 'kubernetes'>;
   declaration: Declaration;
   servers: ApiServers;
   /** When the observation began, RFC 3339. */
@@ -21,7 +21,7 @@ interface ResourcesInput {
  * not answer.
  */
 export async function observeResources({
-  ports: { store, kubernetes },
+  deps: { store, kubernetes },
   declaration,
   servers,
   at,

@@ -14,7 +14,7 @@ export interface PayloadKeyring {
   named(id: string): Promise<PayloadKey>;
 }
 
-export interface KeyringPorts {
+export interface KeyringDeps {
   /** Reads this machine's copy of the keys. Returns undefined before the first `cke-client init`. */
   fromFile: () => Promise<PayloadKeys | undefined>;
   /** Reads the authoritative keys from Vault. Returns undefined if this machine has no permission to read them. */
@@ -33,7 +33,7 @@ const keyCacheMilliseconds = 30_000;
  * sealed. If the copy lacks a key, the keyring reads it from Vault. The methods throw CkeError NotInitialised if the key is not found, or
  * one of the Vault errors if Vault is needed and fails.
  */
-export function createPayloadKeyring({ fromFile, fromVault, toFile, now = Date.now }: KeyringPorts): PayloadKeyring {
+export function createPayloadKeyring({ fromFile, fromVault, toFile, now = Date.now }: KeyringDeps): PayloadKeyring {
   let cached: { keys: Promise<PayloadKeys | undefined>; until: number } | undefined;
 
   const readLocalKeys = (): Promise<PayloadKeys | undefined> => {

@@ -8,13 +8,13 @@ import { createPayloadCodec } from './codec.ts';
 import { clustersWithCredentials, readKeyFile, writeKeyFile, type PayloadKeys } from './key-file.ts';
 import { createPayloadKeyring, type PayloadKeyring } from './keyring.ts';
 
-interface PayloadPorts {
+interface PayloadDeps {
   settings: Pick<Settings, 'temporal' | 'vault' | 'credentials_directory'>;
   vault: Pick<Vault, 'payloadKeys'>;
 }
 
 /** Creates the payload codec for the Temporal namespace in the settings. No key is read until the first payload needs it. */
-export const openPayloadCodec = (ports: PayloadPorts): PayloadCodec => createPayloadCodec(openPayloadKeyring(ports));
+export const openPayloadCodec = (deps: PayloadDeps): PayloadCodec => createPayloadCodec(openPayloadKeyring(deps));
 
 /** Creates the payload keyring for the Temporal namespace in the settings. */
 export function openPayloadKeyring({
@@ -24,7 +24,7 @@ export function openPayloadKeyring({
     credentials_directory: directory,
   },
   vault,
-}: PayloadPorts): PayloadKeyring {
+}: PayloadDeps): PayloadKeyring {
   const clusters = async () => (certificate === undefined ? await clustersWithCredentials(directory) : [anyCluster]);
   const location = { directory, namespace: namespaceSlug(temporal.namespace) };
   return createPayloadKeyring({
@@ -42,7 +42,7 @@ async function readKeysFromVault({
 }: {
   clusters: string[];
   namespace: string;
-  vault: PayloadPorts['vault'];
+  vault: PayloadDeps['vault'];
 }) {
   let failure: CkeError | undefined;
   for (const cluster of clusters) {

@@ -13,14 +13,14 @@ function runAwaitHealthy(container: Partial<InspectedContainer> | undefined, hea
     inspect: async () => container && { id: 'id', exitCode: 0, restarts: 0, ...container },
     logs: async () => ['unknown flag: --no-such'],
   };
-  const ports = {
+  const deps = {
     nodeLookup: { declared: async () => ({ declaration: { name: 'demo' }, node: { address: '10.0.0.11' }, docker }) },
     credentials: { kubernetes: async () => ({}) },
     kubernetes: { probe: async () => health },
     patienceMilliseconds: -1,
   } as unknown as Parameters<typeof awaitHealthyActivity>[0];
   return new MockActivityEnvironment({}, { logger: new DefaultLogger('ERROR') }).run(
-    awaitHealthyActivity(ports).awaitHealthy,
+    awaitHealthyActivity(deps).awaitHealthy,
     mandate,
   );
 }

@@ -14,7 +14,7 @@ import { crashLoopError, notRunningError, startupOf } from './startup.ts';
 /** A component without a health endpoint counts as healthy if its container is running after this many inspections. */
 const inspectionsUntilHealthy = 4;
 
-interface HealthPorts {
+interface HealthDeps {
   nodeLookup: NodeLookup;
   credentials: OwnCredentials;
   kubernetes: Pick<Kubernetes, 'probe'>;
@@ -29,16 +29,16 @@ interface HealthPorts {
  * Waits until a component is healthy. If the component keeps crashing, the activity fails early and reports the component's last log
  * lines. A component that is still starting at the timeout has not failed, because its machine may be slow or busy.
  */
-export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, 'awaitHealthy'> {
-  const { patienceMilliseconds = 45_000 } = ports;
+export function awaitHealthyActivity(deps: HealthDeps): Pick<NodeActivities, 'awaitHealthy'> {
+  const { patienceMilliseconds = 45_000 } = deps;
   return {
     async awaitHealthy(mandate) {
-      const nodeAccess = await ports.nodeLookup.declared(mandate);
+      const nodeAccess = await deps.nodeLookup.declared(mandate);
       const signal = Context.current().cancellationSignal;
       const began = Date.now();
       for (let inspections = 1; ; inspections += 1) {
         const container = await nodeAccess.docker.inspect(mandate.component);
-        const health = await healthOf({ ports, nodeAccess, mandate, container, inspections });
+        const health = await healthOf({ deps, nodeAccess, mandate, container, inspections });
         if (health.state === 'healthy') return;
         const startup = startupOf(container);
         const errorContext = { docker: nodeAccess.docker, node: mandate.node, component: mandate.component, container };
@@ -55,7 +55,7 @@ export function awaitHealthyActivity(ports: HealthPorts): Pick<NodeActivities, '
 }
 
 interface HealthInput {
-  ports: HealthPorts;
+  deps: HealthDeps;
   nodeAccess: NodeAccess;
   mandate: ComponentMandate;
   container: InspectedContainer | undefined;
@@ -63,14 +63,14 @@ interface HealthInput {
   inspections: number;
 }
 
-async function healthOf({ ports, nodeAccess, mandate, container, inspections }: HealthInput): Promise<Health> {
+async function healthOf({ deps, nodeAccess, mandate, container, inspections }: HealthInput): Promise<Health> {
   if (container === undefined) return { state: 'unhealthy', because: 'it is not there' };
   if (container.state !== 'running')
     return { state: 'unhealthy', because: container.startFailure ?? `it is ${container.state}` };
   const { declaration, node, openLocalPort } = nodeAccess;
-  const credentials = await ports.credentials.kubernetes(declaration);
+  const credentials = await deps.credentials.kubernetes(declaration);
   if (mandate.component === 'kube-apiserver')
-    return ports.kubernetes.probe({ cluster: declaration.name, address: node.address, credentials });
+    return deps.kubernetes.probe({ cluster: declaration.name, address: node.address, credentials });
   if (mandate.component === 'etcd' || mandate.component.endsWith('rivers')) return healthByInspectionCount(inspections);
   return probeComponent({ declaration, node, component: mandate.component, ca: credentials.ca, openLocalPort });
 }

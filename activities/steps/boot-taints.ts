@@ -6,7 +6,7 @@ import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
 import type { NodeLookup } from './node-lookup.ts';
 
-interface BootPorts {
+interface BootDeps {
   nodeLookup: NodeLookup;
   fence: Fence;
   kubernetes: Pick<Kubernetes, 'taintBootedNode'>;
@@ -14,7 +14,7 @@ interface BootPorts {
 }
 
 /** The activity that applies the declared `boot_taints` to a Node. It runs after the machine has booted and before the kubelet starts. */
-export function bootActivities({ nodeLookup, fence, kubernetes, credentials }: BootPorts): BootActivities {
+export function bootActivities({ nodeLookup, fence, kubernetes, credentials }: BootDeps): BootActivities {
   return {
     async taintBootedNode(mandate) {
       const { declaration, node, machine } = await nodeLookup.declared(mandate);

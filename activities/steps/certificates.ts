@@ -14,7 +14,7 @@ const pollMilliseconds = 200;
 /** How long to wait for a component to serve its new certificate. The API server usually reloads its files within a second. */
 const reloadTimeoutMilliseconds = 30_000;
 
-interface CertificatePorts {
+interface CertificateDeps {
   nodeLookup: NodeLookup;
   fence: Fence;
   store: Pick<Store, 'records'>;
@@ -24,10 +24,10 @@ interface CertificatePorts {
  * The activity that waits until a component serves its renewed certificates. Installing the files does not complete a renewal, because the
  * component may not have reloaded them yet.
  */
-export function certificateActivities(ports: CertificatePorts): Pick<NodeActivities, 'awaitCertificates'> {
+export function certificateActivities(deps: CertificateDeps): Pick<NodeActivities, 'awaitCertificates'> {
   return {
     async awaitCertificates(mandate) {
-      const { files, docker, node, wanted } = await ports.nodeLookup.declared(mandate);
+      const { files, docker, node, wanted } = await deps.nodeLookup.declared(mandate);
       const manifest = await files.readManifest(await wanted(mandate.component));
       const certificates = manifest?.certificates ?? [];
       await awaitServedCertificates({ mandate, address: node.address, certificates });
@@ -35,8 +35,8 @@ export function certificateActivities(ports: CertificatePorts): Pick<NodeActivit
       // Record which certificates the container has reloaded, unless the container was replaced meanwhile. A new container reads the new
       // files at startup, and its Docker label already lists the certificates.
       if (container?.id !== mandate.containerId) return;
-      await ports.fence.mayAct(mandate);
-      await ports.store.records.putReloadedCertificates(
+      await deps.fence.mayAct(mandate);
+      await deps.store.records.putReloadedCertificates(
         mandate.cluster,
         mandate,
         { containerId: container.id, certificates },

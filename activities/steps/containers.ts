@@ -12,7 +12,7 @@ import { removeObsoleteImage, previousImage } from './old-images.ts';
 import type { NodeAccess, NodeLookup } from './node-lookup.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
-interface ContainerPorts {
+interface ContainerDeps {
   nodeLookup: NodeLookup;
   fence: Fence;
 }
@@ -23,7 +23,7 @@ type ContainerActivities = Pick<NodeActivities, 'replaceContainer' | 'startConta
  * Activities that replace, start and stop containers. A Docker request that arrives late from an earlier attempt has no effect (E-05).
  * A late removal names the old container's id, which is gone. A late creation fails because the container's fixed name is taken.
  */
-export function containerActivities({ nodeLookup, fence }: ContainerPorts): ContainerActivities {
+export function containerActivities({ nodeLookup, fence }: ContainerDeps): ContainerActivities {
   return {
     async replaceContainer(mandate) {
       const nodeAccess = await nodeLookup.declared(mandate);

@@ -14,7 +14,7 @@ import type { LimitedNodeAccess, NodeLookup } from './node-lookup.ts';
 import { requireRebootCommand } from './reboots.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
-interface DeparturePorts {
+interface DepartureDeps {
   nodeLookup: NodeLookup;
   fence: Fence;
   store: Pick<Store, 'records' | 'reboots'>;
@@ -23,8 +23,8 @@ interface DeparturePorts {
 }
 
 /** Activities that clean up nodes that were removed from the declaration. `nodeLookup.departed` throws if the node is still declared. */
-export function departureActivities(ports: DeparturePorts): DepartureActivities & Pick<NodeActivities, 'enrolNode'> {
-  const { nodeLookup, fence, store, kubernetes } = ports;
+export function departureActivities(deps: DepartureDeps): DepartureActivities & Pick<NodeActivities, 'enrolNode'> {
+  const { nodeLookup, fence, store, kubernetes } = deps;
   return {
     async enrolNode(mandate) {
       const { node } = await nodeLookup.declared(mandate);
@@ -37,8 +37,8 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
       const nodeAccess = await (mandate.before === 'departure'
         ? nodeLookup.departed(mandate)
         : nodeLookup.declared(mandate));
-      if (mandate.before === 'reboot') await requireRebootCommand(ports, mandate, nodeAccess);
-      const servers = await serversOf(ports.credentials, nodeAccess.declaration);
+      if (mandate.before === 'reboot') await requireRebootCommand(deps, mandate, nodeAccess);
+      const servers = await serversOf(deps.credentials, nodeAccess.declaration);
       const mayAct = () => fence.mayAct(mandate);
       const { before } = mandate;
       const isMaintenance = before === 'reboot' || before === 'repair';
@@ -56,14 +56,14 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
 
     async deleteNodeObject(mandate) {
       const nodeAccess = await nodeLookup.departed(mandate);
-      const servers = await serversOf(ports.credentials, nodeAccess.declaration);
+      const servers = await serversOf(deps.credentials, nodeAccess.declaration);
       await fence.mayAct(mandate);
       await kubernetes.deleteNode({ ...servers, node: mandate.node });
     },
 
     async removeFiles(mandate) {
       const nodeAccess = await nodeLookup.departed(mandate);
-      await requireNoEtcdMembership(ports, mandate);
+      await requireNoEtcdMembership(deps, mandate);
       if ((await fileOwnershipOf(nodeAccess)) === 'none of ours') return;
       await fence.mayAct(mandate);
       await nodeAccess.files.removeFileSets(mandate);
@@ -79,7 +79,7 @@ export function departureActivities(ports: DeparturePorts): DepartureActivities 
 
     async forgetNode(mandate) {
       await nodeLookup.departed(mandate);
-      await requireNoEtcdMembership(ports, mandate);
+      await requireNoEtcdMembership(deps, mandate);
       await fence.mayAct(mandate);
       await store.records.removeNode(mandate.cluster, mandate.node, mandate);
     },
@@ -98,7 +98,7 @@ export async function fileOwnershipOf({ docker, declaration }: LimitedNodeAccess
 }
 
 /** W-08: refuses to clean a node whose etcd membership is still recorded, because the member or its data may still exist. */
-async function requireNoEtcdMembership({ store }: DeparturePorts, { cluster, node }: NodeMandate): Promise<void> {
+async function requireNoEtcdMembership({ store }: DepartureDeps, { cluster, node }: NodeMandate): Promise<void> {
   const { record } = await store.records.getEtcdRecord(cluster);
   if (record.state === 'never' || record.memberships[node] === undefined) return;
   throw new CkeError({

@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest';
 import { etcdWith } from '../../cluster/etcd/test-members.ts';
 import { destructionActivities } from './destruction.ts';
-import { mandate, fakeEtcdPorts } from './membership/testing/fake-etcd-ports.ts';
+import { mandate, fakeEtcdDeps } from './membership/testing/fake-etcd-deps.ts';
 
-type Ports = Parameters<typeof destructionActivities>[0];
+type Deps = Parameters<typeof destructionActivities>[0];
 
 test.each([
   ['trash', [/^rename .*etcd-cke\/m-1.*etcd-cke\/trash\/1-7-\d+"/u, /^record$/u]],
   ['purge', [/^remove tree .*m-1"/u, /^remove tree .*trash"/u, /^record$/u]],
 ] as const)('the data of a destroyed cluster is handled as the operator chose: %s (W-02)', async (data, effects) => {
   const memberships = { 'cp-1': { directory: 'm-1', memberId: '1', state: 'settled' as const } };
-  const { ports, happened } = fakeEtcdPorts({ etcd: etcdWith({ synced: 3 }), memberships, container: 'exited' });
-  const activities = destructionActivities(ports as unknown as Ports);
+  const { deps, happened } = fakeEtcdDeps({ etcd: etcdWith({ synced: 3 }), memberships, container: 'exited' });
+  const activities = destructionActivities(deps as unknown as Deps);
   await activities.giveUpData({ ...mandate, node: 'cp-1', data });
   expect(happened).toEqual(effects.map((effect) => expect.stringMatching(effect) as unknown));
 });

@@ -14,7 +14,7 @@ import { fileOwnershipOf } from './departure.ts';
 import type { LimitedNodeAccess, NodeLookup } from './node-lookup.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
-interface DestructionPorts {
+interface DestructionDeps {
   nodeLookup: NodeLookup;
   fence: Fence;
   declarations: AcceptedDeclarations;
@@ -35,8 +35,8 @@ const maxAttempts = 10;
  * Activities on the nodes of a cluster that is being destroyed. They can't touch a live cluster: they reach a node only through
  * `nodeLookup.departed`, which refuses a declared node unless a request to destroy the cluster is recorded.
  */
-export function destructionActivities(ports: DestructionPorts): DestructionActivities {
-  const { nodeLookup, fence, declarations, store } = ports;
+export function destructionActivities(deps: DestructionDeps): DestructionActivities {
+  const { nodeLookup, fence, declarations, store } = deps;
   return {
     async beginDestruction({ cluster, by, data }) {
       const destruction = await store.destructions.begin(cluster, { by, data });
@@ -55,7 +55,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
       const container = await docker.inspect('etcd');
       if (container === undefined || readLabels(container.labels).cluster !== mandate.cluster) return;
       requireAllowed(
-        mayWipeForDestruction({ cluster: await readDestructionState(ports, mandate) }),
+        mayWipeForDestruction({ cluster: await readDestructionState(deps, mandate) }),
         `stop etcd on ${mandate.node}`,
       );
       await stopAndRemove({ docker, fence, mandate, containerId: container.id, seconds: stopSeconds });
@@ -63,11 +63,11 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
 
     async giveUpData(mandate) {
       const nodeAccess = await nodeLookup.departed(mandate);
-      const membership = await membershipIfAny(ports, mandate);
+      const membership = await membershipIfAny(deps, mandate);
       if (membership === undefined) return;
       if ((await fileOwnershipOf(nodeAccess)) === 'ours')
-        await disposeOfData(ports, { mandate, nodeAccess, membership });
-      await dropMembership(ports, mandate);
+        await disposeOfData(deps, { mandate, nodeAccess, membership });
+      await dropMembership(deps, mandate);
     },
 
     async confirmClean(mandate) {
@@ -83,7 +83,7 @@ export function destructionActivities(ports: DestructionPorts): DestructionActiv
     async concludeDestruction({ cluster, revision, epoch, by, done, left }) {
       // Delete the cluster's Temporal Schedules before recording the result. Once the result is recorded, a new cluster can take this
       // name, and a late deletion would remove the new cluster's Schedules.
-      if (left.length === 0) await ports.deleteSchedules(cluster);
+      if (left.length === 0) await deps.deleteSchedules(cluster);
       const { at, finishedAt = at } = await store.destructions.conclude(cluster, { left, epoch });
       const failed = left.map(({ node, because }) => ({
         step: `clean ${node}`,
@@ -107,23 +107,20 @@ interface DataDisposal {
  * Moves an etcd member's data to the trash directory. If the request to destroy the cluster asks for a purge, deletes both the data and
  * the trash instead. Throws if that request is not recorded, or if a container is using the data (W-01, W-02).
  */
-async function disposeOfData(
-  ports: DestructionPorts,
-  { mandate, nodeAccess, membership }: DataDisposal,
-): Promise<void> {
+async function disposeOfData(deps: DestructionDeps, { mandate, nodeAccess, membership }: DataDisposal): Promise<void> {
   const { docker, files, declaration } = nodeAccess;
   const { node, data, epoch } = mandate;
   const container = await docker.inspect('etcd');
   const state = container === undefined ? 'absent' : container.state === 'running' ? 'running' : 'stopped';
   requireAllowed(
-    mayWipeForDestruction({ cluster: await readDestructionState(ports, mandate), container: state }),
+    mayWipeForDestruction({ cluster: await readDestructionState(deps, mandate), container: state }),
     `discard the etcd data of ${node}`,
   );
   const from = etcdDataDirectory(declaration, membership.directory);
-  await ports.fence.mayAct(mandate);
+  await deps.fence.mayAct(mandate);
   if (data === 'purge') {
     await files.removeTree(from);
-    await ports.fence.mayAct(mandate);
+    await deps.fence.mayAct(mandate);
     await files.removeTree(etcdDataDirectory(declaration, 'trash'));
     return;
   }
@@ -133,7 +130,7 @@ async function disposeOfData(
 }
 
 async function membershipIfAny(
-  { store }: DestructionPorts,
+  { store }: DestructionDeps,
   { cluster, node }: NodeMandate,
 ): Promise<Membership | undefined> {
   const { record } = await store.records.getEtcdRecord(cluster);
@@ -144,7 +141,7 @@ async function membershipIfAny(
  * Removes the node's membership from the etcd record by compare-and-swap. Retries on a conflict, because nodes are cleaned up
  * concurrently.
  */
-async function dropMembership({ store, fence }: DestructionPorts, mandate: NodeMandate): Promise<void> {
+async function dropMembership({ store, fence }: DestructionDeps, mandate: NodeMandate): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     const { record, version } = await store.records.getEtcdRecord(mandate.cluster);
     if (record.state === 'never' || record.memberships[mandate.node] === undefined) return;
@@ -161,7 +158,7 @@ async function dropMembership({ store, fence }: DestructionPorts, mandate: NodeM
 }
 
 async function readDestructionState(
-  { store }: DestructionPorts,
+  { store }: DestructionDeps,
   { cluster, epoch }: NodeMandate,
 ): Promise<'given up' | 'wanted'> {
   return destructionStateOf(await store.destructions.get(cluster), epoch);

@@ -15,7 +15,7 @@ import type { NodeLookup } from './node-lookup.ts';
 const maxObservations = 20;
 const timeoutMilliseconds = 30_000;
 
-export interface EtcdPorts {
+export interface EtcdDeps {
   nodeLookup: NodeLookup;
   fence: Fence;
   declarations: AcceptedDeclarations;
@@ -28,7 +28,7 @@ export interface EtcdPorts {
 
 /** Returns the nodes and credentials needed to connect to a cluster's etcd. Members on former control planes are included. */
 export async function etcdAccessOf(
-  { credentials, store }: Pick<EtcdPorts, 'credentials' | 'store'>,
+  { credentials, store }: Pick<EtcdDeps, 'credentials' | 'store'>,
   declaration: Declaration,
 ) {
   const records = await store.records.all(declaration.name);
@@ -42,10 +42,10 @@ export async function etcdAccessOf(
 
 /** Observes etcd once. @throws CkeError EtcdUnavailable */
 export async function observeEtcdOrThrow(
-  ports: Pick<EtcdPorts, 'credentials' | 'store' | 'etcd'>,
+  deps: Pick<EtcdDeps, 'credentials' | 'store' | 'etcd'>,
   declaration: Declaration,
 ): Promise<ObservedEtcd> {
-  const etcd = await ports.etcd.observe(await etcdAccessOf(ports, declaration));
+  const etcd = await deps.etcd.observe(await etcdAccessOf(deps, declaration));
   if (etcd.state === 'observed') return etcd;
   throw new CkeError({
     code: 'EtcdUnavailable',
@@ -82,11 +82,11 @@ const isWorthWaiting = (verdict: Verdict): boolean =>
   verdict.kind === 'unknown' || (verdict.kind === 'refused' && verdict.cure === 'time');
 
 interface ObserveUntilAllowedInput extends Pick<WaitInput, 'may'> {
-  ports: EtcdPorts;
+  deps: EtcdDeps;
   declaration: Declaration;
 }
 
 /** Runs `pollUntilAllowed` against the cluster's etcd. @throws CkeError EtcdUnavailable */
-export function observeEtcdUntilAllowed({ ports, declaration, may }: ObserveUntilAllowedInput): Promise<ObservedEtcd> {
-  return pollUntilAllowed({ observe: () => observeEtcdOrThrow(ports, declaration), may, pause: ports.pause });
+export function observeEtcdUntilAllowed({ deps, declaration, may }: ObserveUntilAllowedInput): Promise<ObservedEtcd> {
+  return pollUntilAllowed({ observe: () => observeEtcdOrThrow(deps, declaration), may, pause: deps.pause });
 }

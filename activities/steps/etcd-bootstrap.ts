@@ -4,11 +4,11 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdRecord } from '../../cluster/observation.ts';
 import { removeDownloadedSnapshot } from '../backups/snapshot-file.ts';
 import type { Mandate, NodeMandate } from '../contracts/mandates.ts';
-import type { EtcdPorts } from './etcd-access.ts';
+import type { EtcdDeps } from './etcd-access.ts';
 import { awaitAllSynced } from './etcd-sync.ts';
 import { newBootstrapRecord } from './membership/first-membership.ts';
 
-export interface BootstrapPorts extends EtcdPorts {
+export interface BootstrapDeps extends EtcdDeps {
   /** Records how Secrets will be encrypted, unless that is recorded already. */
   recordEncryption(declaration: Declaration): Promise<void>;
 }
@@ -17,21 +17,18 @@ export interface BootstrapPorts extends EtcdPorts {
  * Records the token and the initial members of a new etcd cluster. The record is written before the first etcd process starts (W-04), so
  * an interrupted bootstrap continues with the same token.
  */
-export async function recordBootstrap(ports: BootstrapPorts, mandate: Mandate): Promise<void> {
-  const { store, fence, declarations } = ports;
+export async function recordBootstrap(deps: BootstrapDeps, mandate: Mandate): Promise<void> {
+  const { store, fence, declarations } = deps;
   const { record, version } = await store.records.getEtcdRecord(mandate.cluster);
   if (record.state !== 'never') return;
   const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
   const initial: EtcdRecord = { state: 'started', ...newBootstrapRecord(declaration) };
   await fence.mayAct(mandate);
-  await ports.recordEncryption(declaration);
+  await deps.recordEncryption(declaration);
   await store.records.putEtcdRecord(mandate.cluster, initial, { version, epoch: mandate.epoch });
 }
 
-export async function createDataDirectory(
-  { nodeLookup, store, fence }: EtcdPorts,
-  mandate: NodeMandate,
-): Promise<void> {
+export async function createDataDirectory({ nodeLookup, store, fence }: EtcdDeps, mandate: NodeMandate): Promise<void> {
   const { declaration, files } = await nodeLookup.declared(mandate);
   const { record } = await store.records.getEtcdRecord(mandate.cluster);
   const membership = record.state === 'never' ? undefined : record.memberships[mandate.node];
@@ -43,9 +40,9 @@ export async function createDataDirectory(
 /**
  * Waits until all initial members are in sync, then records their memberships as `settled`, which means that their first start is over.
  */
-export async function concludeBootstrap(ports: EtcdPorts, mandate: Mandate): Promise<void> {
-  const members = await awaitAllSynced(ports, mandate);
-  const { record, version } = await ports.store.records.getEtcdRecord(mandate.cluster);
+export async function concludeBootstrap(deps: EtcdDeps, mandate: Mandate): Promise<void> {
+  const members = await awaitAllSynced(deps, mandate);
+  const { record, version } = await deps.store.records.getEtcdRecord(mandate.cluster);
   if (record.state !== 'started') return;
   const memberships = Object.fromEntries(
     Object.entries(record.memberships).map(([name, membership]) => {
@@ -54,11 +51,11 @@ export async function concludeBootstrap(ports: EtcdPorts, mandate: Mandate): Pro
       return [name, { ...membership, state: 'settled' as const, ...(memberId !== undefined && { memberId }) }];
     }),
   );
-  await ports.fence.mayAct(mandate);
+  await deps.fence.mayAct(mandate);
   // After a restore, every member has its data by now, so the downloaded snapshot is no longer needed.
   if (record.restore) await removeDownloadedSnapshot(record.restore.place);
   const done: EtcdRecord = { ...record, state: 'done', memberships };
-  await ports.store.records.putEtcdRecord(mandate.cluster, done, { version, epoch: mandate.epoch });
+  await deps.store.records.putEtcdRecord(mandate.cluster, done, { version, epoch: mandate.epoch });
 }
 
 /** The error when the recorded membership has changed since the step was planned. */

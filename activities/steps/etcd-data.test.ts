@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { requireReadableData } from './etcd-data.ts';
-import type { EtcdPorts } from './etcd-access.ts';
+import type { EtcdDeps } from './etcd-access.ts';
 import { restartMember } from './etcd-restart.ts';
 
 const etcdImage = (tag: string) => `quay.io/coreos/etcd:${tag}`;
@@ -15,7 +15,7 @@ const portsOf = (dataVersion: string | undefined) =>
       observe: async () => ({ state: 'observed' }),
       withDataVersions: async () => ({ state: 'observed', members: [{ node: 'cp-1', dataVersion }] }),
     },
-  }) as unknown as EtcdPorts;
+  }) as unknown as EtcdDeps;
 
 test.each<[question: string, runningTag: string, dataVersion: string | undefined, expectedError: string | undefined]>([
   ['its data has been downgraded to 3.6', 'v3.7.4', '3.6.0', undefined],
@@ -38,12 +38,12 @@ test('the data version of a running member is checked before the member is stopp
   };
   const record = { state: 'done', memberships: { 'cp-1': { state: 'settled', directory: 'm-1' } } };
   const { store, ...rest } = portsOf('3.7.0');
-  const ports = {
+  const deps = {
     ...rest,
     nodeLookup: { ofMember: async () => memberNode },
     store: { records: { ...store.records, getEtcdRecord: async () => ({ record }) } },
-  } as unknown as EtcdPorts;
-  const restarted = restartMember(ports, {
+  } as unknown as EtcdDeps;
+  const restarted = restartMember(deps, {
     cluster: 'demo',
     revision: 1,
     epoch: 1,

@@ -3,7 +3,7 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { versionOfImage } from '../../cluster/declaration/image-reference.ts';
 import { minorOf, parseVersion } from '../../cluster/declaration/versions.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { etcdAccessOf, type EtcdPorts } from './etcd-access.ts';
+import { etcdAccessOf, type EtcdDeps } from './etcd-access.ts';
 
 interface RunningMember {
   node: string;
@@ -18,14 +18,14 @@ interface RunningMember {
  * @throws CkeError QuorumAtRisk
  */
 export async function requireReadableData(
-  ports: Pick<EtcdPorts, 'credentials' | 'store' | 'etcd'>,
+  deps: Pick<EtcdDeps, 'credentials' | 'store' | 'etcd'>,
   declaration: Declaration,
   { node, image }: RunningMember,
 ): Promise<void> {
   const wanted = versionOfImage(declaration.images.etcd);
   if (wanted === undefined || !isOlderMinor(wanted, versionOfImage(image))) return;
-  const etcdAccess = await etcdAccessOf(ports, declaration);
-  const seen = await ports.etcd.withDataVersions(etcdAccess, await ports.etcd.observe(etcdAccess));
+  const etcdAccess = await etcdAccessOf(deps, declaration);
+  const seen = await deps.etcd.withDataVersions(etcdAccess, await deps.etcd.observe(etcdAccess));
   const member = seen.state === 'observed' ? seen.members.find((one) => one.node === node) : undefined;
   const dataVersion = parseVersion(member?.dataVersion ?? '');
   if (dataVersion !== undefined && !isOlderMinor(wanted, dataVersion)) return;

@@ -1,19 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import { etcdWith } from '../../cluster/etcd/test-members.ts';
 import { startMember } from './etcd-restart.ts';
-import { mandate, fakeEtcdPorts, type FakeEtcdState } from './membership/testing/fake-etcd-ports.ts';
+import { mandate, fakeEtcdDeps, type FakeEtcdState } from './membership/testing/fake-etcd-deps.ts';
 
 const settledSpec = '--initial-cluster=settled=https://127.0.0.1:2380';
 const memberships = { 'cp-1': { directory: 'm-1', memberId: '1', state: 'settled' as const } };
 
 function start(state: Partial<FakeEtcdState>) {
-  const { ports, happened } = fakeEtcdPorts({
+  const { deps, happened } = fakeEtcdDeps({
     etcd: etcdWith({ synced: 3 }),
     memberships,
     spec: settledSpec,
     ...state,
   });
-  return { happened, done: startMember(ports, { ...mandate, node: 'cp-1', containerId: 'etcd-id' }) };
+  return { happened, done: startMember(deps, { ...mandate, node: 'cp-1', containerId: 'etcd-id' }) };
 }
 
 describe('a member that has stopped', () => {

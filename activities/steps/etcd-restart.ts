@@ -11,18 +11,18 @@ import type { EtcdObservation, Membership } from '../../cluster/observation.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
 import { readLabels } from '../container-labels.ts';
 import { pullImageIfMissing, containerGoneError, matchesSpec, replaceContainer } from './containers.ts';
-import { etcdAccessOf, observeEtcdUntilAllowed, type EtcdPorts } from './etcd-access.ts';
+import { etcdAccessOf, observeEtcdUntilAllowed, type EtcdDeps } from './etcd-access.ts';
 import { staleMembershipError } from './etcd-bootstrap.ts';
 import { requireReadableData } from './etcd-data.ts';
 import type { LimitedNodeAccess } from './node-lookup.ts';
 
 /** If the member on this node is the leader, transfers leadership to another member that is in sync (I-08). */
-export async function moveLeaderAway(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const etcdAccess = await etcdAccessOf(ports, declaration);
-  const seen = await ports.etcd.observe(etcdAccess);
+export async function moveLeaderAway(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {
+  const { declaration } = await deps.declarations.get(mandate.cluster, mandate.revision);
+  const etcdAccess = await etcdAccessOf(deps, declaration);
+  const seen = await deps.etcd.observe(etcdAccess);
   const to = seen.state === 'observed' ? successorIfLeader(declaration, seen, mandate.node) : undefined;
-  if (to !== undefined) await moveLeaderTo(ports, mandate, { etcdAccess, to });
+  if (to !== undefined) await moveLeaderTo(deps, mandate, { etcdAccess, to });
 }
 
 /**
@@ -45,7 +45,7 @@ interface LeaderTransfer {
 }
 
 async function moveLeaderTo(
-  { fence, etcd }: EtcdPorts,
+  { fence, etcd }: EtcdDeps,
   mandate: NodeMandate,
   { etcdAccess, to }: LeaderTransfer,
 ): Promise<void> {
@@ -59,35 +59,35 @@ async function moveLeaderTo(
  *   because it would not start again once stopped.
  * - A voter is stopped only while the other voters form a quorum (I-03). Clusters of one or two voters accept the outage (A-06).
  */
-export async function restartMember(ports: EtcdPorts, mandate: NodeMandate & { containerId?: string }): Promise<void> {
-  const nodeAccess = await ports.nodeLookup.ofMember(mandate);
+export async function restartMember(deps: EtcdDeps, mandate: NodeMandate & { containerId?: string }): Promise<void> {
+  const nodeAccess = await deps.nodeLookup.ofMember(mandate);
   const container = await nodeAccess.docker.inspect('etcd');
-  const membership = await activeMembership(ports, mandate);
+  const membership = await activeMembership(deps, mandate);
   const spec = membership.state === 'settled' ? 'settled' : 'first';
   await requireStartable(mandate, { nodeAccess, membership, spec });
   // Pull the image before the quorum check. A pull may take minutes, and the result of the check must be fresh when the member stops.
-  await pullImageIfMissing({ nodeAccess, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
+  await pullImageIfMissing({ nodeAccess, fence: deps.fence, mandate: { ...mandate, component: 'etcd' } });
   const isAlreadyReplaced =
     container !== undefined &&
     container.id !== mandate.containerId &&
     matchesSpec(await nodeAccess.wanted('etcd'), container);
   if (container?.state === 'running' && !isAlreadyReplaced) {
     const image = imageFromSpecLabel(readLabels(container.labels).spec);
-    await requireReadableData(ports, nodeAccess.declaration, { node: mandate.node, image });
-    await requireRestartable(ports, mandate, nodeAccess.declaration);
+    await requireReadableData(deps, nodeAccess.declaration, { node: mandate.node, image });
+    await requireRestartable(deps, mandate, nodeAccess.declaration);
   }
-  await replaceContainer({ nodeAccess, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
+  await replaceContainer({ nodeAccess, fence: deps.fence, mandate: { ...mandate, component: 'etcd' } });
 }
 
 /** Starts a stopped member (W-05, W-06). Works without a quorum, since starting members can restore the quorum. */
-export async function startMember(ports: EtcdPorts, mandate: NodeMandate & { containerId: string }): Promise<void> {
-  const nodeAccess = await ports.nodeLookup.declaredOrDeparted(mandate);
-  const membership = await activeMembership(ports, mandate);
+export async function startMember(deps: EtcdDeps, mandate: NodeMandate & { containerId: string }): Promise<void> {
+  const nodeAccess = await deps.nodeLookup.declaredOrDeparted(mandate);
+  const membership = await activeMembership(deps, mandate);
   const container = await nodeAccess.docker.inspect(mandate.containerId);
   if (container === undefined) throw containerGoneError({ ...mandate, component: 'etcd' });
   const spec = isSettledSpec(readLabels(container.labels).spec ?? '') ? 'settled' : 'first';
   await requireStartable(mandate, { nodeAccess, membership, spec });
-  await ports.fence.mayAct(mandate);
+  await deps.fence.mayAct(mandate);
   if ((await nodeAccess.docker.start(mandate.containerId)) === 'gone')
     throw containerGoneError({ ...mandate, component: 'etcd' });
 }
@@ -105,7 +105,7 @@ async function requireStartable({ node }: NodeMandate, { nodeAccess, membership,
   if (verdict.kind !== 'allowed') throw restartRefusedError(node, `${verdict.because} (${directory})`);
 }
 
-async function activeMembership({ store }: EtcdPorts, { cluster, node }: NodeMandate): Promise<Membership> {
+async function activeMembership({ store }: EtcdDeps, { cluster, node }: NodeMandate): Promise<Membership> {
   const { record } = await store.records.getEtcdRecord(cluster);
   const membership = record.state === 'never' ? undefined : record.memberships[node];
   if (membership === undefined || membership.state === 'removed') throw staleMembershipError(node);
@@ -116,17 +116,17 @@ async function activeMembership({ store }: EtcdPorts, { cluster, node }: NodeMan
  * Waits until the other members can keep the quorum without this member. If this member is the leader at that point, transfers
  * leadership and repeats the check.
  */
-async function requireRestartable(ports: EtcdPorts, mandate: NodeMandate, declaration: Declaration): Promise<void> {
+async function requireRestartable(deps: EtcdDeps, mandate: NodeMandate, declaration: Declaration): Promise<void> {
   const may = (etcd: EtcdObservation) => mayRestartMember(declaration, etcd, mandate.node);
   const checkQuorumAndPickSuccessor = async () => {
-    const seen = await observeEtcdUntilAllowed({ ports, declaration, may });
+    const seen = await observeEtcdUntilAllowed({ deps, declaration, may });
     const verdict = may(seen);
     if (verdict.kind !== 'allowed') throw restartRefusedError(mandate.node, verdict.because);
     return successorIfLeader(declaration, seen, mandate.node);
   };
   const to = await checkQuorumAndPickSuccessor();
   if (to === undefined) return;
-  await moveLeaderTo(ports, mandate, { etcdAccess: await etcdAccessOf(ports, declaration), to });
+  await moveLeaderTo(deps, mandate, { etcdAccess: await etcdAccessOf(deps, declaration), to });
   if ((await checkQuorumAndPickSuccessor()) !== undefined)
     throw restartRefusedError(mandate.node, 'it is the leader again, although leadership was moved to another member');
 }

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { converged, declare } from '../../cluster/decide/testing/fleet.ts';
 import type { EtcdRecord, ObservedNode } from '../../cluster/observation.ts';
 import { restoreDirectory, stopForRestore } from './etcd-restore.ts';
-import type { EtcdPorts } from './etcd-access.ts';
+import type { EtcdDeps } from './etcd-access.ts';
 
 const tempDir = mkdtempSync(join(tmpdir(), 'cke-restore-'));
 afterAll(() => rmSync(tempDir, { recursive: true }));
@@ -27,7 +27,7 @@ interface Scenario {
   restoreRequested?: 'no';
 }
 
-function fakePorts(scenario: Scenario = {}) {
+function fakeDeps(scenario: Scenario = {}) {
   const calls: string[] = [];
   const recordCall = (name: string) => async (what?: unknown) => {
     calls.push(`${name} ${typeof what === 'string' ? what : JSON.stringify(what)}`);
@@ -72,21 +72,21 @@ function fakePorts(scenario: Scenario = {}) {
     renamePath: recordCall('rename'),
   };
   const wanted = async () => ({ component: 'etcd', container: { stop_seconds: 30 } });
-  const ports = {
+  const deps = {
     nodeLookup: { declared: async () => ({ declaration, node: declaration.nodes[0], docker, files, wanted }) },
     fence: { mayAct: async () => undefined },
     store: { records: { all: async () => ({ ...observation.records, etcd }) } },
     pause: async () => undefined,
-  } as unknown as EtcdPorts;
-  return { ports, calls };
+  } as unknown as EtcdDeps;
+  return { deps, calls };
 }
 
 const volume = '/var/lib/etcd-cke';
 
 describe('restoring a data directory from a snapshot', () => {
   test('the directory is built under a temporary name and renamed when complete; the previous directory is not touched (W-09)', async () => {
-    const { ports, calls } = fakePorts();
-    await restoreDirectory(ports, mandate);
+    const { deps, calls } = fakeDeps();
+    await restoreDirectory(deps, mandate);
     expect(calls).toEqual([
       `delete ${volume}/m-2.unfinished`,
       expect.stringMatching(/^upload .*"to":".*m-2\.db"/u),
@@ -98,33 +98,33 @@ describe('restoring a data directory from a snapshot', () => {
   });
 
   test('a retry that finds the directory complete only removes the copy of the snapshot', async () => {
-    const { ports, calls } = fakePorts({ directory: 'intact' });
-    await restoreDirectory(ports, mandate);
+    const { deps, calls } = fakeDeps({ directory: 'intact' });
+    await restoreDirectory(deps, mandate);
     expect(calls).toEqual([`delete ${volume}/m-2.db`]);
   });
 
   test('a snapshot file is refused if the other members were restored from a different file', async () => {
-    const { ports, calls } = fakePorts({ digest: 'another' });
-    await expect(restoreDirectory(ports, mandate)).rejects.toThrow('has changed since the restore began');
+    const { deps, calls } = fakeDeps({ digest: 'another' });
+    await expect(restoreDirectory(deps, mandate)).rejects.toThrow('has changed since the restore began');
     expect(calls).toEqual([]);
   });
 
   test('if etcdutl fails, its output is reported and the directory is not renamed', async () => {
-    const { ports, calls } = fakePorts({ exitCode: 1 });
-    await expect(restoreDirectory(ports, mandate)).rejects.toMatchObject({ complaint: { got: 'no space left' } });
+    const { deps, calls } = fakeDeps({ exitCode: 1 });
+    await expect(restoreDirectory(deps, mandate)).rejects.toMatchObject({ complaint: { got: 'no space left' } });
     expect(calls.join()).not.toContain('rename');
   });
 
   test('nothing is stopped or restored unless an operator has requested the restore', async () => {
-    const { ports, calls } = fakePorts({ restoreRequested: 'no' });
-    await expect(restoreDirectory(ports, mandate)).rejects.toMatchObject({ complaint: { code: 'StalePlan' } });
-    await expect(stopForRestore(ports, mandate)).rejects.toMatchObject({ complaint: { code: 'StalePlan' } });
+    const { deps, calls } = fakeDeps({ restoreRequested: 'no' });
+    await expect(restoreDirectory(deps, mandate)).rejects.toMatchObject({ complaint: { code: 'StalePlan' } });
+    await expect(stopForRestore(deps, mandate)).rejects.toMatchObject({ complaint: { code: 'StalePlan' } });
     expect(calls).toEqual([]);
   });
 });
 
 test('before a restore, the node’s old API server is stopped and removed, then its old etcd member', async () => {
-  const { ports, calls } = fakePorts();
-  await stopForRestore(ports, mandate);
+  const { deps, calls } = fakeDeps();
+  await stopForRestore(deps, mandate);
   expect(calls).toEqual(['stop kube-apiserver-id', 'remove kube-apiserver-id', 'stop etcd-id', 'remove etcd-id']);
 });

@@ -7,12 +7,12 @@ import { openSnapshotFile, type SnapshotFile } from '../backups/snapshot-file.ts
 import type { NodeMandate } from '../contracts/mandates.ts';
 import type { NodeAccess } from './node-lookup.ts';
 import { requireOwnedAndNotNewer, matchesSpec } from './containers.ts';
-import type { EtcdPorts } from './etcd-access.ts';
+import type { EtcdDeps } from './etcd-access.ts';
 import { staleMembershipError } from './etcd-bootstrap.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
 
 /** Stops the node's API server and old etcd member, because the restore would discard any write that they accept from now on. */
-export async function stopForRestore({ nodeLookup, store, fence }: EtcdPorts, mandate: NodeMandate): Promise<void> {
+export async function stopForRestore({ nodeLookup, store, fence }: EtcdDeps, mandate: NodeMandate): Promise<void> {
   const host = await nodeLookup.declared(mandate);
   await requireRestoreInProgress(store, mandate);
   for (const component of ['kube-apiserver', 'etcd'] as const) {
@@ -30,8 +30,8 @@ export async function stopForRestore({ nodeLookup, store, fence }: EtcdPorts, ma
  * Restores the member's data directory from the snapshot. The data is written under a temporary name, and renamed when it is complete.
  * After an interruption, the next attempt starts over.
  */
-export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const { nodeLookup, store, fence } = ports;
+export async function restoreDirectory(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {
+  const { nodeLookup, store, fence } = deps;
   const host = await nodeLookup.declared(mandate);
   const { declaration, node, files } = host;
   const { restore, records } = await requireRestoreInProgress(store, mandate);
@@ -49,12 +49,12 @@ export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): 
     return;
   }
   const snapshot = await openVerifiedSnapshot(restore);
-  await removeLeftoverRestoreContainer(ports, host, mandate);
+  await removeLeftoverRestoreContainer(deps, host, mandate);
   await fence.mayAct(mandate);
   await files.makeDirectories([{ path: volume, mode: '0700' }]);
   await files.removeTree(temporaryDirectory);
   await files.uploadFile({ from: snapshot.path, bytes: snapshot.bytes, to: snapshotCopy });
-  await runEtcdutlRestore(ports, host, { mandate, spec: etcdRestoreSpec({ declaration, node, membership }) });
+  await runEtcdutlRestore(deps, host, { mandate, spec: etcdRestoreSpec({ declaration, node, membership }) });
   await fence.mayAct(mandate);
   await files.renamePath({ from: temporaryDirectory, to: directory });
   if ((await files.directoryState(directory)) !== 'intact') throw emptyAfterRestore(mandate.node, directory);
@@ -62,7 +62,7 @@ export async function restoreDirectory(ports: EtcdPorts, mandate: NodeMandate): 
 }
 
 /** Returns the restore in progress, and the cluster's records. @throws CkeError StalePlan if no restore is in progress */
-async function requireRestoreInProgress(store: EtcdPorts['store'], { cluster, node }: NodeMandate) {
+async function requireRestoreInProgress(store: EtcdDeps['store'], { cluster, node }: NodeMandate) {
   const records = await store.records.all(cluster);
   const { etcd } = records;
   if (etcd.state !== 'started' || etcd.restore === undefined) throw staleMembershipError(node);
@@ -92,17 +92,17 @@ interface EtcdutlRestoreInput {
 }
 
 async function runEtcdutlRestore(
-  ports: EtcdPorts,
+  deps: EtcdDeps,
   host: NodeAccess,
   { mandate, spec }: EtcdutlRestoreInput,
 ): Promise<void> {
   const { docker, pull } = host;
   if (!(await docker.hasImage(spec.image))) await pull(spec.image);
-  await ports.fence.mayAct(mandate);
+  await deps.fence.mayAct(mandate);
   const labels = { 'cke.cluster': mandate.cluster, 'cke.component': etcdRestoreName };
   const { id } = await docker.create({ name: etcdRestoreName, spec, labels });
   await docker.start(id);
-  const code = await waitForExit(ports, host, id);
+  const code = await waitForExit(deps, host, id);
   const logLines = code === 0 ? [] : await docker.logs(id, 3);
   await docker.remove(id);
   if (code === 0) return;
@@ -116,16 +116,16 @@ async function runEtcdutlRestore(
 }
 
 /** If an interrupted attempt left its etcdutl container behind, waits for that container to exit and removes it. */
-async function removeLeftoverRestoreContainer(ports: EtcdPorts, host: NodeAccess, mandate: NodeMandate): Promise<void> {
+async function removeLeftoverRestoreContainer(deps: EtcdDeps, host: NodeAccess, mandate: NodeMandate): Promise<void> {
   const leftover = await host.docker.inspect(etcdRestoreName);
   if (leftover === undefined) return;
-  await waitForExit(ports, host, leftover.id);
-  await ports.fence.mayAct(mandate);
+  await waitForExit(deps, host, leftover.id);
+  await deps.fence.mayAct(mandate);
   await host.docker.remove(leftover.id);
 }
 
 /** Waits for a container to exit, and returns its exit code. */
-async function waitForExit({ pause }: EtcdPorts, { docker }: NodeAccess, id: string): Promise<number> {
+async function waitForExit({ pause }: EtcdDeps, { docker }: NodeAccess, id: string): Promise<number> {
   for (;;) {
     const found = await docker.inspect(id);
     if (found === undefined || found.state !== 'running') return found?.exitCode ?? removedExitCode;

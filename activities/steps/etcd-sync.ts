@@ -3,7 +3,7 @@ import { controlPlanes } from '../../cluster/declaration/nodes.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { EtcdMember, EtcdObservation } from '../../cluster/observation.ts';
 import type { Mandate, NodeMandate } from '../contracts/mandates.ts';
-import { etcdAccessOf, type EtcdPorts } from './etcd-access.ts';
+import { etcdAccessOf, type EtcdDeps } from './etcd-access.ts';
 import { pollDelayAfter } from './poll-delay.ts';
 import { crashLoopError, startupOf } from './startup.ts';
 
@@ -14,16 +14,16 @@ const syncTimeoutMilliseconds = 45_000;
  * @throws CkeError NotHealthy on timeout; a retry of the activity continues to wait
  * @throws CkeError CrashLoop as soon as a member is found to keep crashing
  */
-export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promise<EtcdMember[]> {
-  const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
+export async function awaitAllSynced(deps: EtcdDeps, mandate: Mandate): Promise<EtcdMember[]> {
+  const { declaration } = await deps.declarations.get(mandate.cluster, mandate.revision);
   const controlPlaneNodes = controlPlanes(declaration);
-  const etcdAccess = await etcdAccessOf(ports, declaration);
+  const etcdAccess = await etcdAccessOf(deps, declaration);
   const began = Date.now();
   for (;;) {
-    const seen = await ports.etcd.observe(etcdAccess);
+    const seen = await deps.etcd.observe(etcdAccess);
     const synced = syncedMembers(seen);
     if (synced.length === controlPlaneNodes.length) return synced;
-    await Promise.all(controlPlaneNodes.map(({ name }) => requireNoCrashLoop(ports, { ...mandate, node: name })));
+    await Promise.all(controlPlaneNodes.map(({ name }) => requireNoCrashLoop(deps, { ...mandate, node: name })));
     const waitedMilliseconds = Date.now() - began;
     if (waitedMilliseconds > syncTimeoutMilliseconds)
       throw notSyncedError(controlPlaneNodes.map(({ name }) => name).join(', '), seen, controlPlaneNodes.length);
@@ -35,19 +35,19 @@ export async function awaitAllSynced(ports: EtcdPorts, mandate: Mandate): Promis
  * Waits up to 45 s for a restarted member to be in sync. If the member needs longer, the operation waits for it in its next rounds.
  * @throws CkeError CrashLoop as soon as the member is found to keep crashing
  */
-export async function awaitMemberSynced(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const etcdAccess = await etcdAccessOf(ports, declaration);
+export async function awaitMemberSynced(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {
+  const { declaration } = await deps.declarations.get(mandate.cluster, mandate.revision);
+  const etcdAccess = await etcdAccessOf(deps, declaration);
   const began = Date.now();
   while (Date.now() - began < syncTimeoutMilliseconds) {
-    const seen = await ports.etcd.observe(etcdAccess);
+    const seen = await deps.etcd.observe(etcdAccess);
     if (syncedMembers(seen).some(({ node }) => node === mandate.node)) return;
-    await requireNoCrashLoop(ports, mandate);
+    await requireNoCrashLoop(deps, mandate);
     await sleep(pollDelayAfter(Date.now() - began));
   }
 }
 
-async function requireNoCrashLoop({ nodeLookup }: EtcdPorts, mandate: NodeMandate): Promise<void> {
+async function requireNoCrashLoop({ nodeLookup }: EtcdDeps, mandate: NodeMandate): Promise<void> {
   const { docker } = await nodeLookup.ofMember(mandate);
   const container = await docker.inspect('etcd');
   if (startupOf(container) === 'keeps crashing')

@@ -12,7 +12,7 @@ import { endRecordedDrain } from '../kubernetes/recorded-drain.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
 import type { Store } from '../store/store.ts';
 
-interface KubernetesPorts {
+interface KubernetesDeps {
   declarations: AcceptedDeclarations;
   fence: Fence;
   store: Pick<Store, 'records'>;
@@ -21,12 +21,12 @@ interface KubernetesPorts {
 }
 
 /** Activities that write to the Kubernetes API. Each write is an apply or a read-modify-write, so it is idempotent. */
-export function kubernetesActivities(ports: KubernetesPorts): KubernetesActivities {
-  const { declarations, fence, store, kubernetes } = ports;
+export function kubernetesActivities(deps: KubernetesDeps): KubernetesActivities {
+  const { declarations, fence, store, kubernetes } = deps;
   return {
     async applyObjects({ keys, ...mandate }) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
-      const servers = await serversOf(ports.credentials, declaration);
+      const servers = await serversOf(deps.credentials, declaration);
       const wanted = await kubernetes.builtInObjects({ ...servers, declaration });
       const objects = wanted.filter((object) => keys.includes(objectKey(object)));
       const apply = async (object: KubernetesObject) => {
@@ -39,21 +39,21 @@ export function kubernetesActivities(ports: KubernetesPorts): KubernetesActiviti
 
     async updateApiEndpoints(mandate) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
-      const servers = await serversOf(ports.credentials, declaration);
+      const servers = await serversOf(deps.credentials, declaration);
       await fence.mayAct(mandate);
       await kubernetes.setApiEndpoints({ ...servers, ...endpointsIn(mandate) });
     },
 
     async updateEtcdEndpoints(mandate) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
-      const servers = await serversOf(ports.credentials, declaration);
+      const servers = await serversOf(deps.credentials, declaration);
       await fence.mayAct(mandate);
       await kubernetes.setEtcdEndpoints({ ...servers, ...endpointsIn(mandate) });
     },
 
     async uncordonNode({ node, ...mandate }) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
-      const servers = await serversOf(ports.credentials, declaration);
+      const servers = await serversOf(deps.credentials, declaration);
       const { epoch } = mandate;
       const mayAct = () => fence.mayAct(mandate);
       await endRecordedDrain({ servers, node, epoch, records: store.records, kubernetes, mayAct });
@@ -63,7 +63,7 @@ export function kubernetesActivities(ports: KubernetesPorts): KubernetesActiviti
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
       const node = nodeNamed(declaration, name);
       if (node === undefined) return;
-      const { addresses, credentials } = await serversOf(ports.credentials, declaration);
+      const { addresses, credentials } = await serversOf(deps.credentials, declaration);
       const { owned = { labels: [], annotations: [], taints: [] } } = await store.records.ofNode(mandate.cluster, name);
       const recordOwned = (next: typeof owned) =>
         store.records.putOwnedAttributes(mandate.cluster, name, next, { epoch: mandate.epoch });

@@ -16,7 +16,7 @@ import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
 import type { NodeAccess, NodeLookup } from './node-lookup.ts';
 
-interface FilePorts {
+interface FileDeps {
   nodeLookup: NodeLookup;
   fence: Fence;
   vault: Vault;
@@ -32,7 +32,7 @@ type FileActivities = Pick<
  * Activities that prepare a node for its components. They check the node, pull images, create the file container, and
  * install the components' files.
  */
-export function nodeFileActivities({ nodeLookup, fence, vault, store }: FilePorts): FileActivities {
+export function nodeFileActivities({ nodeLookup, fence, vault, store }: FileDeps): FileActivities {
   return {
     async checkNode(mandate) {
       const nodeAccess = await nodeLookup.declared(mandate);
@@ -110,7 +110,7 @@ export function nodeFileActivities({ nodeLookup, fence, vault, store }: FilePort
 }
 
 /** The activity that pulls images in advance. It does not touch running containers, so it needs no fencing epoch. */
-export function imageActivities({ nodeLookup }: Pick<FilePorts, 'nodeLookup'>): ImageActivities {
+export function imageActivities({ nodeLookup }: Pick<FileDeps, 'nodeLookup'>): ImageActivities {
   return {
     async bringImages({ cluster, revision, node: name, images }) {
       const { docker, pull, declaration, node } = await nodeLookup.declared({

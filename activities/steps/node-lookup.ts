@@ -61,14 +61,14 @@ export interface NodeLookup {
   ofMember(mandate: NodeMandate): Promise<NodeAccess>;
 }
 
-interface Dependencies {
+interface NodeLookupDeps {
   declarations: AcceptedDeclarations;
   nodes: Nodes;
   store: Pick<Store, 'records' | 'destructions'>;
   vault: Pick<Vault, 'registryLogin'>;
 }
 
-export function createNodeLookup({ declarations, nodes, store, vault }: Dependencies): NodeLookup {
+export function createNodeLookup({ declarations, nodes, store, vault }: NodeLookupDeps): NodeLookup {
   const limitedAccess = (declaration: Declaration, node: NodeDeclaration): LimitedNodeAccess => ({
     declaration,
     node,

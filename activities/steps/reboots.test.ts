@@ -35,7 +35,7 @@ function runReboot(
     if (id === 'down') throw new Error('no answer');
     return id;
   };
-  const ports = {
+  const deps = {
     nodeLookup: { declared: async () => ({ declaration, node, machine: { bootId } }) },
     credentials: { kubernetes: async () => ({}) },
     kubernetes: { deleteOnDeletePods: async () => undefined },
@@ -43,7 +43,7 @@ function runReboot(
     store: { reboots: { get: async () => record, update } },
     pause: async () => undefined,
   } as never;
-  return { call: rebootActivities(ports).rebootMachine(mandate), written };
+  return { call: rebootActivities(deps).rebootMachine(mandate), written };
 }
 
 test('if reboot_command fails, the reboot is postponed and the activity is not retried', async () => {
@@ -109,12 +109,12 @@ test.each([
   const declaration = accepted(document({ x: `reboot: {reboot_command: [${program}]}` }));
   const update = vi.fn<(...written: unknown[]) => Promise<string>>(async () => 'written');
   // The dependencies for draining are left out, so an attempted drain would fail with a different error.
-  const ports = {
+  const deps = {
     nodeLookup: { declared: async () => ({ declaration }) },
     fence: { mayAct: async () => undefined },
     store: { reboots: { get: async () => rebootRequest, update } },
   } as never;
-  const drain = departureActivities(ports).evictPods({ ...mandate, before: 'reboot' });
+  const drain = departureActivities(deps).evictPods({ ...mandate, before: 'reboot' });
   await expect(drain).rejects.toMatchObject({ complaint: { got, remedy: 'never' } });
   expect(update.mock.lastCall?.[2]).toMatchObject({ ...rebootRequest, postponed: { times: 1, needs: 'person' } });
 });

@@ -13,7 +13,7 @@ import type { Store } from '../store/store.ts';
 import type { NodeAccess, NodeLookup } from './node-lookup.ts';
 import { isPostponed, nextPostponement } from './postponement.ts';
 
-interface RebootPorts {
+interface RebootDeps {
   nodeLookup: NodeLookup;
   fence: Fence;
   store: Pick<Store, 'reboots'>;
@@ -38,8 +38,8 @@ function shutdownWaitSeconds({ declaration }: NodeAccess): number {
  */
 const defaultCommandTimeoutSeconds = { reboot: 1800, check: 60 };
 
-export function rebootActivities(ports: RebootPorts): RebootActivities {
-  const { nodeLookup, fence, store, pause } = ports;
+export function rebootActivities(deps: RebootDeps): RebootActivities {
+  const { nodeLookup, fence, store, pause } = deps;
   const updateReboot = (mandate: NodeMandate, record: RebootRecord) =>
     store.reboots.update(mandate.cluster, mandate.node, record, mandate);
 
@@ -69,7 +69,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
       const hasRebooted = requestBeforePostponement !== undefined && requestBeforePostponement.bootId !== bootId;
       const begun = hasRebooted ? requestBeforePostponement : { bootId, at: new Date().toISOString() };
       if ((await updateReboot(mandate, { ...record, begun })) === 'taken back' || hasRebooted) return;
-      await deleteOnDeletePods(ports, nodeAccess);
+      await deleteOnDeletePods(deps, nodeAccess);
       try {
         await requestReboot(nodeAccess, bootId);
       } catch (error) {
@@ -116,7 +116,7 @@ export function rebootActivities(ports: RebootPorts): RebootActivities {
  * @throws CkeError if the command can't be run; the reboot is postponed first
  */
 export async function requireRebootCommand(
-  { fence, store }: Pick<RebootPorts, 'fence' | 'store'>,
+  { fence, store }: Pick<RebootDeps, 'fence' | 'store'>,
   mandate: NodeMandate,
   { declaration: { reboot } }: Pick<NodeAccess, 'declaration'>,
 ): Promise<void> {
@@ -147,7 +147,7 @@ const unreachableBootId = (): string => 'unreachable';
  * Deletes the node's pods that belong to DaemonSets with the OnDelete strategy, so that the pods come back updated after the reboot. The
  * reboot does not wait for pods that can't be deleted.
  */
-async function deleteOnDeletePods({ kubernetes, credentials }: RebootPorts, nodeAccess: NodeAccess): Promise<void> {
+async function deleteOnDeletePods({ kubernetes, credentials }: RebootDeps, nodeAccess: NodeAccess): Promise<void> {
   const node = nodeAccess.node.name;
   try {
     await kubernetes.deleteOnDeletePods({ ...(await serversOf(credentials, nodeAccess.declaration)), node });

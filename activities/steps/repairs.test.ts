@@ -50,7 +50,7 @@ function repairOf({ check, command = writeScript('reset'), success }: Programs, 
     record = written ?? record;
     return written;
   };
-  const ports = {
+  const deps = {
     declarations: { get: async () => ({ declaration, revision: 1 }) },
     fence: { mayAct: async () => undefined },
     store: { repairs: { get: async () => record, change } },
@@ -59,7 +59,7 @@ function repairOf({ check, command = writeScript('reset'), success }: Programs, 
     const observation = { records: { repairs: { [address]: record } }, at: new Date().toISOString() };
     return viewRepairs({ declaration, observation })[0];
   };
-  return { ...repairActivities(ports), record: () => record, view };
+  return { ...repairActivities(deps), record: () => record, view };
 }
 
 test('if the machine is healthy, no repair command is run and the repair succeeds', async () => {

@@ -10,14 +10,14 @@ import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
 import { isPostponed, nextPostponement } from './postponement.ts';
 
-interface RepairPorts {
+interface RepairDeps {
   declarations: AcceptedDeclarations;
   fence: Fence;
   store: Pick<Store, 'repairs'>;
 }
 
 /** Activities that repair machines with the declared commands. The commands run on the Temporal worker's machine. */
-export function repairActivities({ declarations, fence, store }: RepairPorts): RepairActivities {
+export function repairActivities({ declarations, fence, store }: RepairDeps): RepairActivities {
   /**
    * Returns the repair's record and its declared repair operation. Returns undefined if the repair has ended, was deleted, or is no longer
    * declared.

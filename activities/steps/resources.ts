@@ -18,7 +18,7 @@ import type { Vault } from '../vault/vault.ts';
 import { fillFromVault, type FilledResource } from './filled-resource.ts';
 import { recordBeforeAttempt, recordAfterAttempt, refusedRecord, type ApplyAttempt } from './resource-record.ts';
 
-interface ResourcePorts {
+interface ResourceDeps {
   declarations: AcceptedDeclarations;
   fence: Fence;
   store: Pick<Store, 'resources'>;
@@ -35,8 +35,8 @@ const maxConcurrentRequests = 16;
  * store. Each object is recorded in the store before the first attempt to apply it, so no applied object goes untracked. If an object
  * can't be applied or deleted, the reason is recorded as a refusal, and the other objects are not affected.
  */
-export function resourceActivities(ports: ResourcePorts): ResourceActivities {
-  const { declarations, fence, store, kubernetes } = ports;
+export function resourceActivities(deps: ResourceDeps): ResourceActivities {
+  const { declarations, fence, store, kubernetes } = deps;
   return {
     async applyResources({ keys, ...mandate }) {
       const { cluster } = mandate;
@@ -45,7 +45,7 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
         store.resources.definitions(cluster, keys),
         store.resources.applied(cluster),
       ]);
-      const servers = await serversOf(ports.credentials, declaration);
+      const servers = await serversOf(deps.credentials, declaration);
       await fence.mayAct(mandate);
       const unrecorded = [...definitions].filter(([key]) => !applied.has(key));
       const initialRecords = unrecorded.map(
@@ -58,10 +58,10 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
           maxConcurrentRequests,
           async (key): Promise<[ResourceKey, ApplyAttempt]> => {
             const { resource, revision } = definitions.get(key) ?? throwNotDefined(key);
-            return [key, { revision, ...(await applyOne(ports, resource, { servers, declaration, mandate })) }];
+            return [key, { revision, ...(await applyOne(deps, resource, { servers, declaration, mandate })) }];
           },
         );
-        await requireApiServerReachable(ports, servers, attempts);
+        await requireApiServerReachable(deps, servers, attempts);
         const records = attempts.map(([key, one]) => [key, recordAfterAttempt(one, applied.get(key))] as const);
         await store.resources.putApplied(cluster, new Map(records), mandate);
       }
@@ -74,7 +74,7 @@ export function resourceActivities(ports: ResourcePorts): ResourceActivities {
         store.resources.revisions(cluster),
         store.resources.applied(cluster),
       ]);
-      const servers = await serversOf(ports.credentials, declaration);
+      const servers = await serversOf(deps.credentials, declaration);
       await fence.mayAct(mandate);
       const toDelete = keys.flatMap((key) => {
         const record = applied.get(key);
@@ -105,7 +105,7 @@ interface ApplyContext {
  * errors are thrown.
  */
 async function applyOne(
-  { fence, kubernetes, vault }: ResourcePorts,
+  { fence, kubernetes, vault }: ResourceDeps,
   resource: StoredResource,
   { servers, declaration, mandate }: ApplyContext,
 ): Promise<Omit<ApplyAttempt, 'revision'>> {
@@ -141,7 +141,7 @@ const noAnswerPrefix = 'no API server answered';
  * is retried.
  */
 async function requireApiServerReachable(
-  { kubernetes }: ResourcePorts,
+  { kubernetes }: ResourceDeps,
   servers: ApiServers,
   attempts: [ResourceKey, ApplyAttempt][],
 ): Promise<void> {

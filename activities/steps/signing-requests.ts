@@ -12,7 +12,7 @@ import { serversOf } from '../kubernetes/servers-of.ts';
 import { mapWithConcurrency } from '../concurrency.ts';
 import type { Vault } from '../vault/vault.ts';
 
-interface SigningPorts {
+interface SigningDeps {
   declarations: AcceptedDeclarations;
   fence: Fence;
   kubernetes: Pick<Kubernetes, 'readPendingRequest' | 'answerRequest'>;
@@ -33,7 +33,7 @@ export function signingActivities({
   kubernetes,
   credentials,
   vault,
-}: SigningPorts): SigningActivities {
+}: SigningDeps): SigningActivities {
   return {
     async signRequests({ names, ...mandate }) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);

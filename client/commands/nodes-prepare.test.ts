@@ -4,13 +4,13 @@ import { offerHostKeys } from '../host-keys-in-file.ts';
 import { validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import type { PrerequisiteCheck, PreparedNode } from '../prepare-nodes.ts';
 import { program } from '../program.ts';
-import { sshPreparePorts } from '../ssh-prepare-ports.ts';
+import { sshPrepareDeps } from '../ssh-prepare-deps.ts';
 import { inSession, type Session } from '../session.ts';
 import { preparedText } from './nodes-prepare.ts';
 
 vi.mock('../host-keys-in-file.ts');
 vi.mock('../validated-file.ts');
-vi.mock('../ssh-prepare-ports.ts');
+vi.mock('../ssh-prepare-deps.ts');
 vi.mock('../session.ts');
 
 afterEach(() => {
@@ -67,7 +67,7 @@ async function runPrepare(check: PrerequisiteCheck, flags: string[] = []): Promi
   vi.mocked(inSession).mockImplementation(async (_options, command) => command(session));
   vi.mocked(readGivenDeclaration).mockResolvedValue({ file: 'cluster.yaml', text: document() });
   vi.mocked(validateDeclarationFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
-  vi.mocked(sshPreparePorts).mockReturnValue({ check: async () => check, run: async () => undefined });
+  vi.mocked(sshPrepareDeps).mockReturnValue({ check: async () => check, run: async () => undefined });
   let printed = '';
   vi.spyOn(process.stdout, 'write').mockImplementation((part) => Boolean((printed += String(part))));
   await program().parseAsync(['nodes', 'prepare', 'cluster.yaml', 'cp-1', ...flags], { from: 'user' });

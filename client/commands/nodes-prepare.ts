@@ -1,15 +1,15 @@
 import { fingerprintCommand } from '../../activities/node/host-key.ts';
-import type { ConnectionPorts } from '../../activities/node/login.ts';
+import type { ConnectionDeps } from '../../activities/node/login.ts';
 import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { declaredNode } from '../declared-node.ts';
-import type { DrainPorts } from '../drained-node.ts';
+import type { DrainDeps } from '../drained-node.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { hostKeyLines, pinnedHostKeys } from '../confirm-host-keys.ts';
 import { type FileOptions, throwMissingFile } from '../given-file.ts';
 import { offerHostKeys } from '../host-keys-in-file.ts';
 import type { ConnectionOptions, OutputOptions, YesOptions } from '../options.ts';
 import { count, print } from '../output.ts';
-import { needsDrain, type PreparedNode, type PreparePorts, prepareNodes } from '../prepare-nodes.ts';
+import { needsDrain, type PreparedNode, type PrepareDeps, prepareNodes } from '../prepare-nodes.ts';
 import { type GivenDeclaration, validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import { inSession, type Session } from '../session.ts';
 import { isYes } from '../is-yes.ts';
@@ -59,21 +59,21 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   const chosen = names.length === 0 ? declaration.nodes.map(({ name }) => name) : [...new Set(names)];
   for (const name of chosen) declaredNode(declaration, name);
   // Loaded here, because the SSH and Docker libraries would delay every other command by a third of a second.
-  const { sshPreparePorts } = await import('../ssh-prepare-ports.ts');
-  const sshPorts = sshPreparePorts(declaration, {
+  const { sshPrepareDeps } = await import('../ssh-prepare-deps.ts');
+  const sshDeps = sshPrepareDeps(declaration, {
     privateKey,
     hostKeys: session.store().hostKeys,
     demands: options.upgradeRuntime ? { oldRuntime: 'refused' } : {},
   });
-  const ports: PreparePorts = {
-    ...sshPorts,
+  const deps: PrepareDeps = {
+    ...sshDeps,
     confirm: async (question) => options.yes === true || isYes(await askPerson(`${question} Type yes to go on: `)),
     print: (line) => void (options.output === 'table' ? stdout : stderr).write(`${line}\n`),
   };
-  const firstPass = await prepareNodes(chosen, ports);
+  const firstPass = await prepareNodes(chosen, deps);
   const prepared =
     options.upgradeRuntime && firstPass.some(needsDrain)
-      ? await upgradeRuntimes(firstPass, { ...ports, ...(await drainPorts(session, declaration.name)) })
+      ? await upgradeRuntimes(firstPass, { ...deps, ...(await drainDeps(session, declaration.name)) })
       : firstPass;
   // Offer to declare host keys only for nodes that were reached. An unreachable node may be a replaced machine with a new host key, and
   // declaring the stored key would lock that machine out.
@@ -93,13 +93,13 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   return prepared.every(({ state }) => state === 'ready') ? exitCodes.ok : exitCodes.attention;
 }
 
-/** Imports `drain-ports.ts` on demand, because only a drain needs the Kubernetes client. */
-async function drainPorts(session: Session, cluster: string): Promise<Omit<DrainPorts, 'print'>> {
-  const { createDrainPorts } = await import('../drain-ports.ts');
-  return createDrainPorts(session, await acceptedDeclaration(session, cluster));
+/** Imports `drain-deps.ts` on demand, because only a drain needs the Kubernetes client. */
+async function drainDeps(session: Session, cluster: string): Promise<Omit<DrainDeps, 'print'>> {
+  const { createDrainDeps } = await import('../drain-deps.ts');
+  return createDrainDeps(session, await acceptedDeclaration(session, cluster));
 }
 
-function privateKeyGetter(session: Session, { sshKey }: PrepareOptions): ConnectionPorts['privateKey'] {
+function privateKeyGetter(session: Session, { sshKey }: PrepareOptions): ConnectionDeps['privateKey'] {
   if (sshKey === undefined) return (cluster, address) => session.vault().sshPrivateKey({ cluster, address });
   const key = readPrivateKeyFile(sshKey);
   return () => Promise.resolve(key);

@@ -1,6 +1,6 @@
 import { acceptedDeclarations } from '../../activities/declarations.ts';
 import { certificateRequest } from '../../cluster/certificates/catalogue.ts';
-import { closePorts, openPorts } from '../../worker/ports.ts';
+import { closeDeps, openDeps } from '../../worker/deps.ts';
 import { secondsText, type Figure } from './figures.ts';
 import { countRequests } from './requests.ts';
 import type { BenchLab } from './bench-lab.ts';
@@ -30,24 +30,24 @@ export async function certificates(benchLab: BenchLab): Promise<Figure[]> {
 }
 
 async function measureIssuing({ settings, cluster }: BenchLab): Promise<{ milliseconds: number; requests: number }> {
-  const ports = openPorts(settings);
+  const deps = openDeps(settings);
   try {
-    const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
+    const { declaration } = await acceptedDeclarations(deps.store.declarations).get(cluster, 'latest');
     const [node] = declaration.nodes;
     if (node === undefined) throw new Error(`${cluster} has no nodes`);
     const request = certificateRequest({ kind: 'kubelet', declaration, node });
     // Not measured: the first request also logs in and updates the Vault role.
-    await ports.vault.issue({ cluster, request });
+    await deps.vault.issue({ cluster, request });
     const began = performance.now();
     const { http } = await countRequests(async () => {
       let remaining = certificateCount;
       const issueUntilDone = async () => {
-        while (remaining-- > 0) await ports.vault.issue({ cluster, request });
+        while (remaining-- > 0) await deps.vault.issue({ cluster, request });
       };
       await Promise.all(Array.from({ length: concurrency }, issueUntilDone));
     });
     return { milliseconds: performance.now() - began, requests: http };
   } finally {
-    closePorts(ports);
+    closeDeps(deps);
   }
 }

@@ -1,7 +1,7 @@
 import { ownCredentials } from '../../activities/credentials.ts';
 import { acceptedDeclarations } from '../../activities/declarations.ts';
 import { observeCluster } from '../../activities/observe/observe-cluster.ts';
-import { closePorts, openPorts } from '../../worker/ports.ts';
+import { closeDeps, openDeps } from '../../worker/deps.ts';
 import type { BenchLab } from './bench-lab.ts';
 
 export interface BenchObserver {
@@ -12,13 +12,13 @@ export interface BenchObserver {
 
 /** The same kind of client certificates that the worker uses for the cluster's etcd and API servers. */
 export async function clientCredentialsOf({ settings, cluster }: Pick<BenchLab, 'settings' | 'cluster'>) {
-  const ports = openPorts(settings);
+  const deps = openDeps(settings);
   try {
-    const credentials = ownCredentials(ports.vault);
-    const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
+    const credentials = ownCredentials(deps.vault);
+    const { declaration } = await acceptedDeclarations(deps.store.declarations).get(cluster, 'latest');
     return { etcd: await credentials.etcd(declaration), kubernetes: await credentials.kubernetes(declaration) };
   } finally {
-    closePorts(ports);
+    closeDeps(deps);
   }
 }
 
@@ -27,16 +27,16 @@ export async function createBenchObserver({
   settings,
   cluster,
 }: Pick<BenchLab, 'settings' | 'cluster'>): Promise<BenchObserver> {
-  const ports = openPorts(settings);
-  const credentials = ownCredentials(ports.vault);
-  const { declaration } = await acceptedDeclarations(ports.store.declarations).get(cluster, 'latest');
+  const deps = openDeps(settings);
+  const credentials = ownCredentials(deps.vault);
+  const { declaration } = await acceptedDeclarations(deps.store.declarations).get(cluster, 'latest');
   return {
     async observe() {
-      const seen = await observeCluster({ ...ports, credentials }, declaration);
+      const seen = await observeCluster({ ...deps, credentials }, declaration);
       const missing = Object.entries(seen.nodes).filter(([, node]) => node.state !== 'observed');
       if (missing.length > 0)
         throw new Error(`could not observe these nodes: ${missing.map(([name]) => name).join(', ')}`);
     },
-    close: () => closePorts(ports),
+    close: () => closeDeps(deps),
   };
 }

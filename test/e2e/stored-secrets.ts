@@ -6,7 +6,7 @@ import { ownCredentials } from '../../activities/credentials.ts';
 import { declarationOf } from '../../activities/declarations.ts';
 import { loadSettings } from '../../activities/settings.ts';
 import { controlPlanes } from '../../cluster/declaration/nodes.ts';
-import { closePorts, openPorts } from '../../worker/ports.ts';
+import { closeDeps, openDeps } from '../../worker/deps.ts';
 import { cluster, lab } from './harness.ts';
 
 export const namespace = 'keys';
@@ -136,11 +136,11 @@ export const storedPrefixes = (): Promise<Record<string, number>> => countStored
 
 /** Counts the Secrets in etcd, grouped by what `mark` returns for their stored value. */
 export async function countStoredSecretsBy(mark: (value: Uint8Array) => string): Promise<Record<string, number>> {
-  const ports = openPorts(loadSettings(lab.paths.settings));
+  const deps = openDeps(loadSettings(lab.paths.settings));
   try {
-    const stored = await ports.store.declarations.get(cluster, 'latest');
+    const stored = await deps.store.declarations.get(cluster, 'latest');
     const declaration = declarationOf(cluster, { text: '', ...stored });
-    const credentials = await ownCredentials(ports.vault).etcd(declaration);
+    const credentials = await ownCredentials(deps.vault).etcd(declaration);
     const target = { cluster, nodes: controlPlanes(declaration), credentials };
     const counts: Record<string, number> = {};
     for (let after: string | undefined; ;) {
@@ -150,12 +150,12 @@ export async function countStoredSecretsBy(mark: (value: Uint8Array) => string):
         mark,
         ...(after !== undefined && { after }),
       };
-      const { entries, more } = await ports.etcd.page({ ...target, query });
+      const { entries, more } = await deps.etcd.page({ ...target, query });
       for (const entry of entries) counts[entry.mark] = (counts[entry.mark] ?? 0) + 1;
       after = entries.at(-1)?.key;
       if (more === 'no') return counts;
     }
   } finally {
-    closePorts(ports);
+    closeDeps(deps);
   }
 }

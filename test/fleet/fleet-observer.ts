@@ -10,7 +10,7 @@ import { converged } from '../../cluster/decide/testing/fleet.ts';
 import type { Facts } from '../../cluster/decide/facts.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { declareFleet } from './declare-fleet.ts';
-import { fakeObservePorts } from './from-memory.ts';
+import { fakeObserveDeps } from './from-memory.ts';
 import type { HollowFleet } from './hollow-nodes.ts';
 
 export interface FleetOptions {
@@ -76,7 +76,7 @@ export function createFleetObserver(
       },
     },
   });
-  const ports = fakeObservePorts(nodes, observation);
+  const deps = fakeObserveDeps(nodes, observation);
   const environment = new MockActivityEnvironment();
   const untilAborted = ({ signal }: { signal: AbortSignal }) =>
     new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve()));
@@ -86,22 +86,22 @@ export function createFleetObserver(
     quiet,
     nodes,
     declarations,
-    store: { ...ports.store, watch: untilAborted },
+    store: { ...deps.store, watch: untilAborted },
     watchSigningRequests: untilAborted,
     stopping: new AbortController().signal,
     pollClusterQueue: async () => undefined,
     wake: async () => undefined,
   });
   return {
-    observeAll: () => observeCluster(ports, declaration, { lookAtNode: quiet.askAll }),
-    observeChanged: () => observeCluster(ports, declaration, { lookAtNode: quiet.askChanged }),
+    observeAll: () => observeCluster(deps, declaration, { lookAtNode: quiet.askAll }),
+    observeChanged: () => observeCluster(deps, declaration, { lookAtNode: quiet.askChanged }),
     lookAtShare: () =>
-      operationActivities({ store: {} as never, declarations, observe: ports, quiet }).lookAtShare({
+      operationActivities({ store: {} as never, declarations, observe: deps, quiet }).lookAtShare({
         cluster: 'fleet',
         share: 0,
         shares: 1,
       }),
-    observeUnconfirmed: (digests) => observeCluster(ports, declaration, { lookAtNode: quiet.askUnconfirmed(digests) }),
+    observeUnconfirmed: (digests) => observeCluster(deps, declaration, { lookAtNode: quiet.askUnconfirmed(digests) }),
     watch: () => {
       const watch = () => activities.watchCluster({ cluster: 'fleet', begun: 'at first' });
       environment.run(watch).catch(() => undefined);

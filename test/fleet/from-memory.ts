@@ -2,12 +2,12 @@ import { defaultDeadlines } from '../../activities/node/deadlines.ts';
 import { createNodeDocker } from '../../activities/node/docker.ts';
 import type { Engine } from '../../activities/node/engine.ts';
 import type { Nodes } from '../../activities/node/nodes.ts';
-import type { ObservePorts } from '../../activities/observe/ports.ts';
+import type { ObserveDeps } from '../../activities/observe/deps.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { containerListJson } from './hollow-nodes.ts';
 
 /** The dependencies needed to observe a cluster. etcd, Vault and Kubernetes are fakes that answer from `observation`. */
-export function fakeObservePorts(nodes: Nodes, observation: Observation): ObservePorts {
+export function fakeObserveDeps(nodes: Nodes, observation: Observation): ObserveDeps {
   const emptyMap = async () => new Map();
   return {
     nodes,
@@ -18,7 +18,7 @@ export function fakeObservePorts(nodes: Nodes, observation: Observation): Observ
     etcd: { observe: async () => observation.etcd, withDataVersions: async () => observation.etcd },
     kubernetes: { observe: async () => observation.kubernetes, probe: async () => ({ state: 'healthy' }) },
     credentials: { etcd: async () => ({}), kubernetes: async () => ({}) },
-  } as unknown as ObservePorts;
+  } as unknown as ObserveDeps;
 }
 
 /** Nodes whose Docker answers from `observation`, without a connection. Used to measure an observation without SSH and HTTP. */

@@ -60,8 +60,8 @@ test('the drill passes if the restored snapshot has the cluster’s keys, and le
   const records = { all: async () => ({ etcd: { state: 'never' } }) };
   const { nodes } = etcdTargetOf(etcd);
   const snapshot: EtcdClusters['snapshot'] = (request) => clusters.snapshot({ ...request, nodes });
-  const snapshotPorts = { store: { ...store, records }, credentials, etcd: { snapshot }, snapshots: directory };
-  await snapshotBeforeChange(snapshotPorts as never, declaration);
+  const snapshotDeps = { store: { ...store, records }, credentials, etcd: { snapshot }, snapshots: directory };
+  await snapshotBeforeChange(snapshotDeps as never, declaration);
   expect(record.counted?.keys).toEqual({ '/mine/': 1, '/registry/pods/': 2, '/registry/secrets/': 1, plain: 1 });
   const clusterDirectory = join(directory, 'test');
   mkdirSync(join(clusterDirectory, 'drill-of-a-killed-worker'));

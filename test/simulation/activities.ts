@@ -6,9 +6,9 @@ import { etcdActivities } from '../../activities/steps/etcd.ts';
 import { membershipActivities } from '../../activities/steps/membership/activities.ts';
 import type { Run } from './calls.ts';
 import { kubernetesActivities, modelKubernetes } from './kubernetes-activities.ts';
-import { modelEtcdPorts } from './etcd-ports.ts';
-import { takeModelSnapshot } from './membership-ports.ts';
-import { modelFence, modelPlaces } from './ports.ts';
+import { modelEtcdDeps } from './etcd-deps.ts';
+import { takeModelSnapshot } from './membership-deps.ts';
+import { modelFence, modelNodeLookup } from './deps.ts';
 import type { Simulation } from './simulation.ts';
 import { waitingActivities } from './waiting.ts';
 import { hostOf } from './model/world.ts';
@@ -19,10 +19,10 @@ import { hostOf } from './model/world.ts';
  */
 export function modelActivities(simulation: Simulation, run: Run): StepActivities {
   const { world, calls } = simulation;
-  const nodeLookup = modelPlaces(simulation, run);
+  const nodeLookup = modelNodeLookup(simulation, run);
   const fence = modelFence(simulation);
   const pause = (seconds: number) => calls.sleep(seconds);
-  const ports = { ...modelEtcdPorts(simulation, run), nodeLookup, fence, pause };
+  const deps = { ...modelEtcdDeps(simulation, run), nodeLookup, fence, pause };
   const kubernetes = modelKubernetes(simulation, run);
   const requireNodeReachable = ({ node }: { node: string }) => calls.read(hostOf(world, node), () => undefined);
   const activities: Partial<StepActivities> = {
@@ -45,10 +45,10 @@ export function modelActivities(simulation: Simulation, run: Run): StepActivitie
       });
     },
     ...containerActivities({ nodeLookup, fence }),
-    ...etcdActivities({ ...ports, recordEncryption: () => Promise.resolve() }),
-    ...membershipActivities({ ...ports, snapshotBeforeChange: () => takeModelSnapshot(simulation) }),
+    ...etcdActivities({ ...deps, recordEncryption: () => Promise.resolve() }),
+    ...membershipActivities({ ...deps, snapshotBeforeChange: () => takeModelSnapshot(simulation) }),
     // Only the activities in `simulation.hooks` drain nodes for reboots, so the reboot store can be empty here.
-    ...departureActivities({ ...ports, kubernetes, store: { ...ports.store, reboots: {} as Store['reboots'] } }),
+    ...departureActivities({ ...deps, kubernetes, store: { ...deps.store, reboots: {} as Store['reboots'] } }),
     ...waitingActivities(simulation, { fence, nodeLookup }),
     ...kubernetesActivities(simulation, { fence, run }),
     ...simulation.hooks.activities?.(run),

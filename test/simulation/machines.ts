@@ -5,12 +5,12 @@ import { rebootActivities } from '../../activities/steps/reboots.ts';
 import { repairActivities } from '../../activities/steps/repairs.ts';
 import type { ClusterRecords, RebootRecord, RepairRecord } from '../../cluster/observation.ts';
 import type { Run } from './calls.ts';
-import { modelEtcdPorts } from './etcd-ports.ts';
+import { modelEtcdDeps } from './etcd-deps.ts';
 import { modelKubernetes } from './kubernetes-activities.ts';
 import type { KillableWorker } from './killable-worker.ts';
 import { powerOff, powerOn } from './model/engine.ts';
 import { hostOf, isReachable, logTrace, recordViolation, type World } from './model/world.ts';
-import { modelFence, modelPlaces } from './ports.ts';
+import { modelFence, modelNodeLookup } from './deps.ts';
 import type { Simulation } from './simulation.ts';
 
 /** Seconds for which a machine is down while it reboots. */
@@ -71,8 +71,8 @@ export function machineActivities({
   machines,
 }: MachineActivityContext): Partial<StepActivities> {
   const { world, calls } = simulation;
-  const { store, declarations, credentials } = modelEtcdPorts(simulation, run);
-  const nodeLookup = modelPlaces(simulation, run);
+  const { store, declarations, credentials } = modelEtcdDeps(simulation, run);
+  const nodeLookup = modelNodeLookup(simulation, run);
   const machineOf = (name: string) =>
     worker.killable({ bootId: () => machines.bootId(name), reboot: async () => machines.requestReboot(name) });
   const uncordon = ({ node }: { node: string }) =>
@@ -81,7 +81,7 @@ export function machineActivities({
       run,
       act: () => Object.assign(world.kubernetes.nodes.get(node) ?? {}, { schedulable: 'yes' }),
     });
-  const ports = {
+  const deps = {
     declarations,
     credentials,
     fence: worker.killable(modelFence(simulation)),
@@ -104,12 +104,12 @@ export function machineActivities({
     },
     pause: (seconds: number) => calls.sleep(seconds),
   } as never;
-  const [departures, kubernetes] = [departureActivities(ports), kubernetesActivities(ports)];
+  const [departures, kubernetes] = [departureActivities(deps), kubernetesActivities(deps)];
   const drains: Pick<StepActivities, 'evictPods' | 'uncordonNode'> = {
     evictPods: (mandate) => departures.evictPods(mandate),
     uncordonNode: (mandate) => kubernetes.uncordonNode(mandate),
   };
-  return worker.withRetry({ ...drains, ...rebootActivities(ports), ...repairActivities(ports) });
+  return worker.withRetry({ ...drains, ...rebootActivities(deps), ...repairActivities(deps) });
 }
 
 function updateRecords(world: World, change: Partial<ClusterRecords>): void {

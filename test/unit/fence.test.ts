@@ -197,12 +197,12 @@ function recordOf({ etcd, memberships, restore }: World): EtcdRecord {
   return { state: etcd ?? 'done', token: 't', memberships: known, ...(restore && { restore }) };
 }
 
-/** The real activities on fake ports, with a fence that always refuses. */
+/** The real activities on fake dependencies, with a fence that always refuses. */
 function activitiesIn(world: World, effects: string[]) {
   const record = recordOf(world);
   const drains = { 'cp-1': { before: 'schedulable', since: '', at: '', refused: [] } };
   const records = { ...observation.records, etcd: record, drains };
-  const { docker, files } = fakeNodePorts(world, effects);
+  const { docker, files } = fakeNodeDeps(world, effects);
   const nodeAccess = (name: string) => {
     const node = nodeNamed(declaration, name) ?? { ...nodeNamed(declaration, 'cp-1'), name };
     const wanted = async (component: Component) =>
@@ -224,7 +224,7 @@ function activitiesIn(world: World, effects: string[]) {
     revision: 1,
     epoch: world.isBeingDestroyed ? mandate.epoch : 0,
   };
-  const ports = {
+  const deps = {
     nodeLookup: { declared: at, departed: at, declaredOrDeparted: at, ofMember: at },
     fence: {
       mayAct: () => Promise.reject(new CkeError({ code: 'Fenced', message: 'a newer one has begun', remedy: 'never' })),
@@ -265,23 +265,23 @@ function activitiesIn(world: World, effects: string[]) {
     pause: async () => undefined,
   } as never;
   return {
-    ...nodeFileActivities(ports),
-    ...containerActivities(ports),
-    ...certificateActivities(ports),
-    ...etcdActivities(ports),
-    ...membershipActivities(ports),
-    ...departureActivities(ports),
-    ...destructionActivities(ports),
-    ...kubernetesActivities(ports),
-    ...bootActivities(ports),
-    ...rebootActivities(ports),
-    ...repairActivities(ports),
-    ...resourceActivities(ports),
-    ...signingActivities(ports),
+    ...nodeFileActivities(deps),
+    ...containerActivities(deps),
+    ...certificateActivities(deps),
+    ...etcdActivities(deps),
+    ...membershipActivities(deps),
+    ...departureActivities(deps),
+    ...destructionActivities(deps),
+    ...kubernetesActivities(deps),
+    ...bootActivities(deps),
+    ...rebootActivities(deps),
+    ...repairActivities(deps),
+    ...resourceActivities(deps),
+    ...signingActivities(deps),
   };
 }
 
-function fakeNodePorts({ existingContainers, restore }: World, effects: string[]) {
+function fakeNodeDeps({ existingContainers, restore }: World, effects: string[]) {
   const labels = { 'cke.cluster': 'test', 'cke.epoch': '1' };
   const spec = { 'cke.spec': '--initial-cluster=settled=https://127.0.0.1:2380' };
   const labelsOf = (name: string) => (name.startsWith('etcd') ? { ...labels, ...spec } : labels);

@@ -161,14 +161,14 @@ describe('5,000 nodes in the worst case', () => {
 test('a step on one node does not read the records of all nodes', async () => {
   const all = vi.fn(async () => few.observation.records);
   const noop = async () => undefined;
-  const ports = {
+  const deps = {
     declarations: { get: async () => ({ declaration: few.declaration, revision: 1 }) },
     credentials: { kubernetes: async () => ({}) },
     fence: { mayAct: noop },
     kubernetes: { updateNodeAttributes: noop },
     store: { records: { all, ofNode: async () => ({}), putOwnedAttributes: noop } },
   };
-  const activities = kubernetesActivities(ports as never);
+  const activities = kubernetesActivities(deps as never);
   const mandate = { cluster: 'fleet', revision: 1, epoch: 1, node: 'worker-1' };
   await activities.updateNodeAttributes(mandate);
   await activities.uncordonNode(mandate);

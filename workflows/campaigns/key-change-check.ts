@@ -2,7 +2,7 @@ import type { EncryptionActivities, KeyChangeCheckResult } from '../../activitie
 import type { KeyChangeStage } from '../../cluster/encryption/key-change.ts';
 
 /** The dependencies of the workflow that changes the encryption key for Secrets. The simulator supplies its own implementations. */
-export interface KeyChangeDependencies {
+export interface KeyChangeCheckDeps {
   activities: EncryptionActivities;
   /** Reports the progress. */
   reportProgress: (next: { stage?: KeyChangeStage | 'done'; because: string }) => void;
@@ -17,7 +17,7 @@ export interface KeyChangeDependencies {
 export type Pace = 'busy' | 'idle';
 
 /** Checks the current stage of the key change, and advances to the next stage if possible. Keeps waiting while API servers are down. */
-export async function checkKeyChange(cluster: string, campaign: KeyChangeDependencies): Promise<Pace> {
+export async function checkKeyChange(cluster: string, campaign: KeyChangeCheckDeps): Promise<Pace> {
   const { activities, reportProgress, wake } = campaign;
   const result = await activities.advanceKeyChange({ cluster, secrets: 'unknown' });
   reportProgress({ ...(result.stage && { stage: result.stage }), because: result.because });
@@ -38,7 +38,7 @@ interface RewritePassInput {
  */
 async function rewriteAll(
   { cluster, checkBefore }: RewritePassInput,
-  { activities, reportProgress, wake }: KeyChangeDependencies,
+  { activities, reportProgress, wake }: KeyChangeCheckDeps,
 ): Promise<Pace> {
   let pass = { cluster, looked: 0, rewritten: 0, after: undefined as string | undefined };
   do {

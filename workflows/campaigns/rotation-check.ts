@@ -3,7 +3,7 @@ import type { Rotatable, Rotation } from '../../cluster/certificates/trust.ts';
 import type { RotationActivities, RotationCheckResult, RotationRef } from '../../activities/contracts/campaigns.ts';
 
 /** The external calls that a CA rotation makes. The simulator replaces these calls. */
-export interface RotationCampaignPorts {
+export interface RotationCampaignDeps {
   activities: RotationActivities;
   /** Wakes the cluster's workflow after the desired state has changed. */
   wake: (because: string) => Promise<void>;
@@ -12,7 +12,7 @@ export interface RotationCampaignPorts {
 /** Checks the rotation's current stage. If that stage is complete, advances to the next one. */
 export async function lookAtRotation(
   ref: RotationRef,
-  { activities, wake }: RotationCampaignPorts,
+  { activities, wake }: RotationCampaignDeps,
 ): Promise<RotationCheckResult> {
   const result = await activities.lookAtRotation(ref);
   const { rotation, state } = result;

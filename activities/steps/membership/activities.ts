@@ -5,7 +5,7 @@ import { addLearner, promoteLearner, startLearner } from './add.ts';
 import { updateMembership, recordMembership } from './record.ts';
 import { removeMember } from './remove.ts';
 import { recordRemoval, stopRemovedMember, trashDirectory } from './retire.ts';
-import type { EtcdPorts } from '../etcd-access.ts';
+import type { EtcdDeps } from '../etcd-access.ts';
 
 export type MembershipActivities = Pick<
   EtcdActivities,
@@ -22,7 +22,7 @@ export type MembershipActivities = Pick<
   | 'dropMembership'
 >;
 
-export interface MembershipPorts extends EtcdPorts {
+export interface MembershipDeps extends EtcdDeps {
   /** Takes a snapshot of the cluster's etcd, verifies it, stores it on the Temporal worker's machine, and records it (W-10). */
   snapshotBeforeChange: (declaration: Declaration) => Promise<void>;
 }
@@ -31,28 +31,28 @@ export interface MembershipPorts extends EtcdPorts {
  * Activities that change etcd's membership. Each activity reads the current state, checks its safety rules, acts once, and verifies the
  * result. A retry continues from the state that the earlier attempt left (E-05).
  */
-export function membershipActivities(ports: MembershipPorts): MembershipActivities {
+export function membershipActivities(deps: MembershipDeps): MembershipActivities {
   return {
     async takeEtcdSnapshot(mandate) {
-      const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-      await ports.snapshotBeforeChange(declaration);
+      const { declaration } = await deps.declarations.get(mandate.cluster, mandate.revision);
+      await deps.snapshotBeforeChange(declaration);
     },
-    recordMembership: (mandate) => recordMembership(ports, mandate),
-    addLearner: (mandate) => addLearner(ports, mandate),
-    startLearner: (mandate) => startLearner(ports, mandate),
+    recordMembership: (mandate) => recordMembership(deps, mandate),
+    addLearner: (mandate) => addLearner(deps, mandate),
+    startLearner: (mandate) => startLearner(deps, mandate),
     recordSettled: (mandate) =>
-      updateMembership(ports, mandate, (membership) => {
+      updateMembership(deps, mandate, (membership) => {
         if (membership?.memberId === undefined || membership.state === 'removed')
           throw staleMembershipError(mandate.node);
         return { ...membership, state: 'settled' };
       }),
-    promoteLearner: (mandate) => promoteLearner(ports, mandate),
-    removeMember: (mandate) => removeMember(ports, mandate),
-    recordRemoval: (mandate) => recordRemoval(ports, mandate),
-    stopRemovedMember: (mandate) => stopRemovedMember(ports, mandate),
-    trashDirectory: (mandate) => trashDirectory(ports, mandate),
+    promoteLearner: (mandate) => promoteLearner(deps, mandate),
+    removeMember: (mandate) => removeMember(deps, mandate),
+    recordRemoval: (mandate) => recordRemoval(deps, mandate),
+    stopRemovedMember: (mandate) => stopRemovedMember(deps, mandate),
+    trashDirectory: (mandate) => trashDirectory(deps, mandate),
     dropMembership: (mandate) =>
-      updateMembership(ports, mandate, (membership) => {
+      updateMembership(deps, mandate, (membership) => {
         if (membership !== undefined && membership.state !== 'removed') throw staleMembershipError(mandate.node);
         return undefined;
       }),

@@ -10,22 +10,22 @@ import { readLabels } from '../../container-labels.ts';
 import { replaceContainer } from '../containers.ts';
 import { staleMembershipError } from '../etcd-bootstrap.ts';
 import { memberDataAtRiskError, updateMembership, requireMembership } from './record.ts';
-import { etcdAccessOf, observeEtcdOrThrow, observeEtcdUntilAllowed, type EtcdPorts } from '../etcd-access.ts';
+import { etcdAccessOf, observeEtcdOrThrow, observeEtcdUntilAllowed, type EtcdDeps } from '../etcd-access.ts';
 
 /** Adds a member as a learner. Its id is recorded before its process starts. */
-export async function addLearner(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const { declaration, node } = await ports.nodeLookup.declared(mandate);
-  const etcdAccess = await etcdAccessOf(ports, declaration);
+export async function addLearner(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {
+  const { declaration, node } = await deps.nodeLookup.declared(mandate);
+  const etcdAccess = await etcdAccessOf(deps, declaration);
   const staying = controlPlaneNames(declaration);
   const learner = { peerUrl: peerUrl(node.address), wantedSize: staying.length, staying };
   const etcd = await observeEtcdUntilAllowed({
-    ports,
+    deps,
     declaration,
     may: (seen) => mayAddLearner({ ...learner, etcd: seen, stableSeconds: stableSeconds(seen) }),
   });
-  await ports.fence.mayAct(mandate);
-  const memberId = await ports.etcd.addLearner({ ...etcdAccess, ...learner, stableSeconds: stableSeconds(etcd) });
-  await updateMembership(ports, mandate, (membership) => {
+  await deps.fence.mayAct(mandate);
+  const memberId = await deps.etcd.addLearner({ ...etcdAccess, ...learner, stableSeconds: stableSeconds(etcd) });
+  await updateMembership(deps, mandate, (membership) => {
     if (membership?.state !== 'first-start') throw staleMembershipError(mandate.node);
     return { ...membership, memberId };
   });
@@ -35,30 +35,30 @@ export async function addLearner(ports: EtcdPorts, mandate: NodeMandate): Promis
  * Starts a new learner. A learner may start on an empty data directory only once (W-04). Later attempts only start its existing container
  * again.
  */
-export async function startLearner(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const learnerNode = await ports.nodeLookup.declared(mandate);
-  const membership = await requireMembership(ports, mandate);
+export async function startLearner(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {
+  const learnerNode = await deps.nodeLookup.declared(mandate);
+  const membership = await requireMembership(deps, mandate);
   if (membership.state !== 'first-start') throw staleMembershipError(mandate.node);
-  const etcd = await observeEtcdOrThrow(ports, learnerNode.declaration);
+  const etcd = await observeEtcdOrThrow(deps, learnerNode.declaration);
   const member = etcd.members.find(({ id }) => id === membership.memberId);
   const directory = await learnerNode.files.directoryState(
     etcdDataDirectory(learnerNode.declaration, membership.directory),
   );
   if (directory === 'absent') throw memberDataAtRiskError(mandate.node, 'W-06', 'its data directory is not there');
   if (directory === 'empty') {
-    const { record } = await ports.store.records.getEtcdRecord(mandate.cluster);
+    const { record } = await deps.store.records.getEtcdRecord(mandate.cluster);
     requireAllowed(mayStartEmpty({ record, ...(member && { member }) }), `start the etcd learner on ${mandate.node}`);
   }
-  await replaceContainer({ nodeAccess: learnerNode, fence: ports.fence, mandate: { ...mandate, component: 'etcd' } });
+  await replaceContainer({ nodeAccess: learnerNode, fence: deps.fence, mandate: { ...mandate, component: 'etcd' } });
 }
 
 /**
  * Promotes a learner to a voter. The learner must have been in sync for long enough. It must also run its settled spec: the container
  * that replaces the first-start container and exits if its data is missing (I-07).
  */
-export async function promoteLearner(ports: EtcdPorts, mandate: NodeMandate & { memberId: string }): Promise<void> {
+export async function promoteLearner(deps: EtcdDeps, mandate: NodeMandate & { memberId: string }): Promise<void> {
   const { memberId } = mandate;
-  const learnerNode = await ports.nodeLookup.declared(mandate);
+  const learnerNode = await deps.nodeLookup.declared(mandate);
   const promotionFacts = (seen: ObservedEtcd) => ({
     memberId,
     staying: controlPlaneNames(learnerNode.declaration),
@@ -66,7 +66,7 @@ export async function promoteLearner(ports: EtcdPorts, mandate: NodeMandate & { 
   });
   // The wait assumes that the data directory is the right one. It is checked afterwards, through the container's spec, which mounts it.
   const etcd = await observeEtcdUntilAllowed({
-    ports,
+    deps,
     declaration: learnerNode.declaration,
     may: (seen) => mayPromote({ ...promotionFacts(seen), etcd: seen, directory: 'matches' }),
   });
@@ -74,9 +74,9 @@ export async function promoteLearner(ports: EtcdPorts, mandate: NodeMandate & { 
   const specLabel = container && readLabels(container.labels).spec;
   const runsWantedSpec =
     container?.state === 'running' && explainDrift(await learnerNode.wanted('etcd'), specLabel) === undefined;
-  await ports.fence.mayAct(mandate);
-  await ports.etcd.promote({
-    ...(await etcdAccessOf(ports, learnerNode.declaration)),
+  await deps.fence.mayAct(mandate);
+  await deps.etcd.promote({
+    ...(await etcdAccessOf(deps, learnerNode.declaration)),
     ...promotionFacts(etcd),
     directory: runsWantedSpec ? 'matches' : 'differs',
   });

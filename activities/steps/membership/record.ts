@@ -2,14 +2,14 @@ import { CkeError } from '../../../cluster/errors.ts';
 import type { EtcdRecord, Membership } from '../../../cluster/observation.ts';
 import type { NodeMandate } from '../../contracts/mandates.ts';
 import { staleMembershipError } from '../etcd-bootstrap.ts';
-import type { EtcdPorts } from '../etcd-access.ts';
+import type { EtcdDeps } from '../etcd-access.ts';
 import { newMembership } from './first-membership.ts';
 
 type MembershipUpdate = (membership: Membership | undefined) => Membership | undefined;
 
 /** Updates the record of a node's etcd membership, which is stored in the management etcd, by compare-and-swap (E-03). */
 export async function updateMembership(
-  { store, fence }: EtcdPorts,
+  { store, fence }: EtcdDeps,
   mandate: NodeMandate,
   change: MembershipUpdate,
 ): Promise<void> {
@@ -25,7 +25,7 @@ export async function updateMembership(
 
 /** Reads a node's etcd membership from the management etcd. Returns undefined if there is none. */
 export async function recordedMembership(
-  { store }: EtcdPorts,
+  { store }: EtcdDeps,
   { cluster, node }: NodeMandate,
 ): Promise<Membership | undefined> {
   const { record } = await store.records.getEtcdRecord(cluster);
@@ -33,8 +33,8 @@ export async function recordedMembership(
 }
 
 /** A node's recorded membership. @throws CkeError StalePlan when there is none, because the plan is outdated */
-export async function requireMembership(ports: EtcdPorts, mandate: NodeMandate): Promise<Membership> {
-  const membership = await recordedMembership(ports, mandate);
+export async function requireMembership(deps: EtcdDeps, mandate: NodeMandate): Promise<Membership> {
+  const membership = await recordedMembership(deps, mandate);
   if (membership === undefined) throw staleMembershipError(mandate.node);
   return membership;
 }
@@ -43,8 +43,8 @@ export async function requireMembership(ports: EtcdPorts, mandate: NodeMandate):
  * Records a new membership, including the name of its data directory. The name is recorded before the directory is created, so a retry
  * uses the same directory, and no other membership ever uses that directory.
  */
-export function recordMembership(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  return updateMembership(ports, mandate, (membership) => {
+export function recordMembership(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {
+  return updateMembership(deps, mandate, (membership) => {
     if (membership?.state === 'first-start') return membership;
     if (membership !== undefined) throw staleMembershipError(mandate.node);
     return newMembership();
@@ -52,8 +52,8 @@ export function recordMembership(ports: EtcdPorts, mandate: NodeMandate): Promis
 }
 
 /** Returns the membership if it is recorded as removed, or undefined if none is recorded. Throws for a membership in any other state. */
-export async function removedMembership(ports: EtcdPorts, mandate: NodeMandate): Promise<Membership | undefined> {
-  const membership = await recordedMembership(ports, mandate);
+export async function removedMembership(deps: EtcdDeps, mandate: NodeMandate): Promise<Membership | undefined> {
+  const membership = await recordedMembership(deps, mandate);
   if (membership === undefined || membership.state === 'removed') return membership;
   throw memberDataAtRiskError(mandate.node, 'W-08', 'its member is not on record as removed');
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { etcdWith, memberOf } from '../../../cluster/etcd/test-members.ts';
 import type { Membership } from '../../../cluster/observation.ts';
 import { removeMember } from './remove.ts';
-import { mandate, fakeEtcdPorts, type FakeEtcdState } from './testing/fake-etcd-ports.ts';
+import { mandate, fakeEtcdDeps, type FakeEtcdState } from './testing/fake-etcd-deps.ts';
 
 const settled = (memberId: string): Membership => ({ directory: `m-${memberId}`, memberId, state: 'settled' });
 const memberships = { 'cp-1': settled('1'), 'cp-2': settled('2'), 'cp-3': settled('3'), 'cp-9': settled('9') };
@@ -17,8 +17,8 @@ const withThirdMemberDown = {
 type Removal = Omit<Parameters<typeof removeMember>[1], keyof typeof mandate>;
 
 function remove(removal: Removal, etcdState: Partial<FakeEtcdState> = {}) {
-  const { ports, happened } = fakeEtcdPorts({ etcd: withUndeclaredMember, memberships, ...etcdState });
-  return { happened, done: removeMember(ports, { ...mandate, ...removal }) };
+  const { deps, happened } = fakeEtcdDeps({ etcd: withUndeclaredMember, memberships, ...etcdState });
+  return { happened, done: removeMember(deps, { ...mandate, ...removal }) };
 }
 
 describe('a member is removed right away', () => {

@@ -15,7 +15,7 @@ import type { Membership } from '../../../cluster/observation.ts';
 import type { EtcdActivities } from '../../contracts/steps.ts';
 import type { NodeMandate } from '../../contracts/mandates.ts';
 import { memberDataAtRiskError, requireMembership, recordedMembership } from './record.ts';
-import { etcdAccessOf, observeEtcdUntilAllowed, type EtcdPorts } from '../etcd-access.ts';
+import { etcdAccessOf, observeEtcdUntilAllowed, type EtcdDeps } from '../etcd-access.ts';
 
 type Removal = Parameters<EtcdActivities['removeMember']>[0];
 
@@ -23,25 +23,25 @@ type Removal = Parameters<EtcdActivities['removeMember']>[0];
  * Removes a member from etcd. Each reason for a removal has its own safety rules. The member of a declared control plane is removed only
  * if it is a learner that never started, or if it has lost its data.
  */
-export async function removeMember(ports: EtcdPorts, mandate: Removal): Promise<void> {
+export async function removeMember(deps: EtcdDeps, mandate: Removal): Promise<void> {
   const { memberId, manner, node } = mandate;
-  const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const etcdAccess = await etcdAccessOf(ports, declaration);
-  const recorded = await recordedMembership(ports, mandate);
+  const { declaration } = await deps.declarations.get(mandate.cluster, mandate.revision);
+  const etcdAccess = await etcdAccessOf(deps, declaration);
+  const recorded = await recordedMembership(deps, mandate);
   const facts = { declaration, recorded };
-  const etcd = await observeEtcdUntilAllowed({ ports, declaration, may: (seen) => mayRemove(mandate, facts, seen) });
+  const etcd = await observeEtcdUntilAllowed({ deps, declaration, may: (seen) => mayRemove(mandate, facts, seen) });
   const member = memberById(etcd, memberId);
   if (member === undefined) return;
   const action = `remove the etcd member of ${node}`;
   if (member.node !== node) requireAllowed(refused('I-11', `member ${memberId} does not belong to ${node}`), action);
   if (manner !== 'learner' && manner !== 'lost-data' && isControlPlane(declaration, node))
     requireAllowed(refused('I-09', `${node} is declared as a control plane`), action);
-  if (manner === 'lost-data') await requireDataStillLost(ports, mandate);
-  await ports.fence.mayAct(mandate);
-  if (manner === 'learner') return ports.etcd.removeLearner({ ...etcdAccess, memberId, recorded });
+  if (manner === 'lost-data') await requireDataStillLost(deps, mandate);
+  await deps.fence.mayAct(mandate);
+  if (manner === 'learner') return deps.etcd.removeLearner({ ...etcdAccess, memberId, recorded });
   if (manner === 'healthy-voter')
-    return ports.etcd.removeHealthyVoter({ ...etcdAccess, ...healthyVoterFacts(mandate, declaration, etcd) });
-  await ports.etcd.removeFailedVoter({ ...etcdAccess, ...failedVoterFacts(mandate, etcd) });
+    return deps.etcd.removeHealthyVoter({ ...etcdAccess, ...healthyVoterFacts(mandate, declaration, etcd) });
+  await deps.etcd.removeFailedVoter({ ...etcdAccess, ...failedVoterFacts(mandate, etcd) });
 }
 
 interface RemovalFacts {
@@ -75,9 +75,9 @@ const failedVoterFacts = ({ memberId, manner }: Removal, etcd: ObservedEtcd) => 
  * Confirms, right before the removal, that the member's data is still lost (W-05). If the data is back, the removal is refused, so that
  * the member can be started again.
  */
-async function requireDataStillLost(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const nodeAccess = await ports.nodeLookup.declared(mandate);
-  const membership = await requireMembership(ports, mandate);
+async function requireDataStillLost(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {
+  const nodeAccess = await deps.nodeLookup.declared(mandate);
+  const membership = await requireMembership(deps, mandate);
   const container = await nodeAccess.docker.inspect('etcd');
   const state = await nodeAccess.files.directoryState(etcdDataDirectory(nodeAccess.declaration, membership.directory));
   if (container?.state !== 'running' && state !== 'intact') return;

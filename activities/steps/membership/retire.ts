@@ -8,13 +8,13 @@ import type { NodeMandate } from '../../contracts/mandates.ts';
 import { readLabels } from '../../container-labels.ts';
 import { stopAndRemove } from '../stop-and-remove.ts';
 import { updateMembership, removedMembership } from './record.ts';
-import { observeEtcdOrThrow, type EtcdPorts } from '../etcd-access.ts';
+import { observeEtcdOrThrow, type EtcdDeps } from '../etcd-access.ts';
 
 /** Records a member as removed, but only after a quorum read of the member list confirms that the member is gone (W-08). */
-export async function recordRemoval(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const { declaration } = await ports.declarations.get(mandate.cluster, mandate.revision);
-  const etcd = await observeEtcdOrThrow(ports, declaration);
-  await updateMembership(ports, mandate, (membership) => {
+export async function recordRemoval(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {
+  const { declaration } = await deps.declarations.get(mandate.cluster, mandate.revision);
+  const etcd = await observeEtcdOrThrow(deps, declaration);
+  await updateMembership(deps, mandate, (membership) => {
     if (membership === undefined || membership.state === 'removed') return membership;
     requireAllowed(
       checkMemberRemoved(etcd, mandate.node, membership),
@@ -34,30 +34,30 @@ function checkMemberRemoved(etcd: ObservedEtcd, node: string, { memberId }: Memb
 }
 
 /** Stops and removes the container of a removed member. */
-export async function stopRemovedMember(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const nodeAccess = await ports.nodeLookup.declaredOrDeparted(mandate);
-  const membership = await removedMembership(ports, mandate);
+export async function stopRemovedMember(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {
+  const nodeAccess = await deps.nodeLookup.declaredOrDeparted(mandate);
+  const membership = await removedMembership(deps, mandate);
   if (membership === undefined) return;
   requireAllowed(
-    checkMemberRemoved(await observeEtcdOrThrow(ports, nodeAccess.declaration), mandate.node, membership),
+    checkMemberRemoved(await observeEtcdOrThrow(deps, nodeAccess.declaration), mandate.node, membership),
     `stop etcd on ${mandate.node}`,
   );
   const container = await nodeAccess.docker.inspect('etcd');
   if (container === undefined || readLabels(container.labels).cluster !== mandate.cluster) return;
   const { docker } = nodeAccess;
-  await stopAndRemove({ docker, fence: ports.fence, mandate, containerId: container.id, seconds: 30 });
+  await stopAndRemove({ docker, fence: deps.fence, mandate, containerId: container.id, seconds: 30 });
 }
 
 /**
  * Moves a removed member's data directory to the trash. The membership record says which member owns the directory, so the member id
  * need not be read from the data.
  */
-export async function trashDirectory(ports: EtcdPorts, mandate: NodeMandate): Promise<void> {
-  const nodeAccess = await ports.nodeLookup.declaredOrDeparted(mandate);
-  const membership = await removedMembership(ports, mandate);
+export async function trashDirectory(deps: EtcdDeps, mandate: NodeMandate): Promise<void> {
+  const nodeAccess = await deps.nodeLookup.declaredOrDeparted(mandate);
+  const membership = await removedMembership(deps, mandate);
   if (membership?.memberId === undefined) return;
   const container = await nodeAccess.docker.inspect('etcd');
-  const etcd = await observeEtcdOrThrow(ports, nodeAccess.declaration);
+  const etcd = await observeEtcdOrThrow(deps, nodeAccess.declaration);
   const from = etcdDataDirectory(nodeAccess.declaration, membership.directory);
   const { memberId } = membership;
   const verdict = mayWipe({
@@ -68,7 +68,7 @@ export async function trashDirectory(ports: EtcdPorts, mandate: NodeMandate): Pr
     dataLossApproved: 'no',
   });
   requireAllowed(verdict, `put the data directory ${from} on ${mandate.node} into the trash`);
-  await ports.fence.mayAct(mandate);
+  await deps.fence.mayAct(mandate);
   const name = trashName({ memberId, epoch: mandate.epoch, at: Math.floor(Date.now() / 1000) });
   await nodeAccess.files.renamePath({ from, to: etcdDataDirectory(nodeAccess.declaration, `trash/${name}`) });
 }

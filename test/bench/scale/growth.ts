@@ -9,7 +9,7 @@ import { nodeTable } from '../../../client/status-text.ts';
 import { decide } from '../../../cluster/decide/decide.ts';
 import { converged, untouched } from '../../../cluster/decide/testing/fleet.ts';
 import { declareFleet, fleetYaml, withRecords } from '../../fleet/declare-fleet.ts';
-import { nodesFromMemory, fakeObservePorts } from '../../fleet/from-memory.ts';
+import { nodesFromMemory, fakeObserveDeps } from '../../fleet/from-memory.ts';
 
 /** CPU time of one task, in milliseconds, for each cluster size. */
 export interface Growth {
@@ -63,7 +63,7 @@ function clusterFromMemory(nodes: number, { declaration, observation }: ReturnTy
     declarations: { get: async () => latest },
     approvals: { list: async () => [], policy: async () => undefined },
   } as unknown as Pick<Store, 'declarations' | 'approvals'>;
-  const observe = fakeObservePorts(nodesFromMemory(observation), observation);
+  const observe = fakeObserveDeps(nodesFromMemory(observation), observation);
   const views = viewActivities({ store, declarations: acceptedDeclarations(store.declarations), observe });
   const cluster = declaration.name;
   return {

@@ -6,7 +6,7 @@ import { nodeFileActivities } from '../../../activities/steps/node-files.ts';
 import type { Run } from '../calls.ts';
 import { observe } from '../model/observe.ts';
 import { hostOf } from '../model/world.ts';
-import { modelFence, modelPlaces } from '../ports.ts';
+import { modelFence, modelNodeLookup } from '../deps.ts';
 import type { Simulation } from '../simulation.ts';
 import { modelDeclarations, modelStore } from './records.ts';
 import { modelEtcdKeys, modelKubernetesOfCampaigns } from './secrets.ts';
@@ -23,7 +23,7 @@ export function modelCampaignActivities(
 ): CampaignActivities {
   const { world } = simulation;
   const emptyCredentials = { ca: '', certificate: '', privateKey: '' };
-  const ports = {
+  const deps = {
     store: modelStore(simulation, rotationState, run),
     declarations: modelDeclarations(simulation),
     look: async () => observe(world, simulation.blindSpots),
@@ -33,7 +33,7 @@ export function modelCampaignActivities(
     etcd: modelEtcdKeys(simulation, rotationState),
     credentials: { etcd: async () => emptyCredentials, kubernetes: async () => emptyCredentials },
   };
-  return { ...rotationActivities(ports), ...keyChangeActivities(ports) };
+  return { ...rotationActivities(deps), ...keyChangeActivities(deps) };
 }
 
 /**
@@ -46,14 +46,14 @@ export function fileActivities(
   run: Run,
 ): Partial<StepActivities> {
   const { world, calls } = simulation;
-  const [nodeLookup, fence] = [modelPlaces(simulation, run), modelFence(simulation)];
-  const ports = {
+  const [nodeLookup, fence] = [modelNodeLookup(simulation, run), modelFence(simulation)];
+  const deps = {
     nodeLookup,
     fence,
     vault: modelVault(simulation, rotationState, run),
     store: modelStore(simulation, rotationState, run),
   };
-  const { installFiles } = nodeFileActivities(ports);
+  const { installFiles } = nodeFileActivities(deps);
   return {
     installFiles,
     awaitCertificates: async (mandate) => {

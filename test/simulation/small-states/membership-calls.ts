@@ -53,12 +53,12 @@ export async function receiverOf({ etcd, wantedSize, seconds }: EtcdState, call:
     };
     return { addLearner: send, promote: send, remove: send };
   };
-  const ports = {
+  const deps = {
     observe: async () => etcd,
     gatewayOf: (_target: unknown, { id }: EtcdMember) => gateway(id),
     syncedGateway: () => gateway('any'),
   };
-  const client = createMembershipClient(ports as unknown as Parameters<typeof createMembershipClient>[0]);
+  const client = createMembershipClient(deps as unknown as Parameters<typeof createMembershipClient>[0]);
   try {
     await sendMembershipCall(client, { wantedSize, seconds }, call);
   } catch (error) {

@@ -4,10 +4,10 @@ import { putEtcdRecord, recordViolation, type World } from './model/world.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Run } from './calls.ts';
 import { memberOn, transferLeadership } from './model/etcd.ts';
-import { observeEtcdWithSyncTimes, createModelMembershipClient } from './membership-ports.ts';
+import { observeEtcdWithSyncTimes, createModelMembershipClient } from './membership-deps.ts';
 import type { Simulation } from './simulation.ts';
 
-type EtcdPorts = Parameters<typeof etcdActivities>[0];
+type EtcdDeps = Parameters<typeof etcdActivities>[0];
 
 interface EpochGuard {
   epoch: number;
@@ -58,12 +58,12 @@ const without = <T>(entries: Record<string, T> = {}, name: string): Record<strin
   Object.fromEntries(Object.entries(entries).filter(([key]) => key !== name));
 
 /**
- * Simulated dependencies ("ports") of the real etcd activities, except `nodeLookup` and `fence`. Only the methods that the
+ * Simulated dependencies of the real etcd activities, except `nodeLookup` and `fence`. Only the methods that the
  * activities call are implemented.
  */
-export function modelEtcdPorts(simulation: Simulation, run: Run): Omit<EtcdPorts, 'nodeLookup' | 'fence'> {
+export function modelEtcdDeps(simulation: Simulation, run: Run): Omit<EtcdDeps, 'nodeLookup' | 'fence'> {
   const { world, calls } = simulation;
-  const ports = {
+  const deps = {
     declarations: {
       get: async (_cluster: string, revision: number) => ({ declaration: world.declarations[revision - 1], revision }),
     },
@@ -108,5 +108,5 @@ export function modelEtcdPorts(simulation: Simulation, run: Run): Omit<EtcdPorts
         }),
     },
   };
-  return ports as unknown as Omit<EtcdPorts, 'nodeLookup' | 'fence'>;
+  return deps as unknown as Omit<EtcdDeps, 'nodeLookup' | 'fence'>;
 }

@@ -1,5 +1,5 @@
 import { defaultDeadlines as deadlines } from '../activities/node/deadlines.ts';
-import type { ConnectionPorts } from '../activities/node/login.ts';
+import type { ConnectionDeps } from '../activities/node/login.ts';
 import { createNodes } from '../activities/node/nodes.ts';
 import { createRefusedLogins } from '../activities/node/refused-logins.ts';
 import { openRootShell } from '../activities/node/root-shell.ts';
@@ -13,27 +13,27 @@ import { unmetRequirementsOf } from '../cluster/node-needs/unmet-requirements.ts
 import { hasKnownPackageManager } from '../cluster/node-needs/packages.ts';
 import { declaredNode } from './declared-node.ts';
 import { complaintOf } from './failure.ts';
-import type { PrerequisiteCheck, PreparePorts } from './prepare-nodes.ts';
+import type { PrerequisiteCheck, PrepareDeps } from './prepare-nodes.ts';
 
 /**
  * Returns functions that check a declared server and run commands on it over SSH. `demands` overrides the requirements derived
  * from the declaration. Each check logs in again, because a change to the user's groups takes effect only at the next login.
  */
-export function sshPreparePorts(
+export function sshPrepareDeps(
   declaration: Declaration,
-  { demands, ...ports }: ConnectionPorts & { demands: Partial<NodeRequirements> },
-): Pick<PreparePorts, 'check' | 'run'> {
+  { demands, ...deps }: ConnectionDeps & { demands: Partial<NodeRequirements> },
+): Pick<PrepareDeps, 'check' | 'run'> {
   const refused = createRefusedLogins();
   const openShell = (name: string) => {
     const target = nodeTarget(declaration, declaredNode(declaration, name));
-    return openRootShell({ ...ports, deadlines, refused, target });
+    return openRootShell({ ...deps, deadlines, refused, target });
   };
 
   const checkNode = async (name: string): Promise<PrerequisiteCheck> => {
     const node = declaredNode(declaration, name);
     const target = nodeTarget(declaration, node);
     const shell = await openShell(name);
-    const nodes = createNodes({ ...ports, deadlines });
+    const nodes = createNodes({ ...deps, deadlines });
     try {
       const facts = await collectServerFacts({ target, shell, docker: nodes.docker(target) });
       const lacks = unmetRequirementsOf(facts, { ...requirementsWithAddons(declaration, node), ...demands });

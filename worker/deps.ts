@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import type { Ports } from '../activities/create-activities.ts';
+import type { Deps } from '../activities/create-activities.ts';
 import { createEtcdClusters } from '../activities/etcd/clusters.ts';
 import { createKubernetes } from '../activities/kubernetes/kubernetes.ts';
 import { createNodes } from '../activities/node/nodes.ts';
@@ -13,11 +13,11 @@ import { createVault } from '../activities/vault/vault.ts';
 /**
  * Creates the worker's clients for external systems: the management etcd, Vault, the nodes, and each cluster's etcd and Kubernetes API.
  */
-export function openPorts({
+export function openDeps({
   etcd,
   vault,
   credentials_directory,
-}: Settings): Omit<Ports, 'wake' | 'pollClusterQueue' | 'stopping' | 'deleteSchedules'> {
+}: Settings): Omit<Deps, 'wake' | 'pollClusterQueue' | 'stopping' | 'deleteSchedules'> {
   const store = createStore({
     endpoints: etcd.endpoints,
     files: etcd,
@@ -43,7 +43,7 @@ export function openPorts({
 }
 
 /** Closes all connections: to nodes, clusters and the management etcd. */
-export function closePorts({ nodes, etcd, store }: Pick<Ports, 'nodes' | 'etcd' | 'store'>): void {
+export function closeDeps({ nodes, etcd, store }: Pick<Deps, 'nodes' | 'etcd' | 'store'>): void {
   nodes.close();
   etcd.close();
   store.close();

@@ -24,7 +24,7 @@ import type { Simulation } from './simulation.ts';
 import { checkVersionSkew } from './version-properties.ts';
 
 /** Lets the real activities act on the model's hosts, through the same interfaces as on real hosts. */
-export function modelPlaces(simulation: Simulation, run: Run): NodeLookup {
+export function modelNodeLookup(simulation: Simulation, run: Run): NodeLookup {
   const { world, specCache } = simulation;
   const limitedAccess = (
     declaration: Declaration,

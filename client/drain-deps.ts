@@ -10,7 +10,7 @@ import type { ClusterRecords } from '../cluster/observation.ts';
 import type { ClusterView, NodeView } from '../cluster/view.ts';
 import { notifyEntity } from './commands/pause.ts';
 import { declaredNode } from './declared-node.ts';
-import type { DrainPorts } from './drained-node.ts';
+import type { DrainDeps } from './drained-node.ts';
 import { waitForStepsBeforePause } from './earlier-steps.ts';
 import { askView } from './ask-worker.ts';
 import { operatorName } from './operator.ts';
@@ -22,7 +22,7 @@ const leaseReason = 'a new container runtime';
  * Returns the functions that take a node of a running cluster out of service and put it back. They pause the node with the same lease as
  * `pause --node`, and record drains in the store as reconcile does.
  */
-export function createDrainPorts(session: Session, declaration: Declaration): Omit<DrainPorts, 'print'> {
+export function createDrainDeps(session: Session, declaration: Declaration): Omit<DrainDeps, 'print'> {
   const { name: cluster } = declaration;
   const { leases, records, epochs } = session.store();
   const kubernetes = createKubernetes();

@@ -8,7 +8,7 @@ import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
 
 /** Everything that an observation needs. */
-export interface ObservePorts {
+export interface ObserveDeps {
   store: Pick<Store, 'records' | 'resources'>;
   nodes: Nodes;
   etcd: Pick<EtcdClusters, 'observe' | 'withDataVersions'>;

@@ -35,13 +35,13 @@ export function createModelMembershipClient(simulation: Simulation, run: Run): M
         remove(world, id, run.decision?.declaration);
       }),
   };
-  type Ports = Parameters<typeof createMembershipClient>[0];
-  const ports = {
+  type Deps = Parameters<typeof createMembershipClient>[0];
+  const deps = {
     observe: async () => requireObservedEtcd(observeEtcdWithSyncTimes(simulation)),
     gatewayOf: (_reach: unknown, _member: EtcdMember) => gateway,
     syncedGateway: () => gateway,
-  } as unknown as Ports;
-  return createMembershipClient(ports);
+  } as unknown as Deps;
+  return createMembershipClient(deps);
 }
 
 /** Simulates the snapshot that is taken before a membership change. */

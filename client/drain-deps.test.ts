@@ -3,7 +3,7 @@ import { fencedError } from '../activities/store/epoch.ts';
 import type { ClusterView, NodeView } from '../cluster/view.ts';
 import { declare } from '../cluster/decide/testing/fleet.ts';
 import type { DrainRecord, NodeLease } from '../cluster/observation.ts';
-import { createDrainPorts, underNewestEpoch, whyNotStop } from './drain-ports.ts';
+import { createDrainDeps, underNewestEpoch, whyNotStop } from './drain-deps.ts';
 import type { Session } from './session.ts';
 
 const controlPlane = (name: string, health = 'healthy'): NodeView => ({
@@ -96,12 +96,12 @@ function sessionWith(because?: string, leases: Record<string, NodeLease> = {}): 
 }
 
 test('a drain is recorded before the node is cordoned, so that operations know who cordoned it even after a crash', async () => {
-  const ports = createDrainPorts(sessionWith(), declare());
+  const deps = createDrainDeps(sessionWith(), declare());
   calls.length = 0;
-  await ports.pauseNode('worker-1');
-  await ports.evict('worker-1');
-  await ports.uncordon('worker-1');
-  await ports.resumeNode('worker-1');
+  await deps.pauseNode('worker-1');
+  await deps.evict('worker-1');
+  await deps.uncordon('worker-1');
+  await deps.resumeNode('worker-1');
   expect(calls).toEqual([
     'waited for running steps',
     'drain recorded',
@@ -115,13 +115,13 @@ test('a drain is recorded before the node is cordoned, so that operations know w
 });
 
 test('a drain refuses a node that the same person has already paused for other work', async () => {
-  await expect(createDrainPorts(sessionWith('a new disk'), declare()).pauseNode('worker-1')).rejects.toMatchObject({
+  await expect(createDrainDeps(sessionWith('a new disk'), declare()).pauseNode('worker-1')).rejects.toMatchObject({
     complaint: { code: 'StoreConflict', got: 'a new disk' },
   });
 });
 
 test('a control plane is not stopped while another is paused, even if the paused node is healthy', async () => {
   const lease = { holder: 'bob@bastion', because: 'new memory', at: '2026-12-01T00:00:00Z' };
-  const ports = createDrainPorts(sessionWith(undefined, { 'cp-1': lease, 'cp-2': lease }), declare());
-  expect(await ports.whyNotDrain('cp-1')).toBe('cp-2 is paused by bob@bastion: new memory');
+  const deps = createDrainDeps(sessionWith(undefined, { 'cp-1': lease, 'cp-2': lease }), declare());
+  expect(await deps.whyNotDrain('cp-1')).toBe('cp-2 is paused by bob@bastion: new memory');
 });

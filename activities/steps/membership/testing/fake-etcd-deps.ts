@@ -1,7 +1,7 @@
 import { converged, declare } from '../../../../cluster/decide/testing/fleet.ts';
 import type { ObservedEtcd } from '../../../../cluster/etcd/quorum.ts';
 import type { EtcdRecord, Membership, ObservedNode } from '../../../../cluster/observation.ts';
-import type { EtcdPorts } from '../../etcd-access.ts';
+import type { EtcdDeps } from '../../etcd-access.ts';
 
 export interface FakeEtcdState {
   etcd: ObservedEtcd;
@@ -19,10 +19,10 @@ const { declaration } = converged(declare());
 export const mandate = { cluster: declaration.name, revision: 1, epoch: 7 };
 
 /**
- * Returns fake ports for the etcd activities, and `happened`, a log of the changes made through those ports. Only cp-1 to cp-3 are
+ * Returns fake dependencies for the etcd activities, and `happened`, a log of the changes made through those ports. Only cp-1 to cp-3 are
  * declared.
  */
-export function fakeEtcdPorts({ etcd, memberships, container, spec = '', directory = 'intact' }: FakeEtcdState) {
+export function fakeEtcdDeps({ etcd, memberships, container, spec = '', directory = 'intact' }: FakeEtcdState) {
   const happened: string[] = [];
   const recordCall = (name: string) => async (what?: unknown) => {
     happened.push(`${name} ${JSON.stringify(what)}`);
@@ -44,7 +44,7 @@ export function fakeEtcdPorts({ etcd, memberships, container, spec = '', directo
     const declared = declaration.nodes.find(({ name }) => name === node);
     return { declaration, docker, files, node: declared ?? { name: node, address: '10.0.0.99' } };
   };
-  const ports = {
+  const deps = {
     nodeLookup: { declared: at, declaredOrDeparted: at, ofMember: at, departed: at },
     fence: { mayAct: async () => undefined },
     declarations: { get: async () => ({ declaration, revision: 1 }) },
@@ -67,6 +67,6 @@ export function fakeEtcdPorts({ etcd, memberships, container, spec = '', directo
       removeFailedVoter: recordCall('remove failed voter'),
     },
     pause: async () => undefined,
-  } as unknown as EtcdPorts;
-  return { ports, happened };
+  } as unknown as EtcdDeps;
+  return { deps, happened };
 }
