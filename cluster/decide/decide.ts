@@ -61,6 +61,11 @@ import { untilDrained } from './upgrade-drains.ts';
 /** No component may be newer than an API server (S-02), and API servers are replaced first (S-03). */
 const afterApiServers: Blocks = { newSpec: [untilApiServersAreUpgraded], replacement: [untilApiServersAreDone] };
 const oneAtATime: Blocks = { ...afterApiServers, replacement: [untilApiServersAreDone, untilOtherInstancesAreHealthy] };
+/** When all control planes are replaced, the proxies keep pointing to the old ones until a new API server is healthy. */
+const afterFirstNewApiServer: Blocks = {
+  newSpec: [whileOnlyFormerApiServersServe],
+  replacement: [whileOnlyFormerApiServersServe],
+};
 
 const beforeEtcd: Rules<BeforeEtcd> = {
   // 1. Report nodes that can't be reached, so that the cluster is not reported as converged.
@@ -68,9 +73,12 @@ const beforeEtcd: Rules<BeforeEtcd> = {
   // 2. Check new nodes, pull their images, and create the helper container that writes files. Other steps on a node wait for this.
   prepare,
   // 3. Run rivers: all other components reach the API servers through it.
-  rivers: rollOutRivers({ newSpec: [], replacement: [whileOnlyFormerApiServersServe] }),
+  rivers: rollOutRivers(afterFirstNewApiServer),
   // 4. Run etcd-rivers, on one control plane at a time: during the restart, the local API server cannot reach etcd.
-  'etcd-rivers': rollOutEtcdRivers({ newSpec: [whileEtcdRiversMayRecover], replacement: [untilOtherApiServersServe] }),
+  'etcd-rivers': rollOutEtcdRivers({
+    controlPlanes: { newSpec: [whileEtcdRiversMayRecover], replacement: [untilOtherApiServersServe] },
+    workers: afterFirstNewApiServer,
+  }),
   // 5. Run the KMS plugin, on one node at a time. It comes before the API servers, which need it to encrypt and decrypt Secrets.
   'vault-kms': kmsPlugins,
   // 6. Renew certificates that need no restart: an expired certificate may be the reason why etcd or an API server is unhealthy.

@@ -24,28 +24,30 @@ export const rollOutRivers =
   };
 
 /**
- * The new rivers lists only the declared control planes. While the only healthy API server runs on a former control plane, replacing
- * rivers would cut the node off from the API (A-01).
+ * The new spec of a proxy lists only the declared control planes. While the only healthy API server runs on a former control plane,
+ * replacing a proxy would cut its node off from the API or from etcd (A-01). A missing proxy is created all the same.
  */
 export const whileOnlyFormerApiServersServe: Block = (facts) => {
   const isCutOff =
     !someApiServerServes(facts) &&
     formerControlPlanes(facts).some(({ containers }) => conditionOf(containers['kube-apiserver']) === 'healthy');
-  return () => (isCutOff ? 'waiting for a healthy API server on a declared control plane' : undefined);
+  return ({ container }) =>
+    isCutOff && container !== undefined ? 'waiting for a healthy API server on a declared control plane' : undefined;
 };
 
 /** Rolls out etcd-rivers to control planes, whose API servers need it, and to worker nodes if `on_workers` is set. */
 export const rollOutEtcdRivers =
-  (controlPlaneBlocks: Blocks): PlanningRule =>
+  (blocks: { controlPlanes: Blocks; workers: Blocks }): PlanningRule =>
   (facts) => {
     const { declaration } = facts;
     const workersWithProxy = workerNodesOf(declaration).filter((node) =>
       componentsOf(declaration, node).includes('etcd-rivers'),
     );
     return combine([
-      rollOut(controlPlaneEtcdRivers(facts), { atOnce: 1, ...rolloutLimitsOf(facts, controlPlaneBlocks) }),
+      rollOut(controlPlaneEtcdRivers(facts), { atOnce: 1, ...rolloutLimitsOf(facts, blocks.controlPlanes) }),
       rollOut(placements(facts, 'etcd-rivers', workersWithProxy), {
         atOnce: declaration.update_strategy.max_concurrent_updates,
+        ...rolloutLimitsOf(facts, blocks.workers),
       }),
     ]);
   };

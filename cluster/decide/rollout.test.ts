@@ -75,6 +75,16 @@ describe('kubelets', () => {
       ['run kubelet on cp-2'],
     ],
     [
+      'while a failed canary tries the next spec, stopped kubelets are started with their old spec',
+      all(
+        outdated('kubelet', ...allNodes),
+        crashLooping('kubelet', 'cp-2'),
+        withFlag('cp-2', '--mistake'),
+        stopped('kubelet', 'worker-1'),
+      ),
+      ['run kubelet on cp-2', 'start kubelet on worker-1'],
+    ],
+    [
       'once the new spec is healthy on one node, a crashing kubelet is updated together with the others',
       all(outdated('kubelet', 'worker-1', 'worker-2'), crashLooping('kubelet', 'worker-1')),
       ['run kubelet on worker-1', 'run kubelet on worker-2 (restart)'],
@@ -243,8 +253,8 @@ describe('a component that has run for a while and is not healthy', () => {
 });
 
 describe('the only control plane becomes a worker node, and another node takes its place (A-04)', () => {
-  function afterSwap(): Facts {
-    const facts = converged(declare({ controlPlanes: 1, workers: 1 }));
+  function afterSwap(options = ''): Facts {
+    const facts = converged(declare({ controlPlanes: 1, workers: 1, options }));
     const nodes = facts.declaration.nodes.map((node) => ({ ...node, control_plane: !node.control_plane }));
     return { ...facts, declaration: { ...facts.declaration, nodes } };
   }
@@ -256,6 +266,13 @@ describe('the only control plane becomes a worker node, and another node takes i
 
   test('rivers keeps pointing to the old API server until the new one is healthy', () => {
     expect(steps(afterSwap()).join()).not.toContain('run rivers');
+    expect(steps(stopped('rivers', 'cp-1')(afterSwap()))).toContain('start rivers on cp-1');
+  });
+
+  test('with on_workers, the old API server keeps its etcd-rivers', () => {
+    expect(steps(afterSwap('options: {etcd-rivers: {on_workers: true}}')).join()).not.toContain(
+      'run etcd-rivers on cp-1',
+    );
   });
 
   test('adding the new control plane’s etcd member with a different version counts as an upgrade', () => {

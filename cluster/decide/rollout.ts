@@ -44,16 +44,20 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
   const missing = eligible.filter((one) => isMissing(one) && !blocked.has(one));
   const downWithOldSpec = eligible.filter(isDownWithOldSpec);
   const unproven = whyUnproven(placements);
-  const failedCanaries = downWithOldSpec.filter((one) => !blocked.has(one) && isFailedCanary(one, placements));
+  const failedCanaries =
+    unproven === undefined ? downWithOldSpec.filter((one) => !blocked.has(one) && isFailedCanary(one, placements)) : [];
   const replacements = selectReplacements({
     placements,
     recreatedFirst: [...missing, ...failedCanaries],
     unproven,
     ...limits,
   });
-  const waitsForCanary =
-    unproven !== undefined || (replacements.now.length > 0 && !placements.some(isHealthyWithWantedSpec));
-  const toCreate = waitsForCanary ? missing : [...missing, ...downWithOldSpec.filter((one) => !blocked.has(one))];
+  const startsCanary = replacements.now.length + failedCanaries.length > 0 && !placements.some(isHealthyWithWantedSpec);
+  const waitsForCanary = unproven !== undefined || startsCanary;
+  const toCreate = [
+    ...missing,
+    ...(waitsForCanary ? failedCanaries : downWithOldSpec.filter((one) => !blocked.has(one))),
+  ];
   const shouldStart = (one: Placement): boolean => {
     if (one.condition !== 'stopped') return false;
     return hasWantedSpec(one) ? !blocked.has(one) : waitsForCanary || blocked.has(one);
@@ -97,7 +101,9 @@ const isDownWithOldSpec = (one: Placement): boolean =>
  * second mistake in the declaration does not break a second node. If the old spec is healthy on another node, the spec is not at fault.
  */
 const isFailedCanary = (one: Placement, all: Placement[]): boolean =>
-  isCrashingOrStuck(one) && !all.some(({ condition, drift }) => condition === 'healthy' && drift === one.drift);
+  one.condition === 'restarting' &&
+  isCrashingOrStuck(one) &&
+  !all.some(({ condition, drift }) => condition === 'healthy' && drift === one.drift);
 
 const isMissing = ({ condition }: Placement): boolean => condition === 'absent' || condition === 'dead';
 

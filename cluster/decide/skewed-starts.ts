@@ -37,7 +37,7 @@ const versionOf = (facts: Facts, { container }: Placement) => versionOfImage(ima
 const whyApiServerIsTooOld = (facts: Facts) => (server: Placement) => {
   const version = versionOf(facts, server);
   const hasNewerPeer = apiServerPlacements(facts).some(
-    (one) => isRunning(one.condition) && isOlderMinor(version, versionOf(facts, one)),
+    (one) => isRunning(one.condition) && one.condition !== 'failing' && isOlderMinor(version, versionOf(facts, one)),
   );
   if (version === undefined || !hasNewerPeer) return undefined;
   const newer = componentVersionsIn(facts.observation, facts.readImage).find(

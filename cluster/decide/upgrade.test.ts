@@ -215,6 +215,15 @@ describe('a minor version upgrade of Kubernetes', () => {
     expect(rounds(facts)[0]).toContain('run kube-apiserver on cp-1 cp-2 cp-3');
   });
 
+  test('the newer API servers are failing: a stopped old one is started', () => {
+    const facts = all(
+      unhealthy('kube-apiserver', 'cp-1', 'cp-2'),
+      stopped('kube-apiserver', 'cp-3'),
+      runsVersion('kube-apiserver', 'cp-3', older),
+    )(converged(declareVersion(newer)));
+    expect(rounds(awaitingApproval(facts))[0]).toContain('start kube-apiserver on cp-3');
+  });
+
   test('a missing API server is not created two minors ahead of the others (S-01)', () => {
     const facts = missingContainer(
       'kube-apiserver',
