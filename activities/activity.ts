@@ -16,7 +16,7 @@ const defaultMaxAttempts = 4;
 interface AttemptLimits {
   attempts?: number;
   /** Limit on attempts while Vault is sealed or unreachable. A low limit lets the operation fail early and report the reason. */
-  withoutVault?: number;
+  attemptsIfVaultUnavailable?: number;
 }
 
 /**
@@ -27,16 +27,19 @@ interface AttemptLimits {
  */
 export function asActivities<T extends object>(
   activities: T,
-  { attempts = defaultMaxAttempts, withoutVault = attempts }: AttemptLimits = {},
+  { attempts = defaultMaxAttempts, attemptsIfVaultUnavailable = attempts }: AttemptLimits = {},
 ): T {
   const wrapped = Object.entries(activities).map(([name, activity]) => [
     name,
-    wrapActivity(activity as AnyActivity, { attempts, withoutVault }),
+    wrapActivity(activity as AnyActivity, { attempts, attemptsIfVaultUnavailable }),
   ]);
   return Object.fromEntries(wrapped) as T;
 }
 
-function wrapActivity(activity: AnyActivity, { attempts, withoutVault }: Required<AttemptLimits>): AnyActivity {
+function wrapActivity(
+  activity: AnyActivity,
+  { attempts, attemptsIfVaultUnavailable }: Required<AttemptLimits>,
+): AnyActivity {
   return async (input) => {
     const context = Context.current();
     const freezeDetector = createFreezeDetector();
@@ -47,7 +50,7 @@ function wrapActivity(activity: AnyActivity, { attempts, withoutVault }: Require
     try {
       return await runWithFreezeDetector(freezeDetector, () => activity(input));
     } catch (error) {
-      const limit = isVaultUnavailable(error) ? withoutVault : attempts;
+      const limit = isVaultUnavailable(error) ? attemptsIfVaultUnavailable : attempts;
       throw asFailure(error, context.info.attempt < limit ? 'may retry' : 'last attempt');
     } finally {
       clearInterval(heartbeatTimer);

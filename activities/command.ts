@@ -21,7 +21,7 @@ interface CommandOptions {
   /** Called before each retry. Returns true if the previous attempt did its work, although it seemed to fail. */
   isDone?: () => Promise<boolean>;
   /** Maximum size of the command's output, in bytes. The default is 1 MiB. */
-  mostBytes?: number;
+  maxBytes?: number;
 }
 
 const execute = promisify(execFile);
@@ -31,7 +31,7 @@ const execute = promisify(execFile);
  * @throws CkeError NotHealthy. The error's remedy is `never` (no retry) if the worker can't run the program at all.
  */
 export async function runCommand(argv: readonly string[], options: CommandOptions): Promise<string> {
-  const { timeoutSeconds, retries, intervalSeconds, mostBytes: maxBuffer = 1024 * 1024 } = options;
+  const { timeoutSeconds, retries, intervalSeconds, maxBytes: maxBuffer = 1024 * 1024 } = options;
   const [program = '', ...args] = argv;
   for (let attempt = 0; ; attempt += 1) {
     try {

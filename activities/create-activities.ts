@@ -158,7 +158,7 @@ export function createActivities(deps: Deps): Activities {
     ...signingActivities({ declarations, fence, kubernetes, credentials, vault }),
   };
   return {
-    ...asActivities(observingActivities, { attempts: 20, withoutVault: 4 }),
+    ...asActivities(observingActivities, { attempts: 20, attemptsIfVaultUnavailable: 4 }),
     ...asActivities(longRetryActivities, { attempts: 20 }),
     ...asActivities(backupActivities({ declarations, store, etcd, vault, credentials, snapshotDirectory }), {
       attempts: 10,

@@ -62,7 +62,10 @@ export function declarationOf(
 }
 
 /** Parses a stored revision without its trusted CAs (`trust`), so that the result can be compared with a declaration file. */
-export function declarationWithoutTrust(cluster: string, { trust: _trust, ...rest }: StoredDeclaration): Declaration {
+export function declarationWithoutTrustedCas(
+  cluster: string,
+  { trust: _trust, ...rest }: StoredDeclaration,
+): Declaration {
   return declarationOf(cluster, rest);
 }
 

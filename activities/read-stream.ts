@@ -1,20 +1,20 @@
 interface Limit {
   /** Maximum size of the stream, in bytes. */
-  mostBytes: number;
-  /** Creates the error for a stream that exceeds `mostBytes`. */
+  maxBytes: number;
+  /** Creates the error for a stream that exceeds `maxBytes`. */
   tooLong: () => Error;
 }
 
 /** Reads a stream to its end, or until it exceeds the limit. @throws the error that `tooLong` returns */
 export async function readStreamWithLimit(
   stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  { mostBytes, tooLong }: Limit,
+  { maxBytes, tooLong }: Limit,
 ): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of stream) {
     size += chunk.length;
-    if (size > mostBytes) throw tooLong();
+    if (size > maxBytes) throw tooLong();
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

@@ -8,16 +8,16 @@ import { CkeError } from '../cluster/errors.ts';
 import { newLoginText } from '../activities/new-login-text.ts';
 import { placeholderPerson } from './login-file.ts';
 
+/** All fields are PEM texts. */
 export interface ClientCertificate {
-  /** The CA certificate. All three fields are PEM texts. */
-  authority: string;
+  caCertificate: string;
   certificate: string;
   privateKey: string;
 }
 
 interface CertificateOptions {
   /** Directory with `ca.crt` and `ca.key` of the manager's own CA. */
-  authority: string;
+  caDirectory: string;
   /** The person's user name in the management etcd. */
   commonName: string;
   /** The person's role, which becomes the certificate's organisational unit (OU). */
@@ -30,7 +30,7 @@ const run = promisify(execFile);
 
 /** Generates a key and a client certificate signed by the manager's CA. @throws CkeError InvalidRequest when openssl fails */
 export async function makeClientCertificate({
-  authority: caDirectory,
+  caDirectory,
   commonName,
   role,
   days,
@@ -76,7 +76,7 @@ export async function makeClientCertificate({
     const [ca, clientPem, privateKey] = await Promise.all(
       [caFile, certificate, key].map((file) => readFile(file, 'utf8')),
     );
-    return { authority: ca ?? '', certificate: clientPem ?? '', privateKey: privateKey ?? '' };
+    return { caCertificate: ca ?? '', certificate: clientPem ?? '', privateKey: privateKey ?? '' };
   } catch (error) {
     throw signingFailed(caDirectory, error);
   } finally {

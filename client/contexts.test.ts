@@ -36,7 +36,7 @@ beforeAll(async () => {
   ];
   execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-noenc', ...caFlags], { stdio: 'ignore' });
   certificate = await makeClientCertificate({
-    authority: managerDirectory,
+    caDirectory: managerDirectory,
     commonName: 'alice',
     role: 'viewer',
     days: 7,

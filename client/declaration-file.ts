@@ -13,7 +13,7 @@ import { unwrapValidateOutput } from './printed-declaration.ts';
  */
 export function parseDeclarationOffline(source: string | Uint8Array): DeclarationParseResult {
   const asNewCluster = parseDeclaration(source);
-  if (asNewCluster.outcome === 'accepted' || peekNameAndVersion(source).version === 'named') return asNewCluster;
+  if (asNewCluster.outcome === 'accepted' || peekNameAndVersion(source).setsVersion) return asNewCluster;
   for (const { tested } of Object.values(minors).toReversed()) {
     const parsing = parseDeclaration(source, { kubernetesVersion: tested });
     if (parsing.outcome === 'accepted') return parsing;

@@ -3,7 +3,7 @@ import { CkeError } from '../cluster/errors.ts';
 import { listNames } from '../cluster/steps/definition.ts';
 
 /** The declared node of this name. @throws CkeError InvalidRequest, which lists the declared names */
-export function declaredNode({ name: cluster, nodes }: Declaration, name: string): NodeDeclaration {
+export function requireDeclaredNode({ name: cluster, nodes }: Declaration, name: string): NodeDeclaration {
   const found = nodes.find((node) => node.name === name);
   if (found !== undefined) return found;
   throw new CkeError({

@@ -9,7 +9,7 @@ import { CkeError } from '../cluster/errors.ts';
 import type { ClusterRecords } from '../cluster/observation.ts';
 import type { ClusterView, NodeView } from '../cluster/view.ts';
 import { notifyEntity } from './commands/pause.ts';
-import { declaredNode } from './declared-node.ts';
+import { requireDeclaredNode } from './declared-node.ts';
 import type { DrainDeps } from './drained-node.ts';
 import { waitForStepsBeforePause } from './earlier-steps.ts';
 import { askView } from './ask-worker.ts';
@@ -44,7 +44,7 @@ export function createDrainDeps(session: Session, declaration: Declaration): Omi
       await notifyEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
     },
     async whyNotDrain(node) {
-      if (!declaredNode(declaration, node).control_plane) return undefined;
+      if (!requireDeclaredNode(declaration, node).control_plane) return undefined;
       // Checked after our own lease is taken: if two commands run at the same time, at least one sees the other's lease.
       const other = otherPausedControlPlane(node, declaration, await records.all(cluster));
       return other ?? whyNotStop(await askView(await session.temporal(), cluster), node);

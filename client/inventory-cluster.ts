@@ -8,7 +8,7 @@ import type { Session } from './session.ts';
  * If the user names the cluster explicitly, a template is enough: the cluster needs no declaration yet.
  * @throws CkeError InvalidRequest for a cluster without an inventory
  */
-export async function inventoryCluster(
+export async function chosenClusterAndTemplate(
   session: Session,
   options: ClusterOptions,
 ): Promise<{ cluster: string; template: StoredTemplate }> {

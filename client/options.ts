@@ -68,8 +68,8 @@ export interface WaitOptions {
 }
 
 /**
- * Adds `--wait` and `--no-wait`. `habit` says whether the command waits by default. The help shows only the flag that overrides this
- * default. If the command does not wait by default, `-w` is short for `--wait`.
+ * Adds `--wait` and `--no-wait`. `byDefault` says whether the command waits by default. The help shows only the flag that overrides
+ * this default. If the command does not wait by default, `-w` is short for `--wait`.
  */
 export function withWait(
   command: Command,

@@ -2,7 +2,7 @@ import Table from 'cli-table3';
 import { Document, visit } from 'yaml';
 import { escapeJsonControls, escapeControlCharacters } from '../cluster/foreign-text.ts';
 import type { OutputFormat } from './options.ts';
-import { escapeKeepingMarks, widthOf } from './paint.ts';
+import { escapeKeepingColours, widthOf } from './paint.ts';
 import { stdout } from './terminal.ts';
 
 export interface Rows {
@@ -60,7 +60,7 @@ const NO_BORDERS = Object.fromEntries(
  * terminal is too narrow, each row is printed as a block with one line per cell.
  */
 export function table({ columns, rows: given }: Rows, width: number = stdout.columns ?? 0): string {
-  const rows = given.map((row) => row.map(escapeKeepingMarks));
+  const rows = given.map((row) => row.map(escapeKeepingColours));
   const columnWidths = columns.map((column, index) =>
     rows.reduce((most, row) => Math.max(most, widthOf(row[index] ?? '')), column.length),
   );

@@ -45,11 +45,11 @@ export function colouredText(text: string): string {
 }
 
 /** Escapes control characters in text that still has to be laid out in columns. Our colour marks are kept. */
-export function escapeKeepingMarks(text: string): string {
+export function escapeKeepingColours(text: string): string {
   return escapeAndRenderMarks(text, mark);
 }
 
-/** Returns the width of the longest line, in terminal columns. `text` must come from `escapeKeepingMarks`. */
+/** Returns the width of the longest line, in terminal columns. `text` must come from `escapeKeepingColours`. */
 export function widthOf(text: string): number {
   const lines = text.replaceAll(/[\x80-\x9f]/gu, '').split('\n');
   return Math.max(...lines.map((line) => line.length));

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CkeError, type ErrorCode } from '../cluster/errors.ts';
 import type { OperationReport } from '../cluster/plan.ts';
 import type { SavedPlan } from '../cluster/saved-plan.ts';
-import { requestTicket } from './commands/reconcile.ts';
+import { submitReconcileRequest } from './commands/reconcile.ts';
 import { askStatus } from './requests.ts';
 import type { Session } from './session.ts';
 import { stderr } from './terminal.ts';
@@ -23,7 +23,7 @@ interface PlannedChange {
  */
 export function requestSavedPlan(session: Session, { saved, by, because }: PlannedChange): Promise<number> {
   const { cluster } = saved;
-  return requestTicket(session, { cluster, request: { requestedBy: by, because, planned: { ...saved, by } } });
+  return submitReconcileRequest(session, { cluster, request: { requestedBy: by, because, planned: { ...saved, by } } });
 }
 
 /**

@@ -7,36 +7,39 @@ import { collectServerFacts } from '../activities/node/server-facts.ts';
 import { nodeTarget } from '../activities/node/target.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { describeComplaint } from '../cluster/errors.ts';
-import { type NodeRequirements, requirementsWithAddons } from '../cluster/node-needs/requirements.ts';
+import { type NodeRequirements, requirementsToPrepareFor } from '../cluster/node-needs/requirements.ts';
 import { withManualFix } from '../cluster/node-needs/unmet-requirement.ts';
 import { unmetRequirementsOf } from '../cluster/node-needs/unmet-requirements.ts';
 import { hasKnownPackageManager } from '../cluster/node-needs/packages.ts';
-import { declaredNode } from './declared-node.ts';
+import { requireDeclaredNode } from './declared-node.ts';
 import { complaintOf } from './failure.ts';
 import type { PrerequisiteCheck, PrepareDeps } from './prepare-nodes.ts';
 
 /**
- * Returns functions that check a declared server and run commands on it over SSH. `demands` overrides the requirements derived
- * from the declaration. Each check logs in again, because a change to the user's groups takes effect only at the next login.
+ * Returns functions that check a declared server and run commands on it over SSH. `requirementOverrides` replaces requirements
+ * derived from the declaration. Each check logs in again, because a change to the user's groups takes effect only at the next login.
  */
 export function sshPrepareDeps(
   declaration: Declaration,
-  { demands, ...deps }: ConnectionDeps & { demands: Partial<NodeRequirements> },
+  { requirementOverrides, ...deps }: ConnectionDeps & { requirementOverrides: Partial<NodeRequirements> },
 ): Pick<PrepareDeps, 'check' | 'run'> {
   const refused = createRefusedLogins();
   const openShell = (name: string) => {
-    const target = nodeTarget(declaration, declaredNode(declaration, name));
+    const target = nodeTarget(declaration, requireDeclaredNode(declaration, name));
     return openRootShell({ ...deps, deadlines, refused, target });
   };
 
   const checkNode = async (name: string): Promise<PrerequisiteCheck> => {
-    const node = declaredNode(declaration, name);
+    const node = requireDeclaredNode(declaration, name);
     const target = nodeTarget(declaration, node);
     const shell = await openShell(name);
     const nodes = createNodes({ ...deps, deadlines });
     try {
       const facts = await collectServerFacts({ target, shell, docker: nodes.docker(target) });
-      const lacks = unmetRequirementsOf(facts, { ...requirementsWithAddons(declaration, node), ...demands });
+      const lacks = unmetRequirementsOf(facts, {
+        ...requirementsToPrepareFor(declaration, node),
+        ...requirementOverrides,
+      });
       if (lacks.length === 0) return { state: 'ready' };
       return { state: 'lacking', lacks: hasKnownPackageManager(facts.system) ? lacks : lacks.map(withManualFix) };
     } finally {

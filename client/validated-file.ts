@@ -1,4 +1,4 @@
-import { declarationWithoutTrust, parseNextRevision } from '../activities/declarations.ts';
+import { declarationWithoutTrustedCas, parseNextRevision } from '../activities/declarations.ts';
 import type { StoredDeclaration } from '../activities/store/declarations.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { peekNameAndVersion, parseAcceptedDeclaration, parseDeclaration } from '../cluster/declaration/parse.ts';
@@ -58,7 +58,7 @@ export async function validateDeclarationFile(
     stderr.write(
       `${file} is the accepted declaration, revision ${latest.revision}: it stays in force, but an edited version with these problems would be refused\n`,
     );
-    return { declaration: declarationWithoutTrust(cluster, latest), latest };
+    return { declaration: declarationWithoutTrustedCas(cluster, latest), latest };
   }
   const problems = parsing.problems.map((problem) => problemText(problem, file));
   throw fileRefusedError(

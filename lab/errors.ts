@@ -1,4 +1,4 @@
-/** A lab error in three parts: what went wrong, why, and how to fix it (`cure`). */
+/** A lab error in three parts: what went wrong, why, and how to fix it. */
 export class LabError extends Error {
   readonly why: string;
   readonly fix: string;

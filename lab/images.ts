@@ -122,14 +122,19 @@ const vaultKms: ImageRecipe = publishedImageRecipe('vault-kms', {
   tool: 'vault-kubernetes-kms',
 });
 
-/** Additional images for the nodes of some labs; built only when a lab asks for them. */
+/**
+ * Additional images for the nodes of some labs; built only when a lab asks for them. Users type these keys after `--images`; "too" means
+ * "in addition to `imageRecipes`".
+ */
 export const moreImages = {
-  /** The versions from which an upgrade starts. */
+  /** The previous versions of Kubernetes and etcd, from which an upgrade starts. */
   'older too': olderImages([previousVersions.kubernetes]),
+  /** Every older Kubernetes version that the lab can build, and the previous etcd. */
   'all older too': olderImages(olderKubernetes),
   /** The versions that release 0.1.0 of this program deployed. */
   'first release too': olderImages(['1.34.4']),
   'metrics-server too': [metricsServer],
+  /** The KMS plugin, which encrypts Secrets through Vault. */
   'kms too': [vaultKms],
 } as const satisfies Record<string, readonly ImageRecipe[]>;
 

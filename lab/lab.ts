@@ -8,9 +8,9 @@ import { openNode } from './lab-node.ts';
 import type { LabNode } from './lab-node.ts';
 import { destroyNode, powerOn, prepareDisk } from './nodes.ts';
 import { ensureImageStore } from './image-store.ts';
-import { ensureRoot } from './requirements.ts';
+import { requireRootUser } from './requirements.ts';
 import { ensurePackageProxy } from './packages.ts';
-import { ensureNodeRoot, ensureRoots } from './roots.ts';
+import { ensureNodeRoot, ensureRootFileSystems } from './roots.ts';
 import { environment } from './settings.ts';
 import { serverTools } from './servers/server.ts';
 import type { ServerName } from './servers/server.ts';
@@ -67,7 +67,7 @@ export interface Lab {
 export function openLab({ name = 'demo', progress = silentProgress() }: OpenLabOptions = {}): Lab {
   const paths = pathsOf(stateDirectoryOf(name));
   const locked = async <T>(work: () => Promise<T>): Promise<T> => {
-    ensureRoot();
+    requireRootUser();
     return withLock(`${paths.directory}.lock`, progress, work);
   };
   const record = (): LabRecord => readRecord(paths.directory) ?? throwNotUp(name);
@@ -140,7 +140,7 @@ async function addNode({ name, kind, lab, paths, progress }: AddNodeOptions): Pr
   const updatedLab = lab.nodes.some((node) => node.name === name) ? lab : withNode(lab, name, kind);
   writeRecord(paths.directory, updatedLab);
   const node = updatedLab.nodes.find((candidate) => candidate.name === name) ?? throwNoSuchNode(name, updatedLab);
-  const store = await ensureImageStore(await ensureRoots(progress), progress, updatedLab.images);
+  const store = await ensureImageStore(await ensureRootFileSystems(progress), progress, updatedLab.images);
   const lower = await ensureNodeRoot(machineKindOf(node), progress);
   await ensurePackageProxy(updatedLab, paths);
   await progress.phase(`starting ${name} at ${node.address}`, async () => {

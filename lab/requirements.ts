@@ -21,7 +21,7 @@ const packageByRequirement: Readonly<Record<string, string>> = {
 };
 
 /** Throws LabError unless this is Linux and we are root. */
-export function ensureRoot(): void {
+export function requireRootUser(): void {
   if (platform !== 'linux') {
     throw new LabError({
       what: `the lab does not run on ${platform}`,

@@ -51,7 +51,7 @@ export interface Roots {
 }
 
 /** Returns the Debian root file systems for nodes and images. If they are not cached, mmdebstrap builds them in about 90 seconds. */
-export async function ensureRoots(progress: Progress): Promise<Roots> {
+export async function ensureRootFileSystems(progress: Progress): Promise<Roots> {
   const key = createHash('sha256')
     .update(JSON.stringify({ recipe: rootRecipeVersion, suite, basePackages, nodePackages }))
     .digest('hex')
@@ -71,7 +71,7 @@ export async function ensureRoots(progress: Progress): Promise<Roots> {
 
 /** Returns the root file system for nodes of this kind. It is built when a lab first needs it. */
 export async function ensureNodeRoot({ system, setup }: MachineKind, progress: Progress): Promise<string> {
-  if (system === 'bookworm' && setup === 'prepared') return (await ensureRoots(progress)).node;
+  if (system === 'bookworm' && setup === 'prepared') return (await ensureRootFileSystems(progress)).node;
   const recipe = { system, packages: packagesOf({ system, setup }), finish: finalSetupCommands[setup] };
   const key = createHash('sha256').update(JSON.stringify(recipe)).digest('hex').slice(0, 12);
   const directory = join(cacheDirectory(), 'roots');

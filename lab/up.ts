@@ -14,7 +14,7 @@ import { linkName, powerOn, prepareDisk } from './nodes.ts';
 import { ensurePackageProxy } from './packages.ts';
 import type { Progress } from './progress.ts';
 import { ensureProgramsInstalled } from './requirements.ts';
-import { ensureNodeRoot, ensureRoots } from './roots.ts';
+import { ensureNodeRoot, ensureRootFileSystems } from './roots.ts';
 import { applyHostRoutes, readRoutes } from './routes.ts';
 import { settingsText } from './settings.ts';
 import { etcd } from './servers/etcd.ts';
@@ -80,7 +80,7 @@ export async function bringUp(
 
 /** Returns the root file systems for the images (`roots`) and each node's root file system by node name (`nodeRoots`). */
 async function ensureRootsOf(lab: LabRecord, progress: Progress) {
-  const roots = await ensureRoots(progress);
+  const roots = await ensureRootFileSystems(progress);
   const nodeRoots = new Map<string, string>();
   for (const node of lab.nodes) nodeRoots.set(node.name, await ensureNodeRoot(machineKindOf(node), progress));
   return { roots, nodeRoots };

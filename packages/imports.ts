@@ -10,8 +10,8 @@ export interface Import {
   /** File of the repository, or the name of a package (`node:fs`, `@temporalio/workflow`, `zod`). */
   to: string;
   kind: 'file' | 'package';
-  /** A `type` import does not exist at run time; a `later` import is a dynamic `import()`, loaded when its line is reached. */
-  use: 'type' | 'value' | 'later';
+  /** A `type` import does not exist at run time; a `dynamic` import is an `import()`, loaded when its line is reached. */
+  use: 'type' | 'value' | 'dynamic';
 }
 
 /** Every import and re-export of the TypeScript files under the given directories. */
@@ -38,7 +38,7 @@ export function importsIn(from: string, text: string): Import[] {
       from,
       to: isFile ? posix.join(dirname(from), source) : packageOf(source),
       kind: isFile ? 'file' : 'package',
-      use: groups['dynamic'] === undefined ? (isType ? 'type' : 'value') : 'later',
+      use: groups['dynamic'] === undefined ? (isType ? 'type' : 'value') : 'dynamic',
     };
   });
 }

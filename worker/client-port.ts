@@ -14,8 +14,8 @@ export interface ClientPort {
 }
 
 /**
- * Opens a port with mutual TLS. `shown` holds the certificate that the server presents, and the CA that must have signed each client's
- * certificate. `address` is host:port; port 0 picks a free port.
+ * Opens a port with mutual TLS. `tlsCredentials` holds the certificate that the server presents, and the CA that must have signed each
+ * client's certificate. `address` is host:port; port 0 picks a free port.
  */
 export async function openClientPort(
   server: Server,

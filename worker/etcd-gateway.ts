@@ -14,7 +14,7 @@ import type { StoreConnection } from '../activities/store/connection.ts';
 import { callerOf, type TlsCredentials, type ClientPort, openClientPort } from './client-port.ts';
 
 export interface EtcdGatewayOptions {
-  /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
+  /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate from `serverCredentials.ca`. */
   address: string;
   /** The gateway's server certificate and key, and the CA of the clients' certificates. */
   serverCredentials: TlsCredentials;

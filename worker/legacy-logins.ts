@@ -10,9 +10,9 @@ const day = 1_440 * minute;
 /**
  * Returns the time by which all login files of release 0.1.0 have expired, in milliseconds since 1970. Returns 0 if no such files exist.
  *
- * `begun` is when the manager's CA was created, and `renewed` is when the manager's own certificate was issued. In a new installation, the
- * two times are less than a minute apart. A gap of 10 minutes or more indicates an upgrade from release 0.1.0, because that upgrade renews
- * the certificate. Login files are valid for at most 30 days, so the result is 31 days after `renewed`.
+ * `caCreatedAt` is when the manager's CA was created, and `renewed` is when the manager's certificate was issued. In a new installation,
+ * the two times are less than a minute apart. A gap of 10 minutes or more indicates an upgrade from release 0.1.0, because that upgrade
+ * renews the certificate. Login files are valid for at most 30 days, so the result is 31 days after `renewed`.
  */
 export function legacyLoginsExpireAt({ caCreatedAt, renewed }: { caCreatedAt: Date; renewed: Date }): number {
   return renewed.getTime() - caCreatedAt.getTime() < 10 * minute ? 0 : renewed.getTime() + 31 * day;

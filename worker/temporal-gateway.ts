@@ -13,7 +13,7 @@ import { callerOf, type TlsCredentials, type ClientPort, commonNameOf, openClien
 import { encodeWithSender, roleAllowsRequest, allowedMethods } from './temporal-rights.ts';
 
 export interface GatewayOptions {
-  /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate signed by the CA in `shown`. */
+  /** The host:port to which users' clients connect; port 0 picks a free port. Clients need a certificate from `serverCredentials.ca`. */
   address: string;
   /** The gateway's server certificate and key, and the CA of the clients' certificates. */
   serverCredentials: TlsCredentials;

@@ -30,7 +30,7 @@ const readOnlyWorkflows = [
   'observeWorkflow',
   'certificatesWorkflow',
   'checkFilesWorkflow',
-  'survivorsWorkflow',
+  'survivorsWorkflow', // Reports the state of the remaining etcd members before a restore or recovery.
   'planFromInventory',
 ];
 
@@ -45,8 +45,8 @@ const readOnlyWorkflowId =
  * The additional workflows that operators may start. These workflows change a cluster, or make the worker run a command that the operator
  * supplies (`planFromTemplate`).
  *
- * Only administrators may start a workflow that is neither listed here nor read-only. Such workflows destroy a cluster, replace its data,
- * change who can log in to its nodes, or run an operation's steps and leave the approval check to their parent workflow.
+ * All other workflows, except the read-only ones, need an administrator. Some destroy a cluster, replace its data, or change who can log in
+ * to its nodes. The rest are child workflows that run steps without checking approvals, so starting them directly would bypass approval.
  */
 const operatorWorkflows = [
   'applyInventory',
@@ -63,7 +63,7 @@ const operatorWorkflows = [
   'rotateAuthority',
   'rotateCertificates',
   'vaultUpkeep',
-  'writeForPerson',
+  'writeForPerson', // Writes to the management etcd in the name of the logged-in person.
 ];
 
 /** Whether the role allows the action. A request that only reads has no actions, so it needs no permission. */

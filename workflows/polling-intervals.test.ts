@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Wait } from '../cluster/plan.ts';
 import { secondsUntilNextCheck, secondsUntilNextRound } from './polling-intervals.ts';
 
-const approval: Wait = { on: 'cp-1', because: 'a person is asked', until: 'approval' };
+const approval: Wait = { on: 'cp-1', because: 'a step awaits approval', until: 'approval' };
 const starting: Wait = { on: 'kube-apiserver on cp-1', because: 'its post-start hooks run', until: 'started' };
 const eviction: Wait = { on: 'worker-1', because: 'pods are leaving' };
 
@@ -19,5 +19,6 @@ test.each<[situation: string, waits: Wait[], waitedSeconds: number, pauseSeconds
 });
 
 test('a long-running workflow checks its progress less often if a check is slow', () => {
-  expect([100, 1_500, 60_000].map(secondsUntilNextCheck)).toEqual([5, 15, 30]);
+  const lastCheckMilliseconds = [100, 1_500, 60_000];
+  expect(lastCheckMilliseconds.map(secondsUntilNextCheck)).toEqual([5, 15, 30]);
 });

@@ -13,7 +13,7 @@ import type { Vault } from '../vault/vault.ts';
 
 export interface EncryptionRecordDeps {
   store: Pick<Store, 'encryption'>;
-  vault: Pick<Vault, 'firstCiphers' | 'transitKey'>;
+  vault: Pick<Vault, 'initialCiphers' | 'transitKey'>;
 }
 
 /** Records how a new cluster encrypts its Secrets, before any of the cluster's components starts. An existing record is left unchanged. */
@@ -36,7 +36,7 @@ async function initialLocalCiphers(
   cluster: string,
   provider: LocalProvider | 'none' | undefined,
 ): Promise<Cipher[]> {
-  const initialCiphers = await vault.firstCiphers({ cluster });
+  const initialCiphers = await vault.initialCiphers({ cluster });
   const matching = initialCiphers.filter((cipher) => provider === undefined || providerOf(cipher) === provider);
   return matching.length > 0
     ? matching
@@ -62,7 +62,7 @@ export async function ensureEncryptionRecord(
 ): Promise<Stored<EncryptionRecord>> {
   const found = await store.encryption.get(cluster);
   if (found !== undefined) return found;
-  const initialCiphers = await vault.firstCiphers({ cluster });
+  const initialCiphers = await vault.initialCiphers({ cluster });
   return store.encryption.put(cluster, firstRecord(initialCiphers), { version: '0' });
 }
 

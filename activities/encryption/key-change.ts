@@ -137,7 +137,13 @@ async function checkApiServers(
   const rollout = cipherRolloutState({ ...input, ciphers: apiServerCiphers(record) });
   const version = requiredKeyVersion(record);
   if (rollout.state === 'open' || version === undefined) return rollout;
-  const because = await whyKmsVersionNotInUse({ declaration, version, without, kubernetes, credentials });
+  const because = await whyKmsVersionNotInUse({
+    declaration,
+    version,
+    excludedNodes: without,
+    kubernetes,
+    credentials,
+  });
   return because === undefined ? rollout : { state: 'open', because };
 }
 

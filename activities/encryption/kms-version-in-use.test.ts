@@ -24,7 +24,7 @@ test.each<[title: string, keyIds: KmsKeyId[], excludedNodes: string[], expected:
     ['cp-3'],
     undefined,
   ],
-])('checking that all API servers write with the new key version: %s', async (_, keyIds, without, expected) => {
+])('checking that all API servers write with the new key version: %s', async (_, keyIds, excludedNodes, expected) => {
   const declaration = declare({ encryption: vaultKmsEncryption });
   const emptyCredentials = { ca: '', certificate: '', privateKey: '' };
   const credentials = { etcd: async () => emptyCredentials, kubernetes: async () => emptyCredentials };
@@ -32,5 +32,7 @@ test.each<[title: string, keyIds: KmsKeyId[], excludedNodes: string[], expected:
     kmsKeyId: async ({ address }: { address: string }) =>
       keyIds[declaration.nodes.findIndex((node) => node.address === address)] ?? noAnswer,
   };
-  expect(await whyKmsVersionNotInUse({ declaration, version: 2, without, kubernetes, credentials })).toBe(expected);
+  expect(await whyKmsVersionNotInUse({ declaration, version: 2, excludedNodes, kubernetes, credentials })).toBe(
+    expected,
+  );
 });

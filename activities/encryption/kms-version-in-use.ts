@@ -9,7 +9,7 @@ interface KmsVersionCheck {
   /** Version of the transit key; vault-kms reports it as the key id. */
   version: number;
   /** Control planes that are not checked, because a person has excluded them from the key change. */
-  without: readonly string[];
+  excludedNodes: readonly string[];
   kubernetes: Pick<Kubernetes, 'kmsKeyId'>;
   credentials: OwnCredentials;
 }
@@ -19,11 +19,11 @@ interface KmsVersionCheck {
  * server polls its KMS plugin once a minute, and exposes the hash of the key id in its metrics.
  */
 export async function whyKmsVersionNotInUse(input: KmsVersionCheck): Promise<string | undefined> {
-  const { declaration, version, without, kubernetes } = input;
+  const { declaration, version, excludedNodes, kubernetes } = input;
   const credentials = await input.credentials.kubernetes(declaration);
   const wanted = keyIdHash(version);
   const reasons = controlPlanes(declaration)
-    .filter(({ name }) => !without.includes(name))
+    .filter(({ name }) => !excludedNodes.includes(name))
     .map(async ({ name, address }) => {
       const seen = await kubernetes.kmsKeyId({ address, credentials });
       if (seen.state === 'unknown')

@@ -56,7 +56,8 @@ function syncOf(
   if (probe === undefined) return { sync: 'unknown', because: 'it has no client URL' };
   if (probe.state === 'silent') return { sync: 'unknown', because: probe.because };
   if (probe.state === 'refused') return { sync: 'unsynced', because: probe.because };
-  const { status, view } = probe;
+  const { status, memberList } = probe;
+  // Another cluster id at this member's address means that this member's data directory was lost.
   if (status.clusterId !== clusterId)
     return {
       sync: 'unsynced',
@@ -65,18 +66,19 @@ function syncOf(
   if (status.memberId !== member.id)
     return { sync: 'unsynced', because: `another member (${status.memberId}) answers in its place` };
   if (member.role === 'learner') return learnerSync(member, leaderId, probes);
-  if (view.state === 'failed')
-    return { sync: 'unsynced', because: `it answers, but cannot read through a quorum: ${view.because}` };
+  if (memberList.state === 'failed')
+    return { sync: 'unsynced', because: `it answers, but cannot read through a quorum: ${memberList.because}` };
   if (member.alarms.includes('CORRUPT')) return { sync: 'unsynced', because: 'etcd says that its data are corrupt' };
   return { sync: 'synced' };
 }
 
 function learnerSync(member: EtcdMember, leaderId: string | undefined, probes: ReadonlyMap<string, Probe>): Sync {
   const leader = statuses(probes).find(({ memberId }) => memberId === leaderId);
-  const leaderMembers: EtcdMember[] = leader
+  // `isCaughtUp` reads only the leader's applied index from the member list, so the other fields are copied from the learner.
+  const leaderIfKnown: EtcdMember[] = leader
     ? [{ ...member, id: leader.memberId, role: 'voter', leader: 'leader', appliedIndex: leader.appliedIndex }]
     : [];
-  const verdict = isCaughtUp({ members: leaderMembers }, member);
+  const verdict = isCaughtUp({ members: leaderIfKnown }, member);
   if (verdict.kind === 'allowed') return { sync: 'synced' };
   return { sync: verdict.kind === 'unknown' ? 'unknown' : 'unsynced', because: verdict.because };
 }

@@ -85,7 +85,7 @@ type MemberListChoice = { state: 'read'; list: MemberList } | { state: 'none'; b
  */
 function chooseMemberList({ nodes, knownMembers }: EtcdTargetWithKnownMembers, probes: Probes): MemberListChoice {
   const lists = [...probes.values()].flatMap((probe) =>
-    probe.state === 'answered' && probe.view.state === 'read' ? [probe.view.list] : [],
+    probe.state === 'answered' && probe.memberList.state === 'read' ? [probe.memberList.list] : [],
   );
   const ours = lists.filter(
     ({ members }) => knownMembers === undefined || members.some(({ id }) => knownMembers.includes(id)),
@@ -113,14 +113,16 @@ function whyNoMemberList(nodes: EtcdTarget['nodes'], probes: Probes, foreignList
 function describeProbe(probe: Probe | undefined): string {
   if (probe === undefined) return 'not asked';
   if (probe.state !== 'answered') return probe.because;
-  return probe.view.state === 'failed' ? probe.view.because : `belongs to cluster ${probe.status.clusterId}`;
+  return probe.memberList.state === 'failed'
+    ? probe.memberList.because
+    : `belongs to cluster ${probe.status.clusterId}`;
 }
 
 function reportedMemberLists({ nodes }: EtcdTargetWithKnownMembers, probes: Probes, clusterId: string) {
   const label = (endpoint: string) => nodes.find(({ address }) => clientUrl(address) === endpoint)?.name ?? endpoint;
   return [...probes].flatMap(([endpoint, probe]) =>
-    probe.state === 'answered' && probe.view.state === 'read' && probe.view.list.clusterId === clusterId
-      ? [{ from: label(endpoint), ...probe.view.list }]
+    probe.state === 'answered' && probe.memberList.state === 'read' && probe.memberList.list.clusterId === clusterId
+      ? [{ from: label(endpoint), ...probe.memberList.list }]
       : [],
   );
 }

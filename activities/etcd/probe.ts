@@ -8,7 +8,7 @@ export type Probe =
       state: 'answered';
       status: MemberStatus;
       /** The member's linearizable member list, or why the read failed: there is no leader or no quorum, or the member is a learner. */
-      view: { state: 'read'; list: MemberList } | { state: 'failed'; because: string };
+      memberList: { state: 'read'; list: MemberList } | { state: 'failed'; because: string };
     }
   /** The machine refused the connection: nothing listens there. */
   | { state: 'refused'; because: string }
@@ -66,11 +66,11 @@ async function probeMember(gateway: EtcdGateway): Promise<Probe> {
 async function probeOnce(gateway: EtcdGateway): Promise<Probe | { state: 'broken'; because: string }> {
   const [status, list] = await Promise.allSettled([gateway.status(), gateway.members()]);
   if (status.status === 'rejected') return classifyProbeError(gateway.endpoint, status.reason);
-  const view =
+  const memberList =
     list.status === 'fulfilled'
       ? ({ state: 'read', list: list.value } as const)
       : ({ state: 'failed', because: reasonOf(list.reason) } as const);
-  return { state: 'answered', status: status.value, view };
+  return { state: 'answered', status: status.value, memberList };
 }
 
 function classifyProbeError(

@@ -22,7 +22,7 @@ export async function fetchInventory(url: string, request: { query?: object } = 
     const response = await fetch(url, { ...options, redirect: 'manual', signal });
     if (!response.ok) throw inventoryFetchError(host, `HTTP status ${response.status}`);
     const tooLong = () => inventoryFetchError(host, `more than ${maxInventoryBytes} bytes`);
-    return (await readStreamWithLimit(response.body ?? [], { mostBytes: maxInventoryBytes, tooLong })).toString();
+    return (await readStreamWithLimit(response.body ?? [], { maxBytes: maxInventoryBytes, tooLong })).toString();
   } catch (error) {
     if (error instanceof CkeError) throw error;
     throw inventoryFetchError(
@@ -43,7 +43,7 @@ function inventoryFetchError(host: string, got: string): CkeError {
     code: 'InventoryFailed',
     message: `the inventory ${host} did not answer as expected`,
     got,
-    fix: 'on the manager, use curl to test the inventory URL that the template sets',
+    fix: 'on the manager, use curl to test the URL in the inventory template (inventory.url or inventory.sabakan.url)',
     remedy: 'retry',
   });
 }

@@ -13,7 +13,7 @@ const commandOptions = {
   timeoutSeconds: 60,
   retries: 0,
   intervalSeconds: 0,
-  mostBytes: maxInventoryBytes,
+  maxBytes: maxInventoryBytes,
 };
 
 /**

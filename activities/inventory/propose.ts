@@ -21,7 +21,12 @@ import { viewCluster } from '../../cluster/view.ts';
 import { shortHashOf } from '../approvals.ts';
 import { findChangeProblems } from '../change-rules.ts';
 import type { InventoryOrder } from '../contracts/inventory.ts';
-import { declarationOf, declarationWithoutTrust, requireValidEdit, type NextDeclaration } from '../declarations.ts';
+import {
+  declarationOf,
+  declarationWithoutTrustedCas,
+  requireValidEdit,
+  type NextDeclaration,
+} from '../declarations.ts';
 import type { ClusterObserver } from '../observe/deps.ts';
 import type { PutDeclarationOptions, StoredDeclaration } from '../store/declarations.ts';
 import { noInventoryError, type StoredTemplate } from '../store/inventory.ts';
@@ -257,7 +262,7 @@ async function checkCandidate(
 ): Promise<{ declaration: Declaration; updates: string[] } | { refusal: InventoryRefusal }> {
   const declaration = parseGeneratedText({ cluster, latest, text });
   if ('refusal' in declaration) return declaration;
-  const accepted = latest && declarationWithoutTrust(cluster, latest);
+  const accepted = latest && declarationWithoutTrustedCas(cluster, latest);
   const refusal = missingHostKeysRefusal({ accepted, proposed: declaration, inventory });
   if (refusal !== undefined) return { refusal };
   const deps = {

@@ -3,7 +3,7 @@ interface HedgeInput<S, T> {
   servers: readonly S[];
   /** If no answer arrives within this many milliseconds, the next server is queried in parallel. */
   delayMilliseconds: number;
-  /** Reads from one server. A read with several requests calls `progress` after each response, to restart the `patience` timer. */
+  /** Reads from one server. A read with several requests calls `progress` after each response, to restart the delay. */
   query: (server: S, progress: () => void) => Promise<T>;
   /** Whether every server would fail in the same way, so that querying another server is pointless. */
   isFinalError: (failure: unknown) => boolean;

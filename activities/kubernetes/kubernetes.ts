@@ -33,10 +33,10 @@ import { applyResourceAt, deleteResourceAt, type ResourceOutcome } from './resou
 import { rewriteSecretAt } from './secrets.ts';
 import {
   answerRequestAt,
-  approvedRequestsAt,
-  readPendingRequestAt,
+  listApprovedRequestsAt,
+  readUnsignedRequestAt,
   type SigningAnswer,
-  type PendingRequest,
+  type UnsignedRequest,
 } from './signing-requests.ts';
 import { createServerPool, type ApiServer, type ApiServers } from './servers.ts';
 import {
@@ -78,9 +78,9 @@ export interface Kubernetes {
     input: ApiServers & { key: ResourceKey; apiVersion: string; namespace?: string },
   ): Promise<ResourceOutcome>;
   /** Reads an approved CertificateSigningRequest. Returns undefined if the request already has a certificate or no longer exists. */
-  readPendingRequest(input: ApiServers & { name: string }): Promise<PendingRequest | undefined>;
+  readUnsignedRequest(input: ApiServers & { name: string }): Promise<UnsignedRequest | undefined>;
   /** Completes a CertificateSigningRequest with its certificate, or with the condition Failed and a reason. */
-  answerRequest(input: ApiServers & { open: PendingRequest; answer: SigningAnswer }): Promise<void>;
+  answerRequest(input: ApiServers & { open: UnsignedRequest; answer: SigningAnswer }): Promise<void>;
   /** Sets the addresses behind the Service default/kubernetes. */
   setApiEndpoints(input: ApiServers & Endpoints): Promise<void>;
   /** Sets the addresses behind the Service kube-system/cke-etcd. */
@@ -132,7 +132,7 @@ export function createKubernetes(): Kubernetes {
             apiEndpointsAt(server),
             etcdEndpointsAt(server),
             observeBuiltIns(server, declaration, nodesPromise),
-            approvedRequestsAt(server),
+            listApprovedRequestsAt(server),
             Promise.all(podsOn.map(async (node) => [node, await podsToEvictAt(server, node)] as const)),
           ]);
           const podsToEvict = Object.fromEntries(pods.map(([node, nodePods]) => [node, nodePods.map(podKey)]));
@@ -165,8 +165,8 @@ export function createKubernetes(): Kubernetes {
       pool.call(servers, `deleting ${describeResource(key)}`, (server) =>
         deleteResourceAt(server, { key, apiVersion, ...(namespace !== undefined && { namespace }) }),
       ),
-    readPendingRequest: ({ name, ...servers }) =>
-      pool.call(servers, `reading CertificateSigningRequest ${name}`, (server) => readPendingRequestAt(server, name)),
+    readUnsignedRequest: ({ name, ...servers }) =>
+      pool.call(servers, `reading CertificateSigningRequest ${name}`, (server) => readUnsignedRequestAt(server, name)),
     answerRequest: ({ open, answer, ...servers }) =>
       pool.call(servers, `answering CertificateSigningRequest ${open.name}`, (server) =>
         answerRequestAt(server, open, answer),

@@ -64,7 +64,7 @@ function whyKmsPluginNotReady(answer: ProbeResult): string | undefined {
   return /cancel|deadline/i.test(first) ? pluginTimedOut : first.slice(0, 200);
 }
 
-const pluginTimedOut = 'no answer in time, for which it needs Vault';
+const pluginTimedOut = 'the plugin did not answer in time; it may be waiting for Vault';
 
 function healthOfAnswer(status: number, body: string): Health {
   if (status === 200) return { state: 'healthy' };

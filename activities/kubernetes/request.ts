@@ -62,6 +62,6 @@ async function exchange(
   };
   const signal = AbortSignal.timeout(deadlineMilliseconds);
   const response = await sendIdempotentRequest(url, { agent, method, headers, signal }, content);
-  const bytes = await readStreamWithLimit(response, { mostBytes: maxResponseBytes, tooLong });
+  const bytes = await readStreamWithLimit(response, { maxBytes: maxResponseBytes, tooLong });
   return { status: response.statusCode ?? 0, text: bytes.toString() };
 }

@@ -15,7 +15,7 @@ export interface ApiServers {
   mappings?: readonly TrustedRestMapping[];
 }
 
-/** One API server, contacted directly and not through a proxy on a node. */
+/** One API server, contacted directly and not through a proxy on a node. Functions such as `deleteNodeAt` act "at" one such server. */
 export interface ApiServer {
   address: string;
   send: SendRequest;

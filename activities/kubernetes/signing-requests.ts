@@ -52,11 +52,11 @@ const tableSchema = z.object({
 });
 
 /**
- * Lists the approved requests that have no certificate yet.
+ * Asks one API server for the approved requests that have no certificate yet.
  * No field selector matches these requests, and there may be thousands of unapproved ones, because kubelets keep creating requests as
  * long as none is approved. So this function reads the Table format that kubectl prints, which has one short row per request.
  */
-export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedRequest[]> {
+export async function listApprovedRequestsAt({ send }: ApiServer): Promise<ApprovedRequest[]> {
   const found: ApprovedRequest[] = [];
   let continueToken: string | undefined;
   do {
@@ -75,8 +75,8 @@ export async function approvedRequestsAt({ send }: ApiServer): Promise<ApprovedR
   return found;
 }
 
-/** A request that awaits its certificate, with its contents parsed. */
-export interface PendingRequest {
+/** An approved request that awaits its certificate, with its contents parsed. */
+export interface UnsignedRequest {
   name: string;
   /** The API server rejects our status update if the request has changed since this version. */
   resourceVersion: string;
@@ -89,8 +89,8 @@ type ParsedRequest =
   | { state: 'readable'; csr: string; publicKey: CsrContents['publicKey']; request: SigningRequest }
   | { state: 'unreadable'; because: string };
 
-/** Reads and parses a request. Returns undefined if the request is gone or no longer awaits a certificate. */
-export async function readPendingRequestAt({ send }: ApiServer, name: string): Promise<PendingRequest | undefined> {
+/** Reads a request from one API server and parses it. Returns undefined if the request is gone or no longer awaits a certificate. */
+export async function readUnsignedRequestAt({ send }: ApiServer, name: string): Promise<UnsignedRequest | undefined> {
   const answer = await send({ method: 'GET', path: `${requestsPath}/${encodeURIComponent(name)}` }).catch(
     ignoreNotFound,
   );
@@ -115,10 +115,13 @@ function parseRequest({ spec: { request, signerName, usages, expirationSeconds }
 /** The answer to a request: a certificate, or the condition Failed. Both are final. */
 export type SigningAnswer = { certificate: string } | { failed: string };
 
-/** Writes the answer to the request's status. Throws if the API server refuses, e.g. with a conflict because another signer was faster. */
+/**
+ * Writes the answer to the request's status, through one API server. Throws if that server refuses, e.g. with a conflict because another
+ * signer was faster.
+ */
 export async function answerRequestAt(
   { send }: ApiServer,
-  { name, resourceVersion, conditions }: PendingRequest,
+  { name, resourceVersion, conditions }: UnsignedRequest,
   answer: SigningAnswer,
 ): Promise<void> {
   const status =

@@ -19,7 +19,7 @@ export async function listContainers(engine: Engine): Promise<ListedContainer[]>
   });
   return found.map(({ Id, Names, Image, Labels, State, Status }) => {
     const exitCode = containerExitCode(Status);
-    const endedSeconds = secondsSinceExit(Status);
+    const exitedSecondsAgo = secondsSinceExit(Status);
     return {
       id: Id,
       name: (Names[0] ?? '').replace(/^\//, ''),
@@ -28,7 +28,7 @@ export async function listContainers(engine: Engine): Promise<ListedContainer[]>
       state: containerStateOf(State),
       upSeconds: upSeconds(Status),
       ...(exitCode === undefined ? {} : { exitCode }),
-      ...(endedSeconds === undefined ? {} : { endedSeconds }),
+      ...(exitedSecondsAgo === undefined ? {} : { exitedSecondsAgo }),
     };
   });
 }

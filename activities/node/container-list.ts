@@ -4,8 +4,8 @@ import { readStreamWithLimit } from '../read-stream.ts';
 import { containerNames } from './container-names.ts';
 
 /** Size limit of the response. A list of our containers is about 100 KB. */
-const mostBytes = 4 * 1024 * 1024;
-const tooLong = () => new Error(`its answer is longer than ${mostBytes / 1024 / 1024} MB`);
+const maxBytes = 4 * 1024 * 1024;
+const tooLong = () => new Error(`its answer is longer than ${maxBytes / 1024 / 1024} MB`);
 
 const filters = JSON.stringify({ name: containerNames.map((name) => `^/?${name}$`) });
 const path = `/containers/json?${new URLSearchParams({ all: 'true', filters }).toString()}`;
@@ -20,7 +20,7 @@ export async function readContainerList(agent: Agent, signal: AbortSignal): Prom
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     get({ host: 'docker.invalid', path, agent, signal }, resolve).on('error', reject);
   });
-  const text = (await readStreamWithLimit(answer, { mostBytes, tooLong })).toString();
+  const text = (await readStreamWithLimit(answer, { maxBytes, tooLong })).toString();
   if (answer.statusCode === 200) return JSON.parse(text) as Docker.ContainerInfo[];
   throw Object.assign(new Error(messageIn(text)), { statusCode: answer.statusCode });
 }

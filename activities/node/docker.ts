@@ -32,7 +32,7 @@ export interface ListedContainer {
   upSeconds: number;
   exitCode?: number;
   /** Seconds since the container exited, only as precise as Docker's status text. */
-  endedSeconds?: number;
+  exitedSecondsAgo?: number;
 }
 
 /** The details of one container. */

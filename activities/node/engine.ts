@@ -37,11 +37,11 @@ export interface Engine {
   readonly target: NodeTarget;
   readonly deadlines: Deadlines;
   /**
-   * Runs a call. Returns an error response from Docker instead of throwing, because only the caller knows which statuses are harmless.
-   * Throws CkeError for any other failure.
+   * Sends one request to Docker's API. Returns an error response, such as 404, instead of throwing, because only the caller knows which
+   * statuses are harmless. Throws CkeError for any other failure.
    */
   attempt: <T>(call: Call<T>) => Promise<DockerAnswer<T>>;
-  /** Like `attempt`, but throws CkeError DockerFailed for an error response from Docker. */
+  /** Sends one request to Docker's API and returns its result. Unlike `attempt`, throws CkeError DockerFailed for an error response. */
   call: <T>(call: Call<T>) => Promise<T>;
   close: () => void;
 }

@@ -34,7 +34,7 @@ export interface SshLoginOptions extends ConnectionDeps {
   deadlines: Deadlines;
   /** Refused logins, shared by all connections of this worker. */
   refused: RefusedLogins;
-  /** The login's priority in the login queue. By default the login goes ahead of logins for Docker event streams. */
+  /** The login's entry in the login queue, with its priority. By default the login goes ahead of logins for Docker event streams. */
   ticket?: LoginTicket;
 }
 

@@ -54,8 +54,8 @@ test.each([
   },
 );
 
-/** Returns how many of 200 nodes have their files checked if the previous check ended `endedSeconds` seconds ago. */
-async function countCheckedAfter(endedSeconds: number): Promise<number> {
+/** Returns how many of 200 nodes have their files checked if the previous check ended `exitedSecondsAgo` seconds ago. */
+async function countCheckedAfter(exitedSecondsAgo: number): Promise<number> {
   const { declaration, node } = parseFixture();
   const listed = { id: 'f1', name: 'cke-files', image: 'x', labels: {}, state: 'exited' as const, upSeconds: 0 };
   let checked = 0;
@@ -68,7 +68,7 @@ async function countCheckedAfter(endedSeconds: number): Promise<number> {
       declaration,
       node: { ...node, name: `worker-${index}` },
       records: { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {} },
-      docker: { list: async () => [{ ...listed, endedSeconds }] } as Partial<NodeDocker> as NodeDocker,
+      docker: { list: async () => [{ ...listed, exitedSecondsAgo }] } as Partial<NodeDocker> as NodeDocker,
       files: () => ({ check }) as never,
       fileCheck: 'check when due',
       authorityBundle: rejectUnexpectedCall,

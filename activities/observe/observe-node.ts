@@ -155,9 +155,9 @@ async function observeFiles(
   listed: ListedContainer[],
 ): Promise<Pick<ObservedNode, 'damage'>> {
   const fileContainer = listed.find(({ name }) => name === fileContainerName);
-  if (fileContainer?.endedSeconds === undefined) return {};
+  if (fileContainer?.exitedSecondsAgo === undefined) return {};
   const isDue =
-    fileCheck === 'check when due' && fileContainer.endedSeconds >= fileCheckIntervalSeconds(declaration, node);
+    fileCheck === 'check when due' && fileContainer.exitedSecondsAgo >= fileCheckIntervalSeconds(declaration, node);
   if (!isDue && fileContainer.exitCode !== damagedExitCode) return {};
   const nodeFiles = files();
   const damage = isDue ? await nodeFiles.check() : await nodeFiles.damage();

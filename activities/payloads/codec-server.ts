@@ -119,7 +119,7 @@ function setCorsHeaders(response: ServerResponse, origin: string, { headers }: I
 async function bodyOf(request: IncomingMessage): Promise<unknown> {
   const tooLong = () => new Error(`more than ${maxRequestBytes} bytes`);
   try {
-    return JSON.parse((await readStreamWithLimit(request, { mostBytes: maxRequestBytes, tooLong })).toString());
+    return JSON.parse((await readStreamWithLimit(request, { maxBytes: maxRequestBytes, tooLong })).toString());
   } catch {
     return undefined;
   }

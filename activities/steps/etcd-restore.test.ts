@@ -103,7 +103,7 @@ describe('restoring a data directory from a snapshot', () => {
     expect(calls).toEqual([`delete ${volume}/m-2.db`]);
   });
 
-  test('a snapshot file is refused if the other members were restored from a different file', async () => {
+  test('a snapshot file is refused if its digest has changed since the restore began', async () => {
     const { deps, calls } = fakeDeps({ digest: 'another' });
     await expect(restoreDirectory(deps, mandate)).rejects.toThrow('has changed since the restore began');
     expect(calls).toEqual([]);

@@ -24,7 +24,7 @@ const activities = signingActivities({
   fence: { mayAct: async () => {} },
   credentials: { kubernetes: async () => ({}) },
   kubernetes: {
-    readPendingRequest: async ({ name }: { name: string }) =>
+    readUnsignedRequest: async ({ name }: { name: string }) =>
       requests[name] && {
         name,
         contents: {

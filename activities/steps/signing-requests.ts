@@ -7,7 +7,7 @@ import type { OwnCredentials } from '../credentials.ts';
 import type { AcceptedDeclarations } from '../declarations.ts';
 import type { Fence } from '../fence.ts';
 import type { Kubernetes } from '../kubernetes/kubernetes.ts';
-import type { SigningAnswer, PendingRequest } from '../kubernetes/signing-requests.ts';
+import type { SigningAnswer, UnsignedRequest } from '../kubernetes/signing-requests.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
 import { mapWithConcurrency } from '../concurrency.ts';
 import type { Vault } from '../vault/vault.ts';
@@ -15,7 +15,7 @@ import type { Vault } from '../vault/vault.ts';
 interface SigningDeps {
   declarations: AcceptedDeclarations;
   fence: Fence;
-  kubernetes: Pick<Kubernetes, 'readPendingRequest' | 'answerRequest'>;
+  kubernetes: Pick<Kubernetes, 'readUnsignedRequest' | 'answerRequest'>;
   credentials: OwnCredentials;
   vault: Pick<Vault, 'sign'>;
 }
@@ -40,7 +40,7 @@ export function signingActivities({
       const servers = await serversOf(credentials, declaration);
       const failures = await mapWithConcurrency(names, maxConcurrentSignings, async (name) => {
         try {
-          const pendingRequest = await kubernetes.readPendingRequest({ ...servers, name });
+          const pendingRequest = await kubernetes.readUnsignedRequest({ ...servers, name });
           if (pendingRequest === undefined) return [];
           await fence.mayAct(mandate);
           const answer = await answerTo(pendingRequest, { vault, declaration });
@@ -59,7 +59,7 @@ export function signingActivities({
 }
 
 async function answerTo(
-  { contents }: PendingRequest,
+  { contents }: UnsignedRequest,
   { vault, declaration }: { vault: Pick<Vault, 'sign'>; declaration: Declaration },
 ): Promise<SigningAnswer> {
   if (contents.state === 'unreadable') return { failed: `the request can't be read: ${contents.because}` };

@@ -2,7 +2,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { Complaint } from '../../cluster/errors.ts';
 import { TransportFailure } from './transport.ts';
 
-/** Why a request to one server failed. `words` holds the error messages in Vault's answer. */
+/** Why a request to one server failed. `errorMessages` holds the error messages in Vault's answer. */
 export type Failure =
   | { failed: 'connection'; reason: string; sent: 'no' | 'perhaps' }
   | { failed: 'refusal'; status: number; errorMessages: string[]; data?: unknown };

@@ -104,7 +104,7 @@ function exchange(
     request.on('error', (error) => fail(codeOf(error)));
     request.on('response', (response) => {
       hasResponse = true;
-      readStreamWithLimit(response, { mostBytes: maxAnswerBytes, tooLong }).then(
+      readStreamWithLimit(response, { maxBytes: maxAnswerBytes, tooLong }).then(
         (bytes) => {
           clearTimers();
           resolve({ statusCode: statusOf(response), body: parse(bytes.toString()), request: { path: url.pathname } });

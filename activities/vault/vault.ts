@@ -7,7 +7,7 @@ import type { VaultClientOptions } from './client.ts';
 import type { AppRoleCredentials } from './credentials.ts';
 import { createIssueCertificate } from './issue.ts';
 import type { IssuedPair, IssueRequest } from './issue.ts';
-import { ensureEncryptionKey, readEncryptionConfiguration, readFirstCiphers } from './encryption-keys.ts';
+import { ensureEncryptionKey, readEncryptionConfiguration, readInitialCiphers } from './encryption-keys.ts';
 import { ensureLoginTrust, loginDrift } from './kms-login.ts';
 import { createLogin, type Person } from './login.ts';
 import type { PayloadKeys } from '../payloads/key-file.ts';
@@ -73,7 +73,7 @@ export interface Vault {
    */
   encryptionConfiguration(request: { cluster: string; ciphers?: readonly Cipher[] | undefined }): Promise<string>;
   /** The ciphers (provider and key name) that existed when the cluster was created. */
-  firstCiphers(request: { cluster: string }): Promise<Cipher[]>;
+  initialCiphers(request: { cluster: string }): Promise<Cipher[]>;
   /** Creates an encryption key for Secrets, unless it exists. */
   ensureEncryptionKey(request: { cluster: string; key: string }): Promise<void>;
   /** Versions of the transit key, never the key itself. */
@@ -143,7 +143,7 @@ export function createVault({
       withToken(cluster, (token) => retireIssuer({ client, token, cluster, of }, retirement)),
     encryptionConfiguration: ({ cluster, ciphers }) =>
       withToken(cluster, (token) => readEncryptionConfiguration({ client, token, cluster }, ciphers)),
-    firstCiphers: ({ cluster }) => withToken(cluster, (token) => readFirstCiphers({ client, token, cluster })),
+    initialCiphers: ({ cluster }) => withToken(cluster, (token) => readInitialCiphers({ client, token, cluster })),
     ensureEncryptionKey: ({ cluster, key }) =>
       withToken(cluster, (token) => ensureEncryptionKey({ client, token, cluster }, key)),
     transitKey: ({ cluster }) => withToken(cluster, (token) => readTransitKey({ client, token, cluster })),

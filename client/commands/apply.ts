@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { declarationWithoutTrust } from '../../activities/declarations.ts';
+import { declarationWithoutTrustedCas } from '../../activities/declarations.ts';
 import type { StoredDeclaration } from '../../activities/store/declarations.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { problemText } from '../../cluster/declaration/problem-text.ts';
@@ -139,7 +139,7 @@ async function checkChange(
   session: Session,
   { file, text, stored, declaration, lost, answer }: ProposedChange,
 ): Promise<void> {
-  const accepted = stored === undefined ? undefined : declarationWithoutTrust(declaration.name, stored);
+  const accepted = stored === undefined ? undefined : declarationWithoutTrustedCas(declaration.name, stored);
   const problems = await changeProblems(session, { accepted, proposed: declaration, lost });
   if (problems.length > 0)
     throw fileRefusedError(

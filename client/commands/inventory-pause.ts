@@ -1,4 +1,4 @@
-import { inventoryCluster } from '../inventory-cluster.ts';
+import { chosenClusterAndTemplate } from '../inventory-cluster.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
@@ -9,7 +9,7 @@ type Options = ClusterOptions & OutputOptions;
 
 /** `cke-client inventory pause`: stops querying the inventory until `inventory resume`. */
 export async function pauseInventory(session: Session, options: Options & { reason: string }): Promise<void> {
-  const { cluster } = await inventoryCluster(session, options);
+  const { cluster } = await chosenClusterAndTemplate(session, options);
   const because = `${operatorName(session)}: ${options.reason}`;
   await pauseInventorySchedule(await session.temporal(), { cluster, because });
   const asText = () =>
@@ -19,7 +19,7 @@ export async function pauseInventory(session: Session, options: Options & { reas
 
 /** `cke-client inventory resume`. */
 export async function resumeInventory(session: Session, options: Options): Promise<void> {
-  const { cluster } = await inventoryCluster(session, options);
+  const { cluster } = await chosenClusterAndTemplate(session, options);
   await resumeInventorySchedule(await session.temporal(), cluster);
   print({ data: { cluster }, format: options.output, asText: () => `${cluster}: inventory queries are resumed` });
 }

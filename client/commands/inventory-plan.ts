@@ -3,7 +3,7 @@ import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { requireSameClusterName } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { type FileOptions, givenFile } from '../given-file.ts';
-import { inventoryCluster } from '../inventory-cluster.ts';
+import { chosenClusterAndTemplate } from '../inventory-cluster.ts';
 import { inventoryExitCode, inventoryRunText } from '../inventory-text.ts';
 import { validateTemplateFile } from '../validated-template.ts';
 import { askInventoryPlan, askTemplatePlan } from '../ask-worker.ts';
@@ -36,7 +36,7 @@ export async function planInventory(session: Session, file: string | undefined, 
 }
 
 async function previewStored(session: Session, options: Options): Promise<Preview> {
-  const { cluster } = await inventoryCluster(session, options);
+  const { cluster } = await chosenClusterAndTemplate(session, options);
   const run = await askInventoryPlan(await session.temporal(), { cluster, by: operatorName(session) });
   return {
     cluster,

@@ -5,7 +5,7 @@ import { inventoryWorkflowId } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { syncAddonsAndSchedules } from '../sync-addons-and-schedules.ts';
-import { inventoryCluster } from '../inventory-cluster.ts';
+import { chosenClusterAndTemplate } from '../inventory-cluster.ts';
 import { inventoryExitCode, inventoryRunText } from '../inventory-text.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
@@ -13,7 +13,7 @@ import { print } from '../output.ts';
 import type { Session } from '../session.ts';
 import { requireWorker } from '../temporal.ts';
 import { acceptedDeclaration } from './kubeconfig.ts';
-import { requestTicket } from './reconcile.ts';
+import { submitReconcileRequest } from './reconcile.ts';
 
 type Options = ClusterOptions & OutputOptions;
 
@@ -22,7 +22,7 @@ type Options = ClusterOptions & OutputOptions;
  * declaration yet, this creates the first one. The exit code is 3 if a person has to act, otherwise 0.
  */
 export async function runInventory(session: Session, options: Options & { approve?: string }): Promise<ExitCode> {
-  const { cluster } = await inventoryCluster(session, options);
+  const { cluster } = await chosenClusterAndTemplate(session, options);
   const by = operatorName(session);
   const client = await session.temporal();
   await requireWorker(client);
@@ -37,7 +37,7 @@ export async function runInventory(session: Session, options: Options & { approv
   if (result.outcome === 'changed') {
     await syncAddonsAndSchedules(session, await acceptedDeclaration(session, cluster));
     // Request a reconcile explicitly: a new cluster has no running workflow yet that would notice the first declaration.
-    await requestTicket(session, {
+    await submitReconcileRequest(session, {
       cluster,
       request: { requestedBy: by, because: `${by} ran an update from the inventory` },
     });

@@ -1,5 +1,5 @@
 import { parseAcceptedTemplate } from '../../cluster/declaration/inventory-template.ts';
-import { inventoryCluster } from '../inventory-cluster.ts';
+import { chosenClusterAndTemplate } from '../inventory-cluster.ts';
 import { inventoryRunText } from '../inventory-text.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { ago, print } from '../output.ts';
@@ -10,7 +10,7 @@ type Options = ClusterOptions & OutputOptions;
 
 /** `cke-client inventory show`. */
 export async function showInventory(session: Session, options: Options): Promise<void> {
-  const { cluster, template } = await inventoryCluster(session, options);
+  const { cluster, template } = await chosenClusterAndTemplate(session, options);
   const lastRun = await session.store().inventory.lastRun(cluster);
   const { text, by, at } = template;
   const source = parseAcceptedTemplate({ text })?.inventory;

@@ -57,14 +57,14 @@ When everybody has a new login file, run: docker compose exec etcd etcdctl auth 
 }
 
 async function makeLoginFile(person: string, options: LoginFileOptions): Promise<string> {
-  const { ca: authority, ssh, address, name, ttl: days, people } = options;
+  const { ca: caDirectory, ssh, address, name, ttl: days, people } = options;
   const settings = clientSettings(options);
   const personSettings = people === undefined ? settings : loadSettings(people);
   const role = roleFor(personSettings, options);
   const { namespace } = settings.temporal;
   const credentials = role && (await createPersonLogins(settings, options, { person, role, days, namespace }));
   const commonName = await createPersonEtcdUser(settings, person, role);
-  const certificate = await makeClientCertificate({ authority, commonName, days, ...(role && { role }) });
+  const certificate = await makeClientCertificate({ caDirectory, commonName, days, ...(role && { role }) });
   const login = newLogin({
     context: name ?? contextName(ssh ?? address ?? personSettings.temporal.address),
     settings: personSettings,

@@ -1,7 +1,7 @@
 import { fingerprintCommand } from '../../activities/node/host-key.ts';
 import type { ConnectionDeps } from '../../activities/node/login.ts';
 import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
-import { declaredNode } from '../declared-node.ts';
+import { requireDeclaredNode } from '../declared-node.ts';
 import type { DrainDeps } from '../drained-node.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { hostKeyLines, pinnedHostKeys } from '../confirm-host-keys.ts';
@@ -57,13 +57,13 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   const privateKey = privateKeyGetter(session, options);
   const { declaration } = await validateDeclarationFile(session, given);
   const chosen = names.length === 0 ? declaration.nodes.map(({ name }) => name) : [...new Set(names)];
-  for (const name of chosen) declaredNode(declaration, name);
+  for (const name of chosen) requireDeclaredNode(declaration, name);
   // Loaded here, because the SSH and Docker libraries would delay every other command by a third of a second.
   const { sshPrepareDeps } = await import('../ssh-prepare-deps.ts');
   const sshDeps = sshPrepareDeps(declaration, {
     privateKey,
     hostKeys: session.store().hostKeys,
-    demands: options.upgradeRuntime ? { oldRuntime: 'refused' } : {},
+    requirementOverrides: options.upgradeRuntime ? { oldRuntimeSupport: 'refused' } : {},
   });
   const deps: PrepareDeps = {
     ...sshDeps,

@@ -1,6 +1,6 @@
 import type { Pause } from '../../activities/store/pause.ts';
 import { chosenCluster } from '../cluster-name.ts';
-import { declaredNode } from '../declared-node.ts';
+import { requireDeclaredNode } from '../declared-node.ts';
 import { complaintOf } from '../failure.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
@@ -36,7 +36,7 @@ async function pause(session: Session, options: PauseOptions): Promise<void> {
 async function pauseNode(session: Session, options: PauseOptions & { node: string }): Promise<void> {
   const cluster = await chosenCluster(session, options);
   const { node, reason: because } = options;
-  declaredNode(await acceptedDeclaration(session, cluster), node);
+  requireDeclaredNode(await acceptedDeclaration(session, cluster), node);
   const stored = await session.store().leases.grant(cluster, node, { holder: operatorName(session), because });
   await notifyEntity(session, cluster, `${stored.holder} works on ${node}`);
   const stepsState = await maybeWaitForRunningSteps(session, cluster, options);

@@ -1,4 +1,4 @@
-import { declarationWithoutTrust } from '../../activities/declarations.ts';
+import { declarationWithoutTrustedCas } from '../../activities/declarations.ts';
 import { describeSubject, type PendingApproval } from '../../cluster/approval.ts';
 import type { Forecast } from '../../cluster/decide/forecast.ts';
 import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
@@ -114,7 +114,7 @@ interface FileToCheck extends ValidatedFile {
 
 /** Prints the problems for which `apply` would refuse the file, and returns whether there are any. The plan is shown either way. */
 async function warnOfRefusal(session: Session, { latest, declaration, file, lost }: FileToCheck): Promise<boolean> {
-  const accepted = latest && declarationWithoutTrust(declaration.name, latest);
+  const accepted = latest && declarationWithoutTrustedCas(declaration.name, latest);
   const problems = await changeProblems(session, { accepted, proposed: declaration, lost });
   for (const problem of problems) stderr.write(`apply would refuse this: ${problemText(problem, file)}\n`);
   return problems.length > 0;

@@ -4,7 +4,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import { rebootWorkflowId, type RebootNodeRequest, type RebootProgress } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
-import { declaredNode } from '../declared-node.ts';
+import { requireDeclaredNode } from '../declared-node.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { operatorName } from '../operator.ts';
 import { warnOfPause } from '../machine-queue.ts';
@@ -61,7 +61,7 @@ function chosenNodes(declaration: Declaration, names: string[], options: RebootO
       remedy: 'never',
     });
   const candidates =
-    all === true ? declaration.nodes : [...new Set(names)].map((name) => declaredNode(declaration, name));
+    all === true ? declaration.nodes : [...new Set(names)].map((name) => requireDeclaredNode(declaration, name));
   const chosen = candidates.filter(
     ({ control_plane: isControlPlane, labels }) =>
       (role === undefined || isControlPlane === (role === 'control-plane')) &&

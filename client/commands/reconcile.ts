@@ -40,11 +40,16 @@ interface ReconcileCall {
 
 /** Requests a reconcile from the cluster's workflow. With `wait`, shows progress and prints the report. */
 export async function requestAndFollow({ session, cluster, request, ...rest }: ReconcileCall): Promise<ExitCode> {
-  return followTicket({ session, cluster, ...rest, ticket: await requestTicket(session, { cluster, request }) });
+  return followTicket({
+    session,
+    cluster,
+    ...rest,
+    ticket: await submitReconcileRequest(session, { cluster, request }),
+  });
 }
 
 /** Requests a reconcile from the cluster's workflow. Returns a ticket: the number by which the request can be followed. */
-export async function requestTicket(
+export async function submitReconcileRequest(
   session: Session,
   { cluster, request }: Pick<ReconcileCall, 'cluster' | 'request'>,
 ): Promise<number> {

@@ -7,7 +7,7 @@ import { requireSameRepair, machineName, undeclaredRepairText } from '../../clus
 import { repairWorkflowId, type RepairProgress } from '../../workflows/contracts.ts';
 import { startCampaign } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
-import { declaredNode } from '../declared-node.ts';
+import { requireDeclaredNode } from '../declared-node.ts';
 import { operatorName } from '../operator.ts';
 import { warnOfPause } from '../machine-queue.ts';
 import type { ClusterOptions, OutputOptions, WaitOptions } from '../options.ts';
@@ -51,7 +51,7 @@ export const startRepair = (client: Client, request: RepairOrder) =>
 
 /** Resolves a node name or IP address to a machine name. Any IP address is accepted; a name must be declared, to catch typos. */
 function resolveMachineName(declaration: Declaration, name: string): string {
-  return isIP(name) === 0 ? declaredNode(declaration, name).name : machineName(declaration, name);
+  return isIP(name) === 0 ? requireDeclaredNode(declaration, name).name : machineName(declaration, name);
 }
 
 function chooseMachineType({ name, repair }: Declaration, { operation, machineType }: AddOptions): string {

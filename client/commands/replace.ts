@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { declarationWithoutTrust, requireValidEdit } from '../../activities/declarations.ts';
+import { declarationWithoutTrustedCas, requireValidEdit } from '../../activities/declarations.ts';
 import { problemText } from '../../cluster/declaration/problem-text.ts';
 import { replaceNodeText } from '../../cluster/declaration/replace-node.ts';
 import { CkeError } from '../../cluster/errors.ts';
@@ -90,7 +90,7 @@ async function prepareReplacement(
   };
   const text = replaceNodeText(change);
   const file = 'the changed declaration';
-  const accepted = declarationWithoutTrust(cluster, before);
+  const accepted = declarationWithoutTrustedCas(cluster, before);
   const proposed = requireValidEdit({ cluster, latest: before, text });
   const problems = await changeProblems(session, { accepted, proposed });
   if (problems.length > 0)

@@ -1,6 +1,6 @@
 import { CkeError } from '../../cluster/errors.ts';
 import { chosenCluster } from '../cluster-name.ts';
-import { declaredNode } from '../declared-node.ts';
+import { requireDeclaredNode } from '../declared-node.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { print } from '../output.ts';
@@ -21,7 +21,7 @@ export async function acceptHostKey(
   options: AcceptOptions,
 ): Promise<void> {
   const cluster = await chosenCluster(session, options);
-  const node = declaredNode(await acceptedDeclaration(session, cluster), name);
+  const node = requireDeclaredNode(await acceptedDeclaration(session, cluster), name);
   if (node.ssh.host_key !== undefined) throw hostKeyIsDeclared(name);
   const by = operatorName(session);
   const previousKey = await session.store().hostKeys.accept(cluster, node.address, { key: key.trim(), by });

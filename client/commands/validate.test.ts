@@ -55,7 +55,9 @@ describe('cke-client validate', () => {
 
   test('a file without kubernetes_version is accepted if it is valid for the default version or for an older one', async () => {
     await validate(writeDeclaration(document()));
-    expect(printed).toContain(`Kubernetes ${defaultKubernetesVersion} (an existing cluster keeps its version)`);
+    expect(printed).toContain(
+      `Kubernetes ${defaultKubernetesVersion} (the file sets no version: an existing cluster keeps its version)`,
+    );
     const pinned = document({ images: 'images: {kubelet: "ghcr.io/siderolabs/kubelet:v1.34.7"}' });
     await validate(writeDeclaration(pinned));
     expect(printed).toContain('keeps its version; a new cluster needs the line kubernetes_version: 1.34.4)');

@@ -20,26 +20,26 @@ export async function validate(
 ): Promise<ExitCode> {
   const file = requireFile(argument, options);
   const source = await readDeclaration(file);
-  const { version } = peekNameAndVersion(source);
+  const { setsVersion } = peekNameAndVersion(source);
   const parsing = parseDeclarationOffline(source);
-  print({ data: parsing, format: output, asText: (data) => validationText(data, { file, version }) });
+  print({ data: parsing, format: output, asText: (data) => validationText(data, { file, setsVersion }) });
   return parsing.outcome === 'refused' ? exitCodes.failed : exitCodes.ok;
 }
 
 interface ValidatedFile {
   file: string;
   /** Whether the file sets `kubernetes_version`. */
-  version: ReturnType<typeof peekNameAndVersion>['version'];
+  setsVersion: boolean;
 }
 
 const notADeclarationMessage = (file: string) =>
   `${file} is not the declaration of a cluster. To create one, run: cke-client new`;
 
 /** The text output: warnings, problems, and what to do next. */
-function validationText(parsing: DeclarationParseResult, { file, version }: ValidatedFile): string {
+function validationText(parsing: DeclarationParseResult, { file, setsVersion }: ValidatedFile): string {
   const warnings = parsing.warnings.map((warning) => `warning: ${problemText(warning, file)}`);
   const verdict =
-    parsing.outcome === 'refused' ? refusedLines(parsing, file) : acceptedLines(parsing, { file, version });
+    parsing.outcome === 'refused' ? refusedLines(parsing, file) : acceptedLines(parsing, { file, setsVersion });
   return [...warnings, ...verdict].join('\n\n');
 }
 
@@ -54,7 +54,7 @@ function refusedLines({ problems }: DeclarationParseResult & { outcome: 'refused
 
 function acceptedLines(
   { declaration, warnings }: DeclarationParseResult & { outcome: 'accepted' },
-  { file, version }: ValidatedFile,
+  { file, setsVersion }: ValidatedFile,
 ): string[] {
   const { name, kubernetes_version } = declaration;
   const nodes = [
@@ -65,7 +65,9 @@ function acceptedLines(
     kubernetes_version === defaultKubernetesVersion
       ? ''
       : `; a new cluster needs the line kubernetes_version: ${kubernetes_version}`;
-  const versionNote = version === 'named' ? '' : ` (an existing cluster keeps its version${newClusterNote})`;
+  const versionNote = setsVersion
+    ? ''
+    : ` (the file sets no version: an existing cluster keeps its version${newClusterNote})`;
   const warningsNote = warnings.length === 0 ? '' : ` ${count(warnings.length, 'warning')}.`;
   return [
     `${file}: valid: cluster ${name}, ${nodes}, Kubernetes ${kubernetes_version}${versionNote}.${warningsNote}\nNext: cke-client plan ${shellWord(file)}`,

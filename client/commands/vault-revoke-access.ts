@@ -50,7 +50,7 @@ async function revokePersonLogins(session: Session, person: string, options: Rev
     const revoked = await revokePersonLogin({ ...vaultAccess, cluster }, person);
     if (revoked === undefined) continue;
     clustersWithLogin += 1;
-    stdout.write(`${cluster}: ended ${revoked.secretIds} secret-ids and ${revoked.tokens} tokens of ${person}\n`);
+    stdout.write(`${cluster}: revoked ${revoked.secretIds} secret-ids and ${revoked.tokens} tokens of ${person}\n`);
   }
   const userOutcome = named === undefined ? await session.store().access.revoke(person) : 'unknown';
   // `open` means that etcd's authentication is off, so deleting the user does not normally lock the person out. The exception is a manager
@@ -89,7 +89,7 @@ Type yes to go on: `;
 }
 
 function revokedText(cluster: string, { secretIds, tokens }: RevokedLogins): string {
-  return `${cluster}: ended ${secretIds} secret-ids and ${tokens} tokens; this machine has a new secret-id.
+  return `${cluster}: revoked ${secretIds} secret-ids and ${tokens} tokens; this machine has a new secret-id.
 Certificates issued with a revoked login stay valid. If an attacker may have one, run: cke-client certificates rotate-ca kubernetes
 `;
 }

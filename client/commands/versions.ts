@@ -34,12 +34,14 @@ export function supportedVersions(now: number): SupportedVersion[] {
   });
 }
 
-function needsOf({ cgroup1, oldRuntime }: Minor): string[] {
+function needsOf({ cgroup1, oldRuntimeSupport }: Minor): string[] {
   const runtime = `${requiredRuntimesText}; older runtimes still work, but Kubernetes ${minorRefusingOldRuntimes} refuses them`;
   return [
-    ...(cgroup1 === 'if told so' ? ['cgroup version 2, unless kubelet has failCgroupV1: false'] : []),
-    ...(oldRuntime === 'refused' ? [requiredRuntimesText] : []),
-    ...(oldRuntime === 'loses support' ? [runtime] : []),
+    ...(cgroup1 === 'only if failCgroupV1 is false'
+      ? ['cgroup version 2, unless kubelet has failCgroupV1: false']
+      : []),
+    ...(oldRuntimeSupport === 'refused' ? [requiredRuntimesText] : []),
+    ...(oldRuntimeSupport === 'loses support' ? [runtime] : []),
   ];
 }
 

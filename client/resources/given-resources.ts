@@ -37,7 +37,7 @@ function toStringRecord(value: unknown): Record<string, string> {
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, String(one ?? '')]));
 }
 
-/** Compares the desired objects (`wishes`) with the stored definitions, and each Secret's data with the data in Vault. */
+/** Compares the desired objects with the stored definitions, and each Secret's data with the data in Vault. */
 export async function diffDefinitions(
   session: Session,
   {

@@ -46,6 +46,7 @@ test.each([
   [
     'the declared lifetime was shortened after the certificate was issued',
     [{ notAfter: '2036-01-01T00:00:00Z' }],
+    // "Its lifetime" is the lifetime that the declaration now sets for certificates.
     'its kubelet certificate ends at 2036-01-01T00:00:00Z, which is later than its lifetime allows now',
   ],
   ['no certificates', [], undefined],

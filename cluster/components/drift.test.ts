@@ -73,6 +73,7 @@ const rows: [string, Component, Record<string, string>, Record<string, string>, 
     'kubelet',
     {},
     options('kubelet', 'extra_binds: [{source: /data, destination: /data}]'),
+    // The mount `/data rw created` was added. `created` means that Docker creates the source directory if it is missing.
     'mounts: /data rw created added',
   ],
   [

@@ -27,7 +27,7 @@ export function machineUpgradeProblems(upgrade: Upgrade): Problem[] {
 /** Refuses the upgrade if a node's container runtime is too old for the new kubelet. The kubelet would start no pods there. */
 function runtimeProblems({ accepted, proposed, view }: Upgrade): Problem[] {
   const refusesOldRuntimes = ({ kubernetes_version: version }: Declaration) =>
-    kubernetesMinorFacts(version).oldRuntime === 'refused';
+    kubernetesMinorFacts(version).oldRuntimeSupport === 'refused';
   if (refusesOldRuntimes(accepted) || !refusesOldRuntimes(proposed)) return [];
   const staying = view.nodes.filter(({ name }) => nodeNamed(proposed, name) !== undefined);
   const withUnknownRuntime = staying.filter(

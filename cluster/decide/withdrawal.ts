@@ -8,7 +8,7 @@ import type { Facts } from './facts.ts';
 export function whyNotWithdrawn({ declaration, observation }: Facts, node: string): string | undefined {
   const { kubernetes, records } = observation;
   const address = addressOf(declaration, records, node);
-  if (kubernetes.state !== 'observed') return `whether clients are sent to ${node} can't be observed`;
+  if (kubernetes.state !== 'observed') return `the API endpoints can't be observed, so ${node} may still have clients`;
   if (address === undefined || !kubernetes.apiEndpoints.ready.includes(address)) return undefined;
   return `waiting for ${node} to be withdrawn from the API endpoints`;
 }

@@ -85,9 +85,7 @@ export function subnetFinding(text: string, bounds: PrefixBounds): Finding | und
     code: 'subnet-size',
     want: `a prefix length from /${shortest} to /${longest}`,
     hint:
-      subnet.prefix < shortest
-        ? 'size bounds: this subnet is larger than Kubernetes accepts'
-        : 'size bounds: too few addresses',
+      subnet.prefix < shortest ? 'this subnet is larger than Kubernetes accepts' : 'this subnet has too few addresses',
   };
 }
 

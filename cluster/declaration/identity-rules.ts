@@ -1,4 +1,4 @@
-import { isValidClusterSize } from '../etcd/declared-size.ts';
+import { judgeClusterSize } from '../etcd/declared-size.ts';
 import { canonicalAddress } from './address-rules.ts';
 import type { DeclarationParts, RawNode } from './cross-rules.ts';
 import { problemAt } from './problem.ts';
@@ -70,7 +70,7 @@ function controlPlaneProblems(nodes: RawNode[], wanted: number | undefined): Pro
   if (nodes.length === 0 || nodes.some(({ controlPlane }) => controlPlane === 'unclear')) return [];
   const count = nodes.filter(({ controlPlane }) => controlPlane === true).length;
   const got = `${count} control planes of ${nodes.length} nodes`;
-  if (isValidClusterSize(count).kind !== 'allowed')
+  if (judgeClusterSize(count).kind !== 'allowed')
     return [
       problemAt(['nodes'], undefined, {
         code: 'control-plane-count',

@@ -28,16 +28,13 @@ export interface Minor {
   coredns: string;
   /** Version of apiserver.config.k8s.io for the AuthenticationConfiguration. */
   authentication: 'v1beta1' | 'v1';
-  /**
-   * Whether kubelet starts on a host with cgroup v1. `if told so` means that it starts only with `failCgroupV1: false` in its
-   * configuration.
-   */
-  cgroup1: 'yes' | 'if told so';
+  /** Whether kubelet starts on a host with cgroup v1. `failCgroupV1` is a field of the kubelet's configuration. */
+  cgroup1: 'yes' | 'only if failCgroupV1 is false';
   /**
    * Whether kubelet works with container runtimes that don't report their cgroup driver, such as containerd 1. `loses support` means that
    * these runtimes still work, but upstream has announced that a later minor version will refuse them.
    */
-  oldRuntime: 'works' | 'loses support' | 'refused';
+  oldRuntimeSupport: 'works' | 'loses support' | 'refused';
   /** The admission plug-ins that the API server knows. The API server refuses to start if a flag names any other plug-in. */
   admissionPlugins: readonly string[];
   /** Settings that components no longer accept, starting with this minor version. Absent if no such setting is known. */
@@ -54,7 +51,7 @@ export const minors = {
     ...before1_37,
     authentication: 'v1beta1',
     cgroup1: 'yes',
-    oldRuntime: 'works',
+    oldRuntimeSupport: 'works',
     admissionPlugins: admissionPluginsIn1_33,
   },
   '1.34': {
@@ -63,7 +60,7 @@ export const minors = {
     ...before1_37,
     authentication: 'v1',
     cgroup1: 'yes',
-    oldRuntime: 'works',
+    oldRuntimeSupport: 'works',
     admissionPlugins: admissionPluginsIn1_33,
     withdrawn: withdrawnIn1_34,
   },
@@ -72,8 +69,8 @@ export const minors = {
     supportedUntil: '2027-02-28',
     ...before1_37,
     authentication: 'v1',
-    cgroup1: 'if told so',
-    oldRuntime: 'works',
+    cgroup1: 'only if failCgroupV1 is false',
+    oldRuntimeSupport: 'works',
     admissionPlugins: admissionPluginsIn1_35,
     withdrawn: withdrawnIn1_35,
   },
@@ -82,8 +79,8 @@ export const minors = {
     supportedUntil: '2027-06-28',
     ...before1_37,
     authentication: 'v1',
-    cgroup1: 'if told so',
-    oldRuntime: 'loses support',
+    cgroup1: 'only if failCgroupV1 is false',
+    oldRuntimeSupport: 'loses support',
     admissionPlugins: admissionPluginsIn1_36,
     withdrawn: withdrawnIn1_36,
   },
@@ -93,8 +90,8 @@ export const minors = {
     etcd: 'v3.7.4',
     coredns: 'v1.14.7',
     authentication: 'v1',
-    cgroup1: 'if told so',
-    oldRuntime: 'loses support',
+    cgroup1: 'only if failCgroupV1 is false',
+    oldRuntimeSupport: 'loses support',
     admissionPlugins: admissionPluginsIn1_37,
     withdrawn: withdrawnIn1_37,
   },
@@ -118,7 +115,7 @@ export const minorRefusingOldRuntimes = '1.38';
 export const legacyKubernetesVersion = '1.34.4';
 
 /** Rules for a minor version that this release does not know yet: the newest known rules, plus the changes announced upstream. */
-const futureMinorFacts: Minor = { ...minors[newestMinor], oldRuntime: 'refused' };
+const futureMinorFacts: Minor = { ...minors[newestMinor], oldRuntimeSupport: 'refused' };
 
 /** The facts for an exact version such as `1.37.3`. */
 export function kubernetesMinorFacts(kubernetesVersion: string): Minor {

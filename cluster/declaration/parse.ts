@@ -117,12 +117,12 @@ export function parseDeclaration(
  * Returns the cluster's name, and whether the text sets `kubernetes_version`. Works even if the rest of the declaration is
  * invalid.
  */
-export function peekNameAndVersion(source: string | Uint8Array): { cluster?: string; version: 'named' | 'not named' } {
+export function peekNameAndVersion(source: string | Uint8Array): { cluster?: string; setsVersion: boolean } {
   const yaml = readYaml(source);
   const { name, kubernetes_version: version } = yaml.outcome === 'read' ? yaml.value : {};
   return {
     ...(typeof name === 'string' && isDnsLabel(name) && { cluster: name }),
-    version: (version ?? '') === '' ? 'not named' : 'named',
+    setsVersion: (version ?? '') !== '',
   };
 }
 

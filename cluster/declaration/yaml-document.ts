@@ -8,8 +8,8 @@ import { yaml11BooleanWarnings } from './yaml-1-1.ts';
 import { structureProblems, tooDeep } from './yaml-structure.ts';
 
 /**
- * Size limit of a document (D-14). When compressed, a document of this size still fits into one etcd request (1.5 MiB). Parsing such a
- * document already blocks a Temporal worker for seconds.
+ * Size limit of a document (D-14). When compressed, a document of this size still fits into one etcd request (1.5 MiB). The limit is no
+ * higher because parsing a document of this size blocks a Temporal worker for seconds.
  */
 export const MAX_DOCUMENT_BYTES = 2 * 1024 * 1024;
 

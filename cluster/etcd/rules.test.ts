@@ -3,7 +3,7 @@ import { CkeError } from '../errors.ts';
 import { compareMemberLists } from './agreement.ts';
 import type { MemberListView } from './agreement.ts';
 import { noAlarmOrUpgrade } from './alarms.ts';
-import { isValidClusterSize } from './declared-size.ts';
+import { judgeClusterSize } from './declared-size.ts';
 import { requireAllowed } from './require-allowed.ts';
 import { isReliableSnapshot } from './snapshot.ts';
 import type { SnapshotFacts } from './snapshot.ts';
@@ -46,7 +46,7 @@ test.each([
   [5, 'allowed'],
   [7, 'allowed'],
   [9, 'refused'],
-])('may etcd end up with %i members?', (size, kind) => expect(isValidClusterSize(size).kind).toBe(kind));
+])('may etcd end up with %i members?', (size, kind) => expect(judgeClusterSize(size).kind).toBe(kind));
 
 test('whether a change is safe is unknown while the members’ versions are unknown', () => {
   const members = etcdWith({ synced: 3 }).members.map(({ version: _version, ...member }) => member);

@@ -16,7 +16,7 @@ interface Row {
   /** Limit for committing a write, which needs only a quorum. */
   commit: DownLimit;
   restart: DownLimit;
-  /** The first limit applies if three or more members are declared, the second if fewer than three are declared. */
+  /** The second limit applies only if fewer than three members are declared and fewer than three voters remain; otherwise the first. */
   removeHealthy: [DownLimit, DownLimit];
   removeDead: DownLimit;
   add: DownLimit;
@@ -167,16 +167,16 @@ describe.each(table)('$n voters', (row) => {
         expect(verdicts.removeDead.kind === 'allowed').toBe(isWithinLimit(down, row.removeDead)));
     if (down < n) {
       // Both limits assume that fewer members are declared than there are voters. Otherwise no voter is removed at all (I-18).
-      const [limitIfThreeDeclared, limitIfFewerDeclared] = row.removeHealthy;
+      const [usualLimit, limitIfShrinkingBelowThree] = row.removeHealthy;
       if (n > 3)
         test(`${down} down: may I remove a healthy voter?`, () =>
-          expect(removeHealthy(n, down, 3).kind === 'allowed').toBe(isWithinLimit(down, limitIfThreeDeclared)));
+          expect(removeHealthy(n, down, 3).kind === 'allowed').toBe(isWithinLimit(down, usualLimit)));
       if (n <= 3)
         test(`${down} down, 3 declared: may I remove a healthy voter?`, () =>
           expect(removeHealthy(n, down, 3).kind).not.toBe('allowed'));
       test(`${down} down, 1 declared: may I remove a healthy voter?`, () =>
         expect(removeHealthy(n, down, 1).kind === 'allowed').toBe(
-          isWithinLimit(down, n > 3 ? limitIfThreeDeclared : limitIfFewerDeclared),
+          isWithinLimit(down, n > 3 ? usualLimit : limitIfShrinkingBelowThree),
         ));
     }
   }

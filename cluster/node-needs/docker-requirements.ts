@@ -57,9 +57,9 @@ function unmetEngineRequirements(docker: RespondingDocker, system: NodeFacts['sy
   if (docker.securityOptions.includes('rootless'))
     return [
       {
-        what: 'Docker runs rootless, and the kubelet needs root',
+        what: 'Docker runs in rootless mode, but the kubelet needs root',
         cure: advice(
-          'as the user who runs it: dockerd-rootless-setuptool.sh uninstall; then as root: systemctl enable --now docker',
+          'run dockerd-rootless-setuptool.sh uninstall as the user who runs Docker, then systemctl enable --now docker as root',
         ),
       },
     ];

@@ -26,7 +26,10 @@ export interface NodeFacts {
   /** File names in /etc/cni/net.d. */
   cniFiles: string[];
   containerd: ContainerdFacts;
-  /** `off` if firewalld does not run or trusts an interface. Otherwise the addresses in zone `trusted`, and the ports open in any zone. */
+  /**
+   * `off` if firewalld is not running. Also `off` if `trusted` is the default zone or contains a network interface, because that zone
+   * admits all traffic. Otherwise the addresses in zone `trusted`, and the ports open in any zone.
+   */
   firewalld: 'off' | { trusted: string[]; open: number[] };
 }
 

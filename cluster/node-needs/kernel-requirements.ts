@@ -76,7 +76,7 @@ function unmetMountRequirements({ mounts }: NodeFacts, { sharedPaths }: NodeRequ
       const directory = '/etc/systemd/system/docker.service.d';
       const name = path.replaceAll(/[^A-Za-z0-9]+/g, '-').replace(/^-$/, '-root');
       return {
-        what: `the mount ${path} is private, and the kubelet has to share it`,
+        what: `the mount ${path} has private propagation, but the kubelet needs shared propagation`,
         cure: commands(
           shareCommand,
           `mkdir -p ${directory}`,

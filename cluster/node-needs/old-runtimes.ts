@@ -58,7 +58,10 @@ const upgradeCriO = advice('install the CRI-O release that matches the node’s 
 /** The old runtimes on the declared nodes. Empty if the declared version of Kubernetes still fully supports old runtimes. */
 export function deprecatedRuntimes({ declaration, observation }: ObservedCluster): OldRuntime[] {
   const { kubernetes } = observation;
-  if (kubernetes.state !== 'observed' || kubernetesMinorFacts(declaration.kubernetes_version).oldRuntime === 'works')
+  if (
+    kubernetes.state !== 'observed' ||
+    kubernetesMinorFacts(declaration.kubernetes_version).oldRuntimeSupport === 'works'
+  )
     return [];
   const declared = new Set(declaration.nodes.map(({ name }) => name));
   return oldRuntimes(kubernetes.nodes.filter(({ name }) => declared.has(name)));

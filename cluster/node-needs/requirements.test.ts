@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { accepted, document, nodes, withKms } from '../declaration/testing/minimal.ts';
-import { type NodeRequirements, requirementsOf, requirementsWithAddons } from './requirements.ts';
+import { type NodeRequirements, requirementsOf, requirementsToPrepareFor } from './requirements.ts';
 
 const config = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration';
 const declaration = accepted(
@@ -47,7 +47,7 @@ test.each([
     const needsBrNetfilter = ({ settings }: NodeRequirements) =>
       settings.some(({ module }) => module === 'br_netfilter');
     expect(
-      [requirementsOf, requirementsWithAddons].map((getRequirements) =>
+      [requirementsOf, requirementsToPrepareFor].map((getRequirements) =>
         needsBrNetfilter(getRequirements(declaration, node)),
       ),
     ).toEqual([applyRequiresIt, prepareLoadsIt]);

@@ -18,8 +18,8 @@ export interface NodeRequirements {
   swap: 'refused' | 'tolerated';
   /** Path of the container runtime's socket. */
   criSocket: string;
-  /** Whether a kubelet of the declared version works with containerd 1. */
-  oldRuntime: Minor['oldRuntime'];
+  /** Whether a kubelet of the declared version works with old container runtimes, such as containerd 1. */
+  oldRuntimeSupport: Minor['oldRuntimeSupport'];
   /** The name of the declared CNI configuration file, and the CNI plug-ins that the configuration needs. */
   cni: { file: string; programs: string[] } | undefined;
   /** Host paths that are mounted into the kubelet's container with shared mount propagation. */
@@ -30,7 +30,7 @@ export interface NodeRequirements {
   publicPorts: number[];
   /**
    * Ports that this program connects to when it checks the health of a newly started component. If such a port is unreachable, the check
-   * takes a minute longer.
+   * waits until its timeout and then passes, because the container is running.
    */
   healthPorts: number[];
 }
@@ -68,7 +68,7 @@ export function requirementsOf(declaration: Declaration, node: NodeDeclaration):
     ports: components.flatMap((component) => componentInfo[component].ports.map((port) => ({ port, component }))),
     swap: kubelet.config?.['failSwapOn'] === false ? 'tolerated' : 'refused',
     criSocket: runtimeUrl(kubelet.cri_endpoint).replace(/^unix:\/\//, ''),
-    oldRuntime: kubernetesMinorFacts(declaration.kubernetes_version).oldRuntime,
+    oldRuntimeSupport: kubernetesMinorFacts(declaration.kubernetes_version).oldRuntimeSupport,
     cni,
     sharedPaths: sharedPathsOf(declaration, node),
     peers: [
@@ -88,13 +88,15 @@ export function requirementsOf(declaration: Declaration, node: NodeDeclaration):
  * add-on may put pods on a bridge. For example, Flannel needs the module to start, and Docker 27.3 and later don't load the module.
  * `cke-client apply` does not require the module, because other add-ons work without it.
  */
-export function requirementsWithAddons(declaration: Declaration, node: NodeDeclaration): NodeRequirements {
+export function requirementsToPrepareFor(declaration: Declaration, node: NodeDeclaration): NodeRequirements {
   const requirements = requirementsOf(declaration, node);
   return requirements.cni ? requirements : { ...requirements, settings: [...requirements.settings, bridgeNetfilter] };
 }
 
 function needsCgroup2({ kubernetes_version: version }: Declaration, { config }: KubeletOptions): boolean {
-  return kubernetesMinorFacts(version).cgroup1 === 'if told so' && config?.['failCgroupV1'] !== false;
+  return (
+    kubernetesMinorFacts(version).cgroup1 === 'only if failCgroupV1 is false' && config?.['failCgroupV1'] !== false
+  );
 }
 
 function cniOf({ cni_conf_file: file }: KubeletOptions): NodeRequirements['cni'] {

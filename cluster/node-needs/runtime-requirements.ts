@@ -24,10 +24,10 @@ export function unmetRuntimeRequirements(facts: NodeFacts, requirements: NodeReq
 /** Reports an outdated containerd. The upgrade restarts all containers, even etcd, so a node that is in use must be drained first. */
 function unmetVersionRequirements(
   { docker, system, running }: NodeFacts,
-  { oldRuntime }: NodeRequirements,
+  { oldRuntimeSupport }: NodeRequirements,
 ): UnmetRequirement[] {
   const version = docker.state === 'answers' ? docker.containerd : undefined;
-  if (oldRuntime !== 'refused' || version === undefined || !isOldRuntime(`containerd://${version}`)) return [];
+  if (oldRuntimeSupport !== 'refused' || version === undefined || !isOldRuntime(`containerd://${version}`)) return [];
   const cure = upgradeContainerd(system);
   const needsDrain = running.length > 0 && cure.by === 'commands';
   const what = `its containerd is ${version}, want 2 or newer`;

@@ -83,7 +83,7 @@ test.each<Case>([
     node: 'has rootless Docker',
     docker: { securityOptions: ['seccomp', 'rootless'] },
     lacks: [
-      'Docker runs rootless, and the kubelet needs root: as the user who runs it: dockerd-rootless-setuptool.sh uninstall; then as root: systemctl enable --now docker',
+      'Docker runs in rootless mode, but the kubelet needs root: run dockerd-rootless-setuptool.sh uninstall as the user who runs Docker, then systemctl enable --now docker as root',
     ],
   },
   {
@@ -135,7 +135,7 @@ test.each<Case>([
     node: 'has containerd 1 for a kubelet that refuses it',
     facts: { system: rocky },
     docker: { containerd: 'v1.7.24' },
-    requirements: { oldRuntime: 'refused' },
+    requirements: { oldRuntimeSupport: 'refused' },
     lacks: [
       'its containerd is v1.7.24, want 2 or newer: dnf upgrade --refresh --assumeyes docker-ce docker-ce-cli containerd.io',
     ],
@@ -143,14 +143,14 @@ test.each<Case>([
   {
     node: 'has containerd 2 for a kubelet that refuses containerd 1',
     docker: { containerd: '2.1.5' },
-    requirements: { oldRuntime: 'refused' },
+    requirements: { oldRuntimeSupport: 'refused' },
     lacks: [],
   },
   {
     node: 'has containerd 1 for Docker only, and CRI-O for its pods',
     facts: { sockets: ['/run/crio/crio.sock'] },
     docker: { containerd: '1.7.24' },
-    requirements: { oldRuntime: 'refused', criSocket: '/run/crio/crio.sock' },
+    requirements: { oldRuntimeSupport: 'refused', criSocket: '/run/crio/crio.sock' },
     lacks: [],
   },
   {
@@ -222,7 +222,7 @@ test.each<Case>([
       ],
     },
     lacks: [
-      String.raw`the mount /var/lib is private, and the kubelet has to share it: mount --make-rshared /var/lib && mkdir -p /etc/systemd/system/docker.service.d && printf '[Service]\nExecStartPre=/bin/%s\n' 'mount --make-rshared /var/lib' >/etc/systemd/system/docker.service.d/cke-share-var-lib.conf && systemctl daemon-reload`,
+      String.raw`the mount /var/lib has private propagation, but the kubelet needs shared propagation: mount --make-rshared /var/lib && mkdir -p /etc/systemd/system/docker.service.d && printf '[Service]\nExecStartPre=/bin/%s\n' 'mount --make-rshared /var/lib' >/etc/systemd/system/docker.service.d/cke-share-var-lib.conf && systemctl daemon-reload`,
     ],
   },
 
@@ -243,7 +243,7 @@ test.each<Case>([
   },
 
   {
-    node: 'trusts the servers’ network, and keeps its health ports closed to other hosts',
+    node: 'runs firewalld, which admits all nodes and pods but blocks the health ports for other hosts',
     facts: { firewalld: { trusted: ['10.0.0.0/24', '10.244.0.0/15'], open: [2379, 6443] } },
     lacks: [],
   },
@@ -328,7 +328,7 @@ test.each([
   const docker = { ...readyNode.docker, containerd: '1.7.24' };
   const lacks = unmetRequirementsOf(
     { ...readyNode, docker, running },
-    { ...ordinaryRequirements, oldRuntime: 'refused' },
+    { ...ordinaryRequirements, oldRuntimeSupport: 'refused' },
   );
   expect(lacks.map(({ cure }) => cure.by)).toEqual([by]);
 });

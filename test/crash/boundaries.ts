@@ -96,7 +96,7 @@ function boundariesAround(activities: readonly string[]): Boundary[] {
  * `CKE_CRASH_DEATHS` sets how many times the worker is killed in each extra run. With 1 the tests take hours; 5 is faster.
  * If the variable is unset, there are no extra runs, only the main run, which kills the worker at every boundary.
  */
-export function splitIntoExtraRuns(boundaries: readonly Boundary[]): Boundary[][] {
+export function boundariesPerExtraRun(boundaries: readonly Boundary[]): Boundary[][] {
   const deaths = Number(env['CKE_CRASH_DEATHS'] ?? 0);
   const runs = deaths === 0 ? 0 : Math.ceil(boundaries.length / deaths);
   return Array.from({ length: runs }, (_, run) => boundaries.filter((_one, index) => index % runs === run));

@@ -14,7 +14,7 @@ type Scenario = (excuses: DowntimeExcuses) => Promise<void>;
  * Runs the scenario, and kills the Temporal worker once at each boundary: just before and just after each activity. The scenario must
  * reach every boundary in `requiredBoundaries`. Afterwards nothing may be lost, half done or duplicated.
  */
-export async function expectSurvivesEachDeath(
+export async function expectSurvivesKillAtEachBoundary(
   what: string,
   requiredBoundaries: readonly Boundary[],
   scenario: Scenario,
@@ -30,8 +30,8 @@ export async function expectSurvivesEachDeath(
   ).toEqual([]);
 }
 
-/** Like `expectSurvivesEachDeath`, but kills the worker only at the given boundaries, in that order. */
-export async function expectSurvivesDeaths(boundaries: readonly Boundary[], scenario: Scenario): Promise<void> {
+/** Like `expectSurvivesKillAtEachBoundary`, but kills the worker only at the given boundaries, in that order. */
+export async function expectSurvivesKillsAt(boundaries: readonly Boundary[], scenario: Scenario): Promise<void> {
   const begun = performance.now();
   const what = boundaries.map(boundaryText).join(', ');
   await underLoad(what, (excuses) => withWorkerKills(boundaries, () => scenario(excuses)));

@@ -4,7 +4,7 @@ import { dataDirectory, loseData } from '../e2e/etcd-data-loss.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, until } from '../e2e/harness.ts';
 import { boundariesOf } from './boundaries.ts';
-import { scenarioTimeoutSeconds, expectSurvivesEachDeath, untilSettled } from './expect-survives.ts';
+import { scenarioTimeoutSeconds, expectSurvivesKillAtEachBoundary, untilSettled } from './expect-survives.ts';
 
 const victim = 'cp-3';
 const members = ['cp-1', 'cp-2', victim];
@@ -16,7 +16,7 @@ describe('a member that lost its data is recreated when no approval is required'
   });
 
   test('even if the Temporal worker dies at every activity boundary', () =>
-    expectSurvivesEachDeath('an emptied directory', boundariesOf.recreated, async (load) => {
+    expectSurvivesKillAtEachBoundary('an emptied directory', boundariesOf.recreated, async (load) => {
       load.excuse(victim);
       const lostDirectory = await loseData(victim);
       await until(

@@ -6,7 +6,7 @@ import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { lab, memberNames, until } from '../e2e/harness.ts';
 import type { DowntimeExcuses } from '../e2e/under-load.ts';
 import { boundariesOf } from './boundaries.ts';
-import { scenarioTimeoutSeconds, expectSurvivesEachDeath, untilSettled } from './expect-survives.ts';
+import { scenarioTimeoutSeconds, expectSurvivesKillAtEachBoundary, untilSettled } from './expect-survives.ts';
 
 const waitOptions = { seconds: scenarioTimeoutSeconds, everyMilliseconds: 500 };
 
@@ -14,7 +14,7 @@ describe('a control plane loses power while another is being replaced, and the T
   beforeAll(ensureCluster);
 
   test('at every activity boundary: no member is removed until the powered-off node is back, then the replacement completes', async () =>
-    expectSurvivesEachDeath(
+    expectSurvivesKillAtEachBoundary(
       'power lost',
       [...boundariesOf.additions, ...boundariesOf.removals],
       await powerLossScenario(),

@@ -5,7 +5,7 @@ import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, lab } from '../e2e/harness.ts';
 import { secondSpare, withControlPlanes } from '../e2e/control-plane-sets.ts';
 import { boundariesOf } from './boundaries.ts';
-import { expectSurvivesEachDeath, untilSettled } from './expect-survives.ts';
+import { expectSurvivesKillAtEachBoundary, untilSettled } from './expect-survives.ts';
 
 const before = ['cp-1', 'cp-2', 'cp-3'];
 const added = [secondSpare, 'spare-3'];
@@ -23,9 +23,13 @@ describe('one declaration replaces all three control planes with other machines'
   });
 
   test('even if the Temporal worker dies at every activity boundary', () =>
-    expectSurvivesEachDeath('three swapped', [...boundariesOf.additions, ...boundariesOf.removals], async () => {
-      const declaration = withControlPlanes(after, { replaced: 'rolling' });
-      await retryUntilDeclared(() => apply(declaration), { come: after, go: before });
-      await untilSettled(after, before);
-    }));
+    expectSurvivesKillAtEachBoundary(
+      'three swapped',
+      [...boundariesOf.additions, ...boundariesOf.removals],
+      async () => {
+        const declaration = withControlPlanes(after, { replaced: 'rolling' });
+        await retryUntilDeclared(() => apply(declaration), { come: after, go: before });
+        await untilSettled(after, before);
+      },
+    ));
 });

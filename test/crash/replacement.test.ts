@@ -5,19 +5,19 @@ import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { lab, memberNames, replaceNode, until, untilConverged } from '../e2e/harness.ts';
 import { activitiesSince } from '../e2e/temporal-server.ts';
 import type { DowntimeExcuses } from '../e2e/under-load.ts';
-import { boundariesOf, replacementActivities, splitIntoExtraRuns } from './boundaries.ts';
+import { boundariesOf, replacementActivities, boundariesPerExtraRun } from './boundaries.ts';
 import {
   scenarioTimeoutSeconds,
-  expectSurvivesDeaths,
-  expectSurvivesEachDeath,
+  expectSurvivesKillsAt,
+  expectSurvivesKillAtEachBoundary,
   untilSettled,
 } from './expect-survives.ts';
 
-const healthyRuns = splitIntoExtraRuns(boundariesOf.healthy).map((run) => ({
+const healthyRuns = boundariesPerExtraRun(boundariesOf.healthy).map((run) => ({
   run,
   at: run.map(boundaryText).join(', '),
 }));
-const deadRuns = splitIntoExtraRuns(boundariesOf.dead).map((run) => ({ run, at: run.map(boundaryText).join(', ') }));
+const deadRuns = boundariesPerExtraRun(boundariesOf.dead).map((run) => ({ run, at: run.map(boundaryText).join(', ') }));
 
 beforeAll(ensureCluster);
 
@@ -33,14 +33,18 @@ test('the list in boundaries.ts matches the activities that a replacement calls'
 
 describe('a healthy control plane is replaced, and the Temporal worker dies', () => {
   test('at every activity boundary', async () =>
-    expectSurvivesEachDeath('replacing a healthy control plane', boundariesOf.healthy, await healthyNodeScenario()));
-  test.each(healthyRuns)('$at', async ({ run }) => expectSurvivesDeaths(run, await healthyNodeScenario()));
+    expectSurvivesKillAtEachBoundary(
+      'replacing a healthy control plane',
+      boundariesOf.healthy,
+      await healthyNodeScenario(),
+    ));
+  test.each(healthyRuns)('$at', async ({ run }) => expectSurvivesKillsAt(run, await healthyNodeScenario()));
 });
 
 describe('a dead control plane is replaced and comes back later, and the Temporal worker dies', () => {
   test('at every activity boundary', async () =>
-    expectSurvivesEachDeath('replacing a dead control plane', boundariesOf.dead, await deadNodeScenario()));
-  test.each(deadRuns)('$at', async ({ run }) => expectSurvivesDeaths(run, await deadNodeScenario()));
+    expectSurvivesKillAtEachBoundary('replacing a dead control plane', boundariesOf.dead, await deadNodeScenario()));
+  test.each(deadRuns)('$at', async ({ run }) => expectSurvivesKillsAt(run, await deadNodeScenario()));
 });
 
 /** Returns the scenario to run. Chooses the nodes now, before the test arranges for the Temporal worker to die. */

@@ -4,8 +4,8 @@ import { spare } from '../e2e/declaration.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, lab } from '../e2e/harness.ts';
 import { secondSpare, withControlPlanes } from '../e2e/control-plane-sets.ts';
-import { boundariesOf, splitIntoExtraRuns } from './boundaries.ts';
-import { expectSurvivesDeaths, expectSurvivesEachDeath, untilSettled } from './expect-survives.ts';
+import { boundariesOf, boundariesPerExtraRun } from './boundaries.ts';
+import { expectSurvivesKillsAt, expectSurvivesKillAtEachBoundary, untilSettled } from './expect-survives.ts';
 
 const three = ['cp-1', 'cp-2', 'cp-3'];
 const added = [spare, secondSpare];
@@ -21,7 +21,10 @@ afterAll(async () => {
   await lab.removeNode(secondSpare);
 });
 
-const [growing, shrinking] = [splitIntoExtraRuns(boundariesOf.additions), splitIntoExtraRuns(boundariesOf.removals)];
+const [growing, shrinking] = [
+  boundariesPerExtraRun(boundariesOf.additions),
+  boundariesPerExtraRun(boundariesOf.removals),
+];
 const runs = Array.from({ length: Math.max(growing.length, shrinking.length) }, (_, index) => {
   const [grow, shrink] = [growing[index] ?? none, shrinking[index] ?? none];
   return { grow, shrink, at: [...grow, ...shrink].map(boundaryText).join(', ') };
@@ -29,12 +32,12 @@ const runs = Array.from({ length: Math.max(growing.length, shrinking.length) }, 
 
 describe('3 → 5 → 3 control planes, and the Temporal worker dies', () => {
   test('at every activity boundary while control planes are added', () =>
-    expectSurvivesEachDeath('3 → 5', boundariesOf.additions, resizeScenario(five, [])));
+    expectSurvivesKillAtEachBoundary('3 → 5', boundariesOf.additions, resizeScenario(five, [])));
   test('at every activity boundary while control planes are removed', () =>
-    expectSurvivesEachDeath('5 → 3', boundariesOf.removals, resizeScenario(three, added)));
+    expectSurvivesKillAtEachBoundary('5 → 3', boundariesOf.removals, resizeScenario(three, added)));
   test.each(runs)('$at', async ({ grow, shrink }) => {
-    await expectSurvivesDeaths(grow, resizeScenario(five, []));
-    await expectSurvivesDeaths(shrink, resizeScenario(three, added));
+    await expectSurvivesKillsAt(grow, resizeScenario(five, []));
+    await expectSurvivesKillsAt(shrink, resizeScenario(three, added));
   });
 });
 

@@ -8,7 +8,7 @@ import { fromJson } from './json.ts';
 import { lab } from './harness.ts';
 
 /** The host's address on the lab's network. Nodes and pods can reach a server that listens on it. */
-export const outsideAddress = (): string => lab.node('cp-1').address.replace(/\d+$/u, '1');
+export const labHostAddress = (): string => lab.node('cp-1').address.replace(/\d+$/u, '1');
 
 interface Reply {
   readonly status: number;
@@ -24,10 +24,10 @@ export interface OutsideServer {
 }
 
 /** Starts an HTTP server outside the cluster. It uses TLS if `tls` is given. */
-export async function serveOutside(handler: ReplyHandler, tls?: ServerOptions): Promise<OutsideServer> {
+export async function startServerOnLabHost(handler: ReplyHandler, tls?: ServerOptions): Promise<OutsideServer> {
   const listener = (request: IncomingMessage, response: ServerResponse) => void reply(handler, request, response);
   const server: Server | PlainServer = tls === undefined ? createPlain(listener) : createServer(tls, listener);
-  server.listen(0, outsideAddress());
+  server.listen(0, labHostAddress());
   await once(server, 'listening');
   const address = server.address();
   return {

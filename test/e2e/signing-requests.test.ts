@@ -17,7 +17,7 @@ interface CsrOptions {
   usages: string[];
 }
 
-const requests = ['story-alice', 'story-server', 'story-other'];
+const requests = ['e2e-alice', 'e2e-server', 'e2e-other-signer'];
 const [aliceCsr = '', serverCsr = '', otherSignerCsr = ''] = requests;
 const key = join(lab.paths.directory, 'alice.key');
 const certificate = join(lab.paths.directory, 'alice.crt');
@@ -41,7 +41,7 @@ const csrStatus = async (name: string): Promise<SigningRequest['status']> =>
 
 const clean = async () => {
   await kubectl('delete', 'csr', ...requests, '--ignore-not-found');
-  await kubectl('delete', 'clusterrolebinding', 'story-viewers', '--ignore-not-found');
+  await kubectl('delete', 'clusterrolebinding', 'e2e-viewers', '--ignore-not-found');
   for (const file of [key, certificate]) rmSync(file, { force: true });
 };
 
@@ -52,7 +52,7 @@ describe('kubectl certificate approve', () => {
 
   test('the certificate is issued, and gives kubectl the permissions of the certificate’s group', async () => {
     const signer = 'kubernetes.io/kube-apiserver-client';
-    await createAndApprove({ name: aliceCsr, subject: '/O=story-viewers/CN=alice', signer, usages: ['client auth'] });
+    await createAndApprove({ name: aliceCsr, subject: '/O=e2e-viewers/CN=alice', signer, usages: ['client auth'] });
     const approvedAt = performance.now();
     const issued = await until('the certificate', async () => (await csrStatus(aliceCsr)).certificate, { seconds: 60 });
     printMeasurement('from the approval to the certificate', formatSeconds(performance.now() - approvedAt));
@@ -66,9 +66,9 @@ describe('kubectl certificate approve', () => {
     const file = join(lab.paths.directory, 'alice.kubeconfig');
     writeFileSync(file, withAliceCertificate.replace(/client-key-data: .*/u, `client-key: ${key}`), { mode: 0o600 });
     const asAlice = (...args: string[]) => lab.run('kubectl', ['--kubeconfig', file, ...args]);
-    expect((await asAlice('auth', 'whoami')).stdout).toMatch(/Username\s+alice\n.*story-viewers/u);
+    expect((await asAlice('auth', 'whoami')).stdout).toMatch(/Username\s+alice\n.*e2e-viewers/u);
     expect((await asAlice('get', 'nodes')).stderr).toContain('cannot list resource "nodes"');
-    await kubectl('create', 'clusterrolebinding', 'story-viewers', '--clusterrole=view', '--group=story-viewers');
+    await kubectl('create', 'clusterrolebinding', 'e2e-viewers', '--clusterrole=view', '--group=e2e-viewers');
     const canListPods = async () => (await asAlice('get', 'pods', '--namespace=kube-system')).code === 0 || undefined;
     await until('alice may list pods', canListPods, { seconds: 30 });
     expect((await asAlice('delete', 'namespace', 'default')).stderr).toContain('cannot delete resource "namespaces"');

@@ -96,7 +96,7 @@ function whyNotInUse(version: number): Promise<string | undefined> {
   const controlPlanes = servers.map(({ address }, index) => ({ ...first, name: `cp-${index + 1}`, address }));
   const declaration = { ...base, nodes: controlPlanes };
   const credentialSource = { etcd: async () => credentials, kubernetes: async () => credentials };
-  return whyKmsVersionNotInUse({ declaration, version, without: [], kubernetes, credentials: credentialSource });
+  return whyKmsVersionNotInUse({ declaration, version, excludedNodes: [], kubernetes, credentials: credentialSource });
 }
 
 describe('Secrets with data keys wrapped by Vault', () => {

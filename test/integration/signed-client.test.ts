@@ -68,7 +68,7 @@ test('the API server authenticates a user by a certificate signed for a CSR, and
     declarations: { get: async () => ({ declaration, revision: 1 }) },
     fence: { mayAct: async () => undefined },
     kubernetes: {
-      readPendingRequest: (input) => kubernetes.readPendingRequest({ ...input, ...servers }),
+      readUnsignedRequest: (input) => kubernetes.readUnsignedRequest({ ...input, ...servers }),
       answerRequest: (input) => kubernetes.answerRequest({ ...input, ...servers }),
     },
     credentials: { kubernetes: async () => admin } as never,

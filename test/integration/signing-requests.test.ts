@@ -66,7 +66,7 @@ async function approvedRequests(): Promise<unknown> {
 }
 
 async function readOpenRequest(name: string) {
-  const open = await kubernetes.readPendingRequest({ ...servers(), name });
+  const open = await kubernetes.readUnsignedRequest({ ...servers(), name });
   if (open === undefined) throw new Error(`${name} is not open`);
   return open;
 }
@@ -83,7 +83,7 @@ describe('signing requests that await a certificate', () => {
     await createRequest({ name: 'approved', decision: 'Approved' });
     expect(await approvedRequests()).toEqual([{ name: 'approved', signer: clientSigner }]);
     for (const name of ['nobody-said-anything', 'denied', 'of-another-signer', 'never-there'])
-      expect(await kubernetes.readPendingRequest({ ...servers(), name })).toBeUndefined();
+      expect(await kubernetes.readUnsignedRequest({ ...servers(), name })).toBeUndefined();
     expect((await readOpenRequest('approved')).contents).toMatchObject({
       state: 'readable',
       request: { signer: clientSigner, commonName: 'alice', organizations: ['viewers'], expirationSeconds: 3600 },

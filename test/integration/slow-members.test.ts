@@ -7,7 +7,7 @@ import { componentSpec } from '../../cluster/components/component-spec.ts';
 import { accepted, document, fleet } from '../../cluster/declaration/testing/minimal.ts';
 import { run } from '../../lab/command.ts';
 import { silentProgress } from '../../lab/progress.ts';
-import { ensureRoots } from '../../lab/roots.ts';
+import { ensureRootFileSystems } from '../../lab/roots.ts';
 import { createAuthority, type TestAuthority } from '../fixtures/etcd-certificates.ts';
 import { Session, startProxy, type TestProxy } from '../fixtures/test-proxy.ts';
 import { TlsMember } from '../fixtures/tls-member.ts';
@@ -25,7 +25,7 @@ let proxy: TestProxy;
 let sessions: Session[];
 
 beforeAll(async () => {
-  chrootDirectory = (await ensureRoots(silentProgress())).base;
+  chrootDirectory = (await ensureRootFileSystems(silentProgress())).base;
   authority = await createAuthority(directory);
   await authority.issue({ name: 'server', commonName: 'etcd', addresses });
   await authority.issue({ name: 'client', commonName: 'etcd-rivers', addresses: [] });

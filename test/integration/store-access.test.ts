@@ -129,7 +129,7 @@ describe('certificates created by deploy/prepare.sh', () => {
       copyFileSync(etcd.authority.file(`client.${extension}`), out(`manager/client.${extension}`));
     await prepare();
     const person = await makeClientCertificate({
-      authority: out('ca'),
+      caDirectory: out('ca'),
       commonName: 'ada',
       role: 'administrator',
       days: 1,

@@ -49,7 +49,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       saveCredentials: async (_cluster, fresh) => void (appRole = fresh),
     });
   const staleCredentials = (): AppRoleCredentials => ({ ...appRole, secretId: randomUUID() });
-  const tryRead = (vault = worker()) => vault.firstCiphers({ cluster });
+  const tryRead = (vault = worker()) => vault.initialCiphers({ cluster });
 
   const testIfAvailable = (name: string, body: () => Promise<void>) =>
     test(name, async (context) => {

@@ -18,7 +18,7 @@ const noCredentials = () => Promise.reject(new Error('there are no secret-ids'))
 
 beforeAll(async () => {
   server = await startVault();
-  const pair = await makeClientCertificate({ authority: server.directory, commonName: 'manager', days: 1 });
+  const pair = await makeClientCertificate({ caDirectory: server.directory, commonName: 'manager', days: 1 });
   const [certFile, keyFile] = [join(server.directory, 'client.crt'), join(server.directory, 'client.key')];
   writeFileSync(certFile, pair.certificate);
   writeFileSync(keyFile, pair.privateKey);
@@ -54,7 +54,7 @@ const tryRead = async (options: typeof connection) =>
 
 test('if the manager’s certificate is not from deploy/three/certificates.sh, any certificate from the same CA can log in', async () => {
   const { certificate, privateKey } = await makeClientCertificate({
-    authority: server.directory,
+    caDirectory: server.directory,
     commonName: 'worker-2',
     days: 1,
   });

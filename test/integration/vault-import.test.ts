@@ -116,7 +116,7 @@ describe('importing a cluster from the original CKE', () => {
   );
 
   test('Secrets are decrypted with CKE’s keys, and encrypted with the first of those keys', async () => {
-    expect(await vault.firstCiphers({ cluster })).toEqual(originalCkeKeys.aescbc.map(({ name }) => `aescbc ${name}`));
+    expect(await vault.initialCiphers({ cluster })).toEqual(originalCkeKeys.aescbc.map(({ name }) => `aescbc ${name}`));
     const { resources }: { resources: { providers: object[] }[] } = parse(
       await vault.encryptionConfiguration({ cluster }),
     );

@@ -186,7 +186,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       const runningWorker = workerVault();
       for (const seconds of [0, 3, 3, 3, 3]) {
         await sleep(seconds * 1000);
-        expect(await codeOf(runningWorker.firstCiphers({ cluster }))).toBe('no error');
+        expect(await codeOf(runningWorker.initialCiphers({ cluster }))).toBe('no error');
       }
       expect(await init()).toContain('wrote the AppRole cke-production');
     },
@@ -195,7 +195,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
   testIfAvailable('a login that is bound to a network works only from there', async ({ workerVault, init }) => {
     const tryRead = () =>
       workerVault()
-        .firstCiphers({ cluster })
+        .initialCiphers({ cluster })
         .then(
           () => 'works',
           (error: unknown) => (error instanceof CkeError ? error.complaint.got : error),

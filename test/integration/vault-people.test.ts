@@ -166,7 +166,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       const { server, cke } = setup;
       const home = server.directory;
       const { certificate, privateKey } = await makeClientCertificate({
-        authority: home,
+        caDirectory: home,
         commonName: 'manager',
         days: 1,
       });
@@ -204,14 +204,14 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     const { runCke } = await laptopOf(setup, 'lea', ['--role', 'operator']);
     expect((await runCke(['kubeconfig'])).code).toBe(0);
     const revoked = await setup.cke(['vault', 'revoke-access', '--login', 'lea']);
-    expect(revoked.stdout).toContain('production: ended 1 secret-ids and 1 tokens of lea');
+    expect(revoked.stdout).toContain('production: revoked 1 secret-ids and 1 tokens of lea');
     expect(revoked.stdout).toContain('management etcd and Temporal: deleted the user lea');
     const refused = await runCke(['kubeconfig']);
     expect(refused.stderr).toContain('the management etcd does not know lea');
     const again = await laptopOf(setup, 'lea', ['--role', 'operator']);
     expect((await again.runCke(['kubeconfig'])).code).toBe(0);
     expect((await runCke(['kubeconfig'])).stderr).toBe(refused.stderr);
-    expect(await setup.workerVault().firstCiphers({ cluster })).toBeDefined();
+    expect(await setup.workerVault().initialCiphers({ cluster })).toBeDefined();
     const unknown = await setup.cke(['vault', 'revoke-access', '--login', 'nobody']);
     expect(unknown.stderr).toContain('nobody has no login to Vault of their own');
   });
@@ -225,13 +225,13 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       await writeAppRoleCredentials(location, credentials);
       const { vaultOf } = await laptopOf(setup, 'nils', []);
       const staging = vaultOf('staging');
-      expect(await codeOf(staging.firstCiphers({ cluster: 'staging' }))).toBe('no error');
+      expect(await codeOf(staging.initialCiphers({ cluster: 'staging' }))).toBe('no error');
       // The login must be revoked even if the worker's files for the cluster are gone.
       rmSync(join(location.directory, 'staging'), { recursive: true });
       const revoked = await setup.cke(['vault', 'revoke-access', '--login', 'nils']);
-      expect(revoked.stdout).toContain('production: ended 1 secret-ids');
-      expect(revoked.stdout).toContain('staging: ended 1 secret-ids and 1 tokens of nils');
-      expect(await codeOf(staging.firstCiphers({ cluster: 'staging' }))).toBe('VaultDenied');
+      expect(revoked.stdout).toContain('production: revoked 1 secret-ids');
+      expect(revoked.stdout).toContain('staging: revoked 1 secret-ids and 1 tokens of nils');
+      expect(await codeOf(staging.initialCiphers({ cluster: 'staging' }))).toBe('VaultDenied');
     },
   );
 

@@ -52,7 +52,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       const revoked = await setup.cke(['vault', 'revoke-access', '--yes']);
       expect(revoked.code, revoked.stderr).toBe(0);
       expect(revoked.stdout).toMatch(
-        /production: ended 2 secret-ids and [2-9] tokens; this machine has a new secret-id/u,
+        /production: revoked 2 secret-ids and [2-9] tokens; this machine has a new secret-id/u,
       );
       expect(await tryIssue(thief)).toBe('VaultDenied');
       expect(await codeOf(thief.renewSecretId({ cluster: 'production', when: 'now' }))).toBe('VaultDenied');
@@ -69,9 +69,9 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
       cluster: 'staging',
     });
     const other = workerVault(credentials);
-    expect(await codeOf(other.firstCiphers({ cluster: 'staging' }))).toBe('no error');
+    expect(await codeOf(other.initialCiphers({ cluster: 'staging' }))).toBe('no error');
     expect((await cke(['vault', 'revoke-access', '--yes'])).code).toBe(0);
-    expect(await codeOf(other.firstCiphers({ cluster: 'staging' }))).toBe('no error');
+    expect(await codeOf(other.initialCiphers({ cluster: 'staging' }))).toBe('no error');
   });
 
   testIfAvailable(

@@ -10,7 +10,7 @@ import { writeAtomically } from '../../lab/state.ts';
 import { newIdentity } from '../e2e/api-client.ts';
 import { declaredNames } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { outsideAddress, serveOutside } from '../e2e/outside-server.ts';
+import { labHostAddress, startServerOnLabHost } from '../e2e/outside-server.ts';
 import type { OutsideServer } from '../e2e/outside-server.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { cke, cluster, kubectl, lab, reconcile, until } from '../e2e/harness.ts';
@@ -99,7 +99,7 @@ const aggregationObjects = (port: number): KubernetesObject[] => [
     kind: 'EndpointSlice',
     metadata: { name: service.name, labels: { 'kubernetes.io/service-name': service.name } },
     addressType: 'IPv4',
-    endpoints: [{ addresses: [outsideAddress()], conditions: { ready: true } }],
+    endpoints: [{ addresses: [labHostAddress()], conditions: { ready: true } }],
     ports: [{ name: 'https', port }],
   },
   {
@@ -133,7 +133,7 @@ function callDirectly(port: number, identity: { cert?: string; key?: string }): 
   return new Promise((resolve, reject) => {
     const options = { ...identity, rejectUnauthorized: false, agent: false, headers: { 'X-Remote-User': 'root' } };
     const outgoing = httpsRequest(
-      `https://${outsideAddress()}:${port}/apis/${group}/v1/reports`,
+      `https://${labHostAddress()}:${port}/apis/${group}/v1/reports`,
       options,
       (response) => {
         response.resume();
@@ -152,7 +152,7 @@ describe('an aggregated API server', () => {
     if (secret !== undefined) await setResources([secret]);
     const proxy = await frontProxyConfig();
     const tls = { ...(await issuedPair()), ca: proxy.authority, requestCert: true, rejectUnauthorized: false };
-    server = await serveOutside(createHandler(proxy), tls);
+    server = await startServerOnLabHost(createHandler(proxy), tls);
     expect(await setResources(aggregationObjects(server.port))).toMatchObject({ failed: [], blockers: [] });
     await kubectl('wait', `apiservice/${apiService}`, '--for=condition=Available', '--timeout=120s');
   });

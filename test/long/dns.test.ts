@@ -11,7 +11,7 @@ import {
   startPods,
 } from '../e2e/dns-pods.ts';
 import { fromJson } from '../e2e/json.ts';
-import { outsideAddress } from '../e2e/outside-server.ts';
+import { labHostAddress } from '../e2e/outside-server.ts';
 import {
   apply,
   cluster,
@@ -39,7 +39,7 @@ afterAll(async () => {
 describe('names outside of the cluster', () => {
   let stopUpstream: () => Promise<void> = async () => {};
   beforeAll(async () => {
-    stopUpstream = await startUpstreamDns(outsideAddress(), externalAddress);
+    stopUpstream = await startUpstreamDns(labHostAddress(), externalAddress);
   });
   afterAll(() => stopUpstream());
 
@@ -58,7 +58,7 @@ describe('names outside of the cluster', () => {
       await lookUp(await firstDnsClientPod(), externalName),
       'no upstream DNS server is declared yet',
     ).toBeUndefined();
-    const file = writeDeclaration((document) => document.set('dns_servers', [outsideAddress()]));
+    const file = writeDeclaration((document) => document.set('dns_servers', [labHostAddress()]));
     const changedAt = Date.now();
     expect(await apply(file)).toMatchObject({ outcome: 'converged', failed: [], blockers: [] });
     expect(await stepsDoneSince(changedAt)).toEqual([

@@ -40,12 +40,12 @@ describe('a manager that runs from docker-compose.yml', { timeout: 1_800_000 }, 
   /** Types documented commands into an SSH session on the manager. */
   async function runOnManager(
     commands: string,
-    { substitutions: instead = [], ...options }: DocumentedRunOptions = {},
+    { substitutions = [], ...options }: DocumentedRunOptions = {},
     workingDirectory = '~/cke',
   ) {
     const { node } = manager;
     const [alias = ''] = (shellBlocksOfChapter('client.md', 'On the manager', 1)[0] ?? '').split('\n');
-    const script = `set -e\ncd ${workingDirectory}\n${alias}\n${applySubstitutions(commands, instead)}`;
+    const script = `set -e\ncd ${workingDirectory}\n${alias}\n${applySubstitutions(commands, substitutions)}`;
     await node.exec(['sudo', '--user', 'cke', 'sh', '-c', 'cat >~cke/.typed'], script);
     const key = `-i ${lab.paths.sshKey} -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null`;
     return runDocumentedCommands(`ssh -q -t ${key} cke@${node.address} bash -O expand_aliases .typed`, options);

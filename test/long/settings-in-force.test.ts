@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { containerOn } from '../e2e/containers.ts';
 import { declaredNames, workerNames, writeDeclaration } from '../e2e/declaration.ts';
 import { fromJson } from '../e2e/json.ts';
-import { outsideAddress, serveOutside } from '../e2e/outside-server.ts';
+import { labHostAddress, startServerOnLabHost } from '../e2e/outside-server.ts';
 import type { OutsideServer } from '../e2e/outside-server.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, printMeasurement, kubectl, lab, formatSeconds, until } from '../e2e/harness.ts';
@@ -51,7 +51,7 @@ const withSettings = (extender: OutsideServer) => (document: Document) => {
     ],
     extenders: [
       {
-        urlPrefix: `http://${outsideAddress()}:${extender.port}`,
+        urlPrefix: `http://${labHostAddress()}:${extender.port}`,
         filterVerb: 'filter',
         nodeCacheCapable: true,
         managedResources: [{ name: extendedResource, ignoredByScheduler: true }],
@@ -98,7 +98,7 @@ describe('component settings take effect in the cluster', () => {
   let extender: OutsideServer | undefined;
   beforeAll(async () => {
     await ensureCluster();
-    extender = await serveOutside((_, body) => ({ status: 200, body: extenderFilter(body) }));
+    extender = await startServerOnLabHost((_, body) => ({ status: 200, body: extenderFilter(body) }));
     const begun = performance.now();
     const report = await apply(writeDeclaration(withSettings(extender)));
     printMeasurement('audit log, extender and another mode of kube-proxy', formatSeconds(performance.now() - begun));

@@ -2,19 +2,19 @@ import process from 'node:process';
 import { explain } from '../../lab/errors.ts';
 import { ensureImageStore } from '../../lab/image-store.ts';
 import { Progress } from '../../lab/progress.ts';
-import { ensureProgramsInstalled, ensureRoot } from '../../lab/requirements.ts';
-import { ensureNodeRoot, ensureRoots } from '../../lab/roots.ts';
+import { ensureProgramsInstalled, requireRootUser } from '../../lab/requirements.ts';
+import { ensureNodeRoot, ensureRootFileSystems } from '../../lab/roots.ts';
 import { serverTools } from '../../lab/servers/server.ts';
 import { systems } from '../../lab/systems.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 
 /** Puts everything that a lab needs into the cache, without starting a lab. */
 async function build(progress: Progress): Promise<void> {
-  ensureRoot();
+  requireRootUser();
   await ensureProgramsInstalled(progress);
   // The KMS plugin is built here because the integration tests have no time to compile it.
   await resolveTools([...serverTools, 'vault-kubernetes-kms'], progress);
-  await ensureImageStore(await ensureRoots(progress), progress);
+  await ensureImageStore(await ensureRootFileSystems(progress), progress);
   for (const system of systems) await ensureNodeRoot({ system, setup: 'prepared' }, progress);
   await ensureNodeRoot({ system: 'bookworm', setup: 'as-installed' }, progress);
   progress.log('everything that a lab needs is in the cache');

@@ -13,8 +13,8 @@ import { newestDeclaration, type World } from './model/world.ts';
 export type Acceptance = (world: World, after: Declaration) => boolean;
 
 /**
- * Checks D-01, D-04 and D-08 against etcd's actual voters: the number of control planes is odd, and a quorum of voters stays declared.
- * This is stricter than `apply` while members are being replaced.
+ * Accepts a declaration if it has an odd number of control planes (D-01), and if these include a quorum of etcd's current voters
+ * (D-04, D-08). This is stricter than `apply` while members are being replaced.
  */
 export const keepsVoterQuorum: Acceptance = (world, after) => {
   const newControlPlanes = controlPlaneNames(after);

@@ -62,7 +62,7 @@ async function runUntilAtRest(simulation: Simulation, operatorBehaviour: Operato
         `not converged ${convergenceLimitSeconds} s after the last fault: ${convergenceDiagnosis(simulation)}`,
       );
     if (startsAfterFaults && isAtRest(simulation, operatorBehaviour)) return;
-    if (operatorBehaviour === 'say yes in the end') approveAll(world);
+    if (operatorBehaviour === 'approves in the end') approveAll(world);
   }
 }
 
@@ -103,7 +103,7 @@ async function runOperationToEnd(simulation: Simulation, deadline: number): Prom
 function isAtRest(simulation: Simulation, operatorBehaviour: OperatorBehaviour): boolean {
   const { lastReport, world } = simulation;
   if (lastReport === undefined || lastReport.done.length > 0) return false;
-  if (operatorBehaviour === 'say yes in the end' && lastReport.pending !== undefined) return false;
+  if (operatorBehaviour === 'approves in the end' && lastReport.pending !== undefined) return false;
   // A member that lost its data gets 10 s to come back before it is replaced (I-09).
   const lost = lostMembers(world);
   if (lost.some((name) => mayRecreateLostMember(simulation, name))) return false;

@@ -224,7 +224,7 @@ function modelFiles({ world, safety, calls }: Simulation, run: Run, host: Host) 
   return {
     readManifest: (spec: ComponentSpec) =>
       calls.read(host, () => {
-        if (world.files === 'looked into') return host.fileSets.get(spec.component);
+        if (world.files === 'simulated') return host.fileSets.get(spec.component);
         return { certificates: [], digest: filesDigest(spec) };
       }),
     damage: () => calls.read(host, () => []),

@@ -23,11 +23,11 @@ export interface EventProfile {
   edits: readonly EditKind[];
   /** Decides whether an edited declaration is accepted. */
   isAccepted: Acceptance;
-  people: OperatorBehaviour;
+  operatorBehaviour: OperatorBehaviour;
 }
 
 /** Whether an operator answers the approval requests that are still pending when the faults end. */
-export type OperatorBehaviour = 'are silent' | 'say yes in the end';
+export type OperatorBehaviour = 'never answers' | 'approves in the end';
 
 const usualEdits: EditKind[] = [
   'args',
@@ -53,7 +53,7 @@ const membershipEdits: EditKind[] = [
 ];
 const versionEdits: EditKind[] = ['kubernetes version', 'kubernetes version', 'kubernetes version', 'etcd version'];
 
-const eventProfiles = withOperatorBehaviour({ isAccepted: keepsVoterQuorum, people: 'are silent' }, [
+const eventProfiles = withOperatorBehaviour({ isAccepted: keepsVoterQuorum, operatorBehaviour: 'never answers' }, [
   {
     kinds: weightedKinds({ 'go on': 13, time: 2, 'break call': 1, crash: 1, edit: 1, blur: 1, heal: 1, harm: 4 }),
     editedComponents: editableComponents,
@@ -87,58 +87,61 @@ const eventProfiles = withOperatorBehaviour({ isAccepted: keepsVoterQuorum, peop
 ]);
 
 /** In these profiles, versions and node roles change, operators answer approval requests, and every change is validated as in `apply`. */
-const upgradeEventProfiles = withOperatorBehaviour({ isAccepted: passesApplyChecks, people: 'say yes in the end' }, [
-  {
-    kinds: weightedKinds({ 'go on': 16, time: 2, 'break call': 1, crash: 1, edit: 2, answer: 1, harm: 1 }),
-    editedComponents: editableComponents,
-    edits: versionEdits,
-  },
-  {
-    kinds: weightedKinds({
-      'go on': 13,
-      time: 2,
-      'break call': 1,
-      crash: 1,
-      edit: 1,
-      blur: 1,
-      heal: 1,
-      harm: 2,
-      answer: 2,
-    }),
-    editedComponents: ['kube-api', 'kube-scheduler', 'kubelet'],
-    edits: [...versionEdits, 'args', 'bad flag', 'good again', 'label'],
-  },
-  {
-    kinds: weightedKinds({ 'go on': 12, time: 2, 'break call': 2, crash: 2, edit: 2, blur: 1, heal: 1, answer: 2 }),
-    editedComponents: ['etcd'],
-    edits: [...versionEdits, 'swap', 'role', 'another worker', 'no worker'],
-  },
-  {
-    kinds: weightedKinds({
-      'go on': 13,
-      time: 3,
-      'break call': 1,
-      crash: 1,
-      edit: 1,
-      blur: 1,
-      heal: 1,
-      harm: 1,
-      answer: 2,
-    }),
-    editedComponents: ['etcd'],
-    edits: ['role', 'role', 'swap all', 'swap all', 'swap', 'shrink', 'grow', 'kubernetes version'],
-  },
-  {
-    kinds: weightedKinds({ 'go on': 15, time: 2, edit: 2, answer: 5 }),
-    editedComponents: ['kube-api', 'etcd'],
-    edits: [...versionEdits, 'no worker', 'another worker', 'swap', 'args'],
-  },
-]);
+const upgradeEventProfiles = withOperatorBehaviour(
+  { isAccepted: passesApplyChecks, operatorBehaviour: 'approves in the end' },
+  [
+    {
+      kinds: weightedKinds({ 'go on': 16, time: 2, 'break call': 1, crash: 1, edit: 2, answer: 1, harm: 1 }),
+      editedComponents: editableComponents,
+      edits: versionEdits,
+    },
+    {
+      kinds: weightedKinds({
+        'go on': 13,
+        time: 2,
+        'break call': 1,
+        crash: 1,
+        edit: 1,
+        blur: 1,
+        heal: 1,
+        harm: 2,
+        answer: 2,
+      }),
+      editedComponents: ['kube-api', 'kube-scheduler', 'kubelet'],
+      edits: [...versionEdits, 'args', 'bad flag', 'good again', 'label'],
+    },
+    {
+      kinds: weightedKinds({ 'go on': 12, time: 2, 'break call': 2, crash: 2, edit: 2, blur: 1, heal: 1, answer: 2 }),
+      editedComponents: ['etcd'],
+      edits: [...versionEdits, 'swap', 'role', 'another worker', 'no worker'],
+    },
+    {
+      kinds: weightedKinds({
+        'go on': 13,
+        time: 3,
+        'break call': 1,
+        crash: 1,
+        edit: 1,
+        blur: 1,
+        heal: 1,
+        harm: 1,
+        answer: 2,
+      }),
+      editedComponents: ['etcd'],
+      edits: ['role', 'role', 'swap all', 'swap all', 'swap', 'shrink', 'grow', 'kubernetes version'],
+    },
+    {
+      kinds: weightedKinds({ 'go on': 15, time: 2, edit: 2, answer: 5 }),
+      editedComponents: ['kube-api', 'etcd'],
+      edits: [...versionEdits, 'no worker', 'another worker', 'swap', 'args'],
+    },
+  ],
+);
 
-/** Gives several event profiles the same `isAccepted` and `people`. */
+/** Gives several event profiles the same `isAccepted` and `operatorBehaviour`. */
 function withOperatorBehaviour(
-  shared: Pick<EventProfile, 'isAccepted' | 'people'>,
-  profiles: Omit<EventProfile, 'isAccepted' | 'people'>[],
+  shared: Pick<EventProfile, 'isAccepted' | 'operatorBehaviour'>,
+  profiles: Omit<EventProfile, 'isAccepted' | 'operatorBehaviour'>[],
 ): EventProfile[] {
   return profiles.map((one) => ({ ...one, ...shared }));
 }

@@ -77,7 +77,7 @@ function checkRestartsOnlyHealthy(world: World, step: Step, observation: Observa
     );
   if (step.component !== 'kube-apiserver') return;
   const peers = newestDeclaration(world).nodes.filter(
-    ({ control_plane, name }) => control_plane && !nodesOf(step).includes(name) && !world.leftOut.has(name),
+    ({ control_plane, name }) => control_plane && !nodesOf(step).includes(name) && !world.excludedNodes.has(name),
   );
   const unhealthy = peers.filter(({ name }) => !healthy(name));
   if (unhealthy.length > 0)

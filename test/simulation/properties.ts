@@ -60,13 +60,14 @@ export function beforeStop(
 ): void {
   const { component } = container;
   if (!serves(world, host, component)) return;
-  // Replacing etcd members during bootstrap is not a disruption: they must all have the same spec, and they have no clients yet.
+  // During etcd's bootstrap, stopping a member does not count as a replacement: all members must get the same spec, and etcd has no
+  // clients yet.
   const isReplaced = wanted !== undefined && (component !== 'etcd' || world.records.etcd.state === 'done');
   if (isReplaced) safety.beingReplaced.add(`${host.name} ${component}`);
   if (component === 'etcd' && world.records.etcd.state === 'done') checkVoterStop({ world, safety, host }, wanted);
   if (component === 'kube-apiserver') checkApiServerWithdrawn(world, host);
-  // A Temporal worker can ask Docker to stop an unhealthy API server, and then crash. The request may reach Docker just after the
-  // API server has recovered. Such a stop does not count as taking the API server down.
+  // A Temporal worker may crash after it has asked Docker to stop an unhealthy API server, and that server may recover before the request
+  // arrives. So a stop by a crashed worker counts only if the API server is healthy and has been up for over 10 s.
   const stopsApiServer =
     component === 'kube-apiserver' && (run.state === 'alive' || isEstablishedApiServer(world, host));
   const takesApiServerDown = stopsApiServer || (component === 'etcd-rivers' && isEstablishedApiServer(world, host));
@@ -77,7 +78,7 @@ export function beforeStop(
   if (
     container.spec === wanted &&
     !(component === 'kubelet' && mayNeedRegistration) &&
-    container.loaded === host.fileSets.get(component)
+    container.filesAtStart === host.fileSets.get(component)
   )
     recordViolation(
       world,
@@ -193,7 +194,7 @@ export function afterEvent(world: World, safety: SafetyState): void {
     const host = hostOf(world, name);
     // An API server is not down because of us if its machine is powered off. If an operator excluded its node from a key change, the
     // API server may stay down forever.
-    const isExcused = !isDeclaredControlPlane(world, name) || host.power === 'off' || world.leftOut.has(name);
+    const isExcused = !isDeclaredControlPlane(world, name) || host.power === 'off' || world.excludedNodes.has(name);
     if (isExcused || serves(world, host, 'kube-apiserver')) safety.apiServersDown.delete(name);
   }
   for (const name of safety.votersDown)

@@ -35,7 +35,7 @@ export async function runSchedule({ schedule, specCache }: ScheduleInput): Promi
     await settle(simulation);
     if (world.violations.length > 0) break;
   }
-  if (world.violations.length === 0) await converge(simulation, scene.profile.people);
+  if (world.violations.length === 0) await converge(simulation, scene.profile.operatorBehaviour);
   return { violations: world.violations, trace: world.trace, seconds: world.now };
 }
 

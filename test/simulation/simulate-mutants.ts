@@ -26,7 +26,7 @@ async function judgeQueuedMutants(): Promise<void> {
 }
 
 function columns(judgement: Judgement): [caughtBy: string, effort: string] {
-  return judgement.kind === 'caught' ? [judgement.by.property, judgement.by.after] : ['NOTHING', judgement.kind];
+  return judgement.kind === 'caught' ? [judgement.by.property, judgement.by.effortOrTest] : ['NOTHING', judgement.kind];
 }
 
 /** A test that fails even without a mutation proves nothing about a mutant. */

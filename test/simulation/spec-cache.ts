@@ -32,7 +32,10 @@ interface CachedSpec {
   drift: Map<string | undefined, string | undefined>;
 }
 
-/** One node's specs: by component, or in `byMembershipOrCiphers` if they also depend on an etcd membership or on encryption keys. */
+/**
+ * One node's specs. Most are stored under their component's name. Specs that also depend on an etcd membership or on ciphers are stored
+ * in `byMembershipOrCiphers`.
+ */
 type NodeSpecCache = Partial<Record<Component, CachedSpec>> & { byMembershipOrCiphers?: Map<string, CachedSpec> };
 
 export function createSpecCache(): SpecCache {
@@ -77,7 +80,7 @@ export function createSpecCache(): SpecCache {
   };
 }
 
-/** The cache key: every input of a spec that the model's edits can change. Node labels are not an input. */
+/** The cache key: every input of a spec that can change during a simulation. Node labels are not an input. */
 function specCacheKey({ declaration, node, component, membership, ciphers }: WantedSpecInput): string {
   const controlPlanes = controlPlaneNames(declaration);
   const args = declaration.options[componentInfo[component].options].extra_args;

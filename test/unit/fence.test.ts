@@ -257,7 +257,7 @@ function activitiesIn(world: World, effects: string[]) {
     kubernetes: fakePort(effects, {
       schedulability: async () => 'schedulable',
       builtInObjects: async () => builtIn,
-      readPendingRequest: async () => ({ contents: { state: 'unreadable' } }),
+      readUnsignedRequest: async () => ({ contents: { state: 'unreadable' } }),
     }),
     vault: fakePort(effects, {}),
     recordEncryption: async () => void effects.push('recordEncryption'),

@@ -70,7 +70,7 @@ describe('transitive imports', () => {
 
 /** These commands run often, some at shell startup. So they must not import slow-loading libraries, such as the Temporal client. */
 describe('the packages that cke-client loads at startup', () => {
-  const staticImports = imports.filter(({ use }) => use !== 'later');
+  const staticImports = imports.filter(({ use }) => use !== 'dynamic');
 
   test.each([
     ['client/run.ts', ['commander']],
@@ -84,7 +84,7 @@ describe('the packages that cke-client loads at startup', () => {
   });
 });
 
-/** Workflow code and the steps that it runs may import only types from activities/. */
+/** An exception to `allowedImports`: workflows/ and cluster/steps/ may import types, but no values, from activities/. */
 function isAllowedTypeImport({ from, to, use }: Import): boolean {
   return /^(workflows|cluster\/steps)\//.test(from) && folderOf(to) === 'activities' && use === 'type';
 }
@@ -98,7 +98,7 @@ describe('how imports are read', () => {
     [`import zod from 'zod/mini';`, [{ to: 'zod', kind: 'package' }]],
     [`import '@temporalio/worker/lib/x';`, [{ to: '@temporalio/worker', use: 'value' }]],
     [`export { a } from './b.ts';\nexport const from = 'here';`, [{ to: 'x/b.ts', use: 'value' }]],
-    [`const one = await import('./b.ts');`, [{ to: 'x/b.ts', use: 'later' }]],
+    [`const one = await import('./b.ts');`, [{ to: 'x/b.ts', use: 'dynamic' }]],
   ])('%s', (text, wanted) => {
     expect(importsIn('x/a.ts', text)).toEqual(wanted.map((one) => expect.objectContaining(one) as unknown));
   });

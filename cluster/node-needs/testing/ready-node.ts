@@ -38,7 +38,7 @@ export const ordinaryRequirements: NodeRequirements = {
   ports: [{ port: 6443, component: 'kube-apiserver' }],
   swap: 'refused',
   criSocket: containerdSocket,
-  oldRuntime: 'loses support',
+  oldRuntimeSupport: 'loses support',
   cni: { file: '98-net.conflist', programs: ['bridge', 'loopback'] },
   sharedPaths: ['/var/lib/kubelet'],
   peers: ['10.0.0.11', '10.0.0.12', '10.244.0.0/16'],

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { fromJson } from '../json.ts';
-import { outsideAddress, serveOutside } from '../outside-server.ts';
+import { labHostAddress, startServerOnLabHost } from '../outside-server.ts';
 import { until } from '../harness.ts';
 import { configMapCreateRule, inCheckNamespace } from './admission.ts';
 import type { Check } from './check.ts';
@@ -33,13 +33,13 @@ async function withWebhooks(
   use: (clientConfigOf: (path: string) => { url: string; caBundle: string }) => Promise<void>,
 ): Promise<void> {
   const tls = selfSignedCertificate();
-  const server = await serveOutside(({ url = '' }, body) => {
+  const server = await startServerOnLabHost(({ url = '' }, body) => {
     const { apiVersion, kind, request } = fromJson<Review>(JSON.stringify(body));
     const [path = ''] = url.split('?');
     const response = { uid: request.uid, ...handlers[path]?.(request) };
     return { status: 200, body: { apiVersion, kind, response } };
   }, tls);
-  const address = `https://${outsideAddress()}:${server.port}`;
+  const address = `https://${labHostAddress()}:${server.port}`;
   try {
     await use((path) => ({ url: `${address}${path}`, caBundle: Buffer.from(tls.cert).toString('base64') }));
   } finally {
@@ -51,7 +51,7 @@ function selfSignedCertificate(): { cert: string; key: string } {
   const directory = mkdtempSync(join(tmpdir(), 'webhook-'));
   const [key, cert] = [join(directory, 'key.pem'), join(directory, 'cert.pem')];
   const keyFlags = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', key, '-out', cert];
-  const subjectFlags = ['-subj', '/CN=webhook', '-addext', `subjectAltName=IP:${outsideAddress()}`];
+  const subjectFlags = ['-subj', '/CN=webhook', '-addext', `subjectAltName=IP:${labHostAddress()}`];
   try {
     execFileSync('openssl', ['req', '-x509', ...keyFlags, '-days', '1', ...subjectFlags], { stdio: 'ignore' });
     return { cert: readFileSync(cert, 'utf8'), key: readFileSync(key, 'utf8') };

@@ -31,9 +31,9 @@ export interface World {
   /** Parsed specs, cached by the text of their container label. The texts are long, and only a few are distinct. */
   specs: Map<string, ComponentSpec>;
   /** The nodes that a person has told the manager not to wait for. Their unavailability is expected, and is not a violation. */
-  leftOut: Set<string>;
-  /** `looked into` if the schedule simulates the contents of files; `as they should be` if all files are assumed to be correct. */
-  files: 'as they should be' | 'looked into';
+  excludedNodes: Set<string>;
+  /** Whether the schedule simulates the contents of the nodes' files. */
+  files: 'assumed correct' | 'simulated';
   violations: Violation[];
   /** While faults are on, the response to a call may be lost. */
   faults: 'on' | 'off';
@@ -60,7 +60,7 @@ export interface Host {
   /** etcd data directories by name. */
   directories: Map<string, EtcdDisk>;
   cniConfiguration?: string;
-  /** The files that are installed for each component. Used only when `World.files` is 'looked into'. */
+  /** The files that are installed for each component. Used only when `World.files` is 'simulated'. */
   fileSets: Map<Component, InstalledSet>;
 }
 
@@ -78,7 +78,7 @@ export interface ModelContainer {
   /** Who stopped the container: the manager ('us'), a person, or nobody. */
   stoppedBy: 'nobody' | 'us' | 'a person';
   /** The file set that the container's process read at startup. */
-  loaded: InstalledSet | undefined;
+  filesAtStart: InstalledSet | undefined;
   /** Whether this kubelet has registered its node since it started. A kubelet registers only once per start. */
   registered: 'no' | 'yes';
 }

@@ -11,7 +11,7 @@ export async function judge({ edits, search }: Mutant, signal?: AbortSignal): Pr
   if (search.in !== 'a test') return judgeInSimulation(edits, search, signal);
   const { project, file, name } = search.test;
   const fails = await failsWhenMutated(edits, search.test, signal);
-  if (fails) return { kind: 'caught', by: { property: `${project} test`, after: `${file}: ${name}` } };
+  if (fails) return { kind: 'caught', by: { property: `${project} test`, effortOrTest: `${file}: ${name}` } };
   return { kind: signal?.aborted ? 'out of time' : 'escaped' };
 }
 

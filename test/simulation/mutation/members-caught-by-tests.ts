@@ -146,7 +146,7 @@ export const membershipMutantsCaughtByTests: Mutant[] = [
       'an even number of control planes is not accepted',
       {
         file: 'cluster/declaration/identity-rules.ts',
-        find: "isValidClusterSize(count).kind !== 'allowed'",
+        find: "judgeClusterSize(count).kind !== 'allowed'",
         put: 'count === 0',
       },
     ],

@@ -13,6 +13,7 @@ export interface Mutant {
   /** The guard that the mutant lacks, in words. */
   removes: string;
   edits: Edit[];
+  /** Where to search for a failure that the mutant causes: in the simulation, or in one named test. */
   search: MutantSearch | { in: 'a test'; test: NamedTest };
 }
 

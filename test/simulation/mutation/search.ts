@@ -9,8 +9,8 @@ import { brokenDirectoryRules } from '../small-states/directories.ts';
 import { unsafeMembershipCalls } from '../small-states/membership.ts';
 
 /**
- * How the simulation tries to catch a mutant: by checking every state of a small etcd cluster, or by running up to `most` schedules.
- * `from` is the first seed.
+ * How the simulation tries to catch a mutant. `in` says where it searches for a violation: in every state of a small etcd cluster, or in
+ * up to `most` schedules of faults or of rotations. `from` is the first seed.
  */
 export type MutantSearch =
   { in: 'small states' } | { in: 'schedules'; most: number; from: number } | { in: 'rotations'; most: number };
@@ -18,8 +18,8 @@ export type MutantSearch =
 export interface CaughtMutant {
   /** Id of the rule or property that is broken. */
   property: string;
-  /** How much work it took to catch the mutant, e.g. `7 schedules`. */
-  after: string;
+  /** How much work it took to catch the mutant, e.g. `7 schedules`, or the test that caught it. */
+  effortOrTest: string;
 }
 
 /** The first violation caused by the missing guard, or undefined if none is found. */
@@ -37,13 +37,13 @@ export async function findFirstViolation(search: MutantSearch): Promise<CaughtMu
 async function searchSmallStates(): Promise<CaughtMutant | undefined> {
   const { states, unsafe } = await unsafeMembershipCalls({ enough: 1 });
   const [found] = unsafe;
-  return found && { property: found.rule, after: `${states} states` };
+  return found && { property: found.rule, effortOrTest: `${states} states` };
 }
 
 function searchDirectoryStates(): CaughtMutant | undefined {
   const { states, broken } = brokenDirectoryRules();
   const [rule] = broken;
-  return rule === undefined ? undefined : { property: rule, after: `${states} directory states` };
+  return rule === undefined ? undefined : { property: rule, effortOrTest: `${states} directory states` };
 }
 
 /** Runs the regression seeds first, because random seeds rarely reach the same situations. */
@@ -59,7 +59,7 @@ async function searchSchedules({
   for (const [scheduleIndex, seed] of seeds.entries()) {
     const { violations } = await runSchedule({ schedule: scheduleOf(seed, 120), specCache });
     const [found] = violations;
-    if (found) return { property: found.property, after: `${scheduleIndex + 1} schedules` };
+    if (found) return { property: found.property, effortOrTest: `${scheduleIndex + 1} schedules` };
   }
   return undefined;
 }
@@ -70,7 +70,7 @@ async function searchReversedRotations(): Promise<CaughtMutant | undefined> {
   for (const [index, scenario] of reversedRotations.entries()) {
     const { violations } = (await playReversedRotation(scenario, specCache)).simulation.world;
     const [found] = violations;
-    if (found) return { property: found.property, after: `${index + 1} reversed rotations` };
+    if (found) return { property: found.property, effortOrTest: `${index + 1} reversed rotations` };
   }
   return undefined;
 }
@@ -80,7 +80,7 @@ async function searchRotationSchedules(most: number): Promise<CaughtMutant | und
   for (let seed = 1; seed <= most; seed += 1) {
     const { violations } = await runRotationSchedule({ schedule: rotationScheduleOf(seed, 240), specCache });
     const [found] = violations;
-    if (found) return { property: found.property, after: `${seed} schedules of rotations` };
+    if (found) return { property: found.property, effortOrTest: `${seed} schedules of rotations` };
   }
   return undefined;
 }

@@ -29,7 +29,7 @@ export function tickClusterUse(world: World, rotationState: RotationState): void
   }
 }
 
-export const apiServerFilesOn = (host: Host) => host.containers.get('kube-apiserver')?.loaded;
+export const apiServerFilesOn = (host: Host) => host.containers.get('kube-apiserver')?.filesAtStart;
 
 export const apiServerUsesKms = (host: Host): boolean =>
   apiServerFilesOn(host)?.ciphers?.includes(kmsServerCipher) ?? false;

@@ -7,7 +7,7 @@ import type { StoredValue, RotationState } from './rotation-state.ts';
 /** P8: every healthy API server can read every stored Secret, except API servers that an operator excluded from a key change. */
 export function checkDecryption(world: World, rotationState: RotationState): void {
   for (const host of servingApiServers(world)) {
-    if (world.leftOut.has(host.name)) continue;
+    if (world.excludedNodes.has(host.name)) continue;
     for (const [key, value] of rotationState.secrets)
       if (!canRead(rotationState, host, value))
         return recordViolation(

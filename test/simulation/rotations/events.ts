@@ -59,7 +59,7 @@ const rotationEventProfile = (weights: [EventProfile['kinds'][number], number][]
   editedComponents: ['kube-api', 'etcd', 'kubelet'],
   edits,
   isAccepted: keepsVoterQuorum,
-  people: 'are silent',
+  operatorBehaviour: 'never answers',
 });
 
 const rotationEventProfiles: EventProfile[] = [
@@ -149,7 +149,7 @@ function approveExclusions({ simulation, rotationState }: RotationScene): void {
     approvals,
   })) {
     logTrace(world, `a person excludes ${request.target} from the key change`);
-    world.leftOut.add(request.target);
+    world.excludedNodes.add(request.target);
     const at = now.toISOString();
     const answer = { answer: 'approved' as const, by: 'ann', at };
     const expiresAt = new Date((world.now + 86_400) * 1000).toISOString();

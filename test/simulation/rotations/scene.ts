@@ -38,7 +38,7 @@ export async function createScene(input: {
   const world = convergedWorld(input);
   world.declarations = [withShortTokenOverlap(newestDeclaration(world))];
   world.records = { ...world.records, encryption: { generation: 1, settled: [`secretbox ${firstKey}`] } };
-  world.files = 'looked into';
+  world.files = 'simulated';
   const simulation = createSimulation({ world, specCache: input.specCache });
   const rotationState = freshRotationState(world.now);
   await installInitialFileSets(simulation, rotationState);
@@ -86,6 +86,6 @@ async function installInitialFileSets(simulation: Simulation, rotationState: Rot
       const set = parseInstalledSet({ component, root: spec.root, files: rendered.files, manifest, by });
       hostOf(world, node.name).fileSets.set(component, set);
       const labels = containerLabels({ mandate: { ...by, revision: 1 }, spec, certificates: rendered.certificates });
-      Object.assign(container, { loaded: set, spec: specCache.textOf(wanted), labels });
+      Object.assign(container, { filesAtStart: set, spec: specCache.textOf(wanted), labels });
     }
 }

@@ -71,7 +71,7 @@ function unavailable(): CkeError {
 
 /** An API server encrypts a Secret with the first cipher in the configuration that it loaded at startup. */
 export function writeSecret(world: World, rotationState: RotationState, host: Host, key: string): void {
-  const [first] = host.containers.get('kube-apiserver')?.loaded?.ciphers ?? [];
+  const [first] = host.containers.get('kube-apiserver')?.filesAtStart?.ciphers ?? [];
   const value = first === undefined ? undefined : encrypted(first, dataKeyOf(world, rotationState, host));
   if (value !== undefined) rotationState.secrets.set(key, value);
 }
@@ -88,7 +88,7 @@ const processKeyOf = ({ id, startedAt }: ModelContainer): string => `${id} ${sta
 /** Returns the data key of the host's API server process. Each process gets a key at startup; `pollKmsPlugin` replaces that key. */
 function dataKeyOf({ now }: World, { dataKeys, vault }: RotationState, host: Host): DataKey | undefined {
   const container = host.containers.get('kube-apiserver');
-  if (!container?.loaded?.ciphers?.includes(kmsServerCipher)) return undefined;
+  if (!container?.filesAtStart?.ciphers?.includes(kmsServerCipher)) return undefined;
   const known = dataKeys.get(processKeyOf(container));
   if (known !== undefined) return known;
   const newDataKey = newWrappedDataKey(vault, now);

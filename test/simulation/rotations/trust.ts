@@ -21,21 +21,21 @@ interface RunningCredentials {
  */
 function runningCredentials(world: World): RunningCredentials[] {
   const isTracked = (name: string) =>
-    !world.leftOut.has(name) &&
+    !world.excludedNodes.has(name) &&
     (nodeNamed(newestDeclaration(world), name) ?? world.records.nodes?.[name]) !== undefined;
   return [...world.hosts.values()]
     .filter(({ name, power }) => power === 'on' && isTracked(name))
     .flatMap((host) =>
-      [...host.containers.values()].flatMap(({ component, state, loaded }): RunningCredentials[] => {
-        if (state !== 'running' || loaded === undefined) return [];
-        const loadedAndCurrent = [loaded, host.fileSets.get(component) ?? loaded];
+      [...host.containers.values()].flatMap(({ component, state, filesAtStart }): RunningCredentials[] => {
+        if (state !== 'running' || filesAtStart === undefined) return [];
+        const loadedAndCurrent = [filesAtStart, host.fileSets.get(component) ?? filesAtStart];
         return [
           {
             host,
             component,
-            presents: certificateReloadMethod(component) === 'reload' ? loadedAndCurrent : [loaded],
+            presents: certificateReloadMethod(component) === 'reload' ? loadedAndCurrent : [filesAtStart],
             // etcd reads its CAs once; an API server reloads them whenever they change.
-            trusts: component === 'kube-apiserver' ? loadedAndCurrent : [loaded],
+            trusts: component === 'kube-apiserver' ? loadedAndCurrent : [filesAtStart],
           },
         ];
       }),
