@@ -270,9 +270,7 @@ describe('the only control plane becomes a worker node, and another node takes i
   });
 
   test('with on_workers, the old API server keeps its etcd-rivers', () => {
-    expect(steps(afterSwap('options: {etcd-rivers: {on_workers: true}}')).join()).not.toContain(
-      'run etcd-rivers on cp-1',
-    );
+    expect(steps(afterSwap('  etcd-rivers: {on_workers: true}')).join()).not.toContain('run etcd-rivers on cp-1');
   });
 
   test('adding the new control plane’s etcd member with a different version counts as an upgrade', () => {
