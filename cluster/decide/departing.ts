@@ -1,4 +1,6 @@
 import type { EvictionLimits } from '../declaration/maintenance.ts';
+import { endpoint, ports } from '../components/endpoint.ts';
+import { controlPlanes } from '../declaration/nodes.ts';
 import { podsLeft } from '../drain.ts';
 import { kubernetesNode } from '../view.ts';
 import { whyNotObserved } from '../observation.ts';
@@ -90,6 +92,25 @@ function nextDepartureStage(facts: Facts, name: string, { seen }: DepartingNode)
     kind: 'note',
     note: `${name} has left and can't be reached (${whyNotObserved(seen)}): its containers and files will be removed once it is reachable`,
   };
+}
+
+/**
+ * Why a departing control plane has to keep its API server and its etcd member until it is drained. Its rivers is not updated any more.
+ * When the only control plane is replaced, that rivers lists no other API server, and the kubelet needs one to finish the evictions.
+ */
+export function whyDrainNeedsOwnApiServer(facts: Facts, name: string): string | undefined {
+  const { declaration, observation } = facts;
+  const seen = observation.departing?.[name]?.seen;
+  const nodeObject = kubernetesNode(observation, name);
+  const [successor, ...others] = controlPlanes(declaration);
+  if (seen?.state !== 'observed' || nodeObject === undefined || successor === undefined || others.length > 0)
+    return undefined;
+  const listsSuccessor =
+    seen.containers.rivers?.spec?.includes(` ${endpoint(successor.address, ports.apiServer)}`) ?? true;
+  const isDraining = mayBeDrained(observation, nodeObject, seen) && nextDrainStage(facts, name) !== undefined;
+  return isDraining && !listsSuccessor
+    ? `waiting for ${name} to be drained: its kubelet reaches no other API server`
+    : undefined;
 }
 
 /**

@@ -2,7 +2,7 @@ import { controlPlaneNames } from '../declaration/nodes.ts';
 import { memberLabel, stableSeconds, votersOf } from '../etcd/quorum.ts';
 import { mayRemoveHealthyVoter } from '../etcd/removal.ts';
 import type { EtcdMember } from '../observation.ts';
-import { isDeparted } from './departing.ts';
+import { isDeparted, whyDrainNeedsOwnApiServer } from './departing.ts';
 import type { Contribution } from './facts.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 import {
@@ -31,7 +31,7 @@ export function removeUndeclaredVoter(input: MembershipContext): Contribution | 
     });
   const [next] = surplus.toSorted((a, b) => Number(a.leader === 'leader') - Number(b.leader === 'leader'));
   if (next?.node === undefined || hasFailedMembershipStep(facts, next.node)) return undefined;
-  const waitReason = whyNotWithdrawn(facts, next.node);
+  const waitReason = whyNotWithdrawn(facts, next.node) ?? whyDrainNeedsOwnApiServer(facts, next.node);
   if (waitReason !== undefined) return held(next.node, waitReason);
   // Check the removal as if the member were a follower: the step first moves leadership away, and then repeats the check.
   const asFollower = { ...etcd, members: etcd.members.map((one) => (one === next ? withoutLeadership(next) : one)) };

@@ -24,13 +24,14 @@ export const rollOutRivers =
   };
 
 /**
- * The new spec of a proxy lists only the declared control planes. While the only healthy API server runs on a former control plane,
- * replacing a proxy would cut its node off from the API or from etcd (A-01). A missing proxy is created all the same.
+ * The new spec of a proxy lists only the declared control planes. While none of them has a healthy API server and a former control
+ * plane still runs one, replacing a proxy would cut its node off from the API or from etcd (A-01). API servers on former control planes
+ * are not probed, so it is enough that one runs. A missing proxy is created all the same.
  */
 export const whileOnlyFormerApiServersServe: Block = (facts) => {
   const isCutOff =
     !someApiServerServes(facts) &&
-    formerControlPlanes(facts).some(({ containers }) => conditionOf(containers['kube-apiserver']) === 'healthy');
+    formerControlPlanes(facts).some(({ containers }) => isRunning(conditionOf(containers['kube-apiserver'])));
   return ({ container }) =>
     isCutOff && container !== undefined ? 'waiting for a healthy API server on a declared control plane' : undefined;
 };

@@ -256,7 +256,7 @@ describe('the only control plane becomes a worker node, and another node takes i
   function afterSwap(options = ''): Facts {
     const facts = converged(declare({ controlPlanes: 1, workers: 1, options }));
     const nodes = facts.declaration.nodes.map((node) => ({ ...node, control_plane: !node.control_plane }));
-    return { ...facts, declaration: { ...facts.declaration, nodes } };
+    return unknownHealth('kube-apiserver', 'cp-1')({ ...facts, declaration: { ...facts.declaration, nodes } });
   }
   const stops = (facts: Facts) => steps(facts).filter((step) => /^stop kube-(scheduler|controller-manager)/.test(step));
 

@@ -4,6 +4,7 @@ import type { NodeDeclaration } from '../declaration/declaration.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import type { Step } from '../steps/step.ts';
 import { apiServerPlacements } from './api-servers.ts';
+import { whyDrainNeedsOwnApiServer } from './departing.ts';
 import { isPluginInUse } from './kms-plugins.ts';
 import { unusableControlPlanes, nothing, placements, usableNode, type Facts, type PlanningRule } from './facts.ts';
 
@@ -40,7 +41,8 @@ function stopOnDepartingNodes(facts: Facts): Step[] {
   const leaving = Object.values(facts.observation.departing ?? {}).flatMap(({ node, seen }) =>
     seen.state === 'observed' &&
     controlPlaneComponents.some((component) => seen.containers[component]) &&
-    mayRemoveApiServer(facts, node)
+    mayRemoveApiServer(facts, node) &&
+    whyDrainNeedsOwnApiServer(facts, node.name) === undefined
       ? [{ node: node.name, containers: seen.containers }]
       : [],
   );

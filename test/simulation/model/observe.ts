@@ -1,3 +1,4 @@
+import { isControlPlane } from '../../../cluster/declaration/nodes.ts';
 import type { Component } from '../../../cluster/components/component.ts';
 import { peerUrl } from '../../../cluster/components/etcd.ts';
 import { etcdNodes } from '../../../cluster/decide/etcd-nodes.ts';
@@ -88,6 +89,8 @@ function observeHost(world: World, host: Host, hiddenProbes: Component[]): NodeO
     const seen = observeContainer(world, host, container);
     if (hiddenProbes.includes(component) && state === 'running')
       seen.health = { state: 'unknown', because: 'the probe timed out' };
+    if (component === 'kube-apiserver' && state === 'running' && !isControlPlane(newestDeclaration(world), host.name))
+      seen.health = { state: 'unknown', because: 'the node is no control plane' };
     containers[component] = seen;
   }
   const isEtcdRunning = host.containers.get('etcd')?.state === 'running';
