@@ -28,13 +28,13 @@ async function main(): Promise<void> {
   await access.setUp(commonNameOf(managerCredentials.certificate));
   await serveTemporalGateway({
     address: '127.0.0.1:7232',
-    serverCredentials: serverCredentials,
+    serverCredentials,
     temporal: { address: temporal.address, ...managerCredentials },
     roleOf: (person) => access.roleOf(person),
   });
   await serveEtcdGateway({
     address: '127.0.0.1:7231',
-    serverCredentials: serverCredentials,
+    serverCredentials,
     etcd: connectStore(etcdOptions),
     rightsOf: (person) => access.rightsOf(person),
   });

@@ -12,8 +12,8 @@ import { serveLegacyLoginProxy, legacyLoginsExpireAt } from './legacy-logins.ts'
 const caCreatedAt = new Date('2026-01-01T00:00:00Z');
 
 test('login files of release 0.1.0 work for 31 days after the manager is upgraded, and never on a new installation', () => {
-  expect(legacyLoginsExpireAt({ caCreatedAt: caCreatedAt, renewed: new Date('2026-01-01T00:00:30Z') })).toBe(0);
-  const end = legacyLoginsExpireAt({ caCreatedAt: caCreatedAt, renewed: new Date('2026-02-01T00:00:00Z') });
+  expect(legacyLoginsExpireAt({ caCreatedAt, renewed: new Date('2026-01-01T00:00:30Z') })).toBe(0);
+  const end = legacyLoginsExpireAt({ caCreatedAt, renewed: new Date('2026-02-01T00:00:00Z') });
   expect(new Date(end).toISOString()).toBe('2026-03-04T00:00:00.000Z');
 });
 

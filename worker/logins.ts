@@ -37,12 +37,12 @@ async function main(): Promise<void> {
   });
   await serveTemporalGateway({
     address,
-    serverCredentials: serverCredentials,
+    serverCredentials,
     temporal: { address: temporal.address, ...credentials },
     roleOf: (person) => store.access.roleOf(person),
   });
   const { validFromDate: caCreatedAt } = new X509Certificate(credentials.ca);
-  const legacyExpiry = legacyLoginsExpireAt({ caCreatedAt: caCreatedAt, renewed: managerCertificate.validFromDate });
+  const legacyExpiry = legacyLoginsExpireAt({ caCreatedAt, renewed: managerCertificate.validFromDate });
   const isAuthOff = async () => (await store.access.state()) === 'off';
   const servesLegacyLogins = Date.now() < legacyExpiry && (await isAuthOff());
   if (servesLegacyLogins) {

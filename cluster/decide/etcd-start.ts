@@ -1,4 +1,5 @@
 import { etcdDataRoot, isSettledSpec } from '../components/etcd.ts';
+import { workerNodesOf } from '../declaration/nodes.ts';
 import { mayStartVoter } from '../etcd/directory.ts';
 import { quorum } from '../etcd/quorum.ts';
 import type { Blocker } from '../plan.ts';
@@ -131,10 +132,9 @@ export function startUndeclaredMembers({ declaration, observation, setAside }: F
   const { departing = {}, nodes, records } = observation;
   if (records.etcd.state !== 'done') return [];
   const { memberships } = records.etcd;
-  const workerNodes = declaration.nodes.filter(({ control_plane }) => !control_plane);
   const candidates = [
     ...Object.entries(departing).map(([name, one]) => ({ node: one.node, name, seen: one.seen })),
-    ...workerNodes.map((node) => ({ node, name: node.name, seen: nodes[node.name] })),
+    ...workerNodesOf(declaration).map((node) => ({ node, name: node.name, seen: nodes[node.name] })),
   ];
   return candidates.flatMap(({ node, name, seen }) => {
     if (seen?.state !== 'observed' || memberships[name]?.state !== 'settled') return [];

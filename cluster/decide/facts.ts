@@ -153,27 +153,10 @@ function placementOn(facts: Facts, component: Component, node: NodeDeclaration):
   );
   const seen = usableNode(facts, node.name);
   if (seen === undefined || !isPrepared(seen))
-    return (
-      failedStep && {
-        node,
-        component,
-        container: undefined,
-        condition: 'absent',
-        drift: undefined,
-        failedStep: failedStep,
-      }
-    );
+    return failedStep && { node, component, container: undefined, condition: 'absent', drift: undefined, failedStep };
   const container = seen.containers[component];
   const difference = container && differenceOf(facts, { node, component, container, seen });
-  return {
-    node,
-    component,
-    container,
-    condition: conditionOf(container),
-    drift: undefined,
-    failedStep: failedStep,
-    ...difference,
-  };
+  return { node, component, container, condition: conditionOf(container), drift: undefined, failedStep, ...difference };
 }
 
 interface ObservedContainer {

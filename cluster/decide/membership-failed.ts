@@ -52,22 +52,13 @@ export function startVotersAwaitingRemoval(facts: Facts, etcd: ObservedEtcd): St
   const down = votersOf(etcd).filter(
     (member) => member.sync !== 'synced' && isUndeclaredMember(facts, member) && !member.alarms.includes('CORRUPT'),
   );
-  return down.flatMap(({ id: memberId, node }) =>
-    startUndeclaredMembers(facts).filter(({ target, manner }) => {
-      const removal: Step = {
-        kind: 'remove-etcd-member',
-        manner: 'failed-voter',
-        memberId,
-        target,
-        disruption: 'none',
-      };
-      return (
-        target.node === node &&
-        manner === 'start' &&
-        (isAnyControlPlanePausedOrOff(facts) || lacksApproval(facts, removal))
-      );
-    }),
-  );
+  if (down.length === 0) return [];
+  return startUndeclaredMembers(facts).filter(({ target, manner }) => {
+    const memberId = down.find(({ node }) => node === target.node)?.id;
+    if (memberId === undefined || manner !== 'start') return false;
+    const removal: Step = { kind: 'remove-etcd-member', manner: 'failed-voter', memberId, target, disruption: 'none' };
+    return isAnyControlPlanePausedOrOff(facts) || lacksApproval(facts, removal);
+  });
 }
 
 /**

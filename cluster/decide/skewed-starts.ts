@@ -7,6 +7,8 @@ import { isRunning } from './placement.ts';
 import { holdBackIf } from './rollout.ts';
 import { componentVersionsIn, isOlderMinor, upgradedAfterApiServers } from './version-skew.ts';
 
+const kubernetesComponents = ['kube-apiserver', ...upgradedAfterApiServers];
+
 /**
  * A stopped container is started with its old spec while its replacement has to wait. This function holds such a start back if it would
  * make a component newer than an API server (S-02).
@@ -14,7 +16,8 @@ import { componentVersionsIn, isOlderMinor, upgradedAfterApiServers } from './ve
 export function withoutSkewedStarts(facts: Facts, steps: Step[]): Contribution {
   return combine(
     steps.map((step) => {
-      if (step.kind !== 'start-component') return { ...nothing, steps: [step] };
+      if (step.kind !== 'start-component' || !kubernetesComponents.includes(step.component))
+        return { ...nothing, steps: [step] };
       const names = new Set(step.targets.map(({ node }) => node));
       const nodes = facts.declaration.nodes.filter(({ name }) => names.has(name));
       const whySkewed = step.component === 'kube-apiserver' ? whyApiServerIsTooOld(facts) : whyComponentIsTooNew(facts);
@@ -49,12 +52,12 @@ const whyApiServerIsTooOld = (facts: Facts) => (server: Placement) => {
   );
 };
 
+/** Why a stopped component must stay stopped: its old spec is newer than an API server that runs or will be started. */
 function whyComponentIsTooNew(facts: Facts): (one: Placement) => string | undefined {
   const servers = apiServerPlacements(facts)
     .filter((one) => one.condition !== 'stopped' || whyApiServerIsTooOld(facts)(one) === undefined)
     .map((one) => ({ node: one.node.name, version: versionOf(facts, one) }));
   return (one) => {
-    if (!upgradedAfterApiServers.includes(one.component)) return undefined;
     const version = versionOf(facts, one);
     const older = servers.find((server) => isOlderMinor(server.version, version));
     return older && `${one.component} must not be newer than the API server on ${older.node}`;

@@ -73,7 +73,7 @@ async function activitiesOf(
     const outcome = completed ? 'completed' : 'failed';
     const [input] = scheduledEvent.activityTaskScheduledEventAttributes?.input?.payloads ?? [];
     const target = ((await decode(input)) ?? {}) as ActivityRun['target'];
-    return [{ name, scheduledAt: timeOf(scheduledEvent), endedAt: timeOf(event), outcome, decision, target: target }];
+    return [{ name, scheduledAt: timeOf(scheduledEvent), endedAt: timeOf(event), outcome, decision, target }];
   });
   return (await Promise.all(runs)).flat();
 }

@@ -35,7 +35,7 @@ export async function startGateway(authority: TestAuthority, roleOf: GatewayOpti
   const temporal = { address: `127.0.0.1:${port}`, ...authority.credentials('manager') };
   const gateway = await serveTemporalGateway({
     address: '127.0.0.1:0',
-    serverCredentials: serverCredentials,
+    serverCredentials,
     temporal,
     roleOf,
   });
