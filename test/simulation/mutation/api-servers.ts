@@ -105,7 +105,7 @@ export const apiServerMutants: Mutant[] = [
   ...caughtByTest(
     {
       project: 'unit',
-      file: 'cluster/decide/upgrade.test.ts',
+      file: 'cluster/decide/version-skew.test.ts',
       name: 'a stopped kubelet is not started with an old spec whose version is newer than the API servers',
     },
     [
