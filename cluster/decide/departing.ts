@@ -77,16 +77,14 @@ const isDepartureAction = (stage: DepartureStage): stage is DepartureAction & { 
 function nextDepartureStage(facts: Facts, name: string, { seen }: DepartingNode): DepartureStage {
   const { observation } = facts;
   if (observation.kubernetes.state !== 'observed') return heldStage(name, `Kubernetes can't be observed`);
-  const nodeObject = kubernetesNode(observation, name);
-  const drainStage =
-    nodeObject !== undefined && mayBeDrained(observation, nodeObject, seen) ? nextDrainStage(facts, name) : undefined;
+  const drainStage = drainStageOfDeparting(facts, name, seen);
   if (drainStage) return drainStage;
   const because = 'it has left the declaration';
   if (seen.state === 'observed') {
     const whyNot = whyNotWithdrawn(facts, name) ?? whyEtcdBlocksRemoval(observation, name);
     return whyNot === undefined ? { kind: 'remove-node', target: { node: name, because } } : heldStage(name, whyNot);
   }
-  if (nodeObject)
+  if (kubernetesNode(observation, name))
     return { kind: 'delete-node-object', target: { node: name, because: `${because}, and can't be reached` } };
   return {
     kind: 'note',
@@ -94,23 +92,26 @@ function nextDepartureStage(facts: Facts, name: string, { seen }: DepartingNode)
   };
 }
 
+/** The next stage of a departing node's drain. Undefined if the drain is done, or can't succeed. */
+function drainStageOfDeparting(facts: Facts, name: string, seen: DepartingNode['seen']): DepartureStage | undefined {
+  const nodeObject = kubernetesNode(facts.observation, name);
+  return nodeObject && mayBeDrained(facts.observation, nodeObject, seen) ? nextDrainStage(facts, name) : undefined;
+}
+
 /**
- * Why a departing control plane has to keep its API server and its etcd member until it is drained. Its rivers is not updated any more.
- * When the only control plane is replaced, that rivers lists no other API server, and the kubelet needs one to finish the evictions.
+ * Why the API servers of former control planes, and the last of their etcd members, are still needed. rivers is not updated on departing
+ * nodes. So when all control planes are replaced, such a node reaches only the former API servers. Its kubelet needs one of them to
+ * finish the evictions.
  */
-export function whyDrainNeedsOwnApiServer(facts: Facts, name: string): string | undefined {
-  const { declaration, observation } = facts;
-  const seen = observation.departing?.[name]?.seen;
-  const nodeObject = kubernetesNode(observation, name);
-  const [successor, ...others] = controlPlanes(declaration);
-  if (seen?.state !== 'observed' || nodeObject === undefined || successor === undefined || others.length > 0)
-    return undefined;
-  const listsSuccessor =
-    seen.containers.rivers?.spec?.includes(` ${endpoint(successor.address, ports.apiServer)}`) ?? true;
-  const isDraining = mayBeDrained(observation, nodeObject, seen) && nextDrainStage(facts, name) !== undefined;
-  return isDraining && !listsSuccessor
-    ? `waiting for ${name} to be drained: its kubelet reaches no other API server`
-    : undefined;
+export function whyDrainNeedsFormerControlPlane(facts: Facts): string | undefined {
+  const declaredServers = controlPlanes(facts.declaration).map(({ address }) => endpoint(address, ports.apiServer));
+  for (const [name, { seen }] of Object.entries(facts.observation.departing ?? {})) {
+    const riversSpec = seen.state === 'observed' ? seen.containers.rivers?.spec : undefined;
+    if (riversSpec === undefined || declaredServers.some((server) => riversSpec.includes(` ${server}`))) continue;
+    if (drainStageOfDeparting(facts, name, seen))
+      return `waiting for ${name} to be drained: its kubelet reaches only the former control planes`;
+  }
+  return undefined;
 }
 
 /**

@@ -2,7 +2,7 @@ import { controlPlaneNames } from '../declaration/nodes.ts';
 import { memberLabel, stableSeconds, votersOf } from '../etcd/quorum.ts';
 import { mayRemoveHealthyVoter } from '../etcd/removal.ts';
 import type { EtcdMember } from '../observation.ts';
-import { isDeparted, whyDrainNeedsOwnApiServer } from './departing.ts';
+import { isDeparted, whyDrainNeedsFormerControlPlane } from './departing.ts';
 import type { Contribution } from './facts.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 import {
@@ -17,7 +17,7 @@ import { whyNotWithdrawn } from './withdrawal.ts';
 
 /**
  * Removes a healthy voter that is no longer declared. Followers are removed before the leader. The node's API server must have been
- * removed from the Service endpoints first.
+ * removed from the Service endpoints first. The last undeclared voter stays while a drain depends on it.
  */
 export function removeUndeclaredVoter(input: MembershipContext): Contribution | undefined {
   const { facts, etcd } = input;
@@ -31,7 +31,8 @@ export function removeUndeclaredVoter(input: MembershipContext): Contribution | 
     });
   const [next] = surplus.toSorted((a, b) => Number(a.leader === 'leader') - Number(b.leader === 'leader'));
   if (next?.node === undefined || hasFailedMembershipStep(facts, next.node)) return undefined;
-  const waitReason = whyNotWithdrawn(facts, next.node) ?? whyDrainNeedsOwnApiServer(facts, next.node);
+  const isLast = surplus.length === 1;
+  const waitReason = whyNotWithdrawn(facts, next.node) ?? (isLast ? whyDrainNeedsFormerControlPlane(facts) : undefined);
   if (waitReason !== undefined) return held(next.node, waitReason);
   // Check the removal as if the member were a follower: the step first moves leadership away, and then repeats the check.
   const asFollower = { ...etcd, members: etcd.members.map((one) => (one === next ? withoutLeadership(next) : one)) };

@@ -365,27 +365,3 @@ describe('a member that was removed from etcd', () => {
     expect(summarizeSteps(decide(facts), facts).filter((line) => line.includes('remove-node'))).toEqual([]);
   });
 });
-
-describe('the only control plane leaves, and its rivers lists no other API server', () => {
-  function leaving(podsToEvict: string[]): Facts {
-    const facts = resized({ from: 2, to: 1, leaves: ['cp-1'] });
-    const { departing, kubernetes } = facts.observation;
-    const seen = departing?.['cp-1']?.seen;
-    if (seen?.state !== 'observed' || seen.containers.rivers === undefined || kubernetes.state !== 'observed')
-      throw new Error('expected cp-1 and Kubernetes to be observed');
-    seen.containers.rivers.spec = seen.containers.rivers.spec?.replaceAll('10.0.0.12', '10.0.0.11') ?? '';
-    kubernetes.podsToEvict = { 'cp-1': podsToEvict };
-    const stateOf = () => ({ state: 'approved' }) as const;
-    return { ...facts, approvals: { revision: 1, fingerprintOf: (subject) => JSON.stringify(subject), stateOf } };
-  }
-  const removals = (facts: Facts) =>
-    summarizeSteps(decide(facts), facts).filter((line) => /stop kube-apiserver|remove-etcd-member/.test(line));
-
-  test('its API server and its member stay while it is drained', () => {
-    expect(removals(leaving(['default/web-0']))).toEqual([]);
-  });
-
-  test('both are removed once it is drained', () => {
-    expect(removals(leaving([]))).toEqual(['stop kube-apiserver on cp-1', 'remove-etcd-member cp-1']);
-  });
-});

@@ -4,7 +4,7 @@ import type { NodeDeclaration } from '../declaration/declaration.ts';
 import { controlPlanes } from '../declaration/nodes.ts';
 import type { Step } from '../steps/step.ts';
 import { apiServerPlacements } from './api-servers.ts';
-import { whyDrainNeedsOwnApiServer } from './departing.ts';
+import { whyDrainNeedsFormerControlPlane } from './departing.ts';
 import { isPluginInUse } from './kms-plugins.ts';
 import { unusableControlPlanes, nothing, placements, usableNode, type Facts, type PlanningRule } from './facts.ts';
 
@@ -41,8 +41,7 @@ function stopOnDepartingNodes(facts: Facts): Step[] {
   const leaving = Object.values(facts.observation.departing ?? {}).flatMap(({ node, seen }) =>
     seen.state === 'observed' &&
     controlPlaneComponents.some((component) => seen.containers[component]) &&
-    mayRemoveApiServer(facts, node) &&
-    whyDrainNeedsOwnApiServer(facts, node.name) === undefined
+    mayRemoveApiServer(facts, node)
       ? [{ node: node.name, containers: seen.containers }]
       : [],
   );
@@ -73,13 +72,14 @@ const hasSuccessor = (facts: Facts, component: Component): boolean =>
   placements(facts, component, controlPlanes(facts.declaration)).some(({ condition }) => condition === 'healthy');
 
 /**
- * Whether the node's API server may be stopped permanently (A-01). All declared API servers must be healthy, and the node's address must
- * be gone from the API endpoints.
+ * Whether the node's API server may be stopped permanently (A-01). All declared API servers must be healthy, the node's address must
+ * be gone from the API endpoints, and no drain may depend on the API server.
  */
 function mayRemoveApiServer(facts: Facts, { address }: NodeDeclaration): boolean {
   const { kubernetes } = facts.observation;
   if (kubernetes.state !== 'observed' || unusableControlPlanes(facts).length > 0) return false;
   const { ready, notReady } = kubernetes.apiEndpoints;
   if (ready.includes(address) || notReady.includes(address)) return false;
+  if (whyDrainNeedsFormerControlPlane(facts) !== undefined) return false;
   return apiServerPlacements(facts).every((one) => one.condition === 'healthy');
 }

@@ -1,14 +1,26 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { spare } from '../e2e/declaration.ts';
 import { applyUntilConverged, secondSpare, withControlPlanes } from '../e2e/control-plane-sets.ts';
-import { ensureCluster, untilClean } from '../e2e/cluster-setup.ts';
-import { cke, lab, memberNames, reconcile } from '../e2e/harness.ts';
+import { ensureCluster, prepareKubectl, untilClean } from '../e2e/cluster-setup.ts';
+import { apply, cke, kubectl, lab, memberNames, planOf, reconcile, until, untilConverged } from '../e2e/harness.ts';
 import { underLoad } from '../e2e/under-load.ts';
 import { expectLabAsDeclared } from '../e2e/intact.ts';
 
 const before = ['cp-1', 'cp-2', 'cp-3'];
 const added = [secondSpare, 'spare-3'];
 const after = [spare, ...added];
+
+/** Runs a pod that can't be evicted until the PodDisruptionBudget `protected` is deleted. */
+async function runProtectedPodOn(nodeName: string): Promise<void> {
+  await kubectl('run', 'protected', '--image=cke.lab/echo:1', `--overrides=${JSON.stringify({ spec: { nodeName } })}`);
+  await kubectl('wait', 'pod/protected', '--for=condition=Ready', '--timeout=60s');
+  await kubectl('create', 'pdb', 'protected', '--selector=run=protected', '--min-available=1');
+}
+
+async function waitsForDrain(): Promise<true | undefined> {
+  const { waits } = await planOf();
+  return waits.some(({ because }) => because.includes('reaches only the former control planes')) || undefined;
+}
 
 describe('one declaration replaces all three control planes with other machines, while clients write', () => {
   beforeAll(async () => {
@@ -28,11 +40,20 @@ describe('one declaration replaces all three control planes with other machines,
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
-  test('with rolling_replace the control planes are replaced one by one, and the old machines are cleaned up', () =>
+  test('with rolling_replace the control planes are replaced one by one; the last stays until the old machines are drained', () =>
     underLoad('all three control planes swapped', async () => {
-      await applyUntilConverged('three swapped', withControlPlanes(after, { replaced: 'rolling' }));
+      await runProtectedPodOn('cp-1');
+      const applied = apply(withControlPlanes(after, { replaced: 'rolling' }));
+      await until('the last old member waits for the drain', waitsForDrain, { seconds: 400, everyMilliseconds: 2000 });
+      expect(await memberNames()).toEqual([expect.stringMatching(/^cp-/), ...after]);
+
+      await prepareKubectl();
+      await kubectl('delete', 'pdb', 'protected');
+      // A drain whose kubelet is cut off from the API ends only after five minutes.
+      for (const name of before) await untilClean(name, 200);
+      await applied;
+      await untilConverged(120);
       expect(await memberNames()).toEqual(after);
-      for (const name of before) await untilClean(name);
       await expectLabAsDeclared();
       expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [], blockers: [] });
     }));
