@@ -127,6 +127,8 @@ export interface Placement {
    * the component can reload them while it runs.
    */
   renewal?: string;
+  /** Whether a person has paused the node, so that no step runs on it. */
+  isPaused: boolean;
   /** The step that was set aside: it has failed for this component in this operation. */
   failedStep: SetAside | undefined;
 }
@@ -151,12 +153,24 @@ function placementOn(facts: Facts, component: Component, node: NodeDeclaration):
   const failedStep = setAsideOn(facts, node.name).find(
     (entry) => entry.component === component && entry.step !== 'renew-certificates',
   );
+  const isPaused = facts.observation.records.leases?.[node.name] !== undefined;
   const seen = usableNode(facts, node.name);
   if (seen === undefined || !isPrepared(seen))
-    return failedStep && { node, component, container: undefined, condition: 'absent', drift: undefined, failedStep };
+    return (
+      failedStep && {
+        node,
+        component,
+        container: undefined,
+        condition: 'absent',
+        drift: undefined,
+        isPaused,
+        failedStep,
+      }
+    );
   const container = seen.containers[component];
   const difference = container && differenceOf(facts, { node, component, container, seen });
-  return { node, component, container, condition: conditionOf(container), drift: undefined, failedStep, ...difference };
+  const condition = conditionOf(container);
+  return { node, component, container, condition, drift: undefined, isPaused, failedStep, ...difference };
 }
 
 interface ObservedContainer {

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { decide } from './decide.ts';
 import { converged } from './testing/fleet.ts';
+import { declareVersion, factsForUpgrade, newer, older, rounds } from './testing/upgrades.ts';
 import { resized } from './testing/membership.ts';
-import { all, summarizeSteps, outdated, stopped, type Change } from './testing/situations.ts';
+import { all, missingContainer, summarizeSteps, outdated, stopped, type Change } from './testing/situations.ts';
 
 const paused =
   (...names: string[]): Change =>
@@ -30,6 +31,22 @@ describe('a node that an operator has paused', () => {
     const { phase, waits, notes } = decide(paused('worker-1')(converged()));
     expect({ phase, waits }).toEqual({ phase: 'converged', waits: [] });
     expect(notes?.join()).toMatch(/worker-1 is paused by alice/);
+  });
+
+  test.each<[state: string, change: Change]>([
+    ['runs', (facts) => facts],
+    ['is missing', missingContainer('kube-proxy', 'cp-1')],
+  ])('is not the canary of a rollout when its container %s', (_, change) => {
+    const names = converged().declaration.nodes.map(({ name }) => name);
+    const facts = all(outdated('kube-proxy', ...names), change, paused('cp-1'))(converged());
+    expect(summarizeSteps(decide(facts), facts)).toEqual(['run kube-proxy on cp-2 (restart)']);
+  });
+
+  test('does not delay the drain and upgrade of the other nodes', () => {
+    const facts = paused('worker-1')(factsForUpgrade(declareVersion(older), declareVersion(newer, 'v3.6.16', 1)));
+    const steps = rounds(facts).flat();
+    expect(steps).toContain('run kubelet on worker-3 (restart)');
+    expect(steps.join()).not.toContain('worker-1');
   });
 
   test('no etcd member is added while a control plane is paused', () => {

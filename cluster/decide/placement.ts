@@ -86,3 +86,6 @@ export function targetForStartStep({ node, container }: NodeContainer): Containe
     ...(container && { containerId: container.id }),
   };
 }
+
+/** Orders paused nodes last. Steps on them are dropped, so a paused node at the front of a rollout would delay all other nodes. */
+export const pausedLast = (a: Placement, b: Placement): number => Number(a.isPaused) - Number(b.isPaused);

@@ -7,6 +7,7 @@ import {
   isCrashingOrStuck,
   isRunning,
   keepsCrashing,
+  pausedLast,
   targetForRunStep,
   describeContainerHealth,
   targetForStartStep,
@@ -48,7 +49,7 @@ export function rollOut(placements: Placement[], limits: RolloutLimits): Contrib
     unproven === undefined ? downWithOldSpec.filter((one) => !blocked.has(one) && isFailedCanary(one, placements)) : [];
   const replacements = selectReplacements({
     placements,
-    recreatedFirst: [...missing, ...failedCanaries],
+    recreatedFirst: [...missing.filter(({ isPaused }) => !isPaused), ...failedCanaries],
     unproven,
     ...limits,
   });
@@ -173,7 +174,7 @@ function selectReplacements({
     (pendingCanary && waitingForText(pendingCanary));
   const replaceable = outdated
     .filter((one) => whyHeld(one) === undefined)
-    .toSorted((a, b) => Number(a.condition === 'healthy') - Number(b.condition === 'healthy'));
+    .toSorted((a, b) => pausedLast(a, b) || Number(a.condition === 'healthy') - Number(b.condition === 'healthy'));
   const down = placements.filter((one) => one.condition !== 'healthy' && !isOutdated(one));
   const freeSlots = Math.max(atLeast, Math.min(atOnce - down.length, proven ? atOnce : 1));
   return {

@@ -5,7 +5,7 @@ import type { Step } from '../steps/step.ts';
 import type { Target } from '../steps/base.ts';
 import { nextDrainStage } from './departing.ts';
 import { combine, imageOf, nothing, type Contribution, type Facts, type Placement } from './facts.ts';
-import { isRunning } from './placement.ts';
+import { isRunning, pausedLast } from './placement.ts';
 
 /** Returns a check that blocks the upgrade of a kubelet until its node is drained. The check returns the reason to wait, if any. */
 export function untilDrained(facts: Facts): (kubelet: Placement) => string | undefined {
@@ -36,7 +36,7 @@ export function upgradeDrains(facts: Facts, { kubelets, blockReplacement }: Upgr
   );
   const hasDrainBegun = ({ node }: Placement) => observation.records.drains?.[node.name] !== undefined;
   const begun = waiting.filter(hasDrainBegun);
-  const notBegun = waiting.filter((kubelet) => !hasDrainBegun(kubelet));
+  const notBegun = waiting.filter((kubelet) => !hasDrainBegun(kubelet)).toSorted(pausedLast);
   const unhealthyCount = kubelets.filter(
     (kubelet) => kubelet.condition !== 'healthy' || kubelet.failedStep !== undefined,
   ).length;
