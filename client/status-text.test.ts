@@ -320,3 +320,17 @@ test.each([
   };
   expect(statusText(running, context).includes('w-9 is off')).toBe(isShown);
 });
+
+test('a node that is leaving the cluster is listed as leaving, with the components that still run on it', () => {
+  const running = nodeWith({});
+  const leaving: NodeView[] = [
+    { ...running, name: 'cp-7' },
+    { ...nodeWith({ state: 'exited' }), name: 'cp-8' },
+    { ...running, name: 'w-9', role: 'worker', reachable: { because: 'no answer on port 22' }, components: [] },
+  ];
+  const text = statusText({ ...idleSituation, view: { ...healthyView, leaving } }, context);
+  expect(text).toMatch(/^cp-7 .* control-plane \(leaving\) .* still running: kube-scheduler$/mu);
+  expect(text).toMatch(/^cp-8 .* control-plane \(leaving\) .* none running$/mu);
+  expect(text).toMatch(/^w-9 .* worker \(leaving\) .* no answer on port 22$/mu);
+  expect(text).toMatch(/^cp-1 .* control-plane {2}.* all 1 as declared$/mu);
+});

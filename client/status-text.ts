@@ -141,29 +141,39 @@ function stateOf(status: ClusterSituation['status'], now: number): string {
   return `reconciling${since}: ${status.because}`;
 }
 
-/** Returns a table with one row per node. Healthy components are only counted. */
-export function nodeTable({ nodes }: ClusterView, paint: Paint): string {
+/** Returns a table with one row per node; nodes that are leaving the cluster come last. Healthy components are only counted. */
+export function nodeTable({ nodes, leaving = [] }: ClusterView, paint: Paint): string {
   const columns = ['node', 'address', 'role', 'reachable', 'ready', 'kubelet', 'components'];
-  return table({ columns, rows: nodes.map((node) => nodeRow(node, paint)) });
+  const rows = [
+    ...nodes.map((node) => nodeRow(node, { role: node.role, components: componentsCell(node, paint) }, paint)),
+    ...leaving.map((node) => leavingNodeRow(node, paint)),
+  ];
+  return table({ columns, rows });
 }
 
-export function nodeRow(node: NodeView, paint: Paint): string[] {
+/** A leaving node has no declared components to compare with, so its row names the components that still run. */
+function leavingNodeRow(node: NodeView, paint: Paint): string[] {
+  const running = node.components.filter(({ state }) => state === 'running').map(({ component }) => component);
+  const components = running.length === 0 ? 'none running' : `still running: ${running.join(', ')}`;
+  return nodeRow(node, { role: `${node.role} ${paint.yellow('(leaving)')}`, components }, paint);
+}
+
+function nodeRow(node: NodeView, { role, components }: { role: string; components: string }, paint: Paint): string[] {
   const reachable = node.reachable === 'yes' ? paint.green('yes') : paint.red('no');
   const ready = { true: paint.green('yes'), false: paint.red('no'), unknown: paint.yellow('unknown') }[node.ready];
   return [
     node.name,
     node.address,
-    node.role,
+    role,
     reachable,
     ready,
     node.kubeletVersion ?? '-',
-    componentsCell(node, paint),
+    node.reachable === 'yes' ? components : paint.red(node.reachable.because),
   ];
 }
 
 /** Returns a count such as `all 7 as declared`, or the names and states of the components that need attention. */
-function componentsCell({ components, reachable }: NodeView, paint: Paint): string {
-  if (reachable !== 'yes') return paint.red(reachable.because);
+function componentsCell({ components }: NodeView, paint: Paint): string {
   const needingAttention = components.filter((component) => !isHealthyAndUpToDate(component));
   if (needingAttention.length === 0) return `all ${components.length} as declared`;
   return needingAttention.map((component) => paint.yellow(componentProblem(component))).join(', ');
