@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { decide } from '../cluster/decide/decide.ts';
 import { converged, declare } from '../cluster/decide/testing/fleet.ts';
 import type { Round } from './contracts/operations.ts';
 import { observeCluster } from './observe/observe-cluster.ts';
@@ -7,6 +8,7 @@ import { operationActivities, viewActivities } from './operation.ts';
 
 const { declaration, observation } = converged(declare());
 vi.mock('./observe/observe-cluster.ts', () => ({ observeCluster: vi.fn(async () => observation) }));
+vi.mock('../cluster/decide/decide.ts', { spy: true });
 
 type Deps = Parameters<typeof operationActivities>[0];
 
@@ -74,4 +76,44 @@ test.each([
   const text = `{name: test, kubernetes_version: ${version}, service_subnet: 10.96.0.0/16, nodes: [{address: 10.0.0.11, hostname: cp-1, user: cke, control_plane: true}]}`;
   const plan = await viewActivities({ store } as unknown as Deps).preview({ cluster: 'test', text });
   expect(plan.oldRuntimes?.flatMap((old) => old.nodes)).toEqual(nodes);
+});
+
+/** The activities for a cluster whose revision 4 is `stored`, and the mocks that receive what the activities record. */
+function withRevision(stored: { by: string; appliedBy?: string }) {
+  const [append, request] = [vi.fn(), vi.fn(async () => [])];
+  const store = {
+    epochs: { assertCurrent: async () => undefined },
+    approvals: { spend: async () => undefined, list: async () => [], policy: async () => undefined, request },
+    pauses: { get: async () => undefined },
+    history: { list: async () => [], append },
+    declarations: { get: async (_cluster: string, revision: number) => (revision === 4 ? stored : undefined) },
+  };
+  const declarations = { get: async () => ({ declaration, revision: 4 }) };
+  return { activities: operationActivities({ store, declarations, quiet } as unknown as Deps), append, request };
+}
+
+const changed = { requestedBy: 'event', because: 'the declaration changed' };
+const crashed = { requestedBy: 'event', because: 'kubelet died on w-1' };
+const asked = { requestedBy: 'bob', because: 'bob asked' };
+
+test.each([
+  ['an apply', changed, { by: 'alice' }, { requestedBy: 'alice', because: 'alice applied revision 4' }],
+  [
+    'an apply and a crash',
+    { ...changed, because: `${crashed.because}; ${changed.because}` },
+    { by: 'alice' },
+    { requestedBy: 'alice', because: `${crashed.because}; alice applied revision 4` },
+  ],
+  ['a crash', crashed, { by: 'alice' }, crashed],
+  ['a request', asked, { by: 'alice' }, asked],
+  ['the revision of a CA rotation', changed, { by: 'bob', appliedBy: 'alice' }, changed],
+])('the history and approval requests name the cause of an operation started by %s', async (_, cause, stored, want) => {
+  const { activities, append, request } = withRevision(stored);
+  const findings = { blockers: [], waits: [] };
+  vi.mocked(decide).mockReturnValueOnce({ phase: 'components', steps: [], ...findings, pending: [] });
+  await activities.observeAndDecide({ cluster: 'test', epoch: 7, setAside: [], ...cause });
+  expect(request).toHaveBeenCalledWith('test', [], expect.objectContaining({ by: want.requestedBy }));
+  const report = { outcome: 'waiting' as const, rounds: 1, done: [], failed: [], ...findings, revision: 4, epoch: 7 };
+  await activities.finishOperation({ cluster: 'test', ...cause, report });
+  expect(append).toHaveBeenCalledWith('test', expect.objectContaining(want));
 });

@@ -22,6 +22,7 @@ import { observeCluster, observeWorkerNodes } from './observe/observe-cluster.ts
 import type { ObserveDeps } from './observe/deps.ts';
 import { digestOfNode, type NodeQueryPolicy, type QuietNodeCache } from './observe/quiet-nodes.ts';
 import type { Store } from './store/store.ts';
+import { declarationChanged } from './store/watch.ts';
 
 interface OperationDeps {
   store: Pick<Store, 'epochs' | 'pauses' | 'history' | 'approvals' | 'declarations' | 'records'>;
@@ -67,7 +68,7 @@ export function operationActivities({ store, declarations, observe, quiet, seen 
       seen?.({ declaration, observation });
       await store.approvals.spend(cluster, obsoleteApprovals(approvalRecords, plan, now), { epoch });
       return {
-        plan: await requestApprovals({ store, declaration, round: { ...round, epoch }, plan }),
+        plan: await requestApprovals({ store, declaration, revision, round: { ...round, epoch }, plan }),
         epoch,
         revision,
         intervalSeconds: secondsUntilReconcile(declaration, observation),
@@ -88,13 +89,36 @@ export function operationActivities({ store, declarations, observe, quiet, seen 
       return found.map(([node, observed]) => digestOfNode(node, observed));
     },
 
-    finishOperation: async ({ cluster, requestedBy, because, report }) => {
+    finishOperation: async ({ cluster, report, ...started }) => {
       const [last] = await store.history.list(cluster, 1);
       const madeNoProgress = report.outcome !== 'converged' && report.done.length === 0;
       if (last && madeNoProgress && isSameResult(last.report, report)) return;
+      const { because, requestedBy } = await causeOf(store, { cluster, revision: report.revision }, started);
       await store.history.append(cluster, { at: new Date().toISOString(), because, requestedBy, report });
     },
   };
+}
+
+interface Cause {
+  requestedBy: string;
+  because: string;
+}
+
+/**
+ * Returns who caused an operation, and why. `cke-client apply` stores a revision before it requests an operation, so the watch usually
+ * starts the operation first, as an event. Such an operation is attributed to whoever applied the revision.
+ */
+async function causeOf(
+  store: Pick<Store, 'declarations'>,
+  { cluster, revision }: { cluster: string; revision: number },
+  started: Cause,
+): Promise<Cause> {
+  if (started.requestedBy !== 'event' || !started.because.includes(declarationChanged)) return started;
+  const stored = await store.declarations.get(cluster, revision);
+  // `appliedBy` marks a revision that a CA rotation stored; nobody applied that revision.
+  if (stored === undefined || stored.appliedBy !== undefined) return started;
+  const applied = `${stored.by} applied revision ${revision}`;
+  return { requestedBy: stored.by, because: started.because.replace(declarationChanged, () => applied) };
 }
 
 /**
@@ -129,19 +153,21 @@ async function acquireOrCheckEpoch({ epochs }: Pick<Store, 'epochs'>, { cluster,
 }
 
 interface ApprovalRequestInput {
-  store: Pick<Store, 'approvals'>;
+  store: Pick<Store, 'approvals' | 'declarations'>;
   declaration: Declaration;
+  revision: number;
   round: Round & { epoch: number };
   plan: Plan;
 }
 
 /** Records the plan's approval requests. Returns the plan, with the requester and the expiry time added to each request. */
-async function requestApprovals({ store, declaration, round, plan }: ApprovalRequestInput): Promise<Plan> {
+async function requestApprovals({ store, declaration, revision, round, plan }: ApprovalRequestInput): Promise<Plan> {
   const { pending } = plan;
   if (pending === undefined) return plan;
-  const by = round.requestedBy ?? 'nobody';
+  const { cluster, requestedBy = 'nobody', because = '' } = round;
+  const { requestedBy: by } = await causeOf(store, { cluster, revision }, { requestedBy, because });
   const { expire_after_hours: expireAfterHours } = declaration.approvals;
-  const records = await store.approvals.request(round.cluster, pending, { by, expireAfterHours, epoch: round.epoch });
+  const records = await store.approvals.request(cluster, pending, { by, expireAfterHours, epoch: round.epoch });
   return { ...plan, pending: pending.map((one, index) => ({ ...records.map(pendingApprovalOf)[index], ...one })) };
 }
 

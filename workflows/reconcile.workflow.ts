@@ -62,9 +62,10 @@ export async function reconcile(input: ReconcileInput): Promise<ReconcileResult>
   let usedApprovals = input.carried?.spent ?? [];
   for (let waitedSeconds = 0, roundsInThisRun = 0; ; roundsInThisRun += 1) {
     const setAside = state.failed.flatMap(({ aside }) => aside);
-    const { requestedBy, planned } = input;
+    const { requestedBy, because, planned } = input;
     const epochOrPlan = epoch === undefined ? { ...(planned && { planned }) } : { epoch };
-    decision = await planRound({ cluster, ...epochOrPlan, setAside, requestedBy, spent: usedApprovals }, shares);
+    const round = { cluster, ...epochOrPlan, setAside, requestedBy, because, spent: usedApprovals };
+    decision = await planRound(round, shares);
     const { plan } = decision;
     ({ epoch, shares } = decision);
     usedApprovals = [];

@@ -26,6 +26,8 @@ export interface Round {
   planned?: PlannedChange;
   /** Who requested the operation. The name is shown to people who are asked for an approval. */
   requestedBy?: string;
+  /** Why the operation was started. Absent if an older release scheduled the round. */
+  because?: string;
   /** Fingerprints of the approvals that were used up: their steps have run since the last round. */
   spent?: string[];
   /**
