@@ -66,7 +66,9 @@ async function showPlan(
       : given === undefined
         ? 'cke-client reconcile --wait'
         : `cke-client apply ${shellWord(given.file)}${lostFlag}`;
-  const next = proposed?.isRefused ? 'correct the file: apply would refuse it, for the reasons above' : applyCommand;
+  const next = proposed?.isRefused
+    ? 'correct the file: apply would refuse it; the reasons are on stderr'
+    : applyCommand;
   const declaration = proposed?.declaration ?? (await acceptedDeclaration(session, request.cluster));
   const version = parseVersion(declaration.kubernetes_version);
   const data = { ...plan, addons, ...(version && { support: supportOf(version, Date.now()) }) };
