@@ -100,3 +100,17 @@ test('history shows who replaced the SSH key, and the fingerprint of the new key
     expect(text).toContain('alice@bastion removed the old SSH key from the nodes; the new key is SHA256:abc');
   }
 });
+
+test('--steps shows an approval that was given after the last operation below that operation, not as part of it', () => {
+  const ended = entry('2026-01-01T01:00:00.000Z');
+  const entries = [{ ...ended, report: { ...ended.report, done: ['start rivers'] } }];
+  const before = answeredApproval('2026-01-01T00:30:00.000Z', 'rejected');
+  const after = answeredApproval('2026-01-01T01:30:00.000Z', 'approved');
+  const textWith = (answers: ApprovalRecord[]) =>
+    historyText(withAnswers(entries, answers), { now: 0, detail: 'steps' });
+  expect(textWith([before, after])).toBe(
+    `${textWith([before])}\n\nSince the last operation ended:\n` +
+      '  2026-01-01T01:30:00.000Z  bob@bastion approved upgrade: etcd, v3.6.15 → v3.6.16',
+  );
+  expect(textWith([before])).toMatch(/rejected.*\n.*start rivers$/u);
+});

@@ -94,7 +94,7 @@ export function historyText(
   { paint = plain, now, detail }: HistoryTextOptions,
 ): string {
   if (entries.length === 0) return 'Nothing was done yet.\nNext: cke-client reconcile --wait';
-  if (detail === 'steps') return entries.map((entry) => entryText(entry, { paint, now })).join('\n\n');
+  if (detail === 'steps') return stepsText(entries, { paint, now });
   const columns = ['ended', 'outcome', 'rev', 'by', 'reason', 'done'];
   const rows = entries.map((entry) => [
     ago(entry.at, now),
@@ -118,14 +118,33 @@ export function historyText(
     .join('\n');
 }
 
+/**
+ * Lists each operation with its steps. The last entry also holds the events that happened after its operation had ended. These events get
+ * their own section, because they belong to an operation that is still running or has not begun.
+ */
+function stepsText(entries: HistoryEntryWithEvents[], context: { paint: Paint; now: number }): string {
+  const later = entries.flatMap((entry) => eventLines(entry).filter(({ at }) => at > entry.at));
+  const laterTexts = later.map(({ text }) => text);
+  return [...entries.map((entry) => entryText(entry, context)), section('Since the last operation ended', laterTexts)]
+    .filter((part) => part !== '')
+    .join('\n\n');
+}
+
+function eventLines(entry: HistoryEntryWithEvents): { at: string; text: string }[] {
+  const { answers = [], access = [], loginKeys = [] } = entry;
+  return [
+    ...answers.map((one) => ({ at: one.answer?.at ?? one.requestedAt, text: answerText(one) })),
+    ...access.map((one) => ({ at: one.at, text: accessText(one) })),
+    ...loginKeys.map((one) => ({ at: one.at, text: loginKeyText(one) })),
+  ];
+}
+
 function entryText(entry: HistoryEntryWithEvents, { paint, now }: { paint: Paint; now: number }): string {
   const { report } = entry;
   return [
     `${entry.at}  ${outcomeText(entry, paint)}, ${ago(entry.at, now)}`,
     `  because ${entry.because} (${entry.requestedBy})`,
-    ...(entry.answers ?? []).map((one) => `  ${answerText(one)}`),
-    ...(entry.access ?? []).map((one) => `  ${accessText(one)}`),
-    ...(entry.loginKeys ?? []).map((one) => `  ${loginKeyText(one)}`),
+    ...eventLines(entry).flatMap(({ at, text }) => (at <= entry.at ? [`  ${text}`] : [])),
     ...report.done.map((step) => `  ${paint.green('✓')} ${step}`),
     ...report.failed.map(({ step, message, code }) => `  ${paint.red('✗')} ${step}: ${message} (${code})`),
     ...report.blockers.map(({ because }) => `  ${paint.yellow('!')} ${because}`),
