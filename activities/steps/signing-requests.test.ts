@@ -2,6 +2,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { declare } from '../../cluster/decide/testing/fleet.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Remedy } from '../../cluster/errors.ts';
+import { vaultError as errorOfVaultFailure } from '../vault/failures.ts';
 import { signingActivities } from './signing-requests.ts';
 
 const baseDeclaration = declare();
@@ -68,4 +69,12 @@ test('a request that can’t be signed now is retried, and does not delay other 
   sign.mockRejectedValueOnce(vaultError('retry'));
   await expect(activities.signRequests({ ...mandate, names: ['alice', 'bob'] })).rejects.toThrow('Vault refused');
   expect(answers()).toEqual({ bob: { certificate: 'certificate of bob' } });
+});
+
+test('a request stays open while Vault lacks the issuer, because the request is not at fault', async () => {
+  const where = { address: 'https://vault.example:8200', path: 'cke/demo/ca-kubernetes/sign/csr-1' };
+  const errorMessages = ['no default issuer currently configured'];
+  sign.mockRejectedValue(errorOfVaultFailure({ failed: 'refusal', status: 500, errorMessages }, where));
+  await expect(activities.signRequests({ ...mandate, names: ['alice'] })).rejects.toThrow('issuer');
+  expect(answers()).toEqual({});
 });

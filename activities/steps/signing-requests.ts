@@ -10,6 +10,7 @@ import type { Kubernetes } from '../kubernetes/kubernetes.ts';
 import type { SigningAnswer, UnsignedRequest } from '../kubernetes/signing-requests.ts';
 import { serversOf } from '../kubernetes/servers-of.ts';
 import { mapWithConcurrency } from '../concurrency.ts';
+import { isIssuerMissing } from '../vault/failures.ts';
 import type { Vault } from '../vault/vault.ts';
 
 interface SigningDeps {
@@ -82,6 +83,8 @@ async function answerTo(
     // Vault refuses some requests permanently, for example if the key is too short. The request is then marked as Failed.
     if (!(error instanceof CkeError) || error.complaint.code !== 'VaultFailed' || error.complaint.remedy !== 'never')
       throw error;
+    // The request stays open, so that it is signed when the issuer is back.
+    if (isIssuerMissing(error)) throw error;
     const { message, got } = error.complaint;
     return { failed: got === undefined ? message : `${message}: ${got}` };
   }

@@ -48,3 +48,29 @@ test.each([
 ])('a %s request that fails with %s: may another server be tried? %s', (method, rejection, expected) => {
   expect(mayTryNextServer(failureOf(rejection), method)).toBe(expected);
 });
+
+const noCaPrefix = 'could not fetch the CA certificate (was one set?): ';
+
+test.each([
+  ['issue/kubelet', `${noCaPrefix}no default issuer currently configured`, 'no default issuer'],
+  ['sign/csr-1', `${noCaPrefix}unable to find PKI issuer for reference: root-2`, 'no issuer root-2'],
+  [
+    'issuer/root-9/json',
+    '1 error occurred:\n\t* unable to find PKI issuer for reference: root-9\n\n',
+    'no issuer root-9',
+  ],
+])('a request to %s for a missing issuer is not retried, and the error names the issuer', (endpoint, answer, lack) => {
+  const where = { ...secretRequest, path: `cke/demo/ca-kubernetes/${endpoint}` };
+  for (const status of [400, 500])
+    expect(vaultError(failureOf(httpError(status, answer)), where).complaint).toMatchObject({
+      code: 'VaultFailed',
+      message: expect.stringContaining(where.path),
+      got: `the PKI mount cke/demo/ca-kubernetes has ${lack}`,
+      fix: expect.stringMatching(/restore Vault.*cke-client init demo/u),
+      remedy: 'never',
+    });
+});
+
+test('any other server error of a PKI mount is retried', () => {
+  expect(vaultError(failureOf(httpError(500, 'storage is down')), issueRequest).complaint.remedy).toBe('retry');
+});

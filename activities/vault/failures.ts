@@ -131,6 +131,38 @@ function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: VaultR
       remedy: 'never',
     };
   }
+  return missingIssuerComplaint(errorMessages, where) ?? otherRefusal(failure, where);
+}
+
+const wantedIssuer = 'the issuer (CA certificate and key) that the cluster uses';
+
+/** Vault answers a request for a missing issuer with HTTP 500, so only the message tells this failure from a passing one. */
+function missingIssuerComplaint(messages: string[], { address, path }: VaultRequestTarget): Complaint | undefined {
+  const [, mount, cluster] = /^(cke\/([^/]+)\/ca-[a-z-]+)\//.exec(path) ?? [];
+  const missing = /no default issuer currently configured|unable to find PKI issuer for reference: ([\w.-]{1,80})/.exec(
+    messages.join('\n'),
+  );
+  if (mount === undefined || missing === null) return undefined;
+  const [, name] = missing;
+  return {
+    code: 'VaultFailed',
+    message: `Vault at ${address} lacks the issuer for ${path}`,
+    got: `the PKI mount ${mount} has ${name === undefined ? 'no default issuer' : `no issuer ${name}`}`,
+    want: wantedIssuer,
+    // In an empty mount, `init` creates a new CA, which the nodes of an existing cluster don't trust.
+    fix: `restore Vault from a backup that has the issuer; only if the cluster is not built yet: cke-client init ${cluster}`,
+    remedy: 'never',
+  };
+}
+
+/** Whether Vault lacks an issuer. In that case neither the request nor its PKI role is at fault. */
+export function isIssuerMissing({ complaint }: CkeError): boolean {
+  return complaint.want === wantedIssuer;
+}
+
+function otherRefusal(failure: Extract<Failure, { failed: 'refusal' }>, where: VaultRequestTarget): Complaint {
+  const { status, errorMessages } = failure;
+  const server = `Vault at ${where.address}`;
   return {
     code: 'VaultFailed',
     message: isRedirect(failure)

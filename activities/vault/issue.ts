@@ -8,6 +8,7 @@ import {
 } from '../../cluster/certificates/certificate.ts';
 import { readIssuer } from './authority.ts';
 import type { VaultClient } from './client.ts';
+import { isIssuerMissing } from './failures.ts';
 import { differencesFromRequest, issuedCertificateOf } from './issued.ts';
 import type { WithToken } from './login.ts';
 import { authorityMount, kubeconfigRolePrefix } from './paths.ts';
@@ -102,7 +103,8 @@ async function tryOnce(context: IssueContext, path: string): Promise<Outcome> {
       ? { state: 'issued', pair }
       : { state: 'failed', error: differsFromRequestError(context, differences) };
   } catch (error) {
-    if (isRefusal(error)) return { state: 'failed', error };
+    // Writing the role again can't bring back a missing issuer.
+    if (isRefusal(error) && !isIssuerMissing(error)) return { state: 'failed', error };
     throw error;
   }
 }
