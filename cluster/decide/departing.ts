@@ -99,9 +99,9 @@ function drainStageOfDeparting(facts: Facts, name: string, seen: DepartingNode['
 }
 
 /**
- * Why the API servers of former control planes, and the last of their etcd members, are still needed. rivers is not updated on departing
- * nodes. So when all control planes are replaced, such a node reaches only the former API servers. Its kubelet needs one of them to
- * finish the evictions.
+ * Why a drain still needs the former control planes: their API servers and their last etcd member. The rivers proxy is not updated on a
+ * departing node. So when all control planes are replaced, that node's kubelet reaches only the former API servers, and needs one of them
+ * to finish the evictions.
  */
 export function whyDrainNeedsFormerControlPlane(facts: Facts): string | undefined {
   const declaredServers = controlPlanes(facts.declaration).map(({ address }) => endpoint(address, ports.apiServer));

@@ -46,7 +46,7 @@ export function removeFailedUndeclaredVoter(input: MembershipContext): Contribut
 /**
  * Starts a stopped, undeclared voter if its removal lacks approval or is delayed by a paused control plane. The delay may last for days,
  * and etcd tolerates one failure less while the voter is down. The voter stays down if it has a CORRUPT alarm. It also stays down if its
- * container would have to be recreated, because the declared etcd version might lack approval.
+ * container would have to be recreated: the new container would run the declared etcd version, which may not be approved yet.
  */
 export function startVotersAwaitingRemoval(facts: Facts, etcd: ObservedEtcd): Step[] {
   const down = votersOf(etcd).filter(
