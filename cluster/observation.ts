@@ -55,7 +55,8 @@ export interface ObservedNode {
   containers: Partial<Record<Component, ContainerObservation>>;
   /**
    * Result of the preflight check: `passed`, a list of unmet requirements, or `unknown`. An observation does not run the check. It
-   * reports `passed` if the node has this cluster's file container, which is created only after the check has passed.
+   * reports `passed` if the node has this cluster's file container (the helper container that reads and writes the node's files),
+   * because that container is created only after the check has passed.
    */
   preflight: 'unknown' | 'passed' | string[];
   /** State of the node's etcd data directory. Only read if the node's etcd member is not in sync. */

@@ -25,7 +25,7 @@ export interface AppliedResource {
   contested?: Attempts;
   /** Comma-separated names of the issuers in the webhooks' injected CA bundle, or the string `first` if the CA was never rotated. */
   trusts?: string;
-  /** The certificate that was issued and stored in this Secret. `issuer` names its signer; absent if the CA was never rotated. */
+  /** The certificate that was issued and stored in this Secret. `issuer` names its signer, and is absent if the CA was never rotated. */
   certificate?: IssuedCertificate & { issuer?: string };
   /** Who deleted the definition that was applied; absent when that was not recorded. */
   deletedBy?: string;
