@@ -17,7 +17,7 @@ export interface RolloutLimits {
   /** How many running containers may be replaced at the same time, once the new spec is healthy on one node. */
   atOnce: number;
   /**
-   * Containers that are already down count against `atOnce`. This many may be replaced even if no slot is left. Defaults to 1, so that a
+   * How many running containers may still be replaced when containers that are already down use up `atOnce`. Defaults to 1, so that a
    * broken node can't stop a rollout.
    */
   atLeast?: 0 | 1;

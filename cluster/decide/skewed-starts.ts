@@ -52,7 +52,7 @@ const whyApiServerIsTooOld = (facts: Facts) => (server: Placement) => {
   );
 };
 
-/** Why a stopped component must stay stopped: its old spec is newer than an API server that runs or will be started. */
+/** Why a stopped component must stay stopped: it has a newer minor version than an API server that runs or will be started. */
 function whyComponentIsTooNew(facts: Facts): (one: Placement) => string | undefined {
   const servers = apiServerPlacements(facts)
     .filter((one) => one.condition !== 'stopped' || whyApiServerIsTooOld(facts)(one) === undefined)
