@@ -20,9 +20,9 @@ export interface Minor {
   /** Last day of upstream support, such as `2027-02-28`. */
   supportedUntil: string;
   /**
-   * Default image tags of etcd and CoreDNS. Later releases of the manager may change only the patch versions of these tags.
-   * Existing clusters use these defaults (for example, those built by release 0.1.0, which stored no etcd tag), and upgrading the manager
-   * must not move them to another minor version of etcd or CoreDNS.
+   * Default image tags of etcd and CoreDNS. Later releases of the manager may change only the patch versions of these tags, because
+   * upgrading the manager must not move an existing cluster to another minor version of etcd or CoreDNS. For example, a cluster built by
+   * release 0.1.0 has no stored etcd tag, so it uses the default tag.
    */
   etcd: string;
   coredns: string;

@@ -31,7 +31,7 @@ export type DeclarationParseResult =
  */
 const MAX_NORMALISED_BYTES = 3 * 1024 * 1024;
 
-/** The cluster's current versions and generation of defaults. Each applies where cluster.yaml does not specify one. */
+/** The cluster's current versions and generation of defaults. They apply unless cluster.yaml specifies its own. */
 export interface VersionsAndDefaults extends VersionsInForce {
   /** Generation (numbered set) of defaults. If absent, because an older release did not store it, the first generation applies. */
   defaults?: number;
