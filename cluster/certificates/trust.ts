@@ -48,8 +48,9 @@ export interface Rotation {
   without: string[];
   pods: PodPolicy;
   /**
-   * Set after a rollback: the name of the issuer that the rollback dropped. Later certificate requests include this name, so that they
-   * differ from the requests made before the rotation, although both name the original issuer as the signer.
+   * Set after a rollback: the name of the issuer that the rollback dropped. Later certificate requests include this name, so even
+   * certificates from before the rotation are reissued. Otherwise a node could look up to date while certificates of the dropped issuer
+   * are still being installed on it.
    */
   insteadOf?: string;
 }

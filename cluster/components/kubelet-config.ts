@@ -65,8 +65,9 @@ export const detectedResolvConfComment = '# found on the node';
  * A path that the user declared takes precedence. A path declared as a flag is also written into the configuration file, because
  * `check_resolvers` (publish-script.ts) reads only that file and would otherwise report the path as wrong.
  *
- * The detected path is not part of the spec, because a spec never depends on the state of a node. If the detected path is the default,
- * /etc/resolv.conf, it is not added: the configuration stays unchanged, so the kubelet need not be recreated.
+ * The detected path is not part of the spec, because a spec never depends on the state of a node. The path is added only when the files are
+ * installed, and only if it differs from the kubelet's default, /etc/resolv.conf. Nodes with the default keep their configuration
+ * unchanged, so their kubelets need not be recreated.
  */
 export function withResolvConf(
   { container, files }: Pick<ComponentSpec, 'container' | 'files'>,
