@@ -137,8 +137,8 @@ export interface OperationProgress {
 }
 
 /**
- * A write that the Temporal worker makes in the management etcd on behalf of a logged-in person. Approvals depend on the writer's name,
- * so the client must not choose that name. The name is taken from the person's certificate.
+ * A write that the Temporal worker makes in the management etcd on behalf of a logged-in person. An approval policy may forbid people to
+ * approve their own changes, so the client must not choose the writer's name. The name is taken from the person's certificate.
  */
 export type WriteForPersonInput = { cluster: string; by: string } & (
   | { write: 'declaration'; text: string; baseRevision: number }

@@ -28,7 +28,7 @@ type StepOf<D> = D extends StepDefinition<infer S> ? S : never;
  */
 export type Step = { [K in keyof Definitions]: StepOf<Definitions[K]> }[keyof Definitions];
 
-/** The definition for this step's kind. Despite the return type, pass it only steps of that kind. */
+/** Returns the definition for this step's kind. The definition handles only steps of that kind, although its type accepts any step. */
 export const stepDefinitionOf = (step: Step): StepDefinition<Step> => definitions[step.kind];
 
 /** Describes a step in one line, e.g. `run kube-scheduler on cp-2: extra_args changed`. */
