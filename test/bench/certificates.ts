@@ -5,7 +5,10 @@ import { secondsText, type Figure } from './figures.ts';
 import { countRequests } from './requests.ts';
 import type { BenchLab } from './bench-lab.ts';
 
-/** How many certificates are issued in total, and how many at a time. A round also installs 10 file sets at a time. */
+/**
+ * How many certificates are issued in total, and how many at a time. The concurrency imitates a reconcile, which by default installs
+ * the certificates and configuration of 10 containers at a time.
+ */
 const [certificateCount, concurrency] = [200, 10];
 
 /**
