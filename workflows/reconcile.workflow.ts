@@ -160,7 +160,8 @@ async function concludeOperation({ input, decision, state }: Conclusion): Promis
     revision: decision.revision,
     epoch: decision.epoch,
   };
-  // Always record an operation triggered by an event, so that `cke-client history` shows a crash even if Docker restarted the container.
+  // Record an operation that an event triggered, even if it had nothing to do. For example, `cke-client history` should show that a
+  // container crashed, although Docker has already restarted it.
   const nothingHappened = report.outcome === 'converged' && report.done.length === 0 && input.requestedBy !== 'event';
   if (!nothingHappened) {
     wf.upsertSearchAttributes([{ key: searchAttributes.outcome, value: report.outcome }]);
