@@ -56,11 +56,12 @@ export interface LoginNetworks {
   boundCidrs: readonly string[];
 }
 
-/** Settings that bind tokens to the networks. Unlike a token's CIDRs, a secret-id's CIDRs must have a mask (see `appRoleCidrSettings`). */
+/** Settings that restrict tokens to the networks. A single address is written without a mask, as Vault stores it. */
 export function tokenCidrSettings({ boundCidrs }: LoginNetworks) {
   return boundCidrs.length === 0 ? {} : { token_bound_cidrs: boundCidrs.map(withoutHostMask) };
 }
 
+/** Settings that restrict both tokens and secret-ids to the networks. For secret-ids, Vault requires a mask even on a single address. */
 function appRoleCidrSettings({ boundCidrs }: LoginNetworks) {
   const withMasks = boundCidrs.map((cidr) => (cidr.includes('/') ? cidr : `${cidr}/${cidr.includes(':') ? 128 : 32}`));
   return boundCidrs.length === 0 ? {} : { ...tokenCidrSettings({ boundCidrs }), secret_id_bound_cidrs: withMasks };
