@@ -81,7 +81,7 @@ async function frontProxyConfig(): Promise<FrontProxyConfig> {
   };
 }
 
-/** This program writes the Service's certificate into the Secret, and injects the CA into the APIService. No pod backs the Service. */
+/** The Temporal worker writes the Service's certificate into the Secret, and the CA into the APIService. No pod backs the Service. */
 const aggregationObjects = (port: number): KubernetesObject[] => [
   {
     apiVersion: 'v1',
@@ -119,7 +119,7 @@ async function setResources(wanted: readonly KubernetesObject[]): Promise<Operat
   return fromJson<OperationReport>(result.stdout);
 }
 
-/** The certificate and key that this program has issued for the Service, in PEM format. */
+/** The certificate and key that the Temporal worker has issued for the Service, in PEM format. */
 async function issuedPair(): Promise<{ cert: string; key: string }> {
   const { data } = fromJson<{ data: Record<string, string> }>(
     await kubectl('get', 'secret', 'weather-tls', '--output', 'json'),
