@@ -115,7 +115,7 @@ async function causeOf(
 ): Promise<Cause> {
   if (started.requestedBy !== 'event' || !started.because.includes(declarationChanged)) return started;
   const stored = await store.declarations.get(cluster, revision);
-  // `appliedBy` marks a revision that a CA rotation stored; nobody applied that revision.
+  // `appliedBy` is set only if a CA rotation stored this revision. No `cke-client apply` caused the operation then, so keep its cause.
   if (stored === undefined || stored.appliedBy !== undefined) return started;
   const applied = `${stored.by} applied revision ${revision}`;
   return { requestedBy: stored.by, because: started.because.replace(declarationChanged, () => applied) };

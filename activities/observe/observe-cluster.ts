@@ -54,8 +54,8 @@ export async function observeCluster(
   const podsOn = [...new Set([...departed.map(({ name }) => name), ...Object.keys(records.drains ?? {})])];
   const kubernetes = observeKubernetesOf({ deps, declaration, servers, podsOn, at });
   const health = createHealthChecker({ deps, declaration, etcd, servers });
-  // Newer Kubernetes versions refuse cgroup v1 by default, so read the cgroup version only if the declared version still accepts v1.
-  // With a newer version, any kubelet that runs on v1 is already configured to accept it, so an upgrade needs no check.
+  // From Kubernetes 1.35 on, kubelet refuses cgroup v1 by default, so an upgrade from an older version must check each node's cgroups.
+  // Later upgrades need no check: a kubelet of 1.35 or newer that runs on cgroup v1 already has `failCgroupV1: false`.
   const needsCgroupVersion =
     upgrades === 'judged' && kubernetesMinorFacts(declaration.kubernetes_version).cgroup1 === 'yes';
   const cgroups = needsCgroupVersion ? 'asked for' : 'not asked for';

@@ -39,8 +39,8 @@ export interface QuietNodeCache {
    */
   askChanged: NodeQueryPolicy;
   /**
-   * Queries a quiet node only if the digest of its cached observation is not in `digests`. The digests come from the full observation
-   * that was just split among the Temporal workers, so a match shows that the cached observation is still accurate.
+   * Queries a quiet node only if the digest of its cached observation is not in `digests`. The Temporal workers have just queried all
+   * worker nodes, each a share of them, and `digests` holds the results. So a match shows that the cached observation is still accurate.
    */
   askUnconfirmed: (digests: readonly string[]) => NodeQueryPolicy;
 }
