@@ -34,7 +34,7 @@ export async function recordCreations(): Promise<CreationRecorder> {
   );
   return {
     end: async () => {
-      // List the containers first, so that all earlier events have arrived before the streams are closed.
+      // The list is not used: this round trip to each node's Docker lets earlier events arrive before the streams are closed.
       await allContainers();
       for (const stream of streams) if ('destroy' in stream && typeof stream.destroy === 'function') stream.destroy();
       return counts;
