@@ -106,7 +106,7 @@ test.each([
   ],
   ['a crash', crashed, { by: 'alice' }, crashed],
   ['a request', asked, { by: 'alice' }, asked],
-  ['the revision of a CA rotation', changed, { by: 'bob', appliedBy: 'alice' }, changed],
+  ['a revision that a CA rotation stored', changed, { by: 'bob', appliedBy: 'alice' }, changed],
 ])('the history and approval requests name the cause of an operation started by %s', async (_, cause, stored, want) => {
   const { activities, append, request } = withRevision(stored);
   const findings = { blockers: [], waits: [] };

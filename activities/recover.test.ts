@@ -89,7 +89,7 @@ describe('etcd is restored from the data of the surviving member', () => {
     expect(record.restore.before).toEqual({ 'cp-1': 'm-1', 'cp-2': 'm-2', 'cp-3': 'm-3' });
   });
 
-  test('a snapshot restore needs no survivor; while etcd has a quorum, only an already recorded restore is allowed', async () => {
+  test('restoring a snapshot needs no surviving member, but is refused while etcd has a quorum, unless a restore has already begun', async () => {
     const { from: _from, ...restore } = request;
     const survivors = await activitiesFor({ intact: [] }).lookAtSurvivors(restore);
     expect(survivors.map(({ data }) => data)).toEqual(['gone', 'gone', 'gone']);
