@@ -11,7 +11,7 @@ import type { Fence } from '../fence.ts';
 import type { Store } from '../store/store.ts';
 import type { NodeLookup } from './node-lookup.ts';
 
-/** Observations are 1 s apart, so this limit gives members twice the 10 s for which they must be stable before a change (I-04). */
+/** Members must be stable for 10 s before a change (I-04). Observations are 1 s apart, so this limit allows twice that time. */
 const maxObservations = 20;
 const timeoutMilliseconds = 30_000;
 

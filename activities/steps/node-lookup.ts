@@ -35,8 +35,8 @@ export interface NodeAccess {
   /** Unmet requirements of the node, as sentences. */
   preflight: () => Promise<string[]>;
   /**
-   * The wanted spec of a component on this node. Two specs also depend on records in the management etcd: etcd's spec on the node's
-   * membership, and the API server's spec on the encryption keys for Secrets.
+   * The wanted spec of a component on this node. Two specs need records from the management etcd: etcd's spec depends on the node's
+   * membership, and the API server's spec depends on the encryption keys for Secrets.
    */
   wanted: (component: Component) => Promise<ComponentSpec>;
 }

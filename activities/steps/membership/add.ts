@@ -53,8 +53,8 @@ export async function startLearner(deps: EtcdDeps, mandate: NodeMandate): Promis
 }
 
 /**
- * Promotes a learner to a voter. The learner must have been in sync for long enough. It must also run its settled spec: the container
- * that replaces the first-start container and exits if its data is missing (I-07).
+ * Promotes a learner to a voter. The learner must have been in sync for long enough. Its first-start container must also have been
+ * replaced by a container with the `settled` spec, which exits if the member's data is missing (I-07).
  */
 export async function promoteLearner(deps: EtcdDeps, mandate: NodeMandate & { memberId: string }): Promise<void> {
   const { memberId } = mandate;
@@ -64,7 +64,8 @@ export async function promoteLearner(deps: EtcdDeps, mandate: NodeMandate & { me
     staying: controlPlaneNames(learnerNode.declaration),
     caughtUpSeconds: secondsInSyncState(seen, memberId, 'synced'),
   });
-  // The wait assumes that the data directory is the right one. It is checked afterwards, through the container's spec, which mounts it.
+  // While waiting, assume that the learner uses the right data directory. The spec comparison below checks that assumption, because the
+  // container's spec names the mounted directory.
   const etcd = await observeEtcdUntilAllowed({
     deps,
     declaration: learnerNode.declaration,
