@@ -48,7 +48,7 @@ export const reconcile = (): Promise<OperationReport> => runForJson('reconcile',
 export const planOf = (...file: string[]): Promise<Plan> => runForJson('plan', ...file);
 export const why = (node: string): Promise<unknown> => runForJson('why', node);
 
-/** The report of the last operation. Retries if the cluster's entity does not respond in time, as can happen on a busy machine. */
+/** The report of the last operation. Retries, because on a busy machine the cluster's long-lived workflow may not respond in time. */
 export const lastReport = (): Promise<OperationReport> =>
   until('the last report', async () => (await status()).status?.lastReport, { seconds: 60, everyMilliseconds: 1000 });
 

@@ -16,8 +16,8 @@ export interface Boundary {
 export const boundaryText = ({ activity, when }: Boundary): string => `${when} ${activity}`;
 
 /**
- * Runs `act` and kills Temporal workers meanwhile: the first at the first of `boundaries`, its successor at the second, and so on. The last
- * one survives. Returns when `act` has ended. Throws if a boundary was not reached, because the test would then prove nothing.
+ * Runs `act`. Meanwhile, at each of `boundaries` in order, kills the Temporal worker and starts a new one. Returns when `act` has ended.
+ * Throws if a boundary was not reached, because the test would then prove nothing.
  */
 export async function withWorkerKills<T>(boundaries: readonly Boundary[], act: () => Promise<T>): Promise<T> {
   let died = 0;

@@ -24,7 +24,7 @@ export function declareFleet(nodeCount: number, extraYaml = '', controlPlanes = 
   return parsed.declaration;
 }
 
-/** Returns `facts` with the record of each node that the management etcd holds after a real cluster is built. */
+/** Returns `facts` with a record added for each node. The management etcd holds such records after a real cluster is built. */
 export function withRecords(facts: Facts): Facts {
   const { declaration, observation } = facts;
   const nodes = Object.fromEntries(declaration.nodes.map((node) => [node.name, toEnrolledNode(node)]));

@@ -122,7 +122,7 @@ describe('an answer to an approval request', () => {
     expect(facts.stateOf('q-5')).toEqual({ state: 'rejected', by: 'bob', reason: 'not today' });
   });
 
-  test('stays valid after the cluster has converged if it allows changing the encryption key without a lost machine', async () => {
+  test('outlasts convergence if it lets an encryption key change proceed without waiting for an unreachable control plane', async () => {
     const keyChange = {
       ...pendingApproval('q-7'),
       kind: 'change-encryption-key-without',
