@@ -136,7 +136,7 @@ function refused(failure: Extract<Failure, { failed: 'refusal' }>, where: VaultR
 
 const wantedIssuer = 'the issuer (CA certificate and key) that the cluster uses';
 
-/** Vault answers a request for a missing issuer with HTTP 500, so only the message tells this failure from a passing one. */
+/** Vault answers a request for a missing issuer with HTTP 500, so only the message shows that the failure is not transient. */
 function missingIssuerComplaint(messages: string[], { address, path }: VaultRequestTarget): Complaint | undefined {
   const [, mount, cluster] = /^(cke\/([^/]+)\/ca-[a-z-]+)\//.exec(path) ?? [];
   const missing = /no default issuer currently configured|unable to find PKI issuer for reference: ([\w.-]{1,80})/.exec(

@@ -25,7 +25,10 @@ export const backdatingSeconds = 300;
 /** Groups with all rights in Kubernetes: `system:masters`, and the group of our ClusterRoleBinding. */
 export const administratorGroups: readonly string[] = ['system:masters', administratorsGroup];
 
-/** Whether a group's name contains the name of an administrator group. Vault's policies can't tell such a name from an exact match. */
+/**
+ * Whether a group's name contains the name of an administrator group. The Vault policy denies all such names for
+ * CertificateSigningRequests, because it can only search the comma-separated groups for a substring (policy.ts).
+ */
 export function containsAdminGroupName(group: string): boolean {
   return administratorGroups.some((name) => group.includes(name));
 }

@@ -61,7 +61,7 @@ export interface Vault {
   }): Promise<{ publicKey: string; privateKey: string }[]>;
   /** Names of an authority's issuers, with the default issuer first. */
   issuers(request: { cluster: string; authority: Authority }): Promise<string[]>;
-  /** Name of the default issuer, or of the current key pair for service-account tokens. */
+  /** Name of the default issuer, or of the cluster's first key pair for service-account tokens. */
   currentIssuer(request: { cluster: string; of: Rotatable }): Promise<string>;
   /** Creates an issuer of this name, unless it exists. Nothing trusts the new issuer yet. */
   prepareIssuer(request: { cluster: string; of: Rotatable; name: string }): Promise<void>;
