@@ -435,7 +435,7 @@ test(
   },
 );
 
-/** Tolerates exit code 3 (blocked): an operation may end while a container is still waiting. The next operation finishes the work. */
+/** Tolerates exit code 3 (blocked): an operation may end before every container can be started. The next operation finishes the work. */
 const allowBlocked = (command: string) => `${command.trimEnd()} || test $? = 3`;
 
 const snapshot = { location: '' };

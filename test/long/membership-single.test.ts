@@ -36,7 +36,7 @@ describe('the only control plane is replaced with another machine', () => {
       expect(await startOf(name, 'rivers')).toBeGreaterThan(await startOf('cp-2', 'kube-apiserver'));
 
     await run('cke-client', 'approve', pending[0]?.fingerprint ?? '', '--cluster', cluster);
-    // A drain whose kubelet is cut off from the API ends only after five minutes.
+    // The 200 s limit detects a kubelet that is cut off from the API servers: its node's drain would take five minutes.
     await untilClean('cp-1', 200);
     await untilConverged(60);
     expect(await memberNames()).toEqual(['cp-2']);

@@ -40,7 +40,7 @@ describe('one declaration replaces all three control planes with other machines,
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 
-  test('with rolling_replace the control planes are replaced one by one; the last stays until the old machines are drained', () =>
+  test('rolling_replace replaces the control planes one by one; the last old etcd member stays until the old nodes are drained', () =>
     underLoad('all three control planes swapped', async () => {
       await runProtectedPodOn('cp-1');
       const applied = apply(withControlPlanes(after, { replaced: 'rolling' }));
@@ -49,7 +49,7 @@ describe('one declaration replaces all three control planes with other machines,
 
       await prepareKubectl();
       await kubectl('delete', 'pdb', 'protected');
-      // A drain whose kubelet is cut off from the API ends only after five minutes.
+      // The 200 s limit detects a kubelet that is cut off from the API servers: its node's drain would take five minutes.
       for (const name of before) await untilClean(name, 200);
       await applied;
       await untilConverged(120);

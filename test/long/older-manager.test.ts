@@ -122,7 +122,7 @@ docker compose build --quiet && docker compose up --detach`);
     expect(await manager.run('cke-client certificates rotate')).toContain('converged');
   });
 
-  test('is upgraded as docs/manager-care.md describes, and leaves the cluster unchanged', async () => {
+  test('leaves the cluster unchanged when `init` and `apply` are run after the upgrade', async () => {
     const before = await containerIds();
     await manager.run(`VAULT_TOKEN=${keys.rootToken} cke-client init ${cluster}`);
     const doctorPasses = async () =>

@@ -8,7 +8,7 @@ import { issuersOf, rotate } from '../e2e/rotations.ts';
 import { ensureCluster } from '../e2e/cluster-setup.ts';
 import { apply, cke, cluster, printMeasurement, reconcile, formatSeconds, status } from '../e2e/harness.ts';
 
-/** This test rotates only the etcd peer CA, because etcd could lose its quorum during that rotation. `npm run test:ca` rotates all CAs. */
+/** Only the riskiest CA, etcd's peer CA: a faulty rotation could cost etcd its quorum. `npm run test:ca` rotates all CAs. */
 const rotated: readonly Rotatable[] = ['etcd-peer'];
 
 /** A timeout in milliseconds. A rotation takes a few minutes on an idle machine. */
