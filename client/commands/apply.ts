@@ -87,8 +87,8 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
       answer: options.yes ? 'yes' : 'ask',
     });
   // With a saved plan, the operation (not this command) checks that the plan is still valid, and then stores the declaration.
-  // If the declaration has changed, wait for its new revision. If it is unchanged, there will be no new revision to wait for, and only
-  // the operation's result shows whether the plan was valid.
+  // For a changed declaration, `acceptPlannedDeclaration` waits until the new revision is stored. An unchanged declaration gets no new
+  // revision, so only the operation's result shows whether the plan was valid.
   const submitSavedPlan = stored?.text === text ? requestSavedPlan : acceptPlannedDeclaration;
   const ticket = saved && (await submitSavedPlan(session, { saved, by, because }));
   if (saved === undefined) await storeDeclaration(session, { declaration, text, by, stored });
