@@ -31,8 +31,8 @@ test('every rule on etcd members (I), etcd data (W) and concurrent changes (E) h
 });
 
 /**
- * The time limit for the test below. That test tries only the quick mutants: those caught by checking all states of small clusters.
- * `npm run simulate:mutants` tries every mutant.
+ * The time limit for the test below. That test tries only quick mutants: the mutants of the rules on etcd members (I-…) that are caught by
+ * checking all states of small clusters. `npm run simulate:mutants` tries every mutant.
  */
 const limitMilliseconds = 50_000;
 

@@ -54,7 +54,7 @@ export interface Host {
   power: 'on' | 'off';
   /** The network link. `cut` means that the host is partitioned. */
   link: 'up' | 'cut';
-  /** Whether the file container exists. */
+  /** Whether the host has the helper container that installs and checks files (`cke-files`). */
   hasFileContainer: 'no' | 'yes';
   containers: Map<Component, ModelContainer>;
   /** etcd data directories by name. */
