@@ -142,7 +142,7 @@ describe('several managers', () => {
     expect(clientSettingsPath({})).toBe('b.yaml');
   });
 
-  test('the logged-in user is identified whichever path names the login’s settings file', () => {
+  test('any path to the login’s settings file identifies the logged-in user', () => {
     const folder = join(home, 'cke-client');
     const personOf = (config: string) => loggedInPerson({ config }, loadSettings(config));
     for (const path of ['contexts/prod', 'current', 'contexts/../current'])

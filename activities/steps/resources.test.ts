@@ -112,7 +112,7 @@ test('a timed-out apply is recorded as that object’s refusal if listing still 
   await expect(apply()).rejects.toMatchObject({ complaint: { code: 'KubernetesUnavailable' } });
 });
 
-test('reapplying an unchanged definition means that somebody changed the live object, and is counted in `contested`', async () => {
+test('`contested` counts how often an unchanged definition is reapplied, a sign that somebody else changes the object', async () => {
   const key = define('ConfigMap', 'one');
   await apply();
   expect(records.get(key)).not.toHaveProperty('contested');

@@ -101,7 +101,7 @@ test('history shows who replaced the SSH key, and the fingerprint of the new key
   }
 });
 
-test('--steps shows an approval that was given after the last operation below that operation, not as part of it', () => {
+test('if an approval was given after the last operation ended, --steps lists the approval in a separate section', () => {
   const ended = entry('2026-01-01T01:00:00.000Z');
   const entries = [{ ...ended, report: { ...ended.report, done: ['start rivers'] } }];
   const before = answeredApproval('2026-01-01T00:30:00.000Z', 'rejected');

@@ -77,7 +77,7 @@ async function runPrepare(check: PrerequisiteCheck, flags: string[] = []): Promi
 test.each<[string, string[], 'written' | 'not written', boolean]>([
   ['are written into the file if the user answers yes', [], 'written', false],
   ['are printed if the user answers no', [], 'not written', true],
-  ['are only printed with --yes, because --yes does not confirm host keys', ['--yes'], 'written', true],
+  ['are printed, not written, with --yes: the flag does not confirm host keys', ['--yes'], 'written', true],
 ])('host keys that are missing from the file %s', async (_, flags, answer, arePrinted) => {
   vi.mocked(offerHostKeys).mockResolvedValue(answer);
   const printed = await runPrepare({ state: 'ready' }, flags);

@@ -19,8 +19,8 @@ const { declaration } = converged(declare());
 export const mandate = { cluster: declaration.name, revision: 1, epoch: 7 };
 
 /**
- * Returns fake dependencies for the etcd activities, and `happened`, a log of the changes made through those ports. Only cp-1 to cp-3 are
- * declared.
+ * Returns fake dependencies for the etcd activities, and `happened`, a log of the changes that the activities make.
+ * Only cp-1 to cp-3 are declared.
  */
 export function fakeEtcdDeps({ etcd, memberships, container, spec = '', directory = 'intact' }: FakeEtcdState) {
   const happened: string[] = [];
