@@ -120,8 +120,8 @@ export const allowedMethods: Record<string, Record<string, (request: Buffer) => 
       endAction(request),
     ]),
     SignalWorkflowExecution: decodedAs(api.SignalWorkflowExecutionRequest, (carrier) => [{ kind: 'signal', carrier }]),
-    CreateSchedule: decodedAs(api.CreateScheduleRequest, (request) => [scheduledStartAction(request)]),
-    UpdateSchedule: decodedAs(api.UpdateScheduleRequest, (request) => [scheduledStartAction(request)]),
+    CreateSchedule: decodedAs(api.CreateScheduleRequest, scheduleActions),
+    UpdateSchedule: decodedAs(api.UpdateScheduleRequest, scheduleActions),
     PatchSchedule: forwardedUnchanged({ kind: 'other' }),
     DeleteSchedule: forwardedUnchanged({ kind: 'other' }),
   },
@@ -184,6 +184,7 @@ function endAction({
   return { kind: 'end', id: workflowExecution?.workflowId ?? '' };
 }
 
-function scheduledStartAction({ schedule }: temporal.api.workflowservice.v1.ICreateScheduleRequest): TemporalAction {
-  return startAction(schedule?.action?.startWorkflow ?? {});
+/** Writing a schedule is a change in itself, whatever workflow it starts: it could replace the schedule of a cluster's backups. */
+function scheduleActions({ schedule }: temporal.api.workflowservice.v1.ICreateScheduleRequest): TemporalAction[] {
+  return [{ kind: 'other' }, startAction(schedule?.action?.startWorkflow ?? {})];
 }
