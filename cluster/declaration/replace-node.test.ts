@@ -30,6 +30,12 @@ describe('one machine replaces another', () => {
     expect(after).toContain('{ address: 10.0.0.2, user: cke }');
   });
 
+  test('the older field `name` counts as the hostname, and is not kept for the new machine', () => {
+    const older = text.replace('hostname: cp-1', 'name: cp-1');
+    expect(replaceNodeText({ text: older, old: 'cp-1', address: '10.0.0.9', hostname: 'cp-9' })).not.toContain('cp-1');
+    expect(replaceNodeText({ text: older, old: '10.0.0.1', address: '10.0.0.9' })).not.toContain('cp-1');
+  });
+
   test('a node without a hostname is named by its address', () => {
     expect(replaceNodeText({ text, old: '10.0.0.2', address: '10.0.0.8' })).toContain(
       '{ address: 10.0.0.8, user: cke }',

@@ -21,8 +21,9 @@ export function replaceNodeText({ text, old, address, hostname, user }: NodeRepl
   const document = parseDocument(text);
   const nodes = document.get('nodes');
   const items = isSeq(nodes) ? nodes.items.filter((item) => isMap(item)) : [];
+  // `name` is the older spelling of `hostname`.
   const isNamed = (item: (typeof items)[number], name: string) =>
-    [item.get('hostname'), item.get('address')].includes(name);
+    [item.get('hostname') ?? item.get('name'), item.get('address')].includes(name);
   const replaced = items.find((item) => isNamed(item, old));
   if (replaced === undefined)
     throw invalid(`${old} is not in the declaration`, 'cke-client nodes lists the declared nodes');
@@ -35,6 +36,7 @@ export function replaceNodeText({ text, old, address, hostname, user }: NodeRepl
       'name a machine that is not part of the cluster',
     );
   replaced.set('address', address);
+  replaced.delete('name');
   if (hostname === undefined) replaced.delete('hostname');
   else replaced.set('hostname', hostname);
   if (user !== undefined) replaced.set('user', user);
