@@ -3,6 +3,19 @@ export function shortValueText(text: string): string {
   return text === '' ? '""' : shorten(text, 60);
 }
 
+/**
+ * Describes a changed value, such as `--v=2 → --v=4`. If two long values differ only in the part that would be truncated, their common
+ * middle part is left out instead.
+ */
+export function changeText(before: string, after: string): string {
+  const [from, to] = [shortValueText(before), shortValueText(after)];
+  if (from !== to || before === after) return `${from} → ${to}`;
+  let common = 0;
+  while (before[common] === after[common]) common += 1;
+  const aroundChange = (text: string) => `${text.slice(0, 20)}…${shorten(text.slice(common - 25), 60)}`;
+  return `${aroundChange(before)} → ${aroundChange(after)}`;
+}
+
 /** Truncates the text to `maxLength` characters, including the ellipsis. */
 export function shorten(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
@@ -32,9 +45,7 @@ export function listDrift(
   const changes = removed.map((entry) => {
     const matchIndex = added.findIndex((other) => nameOf(other) === nameOf(entry));
     const replacement = matchIndex < 0 ? undefined : added.splice(matchIndex, 1)[0];
-    return replacement === undefined
-      ? `${shortValueText(entry)} removed`
-      : `${shortValueText(entry)} → ${shortValueText(replacement)}`;
+    return replacement === undefined ? `${shortValueText(entry)} removed` : changeText(entry, replacement);
   });
   return [`${field}: ${shortList([...changes, ...added.map((entry) => `${shortValueText(entry)} added`)])}`];
 }

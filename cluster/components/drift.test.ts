@@ -17,6 +17,8 @@ const kubeletConfig = (fields: string) =>
   options('kubelet', `config: {apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, ${fields}}`);
 const cp = (index: number) => `address: 10.0.0.1${index}, hostname: cp-${index}, user: cke, control_plane: true`;
 
+const longGates = 'CoherentCacheReads=true,MutatingPolicyAdmission=true';
+
 const rows: [string, Component, Record<string, string>, Record<string, string>, string | undefined][] = [
   ['nothing', 'kubelet', {}, {}, undefined],
   [
@@ -32,6 +34,20 @@ const rows: [string, Component, Record<string, string>, Record<string, string>, 
     options('kube-scheduler', 'extra_args: ["--v=2"]'),
     options('kube-scheduler', 'extra_args: ["--v=4"]'),
     'args: --v=2 → --v=4',
+  ],
+  [
+    'the end of a long argument',
+    'kube-apiserver',
+    options('kube-api', `extra_args: ["--feature-gates=${longGates},WatchList=false"]`),
+    options('kube-api', `extra_args: ["--feature-gates=${longGates},WatchList=true"]`),
+    'args: --feature-gates=Cohe…Admission=true,WatchList=false → --feature-gates=Cohe…Admission=true,WatchList=true',
+  ],
+  [
+    'the SELinux label of a mount',
+    'kube-scheduler',
+    options('kube-scheduler', 'extra_binds: [{source: /a, destination: /a, read_only: true}]'),
+    options('kube-scheduler', 'extra_binds: [{source: /a, destination: /a, read_only: true, selinux_label: z}]'),
+    'mounts: /a ro created → /a ro created selinux_label=z',
   ],
   [
     'the arguments (one added)',

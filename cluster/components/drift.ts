@@ -1,5 +1,5 @@
 import { canonicalJson } from '../canonical.ts';
-import { shortList, listDrift, shortValueText, shorten } from './drift-text.ts';
+import { changeText, shortList, listDrift, shorten } from './drift-text.ts';
 import { fileDrift } from './file-drift.ts';
 import { specText, type BindMount, type ComponentSpec, type ContainerSpec } from './spec.ts';
 
@@ -79,7 +79,7 @@ function containerDrift(current: ContainerSpec, wanted: ContainerSpec): string[]
 }
 
 function scalarDrift(field: string, current: string | number, wanted: string | number): string[] {
-  return current === wanted ? [] : [`${field}: ${shortValueText(String(current))} → ${shortValueText(String(wanted))}`];
+  return current === wanted ? [] : [`${field}: ${changeText(String(current), String(wanted))}`];
 }
 
 function capabilityText({ capabilities }: ContainerSpec): string {
@@ -97,7 +97,15 @@ function envDrift(current: Record<string, string>, wanted: Record<string, string
   return changed.length === 0 ? [] : [`env: ${shortList(changed)} changed`];
 }
 
-function mountText({ source, destination, access, propagation, source_kind }: BindMount): string {
-  const words = [destination, source === destination ? undefined : `from ${source}`, access, propagation, source_kind];
+function mountText({ source, destination, access, propagation, source_kind, selinux_label }: BindMount): string {
+  const label = selinux_label && `selinux_label=${selinux_label}`;
+  const words = [
+    destination,
+    source === destination ? undefined : `from ${source}`,
+    access,
+    propagation,
+    source_kind,
+    label,
+  ];
   return words.filter((word) => word !== undefined).join(' ');
 }

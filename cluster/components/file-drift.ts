@@ -1,5 +1,5 @@
 import { canonicalJson } from '../canonical.ts';
-import { shortList, listDrift, shortValueText } from './drift-text.ts';
+import { changeText, shortList, listDrift } from './drift-text.ts';
 import type { FileSpec } from './spec.ts';
 
 /** Describes how a set of files has changed, with one entry per changed file, such as `file <path>: maxPods 110 → 50`. */
@@ -36,15 +36,15 @@ function fieldDrift(current: object, wanted: object, ignored: string[]): string 
   const changes = fields.flatMap((field) => {
     const [before, after] = [Reflect.get(current, field) as unknown, Reflect.get(wanted, field) as unknown];
     if (canonicalJson([before]) === canonicalJson([after])) return [];
-    return [`${field} ${valueText(before)} → ${valueText(after)}`];
+    return [`${field} ${changeText(valueText(before), valueText(after))}`];
   });
   return changes.length === 0 ? undefined : shortList(changes);
 }
 
 function valueText(value: unknown): string {
   if (value === undefined) return 'none';
-  if (Array.isArray(value)) return shortValueText(value.join(','));
-  return shortValueText(typeof value === 'string' ? value : JSON.stringify(value));
+  if (Array.isArray(value)) return value.join(',');
+  return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
 /**

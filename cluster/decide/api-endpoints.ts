@@ -3,7 +3,7 @@ import { isOutOfService } from '../out-of-service.ts';
 import type { Step } from '../steps/step.ts';
 import type { Facts, Placement } from './facts.ts';
 import { conditionOf, isRunning } from './placement.ts';
-import { endpointsIn, sameEndpoints } from '../resources/endpoint-slice.ts';
+import { endpointsChangeText, endpointsIn, sameEndpoints } from '../resources/endpoint-slice.ts';
 
 /** Whether clients inside the cluster may be sent to this API server now. */
 export function isReadyEndpoint({ observation }: Facts, { node }: Pick<Placement, 'node'>): boolean {
@@ -47,6 +47,6 @@ export function endpointSteps(
   const because =
     nextToReplace && ready.includes(nextToReplace.node.address)
       ? `${nextToReplace.node.name} is withdrawn before its API server is replaced: ${nextToReplace.drift}`
-      : `ready [${ready.join(', ')}] → [${serving.join(', ')}]`;
+      : endpointsChangeText(kubernetes.apiEndpoints, wanted);
   return [{ kind: 'update-api-endpoints', ...wanted, because, disruption: 'none' }];
 }

@@ -83,3 +83,11 @@ test.each(cases)('addresses of cke-etcd: $title', ({ members = {}, before, after
   const { steps } = etcdEndpoints(facts);
   expect(steps).toMatchObject(after === undefined ? [] : [{ kind: 'update-etcd-endpoints', ...after }]);
 });
+
+test('if only the addresses that are not ready change, the reason names them', () => {
+  const facts = converged();
+  const { kubernetes } = facts.observation;
+  if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');
+  kubernetes.etcdEndpoints = { ready: [one, two, three], notReady: [foreignAddress] };
+  expect(etcdEndpoints(facts).steps).toMatchObject([{ because: `not ready [${foreignAddress}] → []` }]);
+});

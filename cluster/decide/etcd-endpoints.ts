@@ -1,7 +1,7 @@
 import type { EtcdMember } from '../observation.ts';
 import { addressOf } from './etcd-nodes.ts';
 import { nothing, type Facts, type PlanningRule } from './facts.ts';
-import { endpointsIn, sameEndpoints } from '../resources/endpoint-slice.ts';
+import { endpointsChangeText, endpointsIn, sameEndpoints } from '../resources/endpoint-slice.ts';
 import { isUndeclaredMember } from './undeclared-member.ts';
 
 /**
@@ -27,7 +27,7 @@ export const etcdEndpoints: PlanningRule = (facts) => {
   const notReady = addressesOf(members.filter((one) => !readyMembers.includes(one)));
   const wanted = endpointsIn({ ready, notReady, draining: addressesOf(draining) });
   if (ready.length === 0 || sameEndpoints(before, wanted)) return nothing;
-  const because = `ready [${before.ready.join(', ')}] → [${ready.join(', ')}]`;
+  const because = endpointsChangeText(before, wanted);
   return { ...nothing, steps: [{ kind: 'update-etcd-endpoints', ...wanted, because, disruption: 'none' }] };
 };
 

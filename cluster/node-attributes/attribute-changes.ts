@@ -1,6 +1,6 @@
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import type { Taint } from '../declaration/service-options.ts';
-import { shortList, shortValueText, shorten } from '../components/drift-text.ts';
+import { changeText, shortList, shortValueText, shorten } from '../components/drift-text.ts';
 import type { KubernetesNode, OwnedAttributes } from '../observation.ts';
 import { sameSet } from '../same-set.ts';
 import { isReserved, taintId } from './owned-keys.ts';
@@ -73,7 +73,7 @@ function entryReasons(kind: string, changes: Record<string, string | null>, live
     const before = live[key];
     return before === undefined
       ? `${kind} ${key}=${shortValueText(value)} added`
-      : `${kind} ${key}: ${shortValueText(before)} → ${shortValueText(value)}`;
+      : `${kind} ${key}: ${changeText(before, value)}`;
   });
 }
 

@@ -14,6 +14,15 @@ export function sameEndpoints(a: Endpoints, b: Endpoints): boolean {
   return sameSet(a.ready, b.ready) && sameSet(a.notReady, b.notReady) && sameSet(a.draining ?? [], b.draining ?? []);
 }
 
+/** Describes the first list of addresses that differs, such as `ready [10.0.0.1] → [10.0.0.1, 10.0.0.2]`. */
+export function endpointsChangeText(before: Endpoints, after: Endpoints): string {
+  const change = (state: string, from: string[] = [], to: string[] = []) =>
+    `${state} [${from.join(', ')}] → [${to.join(', ')}]`;
+  if (!sameSet(before.ready, after.ready)) return change('ready', before.ready, after.ready);
+  if (!sameSet(before.notReady, after.notReady)) return change('not ready', before.notReady, after.notReady);
+  return change('terminating', before.draining, after.draining);
+}
+
 /** Copies only the address lists from an object that may have more fields, such as a step. */
 export function endpointsIn({ ready, notReady, draining = [] }: Endpoints): Endpoints {
   return { ready, notReady, ...(draining.length > 0 && { draining }) };
