@@ -44,7 +44,8 @@ const phrases: Readonly<Record<string, Phrase>> = {
   lookAtRenewal: () => 'check the progress of the certificate renewal',
   preview: () => 'preview the plan, without changing anything',
 
-  tidyAuthority: ({ authority = 'every' }) => `have Vault drop expired certificates of the ${authority} CA`,
+  tidyAuthority: ({ authority }) =>
+    `have Vault drop expired certificates of ${authority === undefined ? 'every' : `the ${authority}`} CA`,
   planFromInventory: () => 'preview the inventory’s changes',
   planFromTemplate: () => 'preview the inventory’s changes with another template',
   applyInventory: () => 'read the machines from the inventory, and accept the resulting declaration',

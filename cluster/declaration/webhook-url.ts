@@ -29,16 +29,14 @@ export function httpUrlFinding(text: string): Finding | undefined {
 
 /** Validates a URL like `httpUrlFinding`, and also requires https. Used for notification webhooks and for Vault. */
 export function httpsUrlFinding(text: string): Finding | undefined {
-  return (
-    httpUrlFinding(text) ??
-    (text.toLowerCase().startsWith('https:')
-      ? undefined
-      : {
-          code: 'invalid-url',
-          want: 'an https:// address',
-          hint: 'http:// is allowed only if a webhook is set with url_secret and runs on the Temporal worker’s own machine',
-        })
-  );
+  const finding = httpUrlFinding(text);
+  if (finding !== undefined && finding.code !== 'invalid-url') return finding;
+  if (finding === undefined && text.toLowerCase().startsWith('https:')) return undefined;
+  return {
+    code: 'invalid-url',
+    want: 'an https:// address',
+    hint: 'http:// is allowed only if a webhook is set with url_secret and runs on the Temporal worker’s own machine',
+  };
 }
 
 function isLocal(host: string): boolean {
