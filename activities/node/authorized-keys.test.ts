@@ -52,6 +52,20 @@ describe('editing authorized_keys', () => {
     expect(readFileSync(file(), 'utf8')).toBe(`${ourKey}\n`);
   });
 
+  test('comments do not count as other keys', () => {
+    editKeys('add', ourKey);
+    writeFileSync(file(), `# managed by hand\n \n${ourKey}\n`);
+    expect(editKeys('remove', ourKey)).toBe('no other key would be left');
+  });
+
+  test('backslashes in other lines are kept', () => {
+    const others = `${String.raw`ssh-rsa AAAAwindows CORP\carol\nick`}\n${otherKey}\n`;
+    editKeys('add', ourKey);
+    writeFileSync(file(), `${ourKey}\n${others}`);
+    expect(editKeys('remove', ourKey)).toBe('done');
+    expect(readFileSync(file(), 'utf8')).toBe(others);
+  });
+
   test.each(["a'b", '/etc/$(reboot)', '/x;y'])('%s is rejected as a path', (path) => {
     expect(() => authorizedKeysCommand('add', { file: path, line: ourKey })).toThrow(TypeError);
   });

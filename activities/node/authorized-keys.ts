@@ -16,7 +16,8 @@ export interface AuthorizedKeys {
 
 /**
  * A fixed script for `sh -c` that adds or removes one key. Its arguments are the verb, the file and the key line. The script keeps all
- * other lines, and never removes the last key. If the directory is not writable, the script rewrites the file in place.
+ * other lines, and never removes the last key. If the directory is not writable, the script rewrites the file in place. The other
+ * lines are printed with printf, because dash's echo interprets backslashes.
  */
 const script = `exec 2>&1
 verb=$1 file=$2 line=$3
@@ -33,11 +34,12 @@ fi
 file=$(readlink -f "$file")
 grep -qF "$key" "$file" || { echo done; exit; }
 rest=$(grep -vF "$key" "$file")
-[ -n "$rest" ] || { echo "no other key would be left"; exit 1; }
+print_rest() { printf "%s\\n" "$rest"; }
+print_rest | grep -q "^[[:space:]]*[^#[:space:]]" || { echo "no other key would be left"; exit 1; }
 if [ -w "\${file%/*}" ] && cp -p "$file" "$file.cke~"; then
-  echo "$rest" >"$file.cke~" && mv "$file.cke~" "$file" && echo done
+  print_rest >"$file.cke~" && mv "$file.cke~" "$file" && echo done
 else
-  echo "$rest" >"$file" && echo done
+  print_rest >"$file" && echo done
 fi`;
 
 /** Text that is safe between single quotes in a shell. */
