@@ -60,7 +60,8 @@ export function createTransport({ tls: files, timeoutMilliseconds, connectTimeou
     try {
       return await exchange(options, { agent: keepAliveAgent, timeoutMilliseconds, connectTimeoutMilliseconds });
     } catch (error) {
-      // The server had just closed the idle connection that this request reused. The request never arrived, so a retry is safe.
+      // The reused connection was reset, usually because the server had just closed it as idle. In rare cases Vault has executed the request
+      // already. Sending it again is as safe as a retry of the activity.
       if (error instanceof StaleConnection)
         return await exchange(options, { agent: singleUseAgent, timeoutMilliseconds, connectTimeoutMilliseconds });
       throw error;

@@ -306,7 +306,7 @@ describe('when members of the management etcd fail', () => {
     await Promise.all(etcd.members.filter(({ running }) => !running).map((member) => member.start()));
   });
 
-  test('a member that is down or frozen is skipped, and a watch continues on another member', async () => {
+  test('a member that is down is skipped, and a watch continues on another member', async () => {
     const cluster = uniqueClusterName();
     const client = open();
     const seen: Seen = [];
