@@ -3,7 +3,7 @@ import { withCluster, withExamples, withOutput, withWait } from '../options.ts';
 import { lazySessionAction } from './action.ts';
 import { pauseQueueCommand, resumeQueueCommand } from './machine-queue.ts';
 
-/** `cke-client repair`: manages the repair queue. Reconcile runs repair the queued machines with commands from the declaration. */
+/** `cke-client repair`: manages the repair queue. Reconciliation repairs the queued machines with commands from the declaration. */
 export function repairCommand(): Command {
   const command = new Command('repair').description(
     'repair machines with the commands in cluster.yaml, a few at a time',
