@@ -84,7 +84,7 @@ test.each(cases)('addresses of cke-etcd: $title', ({ members = {}, before, after
   expect(steps).toMatchObject(after === undefined ? [] : [{ kind: 'update-etcd-endpoints', ...after }]);
 });
 
-test('if only the addresses that are not ready change, the reason names them', () => {
+test('when only the list of not-ready addresses changes, the step’s reason shows that change', () => {
   const facts = converged();
   const { kubernetes } = facts.observation;
   if (kubernetes.state !== 'observed') throw new Error('Kubernetes is not observed');

@@ -84,7 +84,7 @@ describe('a stopped voter whose node is leaving', () => {
     expect(memberSteps(facts)).toEqual(['restart-etcd-member cp-5']);
   });
 
-  test('is not recreated if its container is gone, because the declared etcd version might lack approval', () => {
+  test('gets no new container if its own is gone: the new one could run an etcd version that is not approved yet', () => {
     const facts = removalIs({ state: 'open' });
     const seen = facts.observation.departing?.['cp-5']?.seen;
     if (seen?.state === 'observed') delete seen.containers.etcd;

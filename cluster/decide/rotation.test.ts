@@ -95,7 +95,7 @@ describe('which components does a stage change?', () => {
     expect(componentsToChange(of, inStage(of, 'reissue'), 'drop-old')).toEqual(wanted['drop-old']);
   });
 
-  test('a CA’s first rotation also changes the holders of its certificates, because it adds the old issuer to their spec', () => {
+  test('in a CA’s first rotation, trust-both also changes certificate holders, because their specs named no issuer before', () => {
     expect(componentsToChange('server', declare(), 'trust-both')).toEqual(['etcd', 'etcd-rivers', 'kube-apiserver']);
   });
 
@@ -120,7 +120,7 @@ describe('ordinary reconcile rounds carry out a stage', () => {
 });
 
 test.each(rotatables.filter((of) => of !== 'kubernetes-webhook'))(
-  'rolling back %s from reissue: a component with the trust-both spec is an obstacle, because it may already hold the new files',
+  'a rollback of %s during reissue also waits for components that look unchanged, because they may hold files of the new issuer',
   (of) => {
     const before = inStage(of, 'trust-both');
     const rolledBack =
