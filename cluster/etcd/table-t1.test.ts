@@ -16,7 +16,7 @@ interface Row {
   /** Limit for committing a write, which needs only a quorum. */
   commit: DownLimit;
   restart: DownLimit;
-  /** The second limit applies only if fewer than three members are declared and fewer than three voters remain; otherwise the first. */
+  /** The usual limit, then the limit for when fewer than three members are declared and the removal leaves fewer than three voters. */
   removeHealthy: [DownLimit, DownLimit];
   removeDead: DownLimit;
   add: DownLimit;

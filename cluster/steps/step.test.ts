@@ -161,7 +161,7 @@ describe('the input of every activity call', () => {
     expect(replacements.map((input) => input['containerId'])).toEqual(['c1', undefined]);
   });
 
-  test('names one node: a step has one unit per node, and each unit has the reason in its title and fails independently', async () => {
+  test('names one node: each node gets its own unit, titled with the reason, and a failed unit does not stop the others', async () => {
     const units = unitsOf(step, mandate);
     expect(units.map(({ title }) => title)).toEqual([
       'run kube-proxy on cp-1: args',
