@@ -127,7 +127,8 @@ export function whyUnrelatedWorkRemains(world: World, specCache: SpecCache): str
   const declaration = newestDeclaration(world);
   const down = voters(world).find(({ node }) => isNeedlesslyDown(world, hostOf(world, node), 'etcd'));
   if (down) return `the voter on ${down.node} does not serve`;
-  // When all control planes are replaced, the first new API server may depend on the rejected change. Everything else waits for it.
+  // If all control planes are being replaced, a change that a person rejected may keep the first new API server from being created.
+  // All other work waits for that API server, so skip the remaining checks.
   if (!controlPlaneNames(declaration).some((name) => hostOf(world, name).containers.has('kube-apiserver')))
     return undefined;
   for (const node of declaration.nodes) {

@@ -20,7 +20,10 @@ export const regressions = [
   ],
   [7_006_390, 'an etcd member was stopped based on an observation made before its leadership moved'],
   [9_003_568, 'a half-added learner that was no longer declared blocked every change'],
-  [20_124_221, 'the restart of a kubelet that had registered since the observation was judged unnecessary'],
+  [
+    20_124_221,
+    'a kubelet registered after its restart was planned, and the simulation wrongly reported the restart as unnecessary',
+  ],
   [20_138_854, 'a kubelet on a node that had left and rejoined was not recreated until a canary was healthy'],
   [
     30_029_519,

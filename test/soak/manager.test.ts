@@ -107,7 +107,10 @@ async function isConverged(revision: number): Promise<true | undefined> {
 
 const identity = async () => identityOf(await manager.run('cke-client kubeconfig'));
 
-/** Starts API and etcd clients, whose writes must not be lost. The clients append to values, so each call uses new objects. */
+/**
+ * Starts API and etcd clients, whose writes must not be lost. `name` prefixes their keys and ConfigMaps. It must differ in each call,
+ * because the clients append to existing values.
+ */
 async function startWriting(name: string): Promise<Workload> {
   const { ca, cert, key } = await identity();
   const etcd = fromJson<{ ca: string; cert: string; key: string }>(await manager.run('cke-client etcd root-cert'));

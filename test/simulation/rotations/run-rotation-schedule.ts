@@ -27,7 +27,7 @@ const convergenceSeconds = 900;
 
 /**
  * A schedule's entries are integers below this limit. `entry % 48` selects the kind of event, and `entry / 48` is the event's parameter.
- * For an ordinary cluster event (the kind `fleet`), the parameter is decoded like an entry of a schedule without rotations.
+ * For an event of the kind `ordinary`, the parameter is decoded like an entry of a schedule without rotations.
  */
 const entryLimit = 48 * 24 * 4096;
 

@@ -6,7 +6,7 @@ import { peerUrlOf, type EtcdState } from './etcd-states.ts';
 
 /**
  * A requested change to the member list. `directory` says whether the data directory on the learner's node belongs to that learner.
- * `recorded` is the member id in the node's membership record.
+ * `recordedMemberId` is the member id in the node's membership record.
  */
 export type MembershipCall =
   | { kind: 'add'; peerUrl: string }
