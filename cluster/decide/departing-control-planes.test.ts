@@ -36,7 +36,7 @@ const workerLeaves =
     return { ...facts, declaration: { ...declaration, nodes: declaration.nodes.filter((one) => one !== node) } };
   };
 
-/** The departing nodes left before the declared control planes were added, so their rivers lists none of them. */
+/** Makes rivers on each departing node list no declared control plane, as if the node had left before those were added. */
 const withOldRivers: Change = (facts) => {
   for (const { seen } of Object.values(facts.observation.departing ?? {})) {
     const rivers = seen.state === 'observed' ? seen.containers.rivers : undefined;
@@ -74,7 +74,7 @@ describe.each([
   });
 });
 
-test('a drain delays only the removal of the last former etcd member', () => {
+test('of two departing etcd members, one is removed during a drain; only the last member has to wait', () => {
   const facts = resized({ from: 5, to: 3, leaves: ['cp-1', 'cp-2'] });
   expect(removals(facts, draining('cp-2'), withOldRivers)).toEqual(['remove-etcd-member cp-2']);
 });

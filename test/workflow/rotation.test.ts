@@ -134,7 +134,7 @@ describe('the rotation of a CA', () => {
     });
   });
 
-  test('runs settleHolders during a stage for the KMS plugins’ CA, but only after the stage is complete for other CAs', async () => {
+  test('runs settleHolders only once a stage is complete; for the KMS plugins’ CA, it also runs during the stage', async () => {
     for (const [of, name] of [
       ['vault-kms', 'plugins'],
       ['etcd-peer', 'peers'],
