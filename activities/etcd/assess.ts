@@ -74,7 +74,7 @@ function syncOf(
 
 function learnerSync(member: EtcdMember, leaderId: string | undefined, probes: ReadonlyMap<string, Probe>): Sync {
   const leader = statuses(probes).find(({ memberId }) => memberId === leaderId);
-  // `isCaughtUp` reads only the leader's applied index from the member list, so the other fields are copied from the learner.
+  // Build a stand-in for the leader. `isCaughtUp` needs only its applied index, so fields that do not matter are copied from the learner.
   const leaderIfKnown: EtcdMember[] = leader
     ? [{ ...member, id: leader.memberId, role: 'voter', leader: 'leader', appliedIndex: leader.appliedIndex }]
     : [];

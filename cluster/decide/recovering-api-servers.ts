@@ -72,7 +72,8 @@ function delayOf(
       kind,
       because: `the API server on ${first.node.name} is replaced first; the API server on ${name} may still recover`,
     };
-  // No API server is healthy, so the endpoints can't be updated. Keep this API server, because it will probably recover first.
+  // No API server is healthy, so the endpoints can't be updated. Do not replace this API server yet: Docker is restarting it, and it
+  // will probably be the first API server to become healthy again.
   if (kind === 'wait')
     return { kind, because: `Docker is restarting the API server on ${name}, and no other is healthy` };
   return { kind, because: isAnyHealthy ? whyNotWithdrawn(facts, name) : undefined };
