@@ -48,9 +48,9 @@ export interface Rotation {
   without: string[];
   pods: PodPolicy;
   /**
-   * Set after a rollback: the name of the issuer that the rollback dropped. Later certificate requests include this name, so even
-   * certificates from before the rotation are reissued. Otherwise a node could look up to date while certificates of the dropped issuer
-   * are still being installed on it.
+   * Set after a rollback: the name of the issuer that the rollback dropped. Later certificate requests include this name, so they differ
+   * from the requests made before the rotation, and every certificate is reissued. Without the name, a node that still has its original
+   * certificates would look up to date, even while an unfinished step is installing certificates of the dropped issuer on that node.
    */
   insteadOf?: string;
 }

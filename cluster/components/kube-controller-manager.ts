@@ -9,9 +9,7 @@ const directory = '/etc/kubernetes/controller-manager';
 const kubeconfig = `${directory}/kubeconfig`;
 const keyPairBasePath = `${directory}/controller-manager`;
 
-/**
- * The kube-controller-manager of a control plane. It uses the same certificate as a client and for serving its health port.
- */
+/** The kube-controller-manager of a control plane. One certificate is both its client certificate and its health port's certificate. */
 export const kubeControllerManager: ComponentDefinition = {
   runs: 'always',
   healthPort: ({ declaration }) =>
