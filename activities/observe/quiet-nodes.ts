@@ -39,8 +39,8 @@ export interface QuietNodeCache {
    */
   askChanged: NodeQueryPolicy;
   /**
-   * Queries a quiet node only if the digest of its cached observation is not in `digests`. The Temporal workers have just queried all
-   * worker nodes, each a share of them, and `digests` holds the results. So a match shows that the cached observation is still accurate.
+   * Queries a quiet node only if the digest of its cached observation is not in `digests`. `digests` holds the digests of fresh
+   * observations of all worker nodes, which the Temporal workers took in parallel. A match shows that the cache is still accurate.
    */
   askUnconfirmed: (digests: readonly string[]) => NodeQueryPolicy;
 }

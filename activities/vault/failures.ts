@@ -45,7 +45,7 @@ export function hasNoActiveServer(failure: Failure): boolean {
 }
 
 /**
- * Whether the answer is a redirect. A redirect is forged, or comes from a standby that does not forward requests. Either way, the request
+ * Whether the answer is a redirect. Only an attacker or a standby that does not forward requests sends a redirect. Either way, the request
  * was not carried out. 472 and 473 are Vault's codes for a disaster recovery secondary and a performance standby.
  */
 function isRedirect({ status }: { status: number }): boolean {
