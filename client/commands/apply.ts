@@ -86,7 +86,7 @@ async function applyInput(session: Session, input: ApplyInput, options: ApplyOpt
       lost: options.lost,
       answer: options.yes ? 'yes' : 'ask',
     });
-  // With a saved plan, the operation (not this command) checks that the plan is still valid, and then stores the declaration.
+  // With a saved plan, this command does not store the declaration. The operation does, after checking the plan once more.
   // For a changed declaration, `acceptPlannedDeclaration` waits until the new revision is stored. An unchanged declaration gets no new
   // revision, so only the operation's result shows whether the plan was valid.
   const submitSavedPlan = stored?.text === text ? requestSavedPlan : acceptPlannedDeclaration;

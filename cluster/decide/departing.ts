@@ -99,9 +99,9 @@ function drainStageOfDeparting(facts: Facts, name: string, seen: DepartingNode['
 }
 
 /**
- * Why a drain still needs the former control planes: their API servers and their last etcd member. The rivers proxy is not updated on a
+ * Why the API servers and the last etcd member of the former control planes must not be removed yet. The rivers proxy is not updated on a
  * departing node. So when all control planes are replaced, that node's kubelet reaches only the former API servers, and needs one of them
- * to finish the evictions.
+ * to finish the drain.
  */
 export function whyDrainNeedsFormerControlPlane(facts: Facts): string | undefined {
   const declaredServers = controlPlanes(facts.declaration).map(({ address }) => endpoint(address, ports.apiServer));
