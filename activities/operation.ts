@@ -105,8 +105,8 @@ interface Cause {
 }
 
 /**
- * Returns who caused an operation, and why. `cke-client apply` stores a revision before it requests an operation, so the watch usually
- * starts the operation first, as an event. Such an operation is attributed to whoever applied the revision.
+ * Returns who caused an operation, and why. `cke-client apply` stores a revision before it requests an operation, so the watch on the
+ * declaration usually starts the operation first, with `requestedBy: 'event'`. Such an operation is attributed to the revision's author.
  */
 async function causeOf(
   store: Pick<Store, 'declarations'>,
@@ -115,7 +115,7 @@ async function causeOf(
 ): Promise<Cause> {
   if (started.requestedBy !== 'event' || !started.because.includes(declarationChanged)) return started;
   const stored = await store.declarations.get(cluster, revision);
-  // `appliedBy` is set only if a CA rotation stored this revision. No `cke-client apply` caused the operation then, so keep its cause.
+  // Keep the original cause if a CA rotation, not `cke-client apply`, stored this revision. Only such revisions have `appliedBy`.
   if (stored === undefined || stored.appliedBy !== undefined) return started;
   const applied = `${stored.by} applied revision ${revision}`;
   return { requestedBy: stored.by, because: started.because.replace(declarationChanged, () => applied) };

@@ -20,7 +20,8 @@ export async function ensureCniPrograms({ nodeAccess, fence, mandate }: CniInsta
   const image = declaration.images['cni-plugins'];
   if (image === undefined) return;
   const declared = declaredCniPrograms({ declaration, node });
-  // A file container from an older release does not mount the CNI directory, so `prepare` must recreate the container.
+  // `files` reaches the node's disk through a helper container. If an older release created that container, it does not mount the CNI
+  // directory, so `prepare` must recreate it.
   if ((await files.stat(cniProgramDirectory)).state === 'absent') {
     await fence.mayAct(mandate);
     await files.prepare();

@@ -6,8 +6,8 @@ export const corednsPorts = { dns: 1053, metrics: 9153, health: 8080, ready: 818
 
 /**
  * Returns the CoreDNS configuration. CoreDNS answers queries for the cluster's domain, and reverse lookups. It forwards other queries only
- * if upstreams are declared. Pods don't need this forwarding, because each node's DNS cache resolves external names itself. Negative
- * answers are not logged, because DNS search domains cause several of them for every lookup.
+ * if upstreams are declared. Pods don't need this forwarding, because each node's DNS cache resolves external names itself. The `log`
+ * plugin is left out, even for negative answers, because DNS search domains cause several negative answers for every lookup.
  */
 export function corefile({ declaration, upstreams }: BuiltInInput): string {
   const reverseZones = 'in-addr.arpa ip6.arpa';
