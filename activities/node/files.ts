@@ -64,8 +64,8 @@ export interface NodeFiles {
   /** Renames a path within one of our roots, and creates the parent directories of `to`. Returns `absent` if neither path exists. */
   renamePath(paths: { from: string; to: string }): Promise<'renamed' | 'already-renamed' | 'absent'>;
   /**
-   * Removes all our file sets from the node, including their symbolic links. Keeps files that we did not install, and sets that an
-   * operation newer than `by` has published.
+   * Removes all our file sets from the node, including their symbolic links. Files that we did not install are kept. A file set is also
+   * kept if an operation newer than `by` has published it.
    */
   removeFileSets(by: Writer): Promise<void>;
   /** Removes everything at a path below one of our roots. */

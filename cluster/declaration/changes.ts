@@ -50,8 +50,8 @@ function identityProblems(accepted: Declaration, desired: Declaration): Problem[
 export const downgradeCode = 'downgrade';
 
 /**
- * Problem code for an upgrade that skips a minor version. `cluster/decide/upgrade-rules.ts` drops the problem if the running cluster is
- * newer than the accepted declaration, so that no minor version is really skipped.
+ * Problem code for an upgrade that skips a minor version. The running cluster may be newer than the accepted declaration, so
+ * `cluster/decide/upgrade-rules.ts` drops the problem if no API server would actually skip a minor version.
  */
 export const minorSkippedCode = 'minor-skipped';
 
