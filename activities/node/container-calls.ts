@@ -9,7 +9,7 @@ import type { Engine } from './engine.ts';
 import { logLines } from './log-frames.ts';
 import { imageMissing } from './node-errors.ts';
 
-/** Lists the containers whose names this program uses. Every function in this file can throw the CkeErrors listed at `NodeDocker`. */
+/** Lists this program's containers, selected by name. Every function in this file can throw the CkeErrors listed at `NodeDocker`. */
 export async function listContainers(engine: Engine): Promise<ListedContainer[]> {
   const found = await engine.call({
     doing: 'list containers',

@@ -22,7 +22,7 @@ export type DrainDecision = { next: 'machine' } | { next: 'evict' | 'wait' | 'gi
 export function decideDrain(facts: Facts, name: string, { limits, whyNot }: DrainOptions): DrainDecision {
   const stage = nextDrainStage(facts, name, limits);
   const volumes = kubernetesNode(facts.observation, name)?.volumesInUse ?? 0;
-  // If no pods are left, `stage` is set only when the node is not cordoned or the drain has no record yet.
+  // Even an empty node must be cordoned and have a drain record before the reboot or repair. Until then, `stage` is defined.
   const because =
     whyNotEmpty(facts, name) ??
     (volumes > 0 ? `${volumes} of its volumes are still attached` : undefined) ??
