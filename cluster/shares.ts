@@ -31,8 +31,8 @@ export function nodesOfShare(
 }
 
 /**
- * Whether this round must query all nodes. True only for an operation's first round, which has no `epoch` yet.
- * False if an event started the operation, because the event already reports which nodes changed.
+ * Whether this round must query all nodes. Only an operation's first round (which has no `epoch` yet) must do so, and only if no event
+ * started the operation: an event already reports which nodes changed.
  */
 export const needsFullObservation = ({ epoch, requestedBy }: { epoch?: number; requestedBy?: string }): boolean =>
   epoch === undefined && requestedBy !== 'event';

@@ -221,9 +221,9 @@ interface Failure {
 }
 
 /**
- * For this long after a failed login, callers fail fast with the same error, and new logins continue in the background. The stream of a
- * watched node's Docker events reconnects more often than this, and each failed login restarts the window. So callers keep failing fast for
- * as long as a watched node is down.
+ * For this long after a failed login, callers fail fast with the same error, and new logins continue in the background. Each failed login
+ * restarts this window. The watcher of a node's Docker events tries to reconnect at shorter intervals than the window, so callers keep
+ * failing fast for as long as a watched node is down.
  */
 const failFastWindowMilliseconds = 3 * 60_000;
 
