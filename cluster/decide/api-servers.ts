@@ -138,7 +138,7 @@ export const whileComponentsAreTooOld: Block = ({ declaration, observation, read
  */
 export function untilApiServersAreUpgraded(facts: Facts): (one: Placement) => string | undefined {
   const wanted = versionOfImage(facts.declaration.images['kube-apiserver']);
-  // A container with the wanted spec has the wanted image, so only the labels of the other containers are read.
+  // A container with the wanted spec has the wanted image, so only containers with a different spec are checked.
   const olderServer = apiServerPlacements(facts).find(
     (one) => !hasWantedSpec(one) && isOlderMinor(versionOfImage(imageOf(facts, one.container)), wanted),
   );
