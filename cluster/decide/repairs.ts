@@ -84,7 +84,7 @@ function nextRepairs(facts: Facts, requests: WantedRepair[]): WantedRepair[] {
 /** Why the repair of this machine has to wait now, regardless of its next step. */
 function whyRepairMustWait(facts: Facts, machine: string, record: RepairRecord): string | undefined {
   const reboot = rebootStage(facts, machine);
-  // A drain for a reboot blocks only a repair that has not begun. Once the repair has begun, a drain of the node counts as the repair's.
+  // A drain for a reboot blocks only a repair that has not begun. A repair in progress continues and can reuse that drain.
   if (reboot === 'rebooting' || (reboot === 'draining' && !hasTurn(record))) return `${machine} is being rebooted`;
   return isControlPlane(facts.declaration, machine) ? whyNotRepairControlPlane(facts, machine) : undefined;
 }

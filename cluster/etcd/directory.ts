@@ -63,7 +63,7 @@ export function mayWipeForDestruction({
 }: {
   /** `given up`: a person has ordered the destruction of the cluster. `wanted`: nobody has. */
   cluster: 'given up' | 'wanted';
-  /** State of the container that uses the directory. Omit it to check only whether that container may be stopped and removed. */
+  /** State of the container that uses the directory. Omit it when asking to stop that container: only `cluster` is checked then. */
   container?: WipeFacts['container'];
 }): Verdict {
   if (cluster === 'wanted') return refused('W-01', 'nobody has ordered the destruction of this cluster');
