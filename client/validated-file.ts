@@ -20,7 +20,7 @@ export interface GivenDeclaration {
  * Reads a declaration file and reports its problems before any server is contacted. A problem is not always fatal: the file may be
  * identical to the accepted declaration, which stays valid even if it breaks a newer rule. `validateDeclarationFile` checks for this case
  * later, because the accepted declaration is stored in the management etcd.
- * @throws CkeError DeclarationMissing; DeclarationRefused with every problem, if the text is so malformed that it was never accepted
+ * @throws CkeError DeclarationMissing; DeclarationRefused with every problem, if the text is too malformed to be the accepted declaration
  */
 export async function readGivenDeclaration(file: string): Promise<GivenDeclaration> {
   const source = await readDeclaration(file);

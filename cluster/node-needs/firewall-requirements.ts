@@ -5,8 +5,8 @@ import { commands, shellWord, type UnmetRequirement } from './unmet-requirement.
 
 /**
  * Reports cluster traffic that firewalld blocks. RHEL and its derivatives enable firewalld, which by default admits only SSH, so etcd
- * members could not reach each other. A closed health port only makes this program's health check of a new container wait until its
- * timeout, so such a port is reported only if other traffic is blocked too.
+ * members could not reach each other. A closed health port is reported only if other traffic is blocked too, because it does little harm:
+ * the health check of a new container waits until its timeout, and then passes.
  */
 export function unmetFirewallRequirements(
   { firewalld }: NodeFacts,
