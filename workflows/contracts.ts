@@ -272,7 +272,7 @@ export interface ImagesProgress {
   failed: { node: string; because: string }[];
 }
 
-/** Queries the progress of the workflow that pulls images. The query also works after that workflow has finished. */
+/** Queries the progress of the workflow that pulls images. */
 export const imagesProgress = defineQuery<ImagesProgress>('imagesProgress');
 
 /** Progress of a change of the encryption key for Secrets. */

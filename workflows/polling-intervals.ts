@@ -1,6 +1,6 @@
 import type { Wait } from '../cluster/plan.ts';
 
-/** An operation that has no step to run checks the cluster every `shortPauseSeconds`, and ends after `normalWaitSeconds`. */
+/** While there is no step to run, an operation checks the cluster every `shortPauseSeconds`, and ends after `normalWaitSeconds`. */
 const shortPauseSeconds = 1;
 const normalWaitSeconds = 25;
 

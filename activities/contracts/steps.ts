@@ -58,7 +58,10 @@ export interface EtcdActivities {
   addLearner(input: NodeMandate): Promise<void>;
   /** Starts a learner for the first time, on its empty directory (W-04). */
   startLearner(input: NodeMandate): Promise<void>;
-  /** Records that the learner has data. From now on it uses the settled spec, with which etcd exits if its data directory is empty. */
+  /**
+   * Records that the learner has data. Every later start of this member uses the `settled` container spec, which makes etcd exit if the
+   * data directory is empty.
+   */
   recordSettled(input: NodeMandate): Promise<void>;
   promoteLearner(input: NodeMandate & { memberId: string }): Promise<void>;
   /** Takes a member out of the member list, by its id. */

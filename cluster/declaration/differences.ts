@@ -2,7 +2,7 @@ import type { Declaration } from './declaration.ts';
 import { isMapping, ownEntry } from './mapping.ts';
 
 export interface Changes {
-  /** Lines such as `+ node worker-3` and `~ options.kube-scheduler.extra_args: 2 → 3 entries`. */
+  /** Lines such as `+ node worker-3` and `~ options.kube-scheduler.extra_args: ["--v=2"] → ["--v=4"]`. */
   lines: string[];
   /** Names of removed nodes. */
   removed: string[];
