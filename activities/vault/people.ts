@@ -38,7 +38,7 @@ function viewerRules(cluster: string, namespace: string): Rule[] {
 
 /**
  * Beyond a viewer's rights, an operator may issue certificates for kubeconfigs and for applications' etcd users, and may access the data
- * of users' Secrets.
+ * of Secrets that are defined with `resource set`.
  */
 function operatorRules(cluster: string): Rule[] {
   return [

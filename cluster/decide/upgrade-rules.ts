@@ -108,8 +108,8 @@ export function allowRevertOfUnusedVersion(
 
 /**
  * Removes the error about a skipped Kubernetes minor from `problems` if every API server is at most one minor behind the new declaration.
- * In that case the cluster skips nothing: the accepted declaration is older than the running cluster, and the new declaration corrects
- * that (see `api-server-downgrade.ts`).
+ * In that case the cluster skips nothing: it already runs a newer version than the accepted declaration specifies, and the new declaration
+ * catches up (see `api-server-downgrade.ts`).
  */
 export function allowSkipIfAlreadyUpgraded(
   problems: Problem[],
