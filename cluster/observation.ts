@@ -20,7 +20,7 @@ export interface Observation {
   kubernetes: KubernetesObservation;
   /** Records from the management etcd, in which this program stores its own state. */
   records: ClusterRecords;
-  /** Nodes that were prepared and are not declared any more, by name; absent when there are none. */
+  /** Nodes that are still in `records.nodes` but are not declared any more, by name; absent when there are none. */
   departing?: Record<string, DepartingNode>;
 }
 
@@ -174,7 +174,7 @@ export interface ClusterRecords {
   ownedAttributes: Record<string, OwnedAttributes>;
   /** Text of the CNI configuration that was installed, by node name. */
   cniConfigurations: Record<string, string>;
-  /** How to reach each prepared node, including nodes that are not declared any more. Absent if this was not recorded. */
+  /** How to reach each node, including nodes that are no longer declared. Written by the step `prepare-nodes`; absent if not recorded. */
   nodes?: Record<string, EnrolledNode>;
   /** Drains that have begun, by node name. */
   drains?: Record<string, DrainRecord>;

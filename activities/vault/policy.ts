@@ -35,6 +35,7 @@ export interface Rule {
  *
  * The worker may:
  * - issue and sign certificates with existing PKI roles, and tidy expired certificates
+ * - write PKI roles, but only those for kubeconfigs and CertificateSigningRequests
  * - read the CAs and the cluster's secrets, and store the data of users' Secrets
  * - read the keys that encrypt Temporal's payloads, which all clusters in the Temporal namespace `namespace` share
  * - renew its own token and replace its own secret-id
