@@ -27,7 +27,7 @@ export interface UnitFailure {
 
 export interface UnitDone {
   title: string;
-  /** Identifies the unit, so that the operation can set the unit aside if it runs too often. */
+  /** Identifies the unit, so that the operation can stop running the unit once it has been repeated too often. */
   aside: Pick<SetAside, 'step' | 'node' | 'component'>;
 }
 

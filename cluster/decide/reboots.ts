@@ -41,8 +41,9 @@ export function reboots(facts: Facts, otherSteps: Step[]): Contribution & { note
   });
   if (requests.length === 0) return { ...nothing, notes: [] };
   const blockedReason = whyNoRebootMayBegin(facts, runnableSteps(facts, otherSteps));
-  // A queued node can't be drained while it is paused, its drain is set aside, or an approval is missing. Later reboots go first.
-  // Such a node still gets a drain step, so that decide() requests any missing approval. decide() then drops the step.
+  // A queued node can't be drained if it is paused, if its drain has failed in this operation, or if an approval is missing. The nodes
+  // behind it in the queue are rebooted first. An undrainable node still gets a drain step, so that decide() requests any missing approval.
+  // decide() then drops the step.
   const undrainable = new Set(blockedReason === undefined ? undrainableNodes(facts, requests) : []);
   const eligible = requests.filter(({ name }) => !undrainable.has(name));
   const next = blockedReason === undefined ? nextReboots(facts, eligible) : { names: [], because: blockedReason };

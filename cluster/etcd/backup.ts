@@ -45,7 +45,7 @@ export interface TakenBackup {
   backup: Backup;
   /** Locations of older snapshots that were deleted to make room. */
   dropped: readonly string[];
-  /** Set for a snapshot that still has to be copied to a bucket. Until it is copied, `failed` stays in the record. */
+  /** Set if the snapshot still has to be copied to a bucket. An earlier failure (`BackupRecord.failed`) is only cleared after the copy. */
   copy?: 'to come';
   /** Why copies beyond `retention` could not be deleted from the bucket. */
   undeleted?: string;
