@@ -84,9 +84,9 @@ async function prepareManager(session: Session, cluster: string, options: InitOp
 }
 
 /**
- * `--import-cke` is always refused. `importFromCke` would move the CAs in Vault, so Cybozu's CKE could no longer manage the cluster. This
- * program could not manage the cluster either: planning needs a record of each etcd member (W-04), and the members that CKE started have
- * none. So the cluster stays with CKE until this program can take over those members.
+ * `--import-cke` is always refused. `importFromCke` would move the CAs away from the Vault mounts that Cybozu's CKE uses, so CKE could no
+ * longer manage the cluster. This program could not manage the cluster either: planning needs a record of each etcd member (W-04), and the
+ * members that CKE started have none. So the cluster stays with CKE until this program can take over those members.
  */
 function cannotTakeOver(cluster: string): CkeError {
   return new CkeError({
