@@ -137,7 +137,8 @@ export async function requireLostQuorum(
 }
 
 /**
- * Collects the facts about etcd's quorum. Unreachable control planes are tolerated only if the other members form a quorum.
+ * Collects the facts about etcd's quorum. A restore needs all declared control planes, so this throws if any is unreachable, unless etcd
+ * still has its quorum. In that case, the caller refuses the restore as unnecessary.
  * @throws CkeError that names the unreachable control planes
  */
 async function observeRestoreFacts(
@@ -162,7 +163,7 @@ async function observeRestoreFacts(
 
 /**
  * Counts all voters, and the voters that are in sync. A running voter without a CORRUPT alarm counts as in sync even if this worker
- * can't reach it, because its peers may still reach it. etcd is known to work: the member list was just read through a quorum.
+ * can't reach it, because its peers may still reach it. `members` was just read through a quorum, which shows that etcd still works.
  */
 function countLiveVoters(
   members: readonly EtcdMember[],

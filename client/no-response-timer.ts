@@ -3,7 +3,7 @@ import { duration } from './output.ts';
 /** How long a command keeps waiting for a server that is down: long enough for a server restart, short enough for scripts. */
 const giveUpAfterMilliseconds = 120_000;
 
-/** Measures how long requests have gone unanswered. Pure except for its clock. */
+/** Measures how long requests have gone unanswered. Does no I/O and sets no timeout: it only reads the clock. */
 export interface NoResponseTimer {
   onResponse(): void;
   /** Called when a request got no answer. Returns whether to try again. */

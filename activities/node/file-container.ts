@@ -73,8 +73,8 @@ export function fileContainerRequest({
 
 /**
  * Runs the container once and waits until it exits. If the container is already running, waits for that run first. Returns `damaged` if
- * the last check found damaged files and they have not been reinstalled since; otherwise returns `sound`. If the script fails, throws
- * CkeError DockerFailed with the script's output.
+ * the script's last integrity check of the published files found damaged files, and they have not been reinstalled since; otherwise
+ * returns `sound`. If the script fails, throws CkeError DockerFailed with the script's output.
  */
 export async function runFileContainer(engine: Engine, id: string): Promise<'sound' | 'damaged'> {
   // A run that another Temporal worker started may have missed the files that we just uploaded, so the container has to run again.
