@@ -9,11 +9,12 @@ import { blockYaml } from './yaml-text.ts';
 const path = '/etc/kubernetes/apiserver/authentication.yml';
 
 /**
- * Allows anonymous requests, but only to the health paths. rivers on every node checks these paths without a client certificate. The
+ * Allows anonymous requests only to the health paths, which the rivers proxy on every node checks without a client certificate. The
  * restriction needs an AuthenticationConfiguration file, which Kubernetes 1.32 and later support by default.
  *
- * An API server doesn't accept our file together with OIDC flags or with the user's own file. If the user declares either, our file is
- * omitted and Kubernetes' default applies: anonymous requests are accepted, and RBAC limits them to the health paths and discovery.
+ * An API server doesn't accept our file together with OIDC flags, `--anonymous-auth` or the user's own file. If the user declares any of
+ * these, our file is omitted. Unless the user turns anonymous requests off, Kubernetes' default then applies: they are accepted, and RBAC
+ * limits them to the health paths and `/version`.
  */
 export function authenticationArgs(options: KubeApiOptions): string[] {
   return userConfiguresAuthentication(options) ? [] : [`--authentication-config=${path}`];
