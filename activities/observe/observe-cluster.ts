@@ -88,8 +88,8 @@ export async function observeCluster(
 
 /**
  * Observes the given worker nodes, and checks their files if a check is due. Does not read the cluster's records, and queries neither etcd
- * nor the API servers. If a node's observation needs the records, etcd or an API server, `observeCluster` queries that node again before
- * the plan is computed. Never throws.
+ * nor the API servers. Some nodes, such as former control planes, can't be fully observed without these sources; `observeCluster` queries
+ * those nodes again before the plan is computed. Never throws.
  */
 export function observeWorkerNodes(
   deps: ObserveDeps,

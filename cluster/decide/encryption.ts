@@ -24,7 +24,10 @@ export const reportEncryptionMismatch: PlanningRule = ({ declaration, observatio
   return { ...nothing, blockers: [blocker] };
 };
 
-/** Returns the unanswered approval requests that would let a change of the Secrets encryption key skip an unobservable API server. */
+/**
+ * Returns the unanswered requests to exclude a control plane from a change of the Secrets encryption key. An exclusion is requested when
+ * the control plane can't be observed.
+ */
 export function pendingExclusionApprovals(facts: Facts): PendingApproval[] {
   const approvals = facts.approvals ?? noApprovalAnswers;
   return exclusionApprovalRequests({ ...facts, approvals }).filter(
