@@ -109,7 +109,8 @@ async function prepareCluster(options: InitialiseOptions): Promise<VaultSetupRes
     const secretChanges = [...(await storeSshKeys(call, keys)), ...(await ensureGeneratedSecrets(call))];
     const payloads = await ensurePayloadKeys({ client: call.client, token, namespace });
     const kms = kmsFrom.length === 0 ? [] : await ensureKmsAccess(call, { from: kmsFrom, lifetimeHours });
-    // The PKI roles are written before the policy, because the new policy takes away the worker's right to write the roles.
+    // Write the PKI roles before the policy. Under this policy a running worker can't create a missing role, so it would fail to issue
+    // certificates until the roles exist.
     const roles = await ensureRoles(call);
     const policyChanges = [
       ...(await ensureAppRole(call, { namespace, boundCidrs })),

@@ -17,7 +17,8 @@ import { whyNotWithdrawn } from './withdrawal.ts';
 
 /**
  * Removes a healthy voter that is no longer declared. Followers are removed before the leader. The node's API server must have been
- * removed from the Service endpoints first. The last undeclared voter stays while a drain depends on it.
+ * removed from the Service endpoints first. The last undeclared voter stays while a departing node is being drained whose kubelet reaches
+ * only the API servers of the former control planes.
  */
 export function removeUndeclaredVoter(input: MembershipContext): Contribution | undefined {
   const { facts, etcd } = input;

@@ -21,8 +21,8 @@ export interface Minor {
   supportedUntil: string;
   /**
    * Default image tags of etcd and CoreDNS. Later releases of the manager may change only the patch versions of these tags, because
-   * upgrading the manager must not move an existing cluster to another minor version of etcd or CoreDNS. For example, a cluster built by
-   * release 0.1.0 has no stored etcd tag, so it uses the default tag.
+   * upgrading the manager must not move an existing cluster to another minor version of etcd or CoreDNS. A stored etcd tag prevents
+   * such a move for etcd, but a cluster built by release 0.1.0 has no stored tag and always follows the default.
    */
   etcd: string;
   coredns: string;
