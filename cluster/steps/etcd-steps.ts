@@ -17,7 +17,7 @@ export interface EnableEtcdAuthentication extends StepBase {
 
 /**
  * Recreates one member with its settled spec, or starts a stopped member. Leadership is moved to another member first. The settled spec is
- * the container spec for every start after the member's first; it makes etcd exit if the data directory is empty (W-06).
+ * the container spec for a member that has been started before. With this spec, etcd exits if the data directory is empty (W-06).
  */
 export interface RestartEtcdMember extends StepBase {
   kind: 'restart-etcd-member';
