@@ -19,7 +19,7 @@ export const payloadConverter: PayloadConverter = {
 
 /**
  * Whether the input was encrypted with the manager's key. Returns false for a value that is not an object, since every valid workflow
- * input is an object. A Temporal worker without a key marks no payload as unencrypted, so this returns true for every object.
+ * input is an object. If the Temporal worker has no payload codec, no payload is marked, and every object counts as encrypted.
  */
 export function isFromManager(input: unknown): boolean {
   return typeof input === 'object' && input !== null && !unencrypted.has(input);

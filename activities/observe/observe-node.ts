@@ -61,8 +61,8 @@ export async function observeNode(input: NodeToObserve): Promise<NodeObservation
     return {
       state: 'observed',
       containers: Object.fromEntries(found.filter((one) => one !== undefined)),
-      // If this cluster's file container exists, the preflight check has passed. Another cluster's file container does not count, so
-      // the check runs and rejects the node.
+      // The file container (the helper that installs and checks a node's files) exists only after the preflight check has passed.
+      // Another cluster's file container does not count, so the check runs and rejects the node.
       preflight: listed.some((one) => one.name === fileContainerName && belongsToCluster(input.declaration, one))
         ? 'passed'
         : 'unknown',

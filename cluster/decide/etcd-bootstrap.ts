@@ -83,7 +83,7 @@ function unrecordedEtcdBlocker(facts: Facts, record: EtcdRecord): Blocker | unde
 /** The initial members can't change once the bootstrap has begun: each member was started with the full member list. */
 function changedMembersBlocker(facts: Facts, record: EtcdRecord): Blocker | undefined {
   if (record.state === 'never') return undefined;
-  // During a restore, the record may still list removed members. Ignore them: their data directories are moved into the trash later.
+  // During a restore, members on former control planes stay in the record as `removed` until their data is moved to the trash.
   const initialMembers = Object.keys(record.memberships).filter(
     (name) => record.memberships[name]?.state !== 'removed',
   );

@@ -17,8 +17,8 @@ export interface RolloutLimits {
   /** How many running containers may be replaced at the same time, once the new spec is healthy on one node. */
   atOnce: number;
   /**
-   * How many running containers may still be replaced when containers that are already down use up `atOnce`. Defaults to 1, so that a
-   * broken node can't stop a rollout.
+   * Containers that are already down count against `atOnce`. This many running containers may be replaced even if `atOnce` is used up.
+   * Defaults to 1, so that a broken node can't stop a rollout.
    */
   atLeast?: 0 | 1;
   /** Why a running container may not be replaced now. Does not apply to missing or stopped containers. */
