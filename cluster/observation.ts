@@ -59,7 +59,7 @@ export interface ObservedNode {
    * because that container is created only after the check has passed.
    */
   preflight: 'unknown' | 'passed' | string[];
-  /** State of the node's etcd data directory. Only read if the node's etcd member is not in sync. */
+  /** State of the node's etcd data directory. Only read if etcd is not running on the node, or if no bootstrap is recorded. */
   etcdDirectory: 'unknown' | 'absent' | 'empty' | 'intact';
   /** For each component with damaged files at the last check, a sentence that describes the damage; absent when no files are damaged. */
   damage?: Partial<Record<Component, string>>;

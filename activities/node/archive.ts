@@ -100,20 +100,19 @@ export async function readArchive(engine: Engine, path: string): Promise<Buffer 
   });
 }
 
-/** Whether `matches` accepts the relative path of any entry in a directory. Stops the transfer at the first match. */
-export async function directoryHas(
+/** The relative path of the first entry in a directory that `matches` accepts. Stops the transfer at that entry. */
+export function findEntry(
   engine: Engine,
   path: string,
   matches: (entry: string) => boolean,
-): Promise<boolean> {
-  const found = await withArchive(engine, path, async (stream) => {
+): Promise<string | undefined> {
+  return withArchive(engine, path, async (stream) => {
     for await (const entry of entriesOf(stream)) {
-      if (matches(entry.header.name)) return true;
+      if (matches(entry.header.name)) return entry.header.name;
       entry.resume();
     }
-    return false;
+    return undefined;
   });
-  return found ?? false;
 }
 
 /** The entries of a tar stream. Forwards the stream's errors, because `pipe` does not, and a reader would otherwise wait forever. */

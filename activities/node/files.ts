@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { issuedCertificateSchema } from '../certificate-schemas.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import {
-  directoryHas,
+  findEntry,
   readArchive,
   readLargeFile,
   statArchive,
@@ -55,6 +55,8 @@ export interface NodeFiles {
   makeDirectories(directories: { path: string; mode: '0700' | '0755' }[]): Promise<void>;
   /** State of an etcd data directory: `intact` when it has a write-ahead log. */
   directoryState(path: string): Promise<'absent' | 'empty' | 'intact'>;
+  /** Whether any etcd member has left data in the directory that holds the members' data directories. The trash does not count. */
+  hasMemberData(root: string): Promise<boolean>;
   /** Copies a file of any size from this machine to a path below one of our roots, with mode 0600. */
   uploadFile(file: { from: string; bytes: number; to: string }): Promise<void>;
   /** Copies a file of any size to this machine. Only its owner can read the copy. */
@@ -74,6 +76,8 @@ export interface NodeFiles {
 
 /** Time limit for one file transfer, in milliseconds. It allows for a database of several gigabytes on a slow network. */
 const transferMilliseconds = 25 * 60_000;
+
+const isMemberData = (path: string): boolean => /^[^/]+\/m-[^/]+\/member\//u.test(path);
 
 export function createNodeFiles(engine: Engine, options: FileContainerOptions, queue: CallQueue): NodeFiles {
   const { enqueue } = queue;
@@ -114,7 +118,17 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, q
     async directoryState(path) {
       if ((await stat(path)).state === 'absent') return 'absent';
       const walDirectory = `${hostPrefix}${path}/member/wal`;
-      return (await directoryHas(engine, walDirectory, (entry) => entry.endsWith('.wal'))) ? 'intact' : 'empty';
+      const wal = await findEntry(engine, walDirectory, (entry) => entry.endsWith('.wal'));
+      return wal === undefined ? 'empty' : 'intact';
+    },
+    async hasMemberData(root) {
+      // Docker sends the entries in alphabetical order. Stop after the data directories `m-…`, because the trash may hold gigabytes.
+      const entry = await findEntry(
+        engine,
+        hostPrefix + root,
+        (path) => isMemberData(path) || (path.split('/')[1] ?? '') > 'n',
+      );
+      return entry !== undefined && isMemberData(entry);
     },
     uploadFile: ({ from, bytes, to }) =>
       enqueue(async () => {

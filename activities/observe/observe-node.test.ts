@@ -21,7 +21,8 @@ function parseFixture() {
   return { declaration, node };
 }
 
-async function preflightWithClusterLabel(cluster: string) {
+/** Observes a control plane while no etcd bootstrap is recorded. Its file container belongs to `cluster`. */
+async function observeBeforeBootstrap(cluster: string, files = { hasMemberData: async (_root: string) => false }) {
   const { declaration, node } = parseFixture();
   const fileContainer = {
     id: 'f1',
@@ -36,12 +37,12 @@ async function preflightWithClusterLabel(cluster: string) {
     node,
     records: { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {} } as never,
     docker: docker as NodeDocker,
-    files: rejectUnexpectedCall as never,
+    files: () => files as never,
     fileCheck: 'as checked last',
     authorityBundle: rejectUnexpectedCall,
     health: rejectUnexpectedCall,
   });
-  return seen.state === 'observed' ? seen.preflight : seen.because;
+  return seen;
 }
 
 test.each([
@@ -50,9 +51,15 @@ test.each([
 ])(
   'if the cluster label of a node’s file container is "%s", the node’s preflight result for our cluster is %s',
   async (cluster, wanted) => {
-    expect(await preflightWithClusterLabel(cluster)).toBe(wanted);
+    expect(await observeBeforeBootstrap(cluster)).toMatchObject({ preflight: wanted });
   },
 );
+
+test('etcd data that no record names is reported, so that no new cluster is bootstrapped beside it (W-04)', async () => {
+  const files = { hasMemberData: async (root: string) => root === '/var/lib/etcd-cke' };
+  expect(await observeBeforeBootstrap('ours', files)).toMatchObject({ etcdDirectory: 'intact' });
+  expect(await observeBeforeBootstrap('ours')).toMatchObject({ etcdDirectory: 'unknown' });
+});
 
 /** Returns how many of 200 nodes have their files checked if the previous check ended `exitedSecondsAgo` seconds ago. */
 async function countCheckedAfter(exitedSecondsAgo: number): Promise<number> {

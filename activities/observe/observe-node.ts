@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { etcdDataDirectory } from '../../cluster/components/etcd.ts';
+import { etcdDataDirectory, etcdDataRoot } from '../../cluster/components/etcd.ts';
 import { components, type Component } from '../../cluster/components/component.ts';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
 import type { Authority } from '../../cluster/certificates/certificate.ts';
@@ -63,9 +63,7 @@ export async function observeNode(input: NodeToObserve): Promise<NodeObservation
       containers: Object.fromEntries(found.filter((one) => one !== undefined)),
       // The file container (the helper that installs and checks a node's files) exists only after the preflight check has passed.
       // Another cluster's file container does not count, so the check runs and rejects the node.
-      preflight: listed.some((one) => one.name === fileContainerName && belongsToCluster(input.declaration, one))
-        ? 'passed'
-        : 'unknown',
+      preflight: hasOwnFileContainer(input.declaration, listed) ? 'passed' : 'unknown',
       etcdDirectory: await observeDirectory(input, listed),
       ...(await observeFiles(input, listed)),
       ...(input.cgroups === 'asked for' && (await observeCgroups(docker))),
@@ -75,8 +73,8 @@ export async function observeNode(input: NodeToObserve): Promise<NodeObservation
   }
 }
 
-function belongsToCluster({ name }: Declaration, { labels }: ListedContainer): boolean {
-  return readLabels(labels).cluster === name;
+function hasOwnFileContainer({ name: cluster }: Declaration, listed: ListedContainer[]): boolean {
+  return listed.some(({ name, labels }) => name === fileContainerName && readLabels(labels).cluster === cluster);
 }
 
 function unreachable({ name }: NodeDeclaration, error: unknown): NodeObservation {
@@ -185,13 +183,16 @@ function fileCheckIntervalSeconds({ reconcile }: Declaration, { name }: NodeDecl
 
 /**
  * Reads the state of etcd's data directory, but only if etcd is not running on the node. The state decides whether the member may be
- * started (W-05).
+ * started (W-05). While no bootstrap is recorded, `intact` means that a control plane holds the data of some member (W-04).
  */
 async function observeDirectory(
   { declaration, node, records, files }: NodeToObserve,
   listed: ListedContainer[],
 ): Promise<'unknown' | 'absent' | 'empty' | 'intact'> {
-  if (records.etcd.state === 'never') return 'unknown';
+  if (records.etcd.state === 'never') {
+    const mayHoldData = node.control_plane && hasOwnFileContainer(declaration, listed);
+    return mayHoldData && (await files().hasMemberData(etcdDataRoot(declaration))) ? 'intact' : 'unknown';
+  }
   const membership = records.etcd.memberships[node.name];
   if (membership === undefined || listed.some(({ name, state }) => name === 'etcd' && state === 'running'))
     return 'unknown';

@@ -213,13 +213,16 @@ describe('the data directory of etcd', () => {
     await files.makeDirectories([{ path: old, mode: '0700' }]);
     expect(await inNode(`stat -c '%a %U' ${old}`)).toBe('700 root\n');
     expect(await files.directoryState(old)).toBe('empty');
+    expect(await files.hasMemberData(base)).toBe(false);
     await inNode(`mkdir -p ${old}/member/wal ${old}/member/snap`);
     expect(await files.directoryState(old), 'a wal directory without a WAL file counts as empty').toBe('empty');
     await inNode(`truncate -s 64M ${old}/member/wal/0000000000000000-0000000000000000.wal`);
     expect(await files.directoryState(old)).toBe('intact');
+    expect(await files.hasMemberData(base)).toBe(true);
     expect(await files.renamePath({ from: old, to: trash })).toBe('renamed');
     expect(await files.renamePath({ from: old, to: trash })).toBe('already-renamed');
     expect(await files.directoryState(trash)).toBe('intact');
+    expect(await files.hasMemberData(base), 'the trash does not count').toBe(false);
     expect(await files.removeTree(trash)).toBe('removed');
     expect(await files.removeTree(trash)).toBe('absent');
     expect(await files.renamePath({ from: old, to: trash })).toBe('absent');
