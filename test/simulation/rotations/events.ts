@@ -98,10 +98,12 @@ const rotationEventProfiles: EventProfile[] = [
 export async function playRotationEvent(scene: RotationScene, shape: FleetShape, entry: number): Promise<void> {
   const kind = pick(pick(rotationEventMixes, scene.seed), entry);
   const choice = Math.floor(entry / 48);
+  // `seed % 3` selects the shape. Dividing first pairs every shape with every profile.
+  const profile = pick(rotationEventProfiles, Math.floor(scene.seed / 3));
   const { simulation, campaigns } = scene;
   switch (kind) {
     case 'ordinary':
-      return playEvent({ simulation, shape, profile: pick(rotationEventProfiles, scene.seed) }, choice);
+      return playEvent({ simulation, shape, profile }, choice);
     // Skip fault 7, which empties an etcd directory: nothing would converge without an operator. Other schedules cover that fault.
     case 'fault':
       return injectFault(simulation.world, choice % 8 === 7 ? choice - 1 : choice);

@@ -48,7 +48,9 @@ export async function runRotationSchedule({ schedule, specCache }: RotationSched
   const scene = await createScene({ shape, seed, specCache });
   const { world } = scene.simulation;
   await new Promise((resolve) => setImmediate(resolve));
-  scene.campaigns.start(pick([...rotatables, 'secrets', 'secrets', 'secrets'], seed));
+  const firstRotations = [...rotatables, 'secrets', 'secrets', 'secrets'] as const;
+  // Shift by one after each pass through the list, so that every rotation meets every shape and every mix of events.
+  scene.campaigns.start(pick(firstRotations, seed + Math.floor(seed / firstRotations.length)));
   for (const entry of entries) {
     await playRotationEvent(scene, shape, entry);
     await settle(scene.simulation);
