@@ -176,7 +176,7 @@ function unknownRequesterError(request: ApprovalRecord): CkeError {
     message: 'nobody can approve this change: there is no record of who requested it',
     got: describeSubject(request),
     want: 'the approval of another person (approvals.by_another_person)',
-    fix: 'request the change again with cke-client: apply the declaration with a changed comment, or set the resource and delete it again',
+    fix: 'request the change again with cke-client. For a change of the declaration: edit any comment in cluster.yaml and apply the file. For the deletion of a resource: set the resource, then delete it again',
     remedy: 'never',
   });
 }

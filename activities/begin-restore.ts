@@ -186,7 +186,7 @@ function requireRestoreAllowed({ cluster }: QuorumCheck['order'], facts: Restore
     message: `etcd of ${cluster} is not restored: ${verdict.because}`,
     fix:
       mayRestore({ ...facts, loss: 'accepted' }).kind === 'allowed'
-        ? 'add --accept-loss, if writes made after the snapshot may be lost'
+        ? 'a restore discards all writes made after the snapshot; to accept that, add --accept-loss'
         : 'cke-client status shows the state of the members; no restore is needed while etcd has its quorum',
     remedy: 'never',
   });

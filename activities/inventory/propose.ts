@@ -268,8 +268,8 @@ async function checkCandidate(
   const deps = {
     store,
     view: async () => viewCluster(await observe()),
-    // Pretend that an operation is running, so that the change rules refuse every downgrade. A real operation may start deploying the
-    // newer version at any moment.
+    // Pretend that an operation is running, so that the change rules refuse every downgrade. Even if no node runs the version
+    // that is declared now, a real operation may start deploying it at any moment.
     operation: async () => 'running' as const,
   };
   const [problem] = await findChangeProblems(deps, { accepted, proposed: declaration });

@@ -76,7 +76,7 @@ test.each([
   '/etc/kubernetes/a\nb',
   '/etc/kubernetes/manifest.json',
   'relative',
-])('%j cannot be a file of the set', (path) => {
+])('%j is not an allowed path for a file', (path) => {
   const files = [{ path, mode: '0600' as const, bytes: Buffer.from('x') }];
   expect(() => buildGeneration({ ...set, files })).toThrow(CkeError);
 });

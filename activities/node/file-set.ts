@@ -112,7 +112,7 @@ function relativePath(root: string, path: string): string {
   if (safePath.test(relative) && posix.normalize(path) === path && relative !== 'manifest.json') return relative;
   throw new CkeError({
     code: 'InvalidRequest',
-    message: `${path} cannot be a file of the set below ${root}`,
+    message: `${path} is not an allowed path for a component's file in ${root}`,
     want: 'a path of letters, digits, dots, dashes and underscores below that directory',
     remedy: 'never',
   });

@@ -42,9 +42,13 @@ export async function readKeyFile(location: KeyFileLocation): Promise<PayloadKey
   try {
     await using file = await open(path, 'r');
     if (((await file.stat()).mode & 0o177) !== 0)
-      throw invalidKeyFileError(path, 'users other than its owner have access to the file', '0600');
+      throw invalidKeyFileError(
+        path,
+        'the file is executable, or users other than its owner have access to it',
+        '0600',
+      );
     const parsed = payloadKeys.safeParse(JSON.parse(await file.readFile('utf8')));
-    if (!parsed.success) throw invalidKeyFileError(path, 'it does not hold the keys of a namespace');
+    if (!parsed.success) throw invalidKeyFileError(path, 'the file does not contain valid payload keys');
     return parsed.data;
   } catch (error) {
     if (error instanceof CkeError) throw error;

@@ -43,7 +43,7 @@ export async function listIssuers({ client, token, cluster, authority }: Authori
 export async function readAuthorityBundle(call: AuthorityCall, issuers?: readonly string[]): Promise<string> {
   const { cluster, authority } = call;
   const names = issuers ?? (await listIssuers(call));
-  if (names.length === 0) throw notInitialised(cluster, `the ${authority} authority has no CA`);
+  if (names.length === 0) throw notInitialised(cluster, `the ${authority} CA has no issuer in Vault`);
   const bundle = await Promise.all(names.map((name) => readIssuer(call, name)));
   return bundle.join('');
 }

@@ -39,7 +39,9 @@ export async function dropOtherRoles({ client, token, cluster }: OperatorCall): 
       dropped += 1;
     }
   }
-  return dropped === 0 ? [] : [`deleted other PKI roles: ${dropped}`];
+  return dropped === 0
+    ? []
+    : [`deleted ${dropped === 1 ? '1 PKI role' : `${dropped} PKI roles`} that this release does not use`];
 }
 
 /** Whether the worker's policy allows writing this role; see policy.ts. */

@@ -31,7 +31,9 @@ export async function loginDrift(call: SecretCall, issuers?: readonly string[]):
       : [`does not trust ${lacking.length === 1 ? 'the CA' : 'the CAs'} ${lacking.join(', ')} yet`]),
     ...(surplus === 0 ? [] : [`trusts ${surplus === 1 ? '1 CA' : `${surplus} CAs`} that it should not`]),
   ];
-  return differences.length === 0 ? undefined : `Vault's login of ${kmsPluginAuthority} ${differences.join(', and ')}`;
+  return differences.length === 0
+    ? undefined
+    : `Vault's cert auth role for ${kmsPluginAuthority} ${differences.join(', and ')}`;
 }
 
 /**

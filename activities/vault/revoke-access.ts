@@ -42,7 +42,7 @@ async function listTokens({ client, token }: OperatorCall): Promise<string[]> {
 const tokenListDenied: Complaint = {
   code: 'VaultDenied',
   message: 'this token may not list the tokens of Vault; nothing was changed',
-  want: 'the capabilities list and sudo for auth/token/accessors, and update for auth/token/revoke-accessor',
+  want: 'the capabilities list and sudo for auth/token/accessors, and update for auth/token/lookup-accessor and auth/token/revoke-accessor',
   fix: 'repeat the command with such a token; in a terminal, the command prompts for the token unless VAULT_TOKEN is set',
   remedy: 'never',
 };

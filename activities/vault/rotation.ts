@@ -29,7 +29,7 @@ const keyList = z.object({
 export async function currentIssuer({ of, ...call }: RotationCall): Promise<string> {
   if (of === tokenSigner) return firstTokenKey;
   const [defaultIssuer] = await listIssuers({ ...call, authority: of });
-  if (defaultIssuer === undefined) throw notInitialised(call.cluster, `the ${of} authority has no CA`);
+  if (defaultIssuer === undefined) throw notInitialised(call.cluster, `the ${of} CA has no issuer in Vault`);
   return defaultIssuer;
 }
 

@@ -11,7 +11,7 @@ export function requireAllowed(verdict: Verdict, action: string): void {
   throw new CkeError({
     code: 'QuorumAtRisk',
     message: `${why} to ${action}: ${verdict.because}`,
-    want: `rule ${verdict.rule} to hold`,
+    want: `the conditions of safety rule ${verdict.rule} (see docs/rules.md)`,
     remedy: 'retry',
   });
 }

@@ -100,7 +100,7 @@ describe('the CA of the KMS plugins is rotated with the worker’s own AppRole',
     });
     await begin('root-2');
     expect(await loginStatuses('root-1', 'root-2')).toEqual([200, 400]);
-    expect(await driftReasons()).toEqual(["Vault's login of vault-kms does not trust the CA root-2 yet"]);
+    expect(await driftReasons()).toEqual(["Vault's cert auth role for vault-kms does not trust the CA root-2 yet"]);
   });
 
   test('trust-both: certificates from both CAs can log in, the login settings are unchanged, and the old CA signs', async () => {
@@ -134,7 +134,7 @@ describe('the CA of the KMS plugins is rotated with the worker’s own AppRole',
       trust: { [of]: { stage: 'settled', issuer: 'root-1' } },
     });
     advance();
-    expect(await driftReasons()).toEqual(["Vault's login of vault-kms trusts 1 CA that it should not"]);
+    expect(await driftReasons()).toEqual(["Vault's cert auth role for vault-kms trusts 1 CA that it should not"]);
     await syncTrust();
     expect(await driftReasons()).toEqual([]);
     expect(await loginStatuses('root-1', 'root-2')).toEqual([400, 200]);

@@ -116,7 +116,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
           shape: anyResponse,
         });
       }
-      expect(await init()).toEqual(['deleted other PKI roles: 5']);
+      expect(await init()).toEqual(['deleted 5 PKI roles that this release does not use']);
       expect(await init()).toEqual([]);
     },
   );
@@ -239,7 +239,7 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
         'wrote the PKI roles kubelet, admin-cke-administrators',
         'wrote the policy cke-production',
         'wrote the AppRole cke-production',
-        'deleted other PKI roles: 1',
+        'deleted 1 PKI role that this release does not use',
       ]);
       await issueAll();
       expect(warnings).not.toHaveBeenCalled();
