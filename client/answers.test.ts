@@ -39,7 +39,7 @@ describe('finding a pending approval by the fingerprint that an operator types',
 test('a pending approval is shown with its requester, its expiry, and the commands to approve or reject it', () => {
   expect(pendingText(upgrade, 'prod')).toBe(
     [
-      'upgrade: kubernetes, v1.33.4 → v1.34.1 (version-upgrade; now on cp-1, cp-2): kubernetes goes from v1.33.4 to v1.34.1',
+      'upgrade: kubernetes, v1.33.4 → v1.34.1 (version-upgrade; affects cp-1, cp-2): kubernetes goes from v1.33.4 to v1.34.1',
       '    asked  by alice@bastion, valid until 2026-01-02T00:00:00.000Z',
       '    yes    cke-client approve 3f9c2a71d04be85c6a10 --cluster prod',
       '    no     cke-client reject 3f9c2a71d04be85c6a10 --reason "…" --cluster prod',

@@ -84,7 +84,7 @@ export function pendingText(approval: PendingApproval, cluster?: string): string
   const requesterLine =
     requestedBy === undefined ? '' : `\n    asked  by ${requestedBy}, valid until ${expiresAt ?? 'it is done'}`;
   const nodesText =
-    nodes.length === 0 ? '' : `; now on ${nodes.slice(0, 5).join(', ')}${nodes.length > 5 ? ', …' : ''}`;
+    nodes.length === 0 ? '' : `; affects ${nodes.slice(0, 5).join(', ')}${nodes.length > 5 ? ', …' : ''}`;
   const what = `${describeSubject(approval)} (${risk}${nodesText})`;
   return `${what}: ${because}${requesterLine}\n    yes    cke-client approve ${fingerprint}${clusterFlag}\n    no     cke-client reject ${fingerprint} --reason "…"${clusterFlag}`;
 }

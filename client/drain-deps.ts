@@ -41,7 +41,7 @@ export function createDrainDeps(session: Session, declaration: Declaration): Omi
     },
     async resumeNode(node) {
       await leases.release(cluster, node);
-      await notifyEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
+      await notifyEntity(session, cluster, `${operatorName(session)} resumed ${node}`);
     },
     async whyNotDrain(node) {
       if (!requireDeclaredNode(declaration, node).control_plane) return undefined;

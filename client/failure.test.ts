@@ -53,7 +53,7 @@ describe('the error that a user sees when …', () => {
       'no Temporal worker answers',
       new WorkflowUpdateRPCTimeoutOrCancelledError('late'),
       'TemporalUnavailable',
-      /no worker picked this up yet/u,
+      /no Temporal worker is responding/u,
     ],
     [
       'the disk is full',
@@ -90,7 +90,7 @@ describe('the error that a user sees when …', () => {
       'a query finds no Temporal worker',
       grpcError(9, 'no poller seen for task queue recently, worker may be down'),
       'TemporalUnavailable',
-      /no worker picked this up yet/u,
+      /no Temporal worker is responding/u,
     ],
     [
       'the Temporal namespace is missing',

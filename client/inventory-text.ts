@@ -45,6 +45,6 @@ function withheldRemovalsText(
   return [
     `Not removed without a person's approval: ${shown}${nodes.length > 5 ? ` and ${nodes.length - 5} more` : ''}`,
     ...because.map((limit) => `  ${limit}`),
-    `    yes    cke-client inventory run --approve ${fingerprint} --cluster ${cluster}`,
+    `To approve the removal: cke-client inventory run --approve ${fingerprint} --cluster ${cluster}`,
   ].join('\n');
 }

@@ -55,7 +55,7 @@ describe('the checks of Vault for the encryption provider kms', () => {
   test('a passing check reports which key versions can decrypt and which version the Secrets need', async () => {
     expect(await runKmsChecks({})).toEqual([
       { check: 'transit key', state: 'ok', detail: 'versions 2 to 3 can decrypt; Secrets need version 2' },
-      { check: 'vault-kms login', state: 'ok', detail: 'accepts plugin certificates signed by their CA' },
+      { check: 'vault-kms login', state: 'ok', detail: 'accepts plugin certificates signed by the vault-kms CA' },
     ]);
   });
 

@@ -69,7 +69,7 @@ async function checkLogin({ cluster, declaration: { trust }, vault }: KmsFacts):
   const issuers = trustedIssuers(trust, kmsPluginAuthority);
   const drift = await vault.kmsLoginDrift({ cluster, ...(issuers && { issuers }) });
   if (drift === undefined)
-    return `accepts plugin certificates signed by ${issuers === undefined ? 'their CA' : issuers.join(' and ')}`;
+    return `accepts plugin certificates signed by ${issuers === undefined ? `the ${kmsPluginAuthority} CA` : issuers.join(' and ')}`;
   const isRotating = openRotations(trust).some(({ of }) => of === kmsPluginAuthority);
   throw new CkeError({
     code: 'VaultFailed',

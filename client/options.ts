@@ -20,7 +20,10 @@ export interface OutputOptions {
 
 export function withConfig(command: Command): Command {
   return command.addOption(
-    new Option('--config <file>', 'settings of the manager (default: $CKE_CONFIG, your login, or /etc/cke/cke.yaml)'),
+    new Option(
+      '--config <file>',
+      'settings file (default: $CKE_CONFIG, else the file saved by cke-client login, else /etc/cke/cke.yaml)',
+    ),
   );
 }
 

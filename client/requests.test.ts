@@ -44,7 +44,7 @@ test('a request to the cluster workflow is retried when the worker has only just
   const request = { requestedBy: 'alice', because: 'a test' };
   const ticket = await askToReconcile(client, { cluster: 'demo', request, onNoWorker: (text) => messages.push(text) });
   expect(ticket).toBe(1);
-  expect(messages).toEqual(['no worker picked this up yet; waiting up to 60 s for one']);
+  expect(messages).toEqual(['no Temporal worker is responding; waiting up to 60 s for one']);
 });
 
 test('a running campaign is found, and is never terminated or started twice (E-01)', async () => {

@@ -71,7 +71,8 @@ export async function askToReconcile(
     } catch (error) {
       if (!isNotPickedUp(error)) throw error;
       if (Date.now() > giveUpAt) throw noWorker();
-      if (attempt === 1) onNoWorker(`no worker picked this up yet; waiting up to ${WORKER_WAIT_MS / 1000} s for one`);
+      if (attempt === 1)
+        onNoWorker(`no Temporal worker is responding; waiting up to ${WORKER_WAIT_MS / 1000} s for one`);
       await sleep(RETRY_MS);
     }
   }

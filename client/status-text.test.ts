@@ -118,8 +118,8 @@ test('a paused cluster shows who paused it, when and why, and how to resume', ()
 
 test('anything that can’t be observed is listed as not known, and the exit code is 3', () => {
   const { view: _view, ...withoutView } = idleSituation;
-  const situation = { ...withoutView, unknown: ['nodes: no worker picked this up yet'] };
-  expect(statusText(situation, context)).toContain('Not known:\n  nodes: no worker picked this up yet');
+  const situation = { ...withoutView, unknown: ['nodes: no Temporal worker is responding'] };
+  expect(statusText(situation, context)).toContain('Not known:\n  nodes: no Temporal worker is responding');
   expect(statusExitCode(situation)).toBe(3);
 });
 
@@ -201,7 +201,7 @@ test('the last restore drill is shown, and a failed one needs attention', () => 
   expect(statusText(passedEarlier, context)).toContain('; last passed 9 min ago\n');
   const uncompared = { ...passed.backups.drill, uncompared: 'nobody had counted them' };
   expect(statusText({ ...passed, backups: { kept, drill: uncompared } }, context)).toContain(
-    'drill      restore passed 5 min ago, keys not compared: nobody had counted them\n',
+    'drill      restore passed 5 min ago, but the number of restored keys was not checked: nobody had counted them\n',
   );
 });
 

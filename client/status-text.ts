@@ -80,7 +80,7 @@ function drillLine({ backups }: ClusterSituation, { paint, now }: RenderContext)
   const outcomeText = `restore ${drill.outcome} ${ago(drill.at, now)}`;
   if (drill.outcome === 'passed') {
     const { uncompared } = drill;
-    return `drill      ${outcomeText}${uncompared === undefined ? '' : `, keys not compared: ${uncompared}`}`;
+    return `drill      ${outcomeText}${uncompared === undefined ? '' : `, but the number of restored keys was not checked: ${uncompared}`}`;
   }
   const colour = { skipped: paint.yellow, failed: paint.red }[drill.outcome];
   const passed =

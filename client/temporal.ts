@@ -119,10 +119,10 @@ export async function requireWorker(client: Client): Promise<void> {
 export function noWorker(): CkeError {
   return new CkeError({
     code: 'TemporalUnavailable',
-    message: `no worker picked this up yet`,
+    message: 'no Temporal worker is responding',
     got: `no worker responds on Temporal's task queue ${taskQueue}`,
     want: 'a running worker, on a machine that is not overloaded',
-    fix: 'start the worker (docker compose up --detach worker); pending requests then start automatically; check with: cke-client status',
+    fix: 'start the Temporal worker (docker compose up --detach worker); then cke-client status shows whether the request has started; if it has not, repeat the command',
     remedy: 'retry',
   });
 }

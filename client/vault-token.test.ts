@@ -54,7 +54,7 @@ test('using VAULT_TOKEN prints a warning that Docker stores environment variable
     const variables = { ...env, VAULT_TOKEN: 'hvs.set' };
     return (await tryRun(execPath, tokenReaderArgs(options), { input: 'hvs.piped', env: variables })).stderr;
   };
-  expect(await stderrOf('{}')).toContain('Docker keeps a container’s variables on disk');
+  expect(await stderrOf('{}')).toContain('Docker keeps this token on disk');
   expect(await stderrOf('{ vaultTokenStdin: true }')).toBe('');
 });
 

@@ -35,7 +35,7 @@ export async function vaultToken({ vaultTokenStdin }: VaultTokenOptions): Promis
 }
 
 const tokenInEnvironmentWarning =
-  'the token is from VAULT_TOKEN. Docker keeps a container’s variables on disk while the container exists. Unset VAULT_TOKEN to be prompted, or use --vault-token-stdin in scripts.';
+  'using the token in VAULT_TOKEN. If this client runs in a container, Docker keeps this token on disk while the container exists. Unset VAULT_TOKEN to be prompted, or use --vault-token-stdin in scripts.';
 
 /** Returns the operator's token from VAULT_TOKEN. @throws CkeError InvalidRequest when the token is missing or malformed */
 export function vaultTokenFromEnvironment(): string {

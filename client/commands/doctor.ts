@@ -117,7 +117,7 @@ async function clusterToCheck(session: Session, options: DoctorOptions, report: 
 
 async function checkVault(session: Session, cluster: string): Promise<string> {
   await session.vault().authorityBundle({ cluster, authority: 'kubernetes' });
-  return `unsealed; the Temporal worker can log in and read the CA of ${cluster}`;
+  return `unsealed; this client can log in and read the CA of ${cluster}`;
 }
 
 /** Checks the `kms` encryption provider. Returns an empty list if the cluster has no accepted declaration yet. */

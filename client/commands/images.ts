@@ -85,7 +85,9 @@ async function pullImages(
     }
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
   }
-  stderr.write(`Detached. The nodes continue pulling; repeat the command to see the progress\n`);
+  stderr.write(
+    `Detached. The nodes continue pulling; repeat the command to see the progress (if the pull has ended, this starts a new one)\n`,
+  );
   return exitCodes.detached;
 }
 

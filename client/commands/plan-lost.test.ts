@@ -39,5 +39,7 @@ test('plan --lost validates a file the same way as apply --lost', async () => {
   ]);
   await program().parseAsync(['plan', '-f', 'cluster.yaml'], { from: 'user' });
   expect(printed, 'plan does not suggest applying a file that apply would refuse').toContain('Next: correct the file');
-  expect(printed, 'the reasons are not above this line when stdout is piped').toContain('the reasons are on stderr');
+  expect(printed, 'plan says that the reasons are on stderr, because piped stdout does not contain them').toContain(
+    'the reasons are on stderr',
+  );
 });

@@ -31,7 +31,7 @@ async function resumeNode(session: Session, options: ResumeOptions & { node: str
   const cluster = await chosenCluster(session, options);
   const { node } = options;
   const lease = await session.store().leases.release(cluster, node);
-  if (lease !== undefined) await notifyEntity(session, cluster, `${operatorName(session)} gave ${node} back`);
+  if (lease !== undefined) await notifyEntity(session, cluster, `${operatorName(session)} resumed ${node}`);
   const asText = () =>
     lease === undefined
       ? `${node} was not paused.`

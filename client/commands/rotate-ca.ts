@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '@temporalio/client';
 import { requireRotatable } from '../../cluster/certificates/rotatable.ts';
-import { openRotations, type PodPolicy, type Rotatable } from '../../cluster/certificates/trust.ts';
+import { openRotations, tokenSigner, type PodPolicy, type Rotatable } from '../../cluster/certificates/trust.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { workflowDescriptions } from '../../workflows/descriptions.ts';
 import {
@@ -107,7 +107,7 @@ async function followRotation(handle: Handle, { cluster, of, options }: Followed
     await sleep(pollMilliseconds, undefined, { signal: detached }).catch(() => undefined);
   }
   stderr.write(
-    `Detached. The rotation continues; to follow it again, run: cke-client certificates rotate-ca ${of} --cluster ${cluster}\n`,
+    `Detached. The rotation continues; to follow it again, run: cke-client status --watch --cluster ${cluster}\n`,
   );
   return exitCodes.detached;
 }
@@ -157,7 +157,8 @@ function nothingToRollBack(cluster: string, ca: Rotatable): CkeError {
 
 /** @throws CkeError RotationRefused unless the person answers yes */
 async function requireYes(cluster: string, ca: Rotatable): Promise<void> {
-  if (isYes(await askPerson(`${ca} of ${cluster} gets a new CA. Type yes to go on: `))) return;
+  const kind = ca === tokenSigner ? 'signing key' : 'CA';
+  if (isYes(await askPerson(`This replaces the ${kind} "${ca}" of ${cluster}. Type yes to go on: `))) return;
   throw new CkeError({
     code: 'RotationRefused',
     message: `the declaration requires a person's confirmation for certificate-authority-rotation`,

@@ -66,7 +66,7 @@ function noPersonalLoginError(person: string, prefix: string): CkeError {
   return new CkeError({
     code: 'InvalidRequest',
     message: `${prefix}${person} has no login to Vault of their own`,
-    got: 'login files that an earlier release created without --role use the worker’s AppRole',
+    got: `if an earlier release created ${person}'s login file without --role, that file uses the worker’s AppRole`,
     fix: 'to revoke all logins with the worker’s AppRole: cke-client vault revoke-access',
     remedy: 'never',
   });

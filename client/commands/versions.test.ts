@@ -14,7 +14,7 @@ test('the text lists the supported versions, their end of support, and their req
   expect(text).toContain('\n1.35   1.35.12  2027-02-28, ends in 72 days     v3.6.16  v1.14.7\n');
   expect(text).toContain('\n1.35, 1.36, 1.37  cgroup version 2, unless kubelet has failCgroupV1: false\n');
   expect(text).toContain(
-    '\n1.36, 1.37        containerd 2 or CRI-O 1.28, or newer; older runtimes still work, but Kubernetes 1.38 refuses them',
+    '\n1.36, 1.37        containerd 2 or CRI-O 1.28, or newer; older runtimes still work with this minor, but not with Kubernetes 1.38',
   );
   expect(text).toContain('\nYou may declare any patch of these minors, even one newer than the tested patch.\n');
   expect(text).toContain(

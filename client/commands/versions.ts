@@ -35,7 +35,7 @@ export function supportedVersions(now: number): SupportedVersion[] {
 }
 
 function needsOf({ cgroup1, oldRuntimeSupport }: Minor): string[] {
-  const runtime = `${requiredRuntimesText}; older runtimes still work, but Kubernetes ${minorRefusingOldRuntimes} refuses them`;
+  const runtime = `${requiredRuntimesText}; older runtimes still work with this minor, but not with Kubernetes ${minorRefusingOldRuntimes}`;
   return [
     ...(cgroup1 === 'only if failCgroupV1 is false'
       ? ['cgroup version 2, unless kubelet has failCgroupV1: false']

@@ -8,7 +8,10 @@ export function applyCommand(): Command {
   const command = new Command('apply')
     .description('accept a declaration and make the cluster match it')
     .argument('[file]', 'cluster.yaml, or - for standard input')
-    .option('--plan <plan>', 'apply a plan saved by plan --out instead of a file; refuse if the plan is out of date')
+    .option(
+      '--plan <plan>',
+      'instead of cluster.yaml, apply a plan that "cke-client plan --out" saved; refuse if the plan is out of date',
+    )
     .action(lazyAction(async () => (await import('../commands/apply.ts')).apply));
   withYes(command, 'do not ask before removing nodes or trusting the host keys of new control planes');
   withWait(command, { byDefault: 'waits', help: 'return as soon as the declaration is accepted' });

@@ -59,7 +59,7 @@ function rotateCaCommand(): Command {
     .option('--restart-pods', 'restart the workloads whose pods trust only the old CA')
     .option('--leave-pods', 'do not wait for pods that trust only the old CA')
     .action(lazySessionAction(async () => (await import('../commands/rotate-ca.ts')).rotateCa));
-  withYes(command, 'do not ask for confirmation if the declaration requires approval for a CA rotation');
+  withYes(command, 'skip the confirmation prompt; does not replace a required approval by another person');
   withWait(command, {
     byDefault: 'waits',
     help: 'return as soon as the rotation has begun or reports why it is waiting',

@@ -35,7 +35,7 @@ permissions of its role. Without --role, the file grants all permissions. ${vaul
     .option('--ca <directory>', "directory with ca.crt and ca.key of the manager's own CA", '/ca')
     .option(
       '--people <settings>',
-      'settings file with the manager’s ports for people, which go into the login file; those ports accept only logins that have a role',
+      'settings file with the addresses at which people reach the manager; the login file gets these addresses, which accept only logins that have a role',
     )
     .action(lazyAction(async () => (await import('../commands/login-file.ts')).printLoginFile));
   return withExamples(withVaultToken(withConfig(command)), [

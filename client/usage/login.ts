@@ -5,9 +5,9 @@ import { lazyAction } from './action.ts';
 
 export function loginCommand(): Command {
   const command = new Command('login')
-    .summary('use a manager from this machine')
+    .summary('log in to a remote manager')
     .description(
-      `use a manager from this machine, with a login file that was created on the manager
+      `log in to a remote manager, with a login file that was created on that manager
 
 The login is saved in ~/.config/cke-client. --config and CKE_CONFIG take precedence over the saved login.`,
     )
