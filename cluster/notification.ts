@@ -45,7 +45,7 @@ export function notificationsOf(cluster: string, report: OperationReport): Notif
     buildNotification('crash-loop', `${cluster}: a component is in a crash loop`, crashLoops.map(blockerEntry)),
     buildNotification(
       'approval-needed',
-      `${cluster}: ${pending.length} steps need approval`,
+      `${cluster}: ${pending.length === 1 ? '1 step needs' : `${pending.length} steps need`} approval`,
       pending.map((one) => ({
         key: one.fingerprint,
         line: `${describeSubject(one)} (${one.risk}): ${one.because} — cke-client approve ${one.fingerprint} --cluster ${cluster}`,
@@ -53,7 +53,7 @@ export function notificationsOf(cluster: string, report: OperationReport): Notif
     ),
     buildNotification(
       'failed',
-      `${cluster}: ${failed.length} steps failed`,
+      `${cluster}: ${failed.length === 1 ? '1 step' : `${failed.length} steps`} failed`,
       failed.map(({ step, code, message }) => ({ key: `${step.split(':')[0]} ${code}`, line: `${step}: ${message}` })),
     ),
     buildNotification(

@@ -38,12 +38,17 @@ test.each<[string, number, Partial<PlanIdentity>, string[]]>([
     { steps: [...identity.steps, { title: 'run rivers on w-2', fingerprint: '2' }] },
     ['new: run rivers on w-2'],
   ],
-  ['a node changed', 4, { observed: { 'w-1': 'z', etcd: 'y' } }, ['w-1 is not as it was when the plan was made']],
+  [
+    'a node changed',
+    4,
+    { observed: { 'w-1': 'z', etcd: 'y' } },
+    ['the state of w-1 has changed since the plan was saved'],
+  ],
   [
     'a node was added',
     4,
     { observed: { ...identity.observed, 'w-2': 'n' } },
-    ['w-2 is not as it was when the plan was made'],
+    ['the state of w-2 has changed since the plan was saved'],
   ],
 ])('what has changed since the plan was made? %s', (_case, revision, change, lines) => {
   expect(changedSince(saved, { revision, identity: { ...identity, ...change } })).toEqual(lines);
@@ -52,5 +57,5 @@ test.each<[string, number, Partial<PlanIdentity>, string[]]>([
 test('an unchanged plan may run; a changed plan is refused with the differences', () => {
   expect(() => requireUnchanged(saved, { revision: 4, identity })).not.toThrow();
   const other = { ...identity, observed: { 'w-1': 'z', etcd: 'y' } };
-  expect(() => requireUnchanged(saved, { revision: 4, identity: other })).toThrow('w-1 is not as it was');
+  expect(() => requireUnchanged(saved, { revision: 4, identity: other })).toThrow('the state of w-1 has changed');
 });

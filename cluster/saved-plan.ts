@@ -66,9 +66,12 @@ export function changedSince(saved: SavedPlan, currentPlan: Pick<PlanPreview, 'r
       .map(({ title }) => `new: ${title}`),
     ...parts
       .filter((part) => observed[part] !== current.observed[part])
-      .map((part) => `${part} is not as it was when the plan was made`),
+      .map((part) => `${describePart(part)} has changed since the plan was saved`),
   ];
 }
+
+const describePart = (part: string): string =>
+  part === 'records' ? 'the record of etcd’s members' : `the state of ${part}`;
 
 /** Maximum number of differences that the StalePlan error lists. */
 const maxShownChanges = 20;

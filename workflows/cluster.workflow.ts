@@ -228,7 +228,7 @@ async function startWatch(cluster: string): Promise<void> {
       workflowId: watchWorkflowId(cluster),
       args: [{ cluster }],
       parentClosePolicy: 'ABANDON',
-      staticSummary: inMarkdown`watch ${cluster}: Docker events and records`,
+      staticSummary: inMarkdown`watch ${cluster}: Docker events and changes in the management etcd`,
       staticDetails: workflowDescriptions.watch,
       typedSearchAttributes: [{ key: searchAttributes.cluster, value: cluster }],
     });

@@ -37,12 +37,12 @@ describe('whether the current state of etcd allows a change of control planes', 
     [
       '5 → 3 is refused while a remaining member is down',
       { accepted: withControlPlanes(5), proposed: withControlPlanes(3), etcd: etcdView(five, ['cp-1']) },
-      /cp-4, cp-5 in sync would leave while cp-1 is unsynced.*2 of the 3 that stay.*margin 0/,
+      /cp-4, cp-5 \(in sync\) would be removed while cp-1 is unsynced.*2 of the 3 remaining members.*a quorum needs 2/,
     ],
     [
       'replacing a healthy member is refused while another member is down',
       { accepted: withControlPlanes(3), proposed: withControlPlanes(3, ['cp-2']), etcd: etcdView(three, ['cp-1']) },
-      /cp-2 in sync would leave while cp-1 is unsynced.*1 of the 2.*margin -1/,
+      /cp-2 \(in sync\) would be removed while cp-1 is unsynced.*1 of the 2.*a quorum needs 2/,
     ],
     [
       'replacing the member that is down is accepted',
@@ -61,7 +61,7 @@ describe('whether the current state of etcd allows a change of control planes', 
         proposed: withControlPlanes(3, ['cp-1', 'cp-2']),
         etcd: etcdView(three),
       },
-      /1 of 3 members of etcd would stay \(cp-1, cp-2 would leave\); would leave 1 < quorum 2: wait until/,
+      /1 of 3 members of etcd would stay \(cp-1, cp-2 would leave\); only 1 would stay, but a quorum needs 2: wait until/,
     ],
     [
       'with rolling_replace, replacing a second control plane is accepted before the first replacement has begun',

@@ -54,7 +54,7 @@ interface LostMachines {
 export function lostMachinesProblems({ accepted, proposed, view, lost }: LostMachines): Problem[] {
   const names = lost.join(', ');
   if (view.etcd.state === 'observed')
-    return refusal(`${names} given up as lost`, 'etcd without a quorum', 'etcd has its quorum: leave out --lost');
+    return refusal(`--lost lists ${names}`, 'etcd without a quorum', 'etcd has its quorum: leave out --lost');
   const stillReachable = view.nodes.filter(({ name, reachable }) => lost.includes(name) && reachable === 'yes');
   const desiredNames = controlPlaneNames(proposed);
   const leavingButNotLost = controlPlaneNames(accepted).filter(
@@ -62,7 +62,7 @@ export function lostMachinesProblems({ accepted, proposed, view, lost }: LostMac
   );
   return [
     ...stillReachable.flatMap(({ name }) =>
-      refusal(`${name} given up as lost`, 'a machine that is gone', `${name} is still reachable`),
+      refusal(`--lost lists ${name}`, 'a machine that is gone', `${name} is still reachable`),
     ),
     ...leavingButNotLost.flatMap((name) =>
       refusal(`${name} would leave`, 'the name of each machine that is gone', `if ${name} is gone, add it to --lost`),
@@ -101,9 +101,9 @@ function failureToleranceProblems(voters: Members, leaving: string[]): Problem[]
     `${syncedLeaving
       .map(({ node }) => node)
       .toSorted()
-      .join(', ')} in sync would leave while ${downText}`,
+      .join(', ')} (in sync) would be removed while ${downText}`,
     'all remaining members in sync',
-    `${synced} of the ${remaining.length} that stay are in sync and ${quorum(remaining.length)} are a quorum: margin ${synced - quorum(remaining.length)}; bring back or replace ${down.map(({ node }) => node).join(', ')} first`,
+    `${synced} of the ${remaining.length} remaining members are in sync, and a quorum needs ${quorum(remaining.length)}; bring back or replace ${down.map(({ node }) => node).join(', ')} first`,
   );
 }
 

@@ -56,7 +56,7 @@ describe('changing a frozen field, which must not change under a running kubelet
     ['systemCgroups', '/a', 'nothing'],
     ['cgroupRoot', '/a', 'nothing'],
     ['cgroupsPerQOS', 'false', 'true'],
-    ['cgroupDriver', 'systemd', 'the container runtime’s'],
+    ['cgroupDriver', 'systemd', 'the container runtime’s driver'],
     ['cpuManagerPolicy', 'static', 'none'],
     ['topologyManagerPolicy', 'best-effort', 'none'],
     ['qosReserved', '{memory: 50%}', 'nothing'],
@@ -68,7 +68,7 @@ describe('changing a frozen field, which must not change under a running kubelet
       const [problem, ...rest] = problemsOf({}, { options: config(`${field}: ${value}`) });
       expect(rest).toEqual([]);
       expect(problem).toMatch(new RegExp(`^frozen-field /options/kubelet/config/${field}: `));
-      expect(problem).toContain(`${field} ${before} → `);
+      expect(problem).toContain(`${field} cannot change from ${before} to `);
       expect(problem).toContain('cp-1, w-1, w-2');
       expect(problem).toMatch(/drain the node.*remove the node and add it again/);
     },
@@ -80,28 +80,28 @@ describe('changing a frozen field, which must not change under a running kubelet
       { pool: config('cpuManagerPolicy: none') },
       { pool: config('cpuManagerPolicy: static') },
       '/pools/1/kubelet/config/cpuManagerPolicy',
-      /none → static cannot be applied to the running kubelet of w-2,/,
+      /cannot change from none to static on the running kubelet of w-2,/,
     ],
     [
       'removing the field from a pool is refused',
       { pool: config('cgroupDriver: systemd') },
       { pool: '' },
       '/pools/1/kubelet/config/cgroupDriver',
-      /systemd → the container/,
+      /from systemd to the container/,
     ],
     [
       'moving a node into a pool with a different value is refused',
       { pool: config('cpuManagerPolicy: static'), poolName: 'other' },
       { pool: config('cpuManagerPolicy: static') },
       '/nodes/2/pool',
-      /none → static cannot be applied to the running kubelet of w-2,/,
+      /cannot change from none to static on the running kubelet of w-2,/,
     ],
     [
       'a change through a flag is refused',
       {},
       { options: 'extra_args: [--cpu-manager-policy=static]' },
       '/options/kubelet/extra_args',
-      /none → static/,
+      /from none to static/,
     ],
     [
       'a change that affects many nodes is reported as one problem',

@@ -25,7 +25,7 @@ const frozenFields: FrozenField[] = [
   { field: 'systemCgroups', flag: 'system-cgroups', kubeletDefault: 'nothing' },
   { field: 'cgroupRoot', flag: 'cgroup-root', kubeletDefault: 'nothing' },
   { field: 'cgroupsPerQOS', flag: 'cgroups-per-qos', kubeletDefault: 'true' },
-  { field: 'cgroupDriver', flag: 'cgroup-driver', kubeletDefault: 'the container runtime’s' },
+  { field: 'cgroupDriver', flag: 'cgroup-driver', kubeletDefault: 'the container runtime’s driver' },
   { field: 'cpuManagerPolicy', flag: 'cpu-manager-policy', kubeletDefault: 'none' },
   { field: 'topologyManagerPolicy', flag: 'topology-manager-policy', kubeletDefault: 'none' },
   { field: 'qosReserved', flag: 'qos-reserved', kubeletDefault: 'nothing' },
@@ -75,7 +75,7 @@ export function frozenFieldProblems({
 
 function refusal({ steps, field, from, to }: FrozenChange, nodes: string): Problem {
   const hint =
-    `${field} ${from} → ${to} cannot be applied to the running kubelet of ${nodes}, whose pods were started with the old value: drain the node and ` +
+    `${field} cannot change from ${from} to ${to} on the running kubelet of ${nodes}, whose pods were started with the old value: drain the node and ` +
     'stop its kubelet first (cke-client pause --node NAME --reason TEXT), or remove the node and add it again; ' +
     'to change all nodes, move them one by one into a pool that has the new value';
   return problemAt(steps, to, { code: 'frozen-field', want: from, hint });

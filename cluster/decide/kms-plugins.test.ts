@@ -135,7 +135,7 @@ describe('switching away from the kms provider', () => {
       missingContainer('kube-apiserver', 'cp-1'),
     )(cluster(onKms, { encryption: secretboxEncryption }));
     expect(steps(facts).join()).not.toContain('run kube-apiserver on cp-1');
-    expect(planReasons(facts)).toContain('declare it again, with provider kms, until');
+    expect(planReasons(facts)).toContain('declare it again with provider kms, and wait until');
   });
 
   test('the plugin stays while an API server is still configured to use it', () => {

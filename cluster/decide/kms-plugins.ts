@@ -44,7 +44,7 @@ const isPluginDeclared = ({ declaration }: Facts, node: NodeDeclaration): boolea
 
 /** Vault's address is only in the declaration; without it the plugin can't be recreated. */
 const vaultUndeclaredHint =
-  '; Secrets still need vault-kms, but secrets_encryption.vault is no longer declared: declare it again, with provider kms, until vault-kms runs; then, to stop using kms, declare another provider and run: cke-client secrets rotate-key';
+  '; Secrets still need vault-kms, but secrets_encryption.vault is no longer declared: declare it again with provider kms, and wait until vault-kms runs; then, to stop using kms, declare another provider and run: cke-client secrets rotate-key';
 
 /** Whether the API server of this node uses the plugin, or is about to. If so, the plugin is kept even if it is no longer declared. */
 export function isPluginInUse(facts: Facts, node: NodeDeclaration): boolean {

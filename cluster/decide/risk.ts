@@ -57,7 +57,7 @@ function repairRisks(step: Step, { node }: Target, { declaration, observation }:
  * etcd voter, e.g. because etcd was restored without that node.
  */
 const singleControlPlaneWarning =
-  'one control plane tolerates no failure, and neither does etcd with two members while it shrinks';
+  'a cluster with only one control plane tolerates no failure; neither does etcd while it has two members on the way down to one';
 
 /** All steps that remove one node from the cluster, or one control plane from etcd, share one approval. */
 function removalRisks(step: Step, { node, because }: Target, { declaration, observation }: Facts): Risk[] {

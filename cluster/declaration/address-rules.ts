@@ -37,7 +37,7 @@ function rangeFinding(text: string, denied: ReadonlySet<string>): Finding | unde
   return {
     code: 'address-class',
     want: 'a unicast address that the manager and all nodes can reach',
-    hint: `${text} is a ${range.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)} address: not allowed here`,
+    hint: `${text} is ${range === 'unspecified' ? 'an' : 'a'} ${range.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)} address: not allowed here`,
   };
 }
 

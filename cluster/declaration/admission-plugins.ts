@@ -82,7 +82,8 @@ export function dropRemovedAdmissionPlugins(options: Mapping, report: ReportOldS
     report(
       ['options', 'kube-api', 'extra_args', index],
       entry,
-      `${replacement[0] ?? 'nothing'}: Kubernetes has removed ${gone}`,
+      replacement[0] ?? 'nothing here',
+      `${kept.length === 0 ? 'remove this flag' : `write ${replacement[0]}`}, because Kubernetes has removed ${gone}`,
     );
     return replacement;
   });

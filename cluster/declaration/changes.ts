@@ -201,7 +201,7 @@ export function remainingQuorumProblems({ present, what, leaving, advice }: Cont
       code: 'control-plane-majority',
       got: `${staying} of ${present} ${what} would stay (${leaving.join(', ')} would leave)`.slice(0, 80),
       want: `at least ${needed} of the present ${present} (a majority)`,
-      hint: `would leave ${staying} < quorum ${needed}: ${advice}, or declare update_strategy.rolling_replace: true to have them replaced one by one`,
+      hint: `only ${staying} would stay, but a quorum needs ${needed}: ${advice}, or declare update_strategy.rolling_replace: true to have them replaced one by one`,
     }),
   ];
 }

@@ -92,5 +92,5 @@ function controlPlaneProblems(nodes: RawNode[], wanted: number | undefined): Pro
 function sizeHint(count: number): string {
   if (count === 0) return 'mark one node, or three, with control_plane: true';
   if (count > 7) return `too many: ${count} voting etcd members make every write slower and no safer; keep at most 7`;
-  return `${count} control planes tolerate no more failures than ${count - 1}: use ${count - 1} or ${count + 1}`;
+  return `${count} control planes tolerate no more failures than a cluster of ${count - 1} does: use ${count - 1} or ${count + 1}`;
 }

@@ -1,14 +1,14 @@
 import type { Problem } from './problem.ts';
 
 const names: Record<string, string> = {
-  '\u{a0}': 'no-break space',
-  '\u{ad}': 'soft hyphen',
-  '\u{200b}': 'zero-width space',
-  '\u{202f}': 'narrow no-break space',
-  '\u{2028}': 'line separator',
-  '\u{2060}': 'word joiner',
-  '\u{3000}': 'ideographic space',
-  '\u{feff}': 'byte-order mark',
+  '\u{a0}': 'a no-break space',
+  '\u{ad}': 'a soft hyphen',
+  '\u{200b}': 'a zero-width space',
+  '\u{202f}': 'a narrow no-break space',
+  '\u{2028}': 'a line separator',
+  '\u{2060}': 'a word joiner',
+  '\u{3000}': 'an ideographic space',
+  '\u{feff}': 'a byte-order mark',
 };
 
 /** Unicode spaces that YAML does not treat as whitespace, and zero-width characters. */
@@ -21,13 +21,13 @@ export function invisibleCharacters(text: string): (Problem & { line: number })[
     if (found === null) return [];
     const [character] = found;
     const code = `U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
-    const name = names[character] ?? 'invisible character';
+    const name = names[character] ?? 'an invisible character';
     const line = index + 1;
     return [
       {
         code: 'invisible-character',
         path: '',
-        got: `a ${name} (${code}) at line ${line}, column ${found.index + 1}`,
+        got: `${name} (${code}) at line ${line}, column ${found.index + 1}`,
         want: 'ordinary spaces only',
         hint: 'this character is invisible or looks like a space, but YAML reads it as a letter: delete it and type a space',
         line,

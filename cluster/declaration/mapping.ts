@@ -3,8 +3,11 @@ import type { PathStep } from './problem.ts';
 /** A YAML mapping that has not been validated yet. */
 export type Mapping = Record<string, unknown>;
 
-/** Reports a field that uses the syntax of an older release. Takes the field's path, its value, and the syntax to use instead. */
-export type ReportOldSyntax = (path: PathStep[], value: unknown, replacement: string) => void;
+/**
+ * Reports a field that uses the syntax of an older release. Takes the field's path, its value, and the syntax to use instead. `advice`
+ * tells the user what to do; the default is to write the replacement.
+ */
+export type ReportOldSyntax = (path: PathStep[], value: unknown, replacement: string, advice?: string) => void;
 
 export function isMapping(value: unknown): value is Mapping {
   return typeof value === 'object' && value !== null && !Array.isArray(value);

@@ -34,7 +34,7 @@ describe('syntax from older releases of Cybozu’s CKE', () => {
       'options.kubelet.config.failSwapOn',
       'options.kubelet.config.containerLogMaxSize',
       'options.kubelet.config.containerLogMaxFiles',
-      'nothing: there is no other runtime',
+      'nothing here',
       'cri_endpoint',
     ]);
   });

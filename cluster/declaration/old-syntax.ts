@@ -14,10 +14,8 @@ import { dropEtcdDataBind } from './etcd-data-bind.ts';
 export function convertOldSyntax(root: Mapping): { root: Mapping; warnings: Problem[] } {
   const copy = withoutNulls(root);
   const warnings: Problem[] = [];
-  const report: ReportOldSyntax = (steps, value, replacement) => {
-    warnings.push(
-      problemAt(steps, value, { code: 'older-form', want: replacement, hint: `older form: write ${replacement}` }),
-    );
+  const report: ReportOldSyntax = (steps, value, replacement, advice = `write ${replacement}`) => {
+    warnings.push(problemAt(steps, value, { code: 'older-form', want: replacement, hint: `older form: ${advice}` }));
   };
   dropEmptyStrings(copy);
   convertNodes(copy, report);
@@ -69,11 +67,16 @@ function convertBackup(root: Mapping, report: ReportOldSyntax): void {
   const backup = root['etcd_backup'];
   if (!isMapping(backup) || !('enabled' in backup || 'pvc_name' in backup || 'rotate' in backup)) return;
   if (backup['enabled'] !== true) {
-    report(['etcd_backup'], backup, 'nothing, because etcd_backup is not enabled');
+    report(['etcd_backup'], backup, 'nothing here', 'remove etcd_backup, because it is not enabled');
     delete root['etcd_backup'];
     return;
   }
-  report(['etcd_backup', 'enabled'], true, 'nothing: declaring etcd_backup enables backups');
+  report(
+    ['etcd_backup', 'enabled'],
+    true,
+    'nothing here',
+    'remove this field; declaring etcd_backup is enough to enable backups',
+  );
   delete backup['enabled'];
   if ('rotate' in backup && !('retention' in backup)) {
     report(['etcd_backup', 'rotate'], backup['rotate'], 'retention');

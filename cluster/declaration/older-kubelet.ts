@@ -26,7 +26,12 @@ export function convertKubelet(options: Mapping, report: ReportOldSyntax): void 
 
 function convertRuntime(kubelet: Mapping, report: ReportOldSyntax): void {
   if (kubelet['container_runtime'] === 'remote') {
-    report(['options', 'kubelet', 'container_runtime'], 'remote', 'nothing: there is no other runtime');
+    report(
+      ['options', 'kubelet', 'container_runtime'],
+      'remote',
+      'nothing here',
+      'remove this field; the kubelet always uses a remote (CRI) runtime',
+    );
     delete kubelet['container_runtime'];
   }
   if (!('container_runtime_endpoint' in kubelet) || 'cri_endpoint' in kubelet) return;

@@ -32,7 +32,7 @@ export const sshSchema = strict({
     .describe('Jump host that all nodes are reached through.'),
   authorized_keys_file: patternSchema(/^(?!.*\.\.)[A-Za-z0-9._%/-]{1,200}$/, {
     want: 'a path, absolute or below the home directory of the SSH user; %u stands for that user',
-    hint: 'the file that AuthorizedKeysFile of sshd_config names on the nodes',
+    hint: 'use one of the paths that the nodes’ sshd_config lists in AuthorizedKeysFile',
   })
     .default('.ssh/authorized_keys')
     .describe(

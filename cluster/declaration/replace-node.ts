@@ -27,14 +27,9 @@ export function replaceNodeText({ text, old, address, hostname, user }: NodeRepl
   const replaced = items.find((item) => isNamed(item, old));
   if (replaced === undefined)
     throw invalid(`${old} is not in the declaration`, 'cke-client nodes lists the declared nodes');
-  const conflictingNode = items.find(
-    (item) => isNamed(item, address) || (hostname !== undefined && isNamed(item, hostname)),
-  );
-  if (conflictingNode !== undefined)
-    throw invalid(
-      `${hostname ?? address} is in the declaration already`,
-      'name a machine that is not part of the cluster',
-    );
+  const takenName = [hostname, address].find((name) => name !== undefined && items.some((item) => isNamed(item, name)));
+  if (takenName !== undefined)
+    throw invalid(`${takenName} is in the declaration already`, 'name a machine that is not part of the cluster');
   replaced.set('address', address);
   replaced.delete('name');
   if (hostname === undefined) replaced.delete('hostname');

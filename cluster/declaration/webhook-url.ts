@@ -35,7 +35,7 @@ export function httpsUrlFinding(text: string): Finding | undefined {
   return {
     code: 'invalid-url',
     want: 'an https:// address',
-    hint: 'http:// is allowed only if a webhook is set with url_secret and runs on the Temporal worker’s own machine',
+    hint: 'use https://; the only exception is a webhook on a loopback address, whose URL must be stored in Vault and named in url_secret',
   };
 }
 

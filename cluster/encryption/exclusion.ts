@@ -61,10 +61,12 @@ function exclusionApprovalRequest({ approvals }: ExclusionFacts, { record, chang
   const from = describeCipher(record.settled[0] ?? 'identity');
   const subject = { kind: keyChangeWithoutNodeKind, target: node, from, to: describeCipher(change.to) };
   const request = { ...subject, revision: approvals.revision };
-  const newCipher = describeCipher(writingCipher({ ...record, change: { ...change, stage: 'leading' } }));
-  const because =
-    `${node} can't be observed: if its API server comes back, ` +
-    `that server must be replaced before it can read Secrets written with ${newCipher}`;
+  const newCipher = writingCipher({ ...record, change: { ...change, stage: 'leading' } });
+  const danger =
+    newCipher === 'identity'
+      ? `it may keep encrypting Secrets with ${from}`
+      : `it may be unable to read Secrets written with ${newCipher}`;
+  const because = `${node} can't be observed: if its API server comes back, ${danger} until its container is recreated`;
   const fingerprint = approvals.fingerprintOf(request);
   return { ...request, fingerprint, risk: 'outage', because, nodes: [node], askedBy: change.by };
 }

@@ -139,7 +139,7 @@ export function mayPromote({ etcd, memberId, staying, directory, caughtUpSeconds
       rule: 'I-07',
       voters,
       needed,
-      when: `for a cluster of ${voters.total + 1} with ${label} counted as absent`,
+      when: `promoting ${label} makes ${voters.total + 1} voters, which must have a quorum without it; at present`,
       otherwise: 'a failure of the new voter would stop writes',
     }),
   );

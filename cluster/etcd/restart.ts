@@ -33,7 +33,7 @@ export function mayRestartVoter({ etcd, memberId, outage }: RestartVoterInput): 
         voters: otherVoters,
         needed: otherVoters.total,
         when: `besides ${label}`,
-        otherwise: 'it would be a second failure, not a planned outage',
+        otherwise: `restarting ${label} would be a second failure, not a planned outage`,
       }),
     );
   if (voters.length <= 2)

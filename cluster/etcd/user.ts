@@ -24,7 +24,7 @@ export function requireSafeEtcdUser({ role, prefix }: EtcdUser): void {
     throw refused(
       'the role cannot be used',
       role,
-      `up to 64 letters, digits and . _ -, and not ${reservedRoles.join(', ')}`,
+      `up to 64 letters, digits, dots, underscores or hyphens, starting with a letter or digit; these names are reserved: ${reservedRoles.join(', ')}`,
     );
 }
 

@@ -53,7 +53,12 @@ function runNotification(cluster: string, run: InventoryRun): Notification | und
   if (run.outcome === 'refused') {
     const { message, got, want, fix } = run.refusal;
     const lines = [`${message}: ${got}; want ${want} — ${fix}`];
-    return { event: 'blocked', keys: [message], title: `${cluster}: the inventory changes nothing`, lines };
+    return {
+      event: 'blocked',
+      keys: [message],
+      title: `${cluster}: the inventory run was refused, so the declaration is unchanged`,
+      lines,
+    };
   }
   if (run.withheld === undefined) return undefined;
   const { fingerprint, nodes, because } = run.withheld;

@@ -73,7 +73,10 @@ export const etcdSteps = {
   'restart-etcd-member': singleUnitStep<RestartEtcdMember>({
     phase: 'etcd-maintenance',
     component: 'etcd',
-    title: ({ manner = 'restart', target }) => `${manner} the etcd member on ${target.node}: ${target.because}`,
+    title: ({ manner = 'restart', target }) =>
+      manner === 'settle'
+        ? `restart the etcd member on ${target.node} with its final spec: ${target.because}`
+        : `${manner} the etcd member on ${target.node}: ${target.because}`,
     async run({ target: { node, containerId }, manner }, mandate, activities) {
       const nodeMandate = { ...mandate, node };
       if (manner === 'start') return activities.startMember({ ...nodeMandate, containerId: containerId ?? '' });

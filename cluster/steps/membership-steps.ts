@@ -68,7 +68,7 @@ export const membershipSteps = {
 
   'settle-etcd-member': singleUnitStep<SettleEtcdMember>({
     ...onEtcd,
-    title: ({ target }) => `settle the etcd learner on ${target.node}: ${target.because}`,
+    title: ({ target }) => `restart the etcd learner on ${target.node} with its final spec: ${target.because}`,
     async run({ target: { node } }, mandate, activities) {
       const nodeMandate = { ...mandate, node };
       await activities.recordSettled(nodeMandate);

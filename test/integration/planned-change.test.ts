@@ -68,7 +68,7 @@ describe('a saved plan with its declaration', () => {
     await store.declarations.put(cluster, declarationText(cluster, 1), { kubernetesVersion, defaults: 1, by: 'bob' });
     const saved = await savedPlanOf(cluster, declarationText(cluster, 2));
     await expect(tryAccept(saved, changedObservation)).rejects.toThrow(
-      'worker-1 is not as it was when the plan was made',
+      'the state of worker-1 has changed since the plan was saved',
     );
     expect((await store.declarations.get(cluster, 'latest'))?.revision).toBe(1);
   });

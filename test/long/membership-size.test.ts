@@ -33,8 +33,8 @@ describe('the cluster grows from three control planes to five and shrinks back, 
       await lab.node('cp-3').powerOff();
       const { code, stderr } = await cke('apply', withControlPlanes(three), '--yes');
       expect(code).toBe(1);
-      expect(stderr).toContain('spare-1, spare-2 in sync would leave while cp-3 is');
-      expect(stderr).toContain('2 of the 3 that stay are in sync and 2 are a quorum: margin 0');
+      expect(stderr).toContain('spare-1, spare-2 (in sync) would be removed while cp-3 is');
+      expect(stderr).toContain('2 of the 3 remaining members are in sync, and a quorum needs 2');
       expect(await memberNames()).toEqual(five.toSorted());
       await lab.node('cp-3').powerOn();
       await untilConverged(180);
@@ -53,7 +53,7 @@ describe('the cluster grows from three control planes to five and shrinks back, 
     const { code, stderr } = await cke('apply', withControlPlanes(['cp-1']), '--yes');
     expect(code).toBe(1);
     expect(stderr).toContain('1 of 3 control planes would stay (cp-2, cp-3 would leave)');
-    expect(stderr).toContain('would leave 1 < quorum 2');
+    expect(stderr).toContain('only 1 would stay, but a quorum needs 2');
     expect(await memberNames()).toEqual(three);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });

@@ -133,7 +133,7 @@ test('a field manager that keeps overwriting our fields is reported by name, wit
     {
       key,
       because:
-        'hpa changed fields that are ours, 3 times within an hour: to keep the changes, remove the fields from the definition',
+        "hpa changed fields that are ours, 3 times, each less than an hour after the last: to keep the other writer's values, remove those fields from the definition",
     },
   ]);
   expect(findingsFor({ defined: '8', record: { ...applied, contested: lastAttempt(6, 3) }, live }).refused).toEqual([]);

@@ -95,7 +95,7 @@ function repeatedConflict(
   if (changedByOthers === undefined || record?.contested === undefined) return undefined;
   return {
     ...record.contested,
-    because: `${because}, ${record.contested.attempts} times within an hour: to keep the changes, remove the fields from the definition`,
+    because: `${because}, ${record.contested.attempts} times, each less than an hour after the last: to keep the other writer's values, remove those fields from the definition`,
   };
 }
 
