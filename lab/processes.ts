@@ -139,8 +139,8 @@ export async function waitUntil<T>(
     if (value !== undefined) return value;
     const ended = record !== undefined && runningProcess(record) === undefined;
     if (ended || Date.now() > deadline) {
-      const because = ended ? 'its process ended' : `not within ${timeoutMilliseconds / 1000} s`;
-      throw new LabError({ what: `${what}: ${because}`, why: lastLines(log), fix: `read ${log}` });
+      const because = ended ? 'its process ended' : `timed out after ${timeoutMilliseconds / 1000} s`;
+      throw new LabError({ what: `gave up waiting for ${what}: ${because}`, why: lastLines(log), fix: `read ${log}` });
     }
     await sleep(40);
   }

@@ -84,14 +84,14 @@ async function initialise(lab: LabRecord, paths: LabPaths): Promise<void> {
 export async function unseal(lab: LabRecord, paths: LabPaths): Promise<void> {
   await call({ lab, paths, path: 'sys/unseal', body: { key: readVaultKeys(paths).unsealKey } });
   const active = async () => (await call({ lab, paths, path: 'sys/health' })).code === 200 || undefined;
-  await waitUntil('Vault, unsealed', active, { log: paths.log('vault'), record: paths.record('vault') });
+  await waitUntil('Vault to be unsealed', active, { log: paths.log('vault'), record: paths.record('vault') });
 }
 
 /** Seals the lab's Vault, which then answers requests with 503 until it is unsealed. Throws LabError if Vault stays unsealed. */
 export async function seal(lab: LabRecord, paths: LabPaths): Promise<void> {
   await call({ lab, paths, path: 'sys/seal', body: {}, token: readVaultKeys(paths).rootToken });
   const sealed = async () => (await call({ lab, paths, path: 'sys/health' })).code === 503 || undefined;
-  await waitUntil('Vault, sealed', sealed, { log: paths.log('vault') });
+  await waitUntil('Vault to be sealed', sealed, { log: paths.log('vault') });
 }
 
 /** The root token and the unseal key of the lab's Vault. Throws LabError if Vault has never run. */

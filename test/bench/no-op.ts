@@ -33,7 +33,7 @@ export async function measureNoOpReconcile(site: BenchLab, repetitions: number):
       cke: '76 ms, and 25 docker CLI processes',
     },
     {
-      what: '… events: operation + entity',
+      what: '… history events: operation workflow + cluster workflow',
       ours: `${operation.events} + ${Math.round(entityEvents)}`,
       goal: '< 30',
     },

@@ -37,19 +37,23 @@ function valuePositionsUpTo(value: string, writes: readonly Write[]): Map<string
   return new Map(values.toReversed().map((each, index) => [each, index]));
 }
 
+const finalChain = 'the chain of writes that led to the final value';
+
 function judgeWrite({ object, from, to, outcome }: Write, positions: Map<string, number>): Violation[] {
   const tookEffect = positions.has(to);
   if (outcome === 'ok' && !tookEffect)
-    return [{ kind: 'lost', object, because: `the write ${from} → ${to} was acknowledged, and is not there` }];
+    return [
+      { kind: 'lost', object, because: `the write ${from} → ${to} was acknowledged, but is not in ${finalChain}` },
+    ];
   if (outcome === 'failed' && tookEffect)
-    return [{ kind: 'thin-air', object, because: `the write ${from} → ${to} was refused, and is there` }];
+    return [{ kind: 'thin-air', object, because: `the write ${from} → ${to} was refused, but is in ${finalChain}` }];
   return [];
 }
 
 function judgeRead({ object, value }: Read, positions: Map<string, number>, writes: readonly Write[]): Violation[] {
   if (positions.has(value)) return [];
   return writes.some(({ to }) => to === value)
-    ? [{ kind: 'lost', object, because: `${value} was read, and is not there` }]
+    ? [{ kind: 'lost', object, because: `${value} was read, but is not in ${finalChain}` }]
     : [{ kind: 'thin-air', object, because: `${value} was read, and nobody wrote it` }];
 }
 

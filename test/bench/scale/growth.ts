@@ -46,7 +46,7 @@ function tasksToMeasure(nodes: number): Record<string, Work> {
   const newCluster = clusterFromMemory(nodes, untouched(declareFleet(nodes)));
   const newKubelets = fleetYaml(nodes, 'options: {kubelet: {extra_args: [--v=3]}}\n');
   return {
-    look: convergedCluster.observe,
+    observation: convergedCluster.observe,
     'decide, nothing to do': () => decide(convergedFacts),
     // The caches are keyed by the identity of the declaration object, so a copy counts as a changed declaration.
     'decide, declaration changed': () => decide({ ...convergedFacts, declaration: { ...convergedFacts.declaration } }),

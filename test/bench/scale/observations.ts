@@ -56,7 +56,7 @@ export async function measureFleetObservations(options: FleetOptions): Promise<s
     return String(Object.entries(nodes).filter(([name, { state }]) => state !== 'observed' && !down.has(name)).length);
   };
 
-  await measure('first look, while the watch starts', async () => {
+  await measure('first observation, while the watch starts', async () => {
     observer.watch();
     return countFalselyUnreachable();
   });
@@ -64,8 +64,8 @@ export async function measureFleetObservations(options: FleetOptions): Promise<s
     while ((await requestStats()).counts.streams < options.nodes - down.size) await sleep(100);
     return '';
   });
-  for (const what of ['second look', 'third look']) await measure(what, countFalselyUnreachable);
-  await measure('a look at changed nodes only', () => countFalselyUnreachable(observer.observeChanged));
+  for (const what of ['second observation', 'third observation']) await measure(what, countFalselyUnreachable);
+  await measure('observation of changed nodes only', () => countFalselyUnreachable(observer.observeChanged));
   const observation = await observer.observeAll();
   for (const what of ['first decision', 'second decision'])
     await measure(what, async () => {

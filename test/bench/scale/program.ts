@@ -69,7 +69,7 @@ async function timed(site: FleetSite, run: () => Promise<unknown>): Promise<stri
 }
 
 const spentText = (elapsed: number, { workers, temporal, fleet }: Cpu): string =>
-  `${durationText(elapsed)}; CPU ${workers.map(durationText).join(' + ')}, Temporal ${durationText(temporal)}, fleet ${durationText(fleet)}`;
+  `${durationText(elapsed)}; CPU: workers ${workers.map(durationText).join(' + ')}, Temporal server ${durationText(temporal)}, simulated nodes ${durationText(fleet)}`;
 
 const durationText = (milliseconds: number): string =>
   milliseconds < 1000 ? roundedText(Math.max(0, milliseconds), 'ms') : secondsText(milliseconds);

@@ -53,10 +53,10 @@ export function observe(world: World, blindSpots: BlindSpot[] = []): Observation
     at: new Date(world.now * 1000).toISOString(),
     nodes: Object.fromEntries(nodes),
     etcd: isHidden('etcd')
-      ? { state: 'unobservable', because: 'the look timed out' }
+      ? { state: 'unobservable', because: 'the observation timed out' }
       : observeEtcd(world, (name) => isHidden('member', name)),
     kubernetes: isHidden('kubernetes')
-      ? { state: 'unobservable', because: 'the look timed out' }
+      ? { state: 'unobservable', because: 'the observation timed out' }
       : observeKubernetes(world),
     records: world.records,
     ...observeDeparting(world, (name) => isHidden('node', name)),

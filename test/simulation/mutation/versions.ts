@@ -31,7 +31,7 @@ export const versionMutants: Mutant[] = caughtByUpgradeSchedules([
   ],
   [
     'S-02',
-    'a missing component is not created with a newer minor than an unobservable API server may have',
+    'a missing component is not created while an unobservable API server may still run an older minor',
     {
       file: apiServers,
       find: 'return kubeletVersion === undefined || isOlderMinor(kubeletVersion, wanted);',
