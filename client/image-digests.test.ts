@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { withDigests } from './image-digests.ts';
 
 const manifest = '{"schemaVersion": 2, "manifests": []}';
@@ -57,4 +57,19 @@ test.each([
       fix: expect.stringContaining(image),
     },
   });
+});
+
+test.each([
+  ['localhost', 'http'],
+  ['localhost:5000', 'http'],
+  ['127.0.0.2:5000', 'http'],
+  ['localhost-mirror.example.com', 'https'],
+  ['localhost.example.com', 'https'],
+  ['127.example.com', 'https'],
+  ['127.0.0.1.example.com', 'https'],
+])('the registry %s is queried over %s', async (name, scheme) => {
+  const stubbedFetch = vi.spyOn(globalThis, 'fetch').mockResolvedValue(new Response(manifest));
+  onTestFinished(() => stubbedFetch.mockRestore());
+  await withDigests({ etcd: `${name}/one:1.0` });
+  expect(stubbedFetch.mock.calls.map(([url]) => url)).toEqual([`${scheme}://${name}/v2/one/manifests/1.0`]);
 });

@@ -62,7 +62,7 @@ const fetchWithTimeout = (url: string, headers: Record<string, string> = {}): Pr
 function manifestUrl(image: string): string {
   const { registry = 'docker.io', repository, tag = 'latest' } = parseImageReference(image) ?? { repository: image };
   const isHub = registry === 'docker.io';
-  const scheme = /^(?:localhost|127\.)/u.test(registry) ? 'http' : 'https';
+  const scheme = /^(?:localhost|127(?:\.\d+){3})(?::\d+)?$/u.test(registry) ? 'http' : 'https';
   const path = isHub && !repository.includes('/') ? `library/${repository}` : repository;
   return `${scheme}://${isHub ? 'registry-1.docker.io' : registry}/v2/${path}/manifests/${tag}`;
 }
