@@ -30,7 +30,7 @@ export async function runRecordedDrainPass(input: EvictionInput): Promise<Refuse
   const { since = at, before = await kubernetes.schedulability({ ...servers, node }) } = recorded ?? {};
   await input.mayAct();
   // Record the drain first. Otherwise, after a crash, it would look as if a person had cordoned the node.
-  await records.putDrain(cluster, node, { purpose, before, since, at, refused: recorded?.refused ?? [] }, input);
+  await records.putDrain(cluster, node, { refused: [], ...recorded, purpose, before, since, at }, input);
   const refused = await kubernetes.evictPods({ ...servers, node, ...(protection && { protection }) });
   const passCount = (recorded?.asked ?? 0) + 1;
   await records.putDrain(cluster, node, { purpose, before, since, at, refused, asked: passCount }, input);
