@@ -62,17 +62,15 @@ async function ensureBackupSchedule(
 ): Promise<void> {
   const id = backupWorkflowId(cluster);
   if (wanted === undefined) return deleteSchedule(client, id);
-  const spec = { cronExpressions: [wanted.schedule] };
-  const outcome = await createIfMissing(client, {
+  await createOrUpdate(client, {
     cluster,
     id,
     workflowType: 'backUpEtcd',
-    spec,
+    spec: { cronExpressions: [wanted.schedule] },
     summary: `backup of etcd of ${cluster}`,
     details: workflowDescriptions.backup,
     note: `etcd_backup.schedule of the declaration: ${wanted.schedule} (UTC)`,
   });
-  if (outcome === 'there') await client.schedule.getHandle(id).update((before) => ({ ...before, spec }));
 }
 
 /** Schedules a daily restore drill if backups are declared. An existing schedule is left unchanged, to keep manual edits. */
@@ -95,18 +93,15 @@ export async function ensureInventorySchedule(
   client: Client,
   { cluster, everyMinutes }: { cluster: string; everyMinutes: number },
 ): Promise<void> {
-  const id = inventoryWorkflowId(cluster);
-  const spec = { intervals: [{ every: `${everyMinutes} minutes` as const }] };
-  const outcome = await createIfMissing(client, {
+  await createOrUpdate(client, {
     cluster,
-    id,
+    id: inventoryWorkflowId(cluster),
     workflowType: 'applyInventory',
-    spec,
+    spec: { intervals: [{ every: `${everyMinutes} minutes` }] },
     summary: `follow the inventory of ${cluster}`,
     details: workflowDescriptions.inventory,
     note: `inventory.every_minutes of the template: ${everyMinutes}`,
   });
-  if (outcome === 'there') await client.schedule.getHandle(id).update((before) => ({ ...before, spec }));
 }
 
 export type InventorySchedule = { state: 'running'; next?: string } | { state: 'paused' | 'missing'; because: string };
@@ -133,6 +128,15 @@ export async function pauseInventorySchedule(
 
 export async function resumeInventorySchedule(client: Client, cluster: string): Promise<void> {
   await client.schedule.getHandle(inventoryWorkflowId(cluster)).unpause();
+}
+
+/** Creates the schedule, or updates its spec and note. A paused schedule keeps its note, which holds the reason for the pause. */
+async function createOrUpdate(client: Client, definition: ScheduleDefinition): Promise<void> {
+  if ((await createIfMissing(client, definition)) === 'made') return;
+  const { id, spec, note } = definition;
+  await client.schedule
+    .getHandle(id)
+    .update(({ state, ...before }) => ({ ...before, spec, state: state.paused ? state : { ...state, note } }));
 }
 
 async function createIfMissing(
