@@ -7,9 +7,15 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { takeSnapshot } from './snapshot.ts';
 
 const stream = vi.hoisted(() => ({ blobs: [] as Buffer[] }));
+const beforeTransfer = vi.hoisted(() => vi.fn<() => Promise<void>>());
 vi.mock('./client.ts', () => ({
   openEtcdClient: () => ({
-    maintenance: { snapshot: async () => Readable.from(stream.blobs.map((blob) => ({ blob }))) },
+    maintenance: {
+      async snapshot() {
+        await beforeTransfer();
+        return Readable.from(stream.blobs.map((blob) => ({ blob })));
+      },
+    },
     close: () => undefined,
   }),
 }));
@@ -72,4 +78,21 @@ test.each<[string, SnapshotCase, RegExp]>([
   const { outcome, files } = await take(snapshotCase);
   expect(outcome).toMatch(expectedError);
   expect(files).toEqual([]);
+});
+
+test.each([
+  ['a file that can’t be written', () => rm(join(directory, 'demo'), { recursive: true }), 'SettingsInvalid'],
+  ['a member that does not answer', () => Promise.reject(new Error('14 UNAVAILABLE: ECONNRESET')), 'EtcdUnavailable'],
+])('the error code names the cause: %s', async (_, fault, code) => {
+  stream.blobs = [content, checksum];
+  beforeTransfer.mockImplementationOnce(fault);
+  const options = {
+    revision: '100',
+    alarms: [],
+    directory,
+    keep: 3,
+    withinMs: 5_000,
+    consequence: 'nothing is changed',
+  };
+  await expect(takeSnapshot({ ...target, ...options })).rejects.toMatchObject({ complaint: { code } });
 });

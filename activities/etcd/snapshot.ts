@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { checksumBytes, isReliableSnapshot } from '../../cluster/etcd/snapshot.ts';
@@ -132,6 +132,8 @@ async function download(input: TakeSnapshotInput, path: string): Promise<'matche
     await handle.sync();
     await handle.close();
   } catch (error) {
+    // Only errors of the file system name a system call; gRPC reports network failures with its own errors.
+    if (error instanceof Error && 'syscall' in error) throw unwritableDirectoryError(input, dirname(path), error);
     throw new CkeError({
       code: 'EtcdUnavailable',
       message: `etcd of ${cluster} (${endpoint}) did not deliver a snapshot, and without a snapshot ${consequence}`,
@@ -161,7 +163,7 @@ function unwritableDirectoryError(
     code: 'SettingsInvalid',
     message: `${clusterDirectory}: snapshots of etcd can't be written there, and without a snapshot ${consequence}`,
     got: error instanceof Error ? error.message.slice(0, 200) : 'unknown error',
-    fix: 'let the worker write there, or declare etcd_backup.directory',
+    fix: 'let the worker write there, free disk space, or declare etcd_backup.directory',
     remedy: 'retry',
   });
 }
