@@ -8,7 +8,7 @@ import { updateSecret } from './write-secrets.ts';
 import { adoptAuthority, authoritiesToMove, moveAuthority } from './import-authorities.ts';
 import { ensureKeyValueMount, presentMounts, type OperatorCall } from './mounts.ts';
 import { secretsMount } from './paths.ts';
-import { encryptionSecret, serviceAccountSecret, sshSecret } from './secrets.ts';
+import { encryptionSecret, readSecret, serviceAccountSecret, sshSecret } from './secrets.ts';
 
 // In this file, CKE means the original Cybozu Kubernetes Engine, from which a cluster is imported.
 
@@ -36,6 +36,9 @@ export async function importFromCke(call: OperatorCall, { serviceAccountKey }: C
   const pair = keyPairOf(serviceAccountKey);
   const toMove = await authoritiesToMove(call);
   const [encryption, ssh] = [await encryptionKeysOfCke(call), await sshKeysOfCke(call)];
+  // `storeUnlessDifferent` would check this secret only after `encryption` is written.
+  const storedPair = await readSecret(call, { name: 'service-account', shape: serviceAccountSecret });
+  requireAbsentOrSame(call, { name: 'service-account', value: pair }, storedPair?.value);
   const present = await presentMounts(call);
   const changes = await ensureKeyValueMount(call, { mount: secretsMount(call.cluster), present });
   changes.push(
@@ -89,14 +92,23 @@ async function storeUnlessDifferent<T extends Record<string, unknown>>(
   { name, shape, value }: ImportedSecret<T>,
 ): Promise<string[]> {
   const next = async (present: T | undefined) => {
-    if (present === undefined || canonicalJson(present) === canonicalJson(value)) return value;
-    throw importError({
-      message: `${call.cluster} already has a secret ${name} with different content`,
-      fix: 'import under a cluster name that has not been initialised yet',
-    });
+    requireAbsentOrSame(call, { name, value }, present);
+    return value;
   };
   const done = await updateSecret(call, { name, shape, next });
   return done === 'written' ? [`copied CKE's secret ${name}`] : [];
+}
+
+function requireAbsentOrSame<T extends Record<string, unknown>>(
+  { cluster }: OperatorCall,
+  { name, value }: Omit<ImportedSecret<T>, 'shape'>,
+  present: T | undefined,
+): void {
+  if (present === undefined || canonicalJson(present) === canonicalJson(value)) return;
+  throw importError({
+    message: `${cluster} already has a secret ${name} with different content`,
+    fix: 'import under a cluster name that has not been initialised yet',
+  });
 }
 
 /** Removes CKE's AppRole and policy, because they give access to the CAs and secrets of all clusters. */
