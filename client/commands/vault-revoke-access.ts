@@ -38,7 +38,7 @@ export async function revokeAccess(session: Session, options: RevokeOptions): Pr
 
 /**
  * Revokes one person's logins. Does not ask for confirmation, because only one person is affected, and one command creates a new login.
- * The person has a single user in the management etcd for all clusters. That user is deleted only if the command names no cluster.
+ * The person's users in the management etcd apply to all clusters, so they are deleted only if the command names no cluster.
  */
 async function revokePersonLogins(session: Session, person: string, options: RevokeOptions): Promise<void> {
   const token = await vaultToken(options);
@@ -58,7 +58,8 @@ async function revokePersonLogins(session: Session, person: string, options: Rev
   const isLockedOut =
     userOutcome === 'ended' || (userOutcome === 'open' && session.settings.vault.cert_file !== undefined);
   if (isLockedOut) stdout.write(`management etcd and Temporal: deleted the user ${person}\n`);
-  if (clustersWithLogin === 0) throw noPersonalLoginError(person, isLockedOut ? '' : 'nothing was changed: ');
+  if (clustersWithLogin === 0)
+    throw noPersonalLoginError(person, userOutcome === 'unknown' ? 'nothing was changed: ' : '');
   if (!isLockedOut) stdout.write(`${person}'s login file still gives access to Temporal and the management etcd.\n`);
 }
 
