@@ -23,7 +23,7 @@ const tokenOrigin = z.object({
 export async function revokeAppRoleLogins(call: OperatorCall, appRole: string): Promise<RevokedLogins> {
   const { client, token } = call;
   const role = `auth/approle/role/${appRole}`;
-  await listTokens(call);
+  await listTokens(call, tokenListDenied);
   await client.write({ path: `${role}/role-id`, token, body: { role_id: randomUUID() }, shape: ignoredAnswer });
   const tokens = await revokeTokens(call, appRole);
   const secretIds = (await client.list({ path: `${role}/secret-id`, token, shape: listing }))?.data.keys ?? [];
@@ -34,9 +34,9 @@ export async function revokeAppRoleLogins(call: OperatorCall, appRole: string): 
   return { tokens, secretIds: secretIds.length };
 }
 
-async function listTokens({ client, token }: OperatorCall): Promise<string[]> {
+async function listTokens({ client, token }: OperatorCall, whenRefused?: Complaint): Promise<string[]> {
   const path = 'auth/token/accessors';
-  return (await client.list({ path, token, shape: listing, whenRefused: tokenListDenied }))?.data.keys ?? [];
+  return (await client.list({ path, token, shape: listing, ...(whenRefused && { whenRefused }) }))?.data.keys ?? [];
 }
 
 const tokenListDenied: Complaint = {
@@ -61,13 +61,17 @@ async function revokeTokens(call: OperatorCall, appRole: string): Promise<number
 }
 
 /** The login path and the AppRole of a token; undefined if the token has expired since it was listed. */
-async function originOf({ client, token }: OperatorCall, accessor: string) {
+async function originOf(call: OperatorCall, accessor: string) {
+  const { client, token } = call;
   try {
     const body = { accessor };
     return (await client.write({ path: 'auth/token/lookup-accessor', token, body, shape: tokenOrigin })).data;
   } catch (error) {
-    if (error instanceof CkeError && error.complaint.code === 'VaultFailed' && error.complaint.remedy === 'never')
-      return undefined;
+    if (!(error instanceof CkeError)) throw error;
+    const { code, remedy } = error.complaint;
+    if (code === 'VaultFailed' && remedy === 'never') return undefined;
+    // HTTP 403 means either a missing permission or a token that has just expired. An expired token is no longer listed.
+    if (code === 'VaultDenied' && !(await listTokens(call)).includes(accessor)) return undefined;
     throw error;
   }
 }
