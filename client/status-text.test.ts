@@ -102,7 +102,7 @@ test('the status has a row for every node, and gives the reason why a node is un
       'etcd       1 of 1 voter in sync, leader cp-1',
       'dns        1 of 2 CoreDNS, cache on 2 of 2 nodes',
       '',
-      'Next: cke-client why w-1',
+      'Next: cke-client why w-1 --cluster prod',
     ].join('\n'),
   );
 });
@@ -113,7 +113,7 @@ test('a paused cluster shows who paused it, when and why, and how to resume', ()
     context,
   );
   expect(text).toContain('paused     by bob@ops 2 min ago: disks');
-  expect(text).toContain('Next: cke-client resume');
+  expect(text).toContain('Next: cke-client resume --cluster prod');
 });
 
 test('anything that can’t be observed is listed as not known, and the exit code is 3', () => {
@@ -290,6 +290,20 @@ test.each<[what: string, change: Partial<ClusterView>, code: number, next: strin
   const situation = { ...idleSituation, view: { ...healthyView, ...change } };
   expect(statusExitCode(situation)).toBe(code);
   expect(statusText(situation, context)).toContain(`Next: ${next}`);
+});
+
+test('the suggested command names the cluster, because there may be several', () => {
+  const { status: _status, ...withoutStatus } = idleSituation;
+  const situations = [
+    { ...idleSituation, unknown: ['no answer'] },
+    withoutStatus,
+    { ...idleSituation, view: healthyView },
+  ];
+  expect(situations.map((situation) => statusText(situation, context).split('\n').at(-1))).toEqual([
+    'Next: cke-client doctor --cluster prod',
+    'Next: cke-client reconcile --wait --cluster prod',
+    'Next: cke-client history --cluster prod',
+  ]);
 });
 
 test('paused reboot and repair queues are shown even when empty, and need no attention', () => {

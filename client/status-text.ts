@@ -218,12 +218,12 @@ function nextCommandHint({ status, view, paused, cluster, unknown, destruction }
   const problemNode = view?.nodes.find(
     (node) => node.reachable !== 'yes' || node.components.some((one) => !isHealthyAndUpToDate(one)),
   );
-  if (paused) return 'Next: cke-client resume';
-  if (unknown.length > 0) return 'Next: cke-client doctor';
-  if (status === undefined) return 'Next: cke-client reconcile --wait';
+  if (paused) return `Next: cke-client resume --cluster ${cluster}`;
+  if (unknown.length > 0) return `Next: cke-client doctor --cluster ${cluster}`;
+  if (status === undefined) return `Next: cke-client reconcile --wait --cluster ${cluster}`;
   if (status.state === 'reconciling') return `Next: cke-client status --watch --cluster ${cluster}`;
-  if (problemNode !== undefined) return `Next: cke-client why ${problemNode.name}`;
-  return (view && hintForFailedMachines(view)) ?? 'Next: cke-client history';
+  if (problemNode !== undefined) return `Next: cke-client why ${problemNode.name} --cluster ${cluster}`;
+  return (view && hintForFailedMachines(view)) ?? `Next: cke-client history --cluster ${cluster}`;
 }
 
 /** Suggests the command that a person should run after fixing the cause of a failed reboot or repair. */
