@@ -35,7 +35,7 @@ function fakeVault() {
       if (deniedTokens.has(token)) throw deniedError();
       return token;
     });
-  return { clock, calls, deniedTokens, loginErrors, storedCredentials, use };
+  return { client, clock, calls, deniedTokens, loginErrors, storedCredentials, use };
 }
 
 function deniedError() {
@@ -127,4 +127,17 @@ test('HTTP 403 on login is reported as a temporary lockout', async () => {
   });
   loginErrors.pop();
   expect(await use()).toBe('t1');
+});
+
+test('HTTP 403 on a login by certificate is not reported as a lockout, because Vault never locks such logins', async () => {
+  const { client, loginErrors } = fakeVault();
+  loginErrors.push(deniedError());
+  const withToken = createLogin({ client, credentials: async () => 'certificate' });
+  await expect(withToken('demo', async (token) => token)).rejects.toMatchObject({
+    complaint: {
+      code: 'VaultDenied',
+      message: expect.stringContaining('login by certificate'),
+      got: expect.stringContaining('--bound-cidr'),
+    },
+  });
 });

@@ -80,7 +80,8 @@ export function createLogin({ client, credentials, person, now = Date.now }: Vau
       const answer = await client.write({ ...request, shape: loginResponse });
       return sessionOf(answer.auth.client_token, answer.auth.lease_duration);
     } catch (error) {
-      if (isDenied(error)) throw new CkeError(loginsLocked(cluster));
+      if (isDenied(error))
+        throw new CkeError(request.path.includes('approle') ? loginsLocked(cluster) : certificateLoginDenied(cluster));
       if (!isInvalidCredentials(error)) throw error;
       const loginError = new CkeError(
         person ? personLoginRefused(cluster, person) : loginRefused(cluster, request.path),
@@ -190,6 +191,16 @@ function loginsLocked(cluster: string) {
     fix: `cke-client init ${cluster}, which unlocks it at once`,
     remedy: 'retry',
   } as const;
+}
+
+function certificateLoginDenied(cluster: string): Complaint {
+  return {
+    code: 'VaultDenied',
+    message: `Vault denied the login by certificate${cluster === anyCluster ? '' : ` of cluster ${cluster}`}`,
+    got: 'HTTP 403; init --bound-cidr does not name this machine, or logins by certificate are not enabled in Vault',
+    fix: `cke-client init ${cluster === anyCluster ? 'CLUSTER' : cluster}; if you use --bound-cidr, name every machine of the manager`,
+    remedy: 'retry',
+  };
 }
 
 function loginRefused(cluster: string, path: string) {
