@@ -49,6 +49,7 @@ const cases = [
   bad('taint key over 63 characters', { source: document(worker(`address: 10.0.0.2, user: cke, taints: [{key: ${'a'.repeat(64)}, effect: NoSchedule}]`)), code: 'invalid-key', }),
   bad('misspelled taint effect', { source: document(worker('address: 10.0.0.2, user: cke, taints: [{key: a, effect: NoShedule}]')), code: 'invalid-choice', says: /did you mean NoSchedule/, }),
   bad('tens of thousands of labels', { source: document(worker(`address: 10.0.0.2, user: cke, labels: {${manyLabels}}`)), code: 'too-many', says: /count limit/, }),
+  bad('annotations over 256 KiB in fewer characters', { source: document(worker(`address: 10.0.0.2, user: cke, annotations: {a: ${'あ'.repeat(100_000)}}`)), code: 'too-large', says: /300001 bytes/, }),
 ];
 
 describe('an invalid node declaration is refused', () => {

@@ -63,11 +63,11 @@ function sizeFinding(entries: Record<string, string>): Finding | undefined {
       want: `at most ${MAX_ATTRIBUTES}`,
       hint: 'remove some entries to stay within the count limit; no scheduling rule needs this many',
     };
-  const size = Object.entries(entries).reduce((sum, [key, text]) => sum + key.length + text.length, 0);
+  const size = new TextEncoder().encode(Object.entries(entries).flat().join('')).length;
   if (size <= MAX_ANNOTATION_BYTES) return undefined;
   return {
     code: 'too-large',
-    got: `${size} characters`,
+    got: `${size} bytes`,
     want: `at most ${MAX_ANNOTATION_BYTES}`,
     hint: 'this is the size limit of Kubernetes',
   };
