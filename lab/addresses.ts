@@ -29,6 +29,8 @@ export interface LabAddresses {
 export const slotCount = 256;
 const firstPort = 21_000;
 const portsPerSlot = 20;
+/** A slot has metrics and codec server ports for this many Temporal workers. */
+export const maxTemporalWorkers = 5;
 const firstNodeOctet = 11;
 const lastNodeOctet = 250;
 

@@ -1,6 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { execPath } from 'node:process';
+import { maxTemporalWorkers } from './addresses.ts';
+import { LabError } from './errors.ts';
 import { runningProcess, startProcess, stopProcess, waitUntil } from './processes.ts';
 import { answersOk } from './servers/http.ts';
 import { settingsText } from './settings.ts';
@@ -21,6 +23,12 @@ export interface WorkerOptions {
 /** Starts any stopped Temporal workers numbered `from` to `count`. Returns all their PIDs once /healthz answers. Throws LabError. */
 export async function startWorkers(lab: LabRecord, paths: LabPaths, options: WorkerOptions = {}): Promise<number[]> {
   const { from = 1, count = from, environment = {}, checkout = repository } = options;
+  if (count > maxTemporalWorkers)
+    throw new LabError({
+      what: `a lab can run at most ${maxTemporalWorkers} Temporal workers`,
+      why: `the lab has no free ports for worker ${count}`,
+      fix: 'start fewer workers',
+    });
   const pids: number[] = [];
   for (let worker = from; worker <= count; worker++) {
     const pidFile = paths.record(`worker-${worker}`);
