@@ -85,8 +85,8 @@ async function addTokenKey(call: SecretCall, name: string): Promise<void> {
 }
 
 /**
- * Deletes a key pair that signs service account tokens. The cluster's first pair is stored at the top level of the Vault secret, not in
- * `others`. It is deleted by overwriting it with the successor's pair.
+ * Deletes a key pair that signs service account tokens. The top level of the Vault secret holds the cluster's first pair, and later a copy
+ * of the current pair. It is overwritten with the successor's pair, so that no retired key remains.
  */
 async function dropTokenKey(call: SecretCall, { name, successor }: Retirement): Promise<void> {
   await updateSecret(call, {
@@ -95,8 +95,7 @@ async function dropTokenKey(call: SecretCall, { name, successor }: Retirement): 
     next: async (present) => {
       if (present === undefined) throw notInitialised(call.cluster, 'the secret service-account does not exist');
       const { [name]: _dropped, ...others } = present.others ?? {};
-      const promotedPair = name === firstTokenKey ? present.others?.[successor] : undefined;
-      return { ...present, ...promotedPair, others };
+      return { ...present, ...others[successor], others };
     },
   });
 }

@@ -98,6 +98,11 @@ test('the token signing key is rotated: Vault holds the old and the new key pair
   await vault.retireIssuer({ cluster, of: rotationTarget, name: from, successor: 'key-2' });
   expect(await vault.serviceAccountKeys({ cluster, names: ['key-2'] })).toEqual([two]);
   expect(await vault.serviceAccountKeys({ cluster }), 'the keys used when no names are given').toEqual([two]);
+  await vault.prepareIssuer({ cluster, of: rotationTarget, name: 'key-3' });
+  await vault.retireIssuer({ cluster, of: rotationTarget, name: 'key-2', successor: 'key-3' });
+  expect(await vault.serviceAccountKeys({ cluster }), 'a second rotation leaves no copy of the second pair').toEqual(
+    await vault.serviceAccountKeys({ cluster, names: ['key-3'] }),
+  );
 });
 
 describe('the worker has no more rights than rotations need', () => {
