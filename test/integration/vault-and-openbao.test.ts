@@ -70,6 +70,13 @@ describe.each(['Vault', 'OpenBao'] as const)('%s', (kind) => {
     expect((await init()).changes).toEqual([]);
   });
 
+  testIfAvailable('a request for a missing issuer names the issuer, and is not retried', async () => {
+    const request = { ...requestForKind('kubelet'), issuer: 'gone' };
+    await expect(worker().issue({ cluster, request })).rejects.toMatchObject({
+      complaint: { code: 'VaultFailed', got: expect.stringContaining('has no issuer gone'), remedy: 'never' },
+    });
+  });
+
   testIfAvailable(
     'a secret-id is valid for 30 days, is not renewed before it is due, and can be renewed on request',
     async () => {
