@@ -55,8 +55,8 @@ export interface NodeFiles {
   makeDirectories(directories: { path: string; mode: '0700' | '0755' }[]): Promise<void>;
   /** State of an etcd data directory: `intact` when it has a write-ahead log. */
   directoryState(path: string): Promise<'absent' | 'empty' | 'intact'>;
-  /** Whether any etcd member has left data in the directory that holds the members' data directories. The trash does not count. */
-  hasMemberData(root: string): Promise<boolean>;
+  /** The name of the first data directory `m-…` in `root` that holds an etcd member's data. The trash is not searched. */
+  findMemberDirectory(root: string): Promise<string | undefined>;
   /** Copies a file of any size from this machine to a path below one of our roots, with mode 0600. */
   uploadFile(file: { from: string; bytes: number; to: string }): Promise<void>;
   /** Copies a file of any size to this machine. Only its owner can read the copy. */
@@ -77,7 +77,8 @@ export interface NodeFiles {
 /** Time limit for one file transfer, in milliseconds. It allows for a database of several gigabytes on a slow network. */
 const transferMilliseconds = 25 * 60_000;
 
-const isMemberData = (path: string): boolean => /^[^/]+\/m-[^/]+\/member\//u.test(path);
+/** The name of the data directory, if an archive entry is inside the `member` folder of one. */
+const memberDirectoryOf = (entry: string): string | undefined => /^[^/]+\/(m-[\w.]+)\/member\//u.exec(entry)?.[1];
 
 export function createNodeFiles(engine: Engine, options: FileContainerOptions, queue: CallQueue): NodeFiles {
   const { enqueue } = queue;
@@ -121,14 +122,11 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, q
       const wal = await findEntry(engine, walDirectory, (entry) => entry.endsWith('.wal'));
       return wal === undefined ? 'empty' : 'intact';
     },
-    async hasMemberData(root) {
-      // Docker sends the entries in alphabetical order. Stop after the data directories `m-…`, because the trash may hold gigabytes.
-      const entry = await findEntry(
-        engine,
-        hostPrefix + root,
-        (path) => isMemberData(path) || (path.split('/')[1] ?? '') > 'n',
-      );
-      return entry !== undefined && isMemberData(entry);
+    async findMemberDirectory(root) {
+      // Docker sends the entries in alphabetical order. Stop after the data directories, because the trash may hold gigabytes.
+      const isLastToRead = (entry: string) =>
+        memberDirectoryOf(entry) !== undefined || (entry.split('/')[1] ?? '') > 'n';
+      return memberDirectoryOf((await findEntry(engine, hostPrefix + root, isLastToRead)) ?? '');
     },
     uploadFile: ({ from, bytes, to }) =>
       enqueue(async () => {

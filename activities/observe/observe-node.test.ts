@@ -22,7 +22,10 @@ function parseFixture() {
 }
 
 /** Observes a control plane while no etcd bootstrap is recorded. Its file container belongs to `cluster`. */
-async function observeBeforeBootstrap(cluster: string, files = { hasMemberData: async (_root: string) => false }) {
+async function observeBeforeBootstrap(
+  cluster: string,
+  files = { findMemberDirectory: async (_root: string): Promise<string | undefined> => undefined },
+) {
   const { declaration, node } = parseFixture();
   const fileContainer = {
     id: 'f1',
@@ -56,7 +59,7 @@ test.each([
 );
 
 test('etcd data that no record names is reported, so that no new cluster is bootstrapped beside it (W-04)', async () => {
-  const files = { hasMemberData: async (root: string) => root === '/var/lib/etcd-cke' };
+  const files = { findMemberDirectory: async (root: string) => (root === '/var/lib/etcd-cke' ? 'm-1' : undefined) };
   expect(await observeBeforeBootstrap('ours', files)).toMatchObject({ etcdDirectory: 'intact' });
   expect(await observeBeforeBootstrap('ours')).toMatchObject({ etcdDirectory: 'unknown' });
 });

@@ -191,7 +191,7 @@ async function observeDirectory(
 ): Promise<'unknown' | 'absent' | 'empty' | 'intact'> {
   if (records.etcd.state === 'never') {
     const mayHoldData = node.control_plane && hasOwnFileContainer(declaration, listed);
-    return mayHoldData && (await files().hasMemberData(etcdDataRoot(declaration))) ? 'intact' : 'unknown';
+    return mayHoldData && (await files().findMemberDirectory(etcdDataRoot(declaration))) ? 'intact' : 'unknown';
   }
   const membership = records.etcd.memberships[node.name];
   if (membership === undefined || listed.some(({ name, state }) => name === 'etcd' && state === 'running'))

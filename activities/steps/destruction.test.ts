@@ -15,3 +15,18 @@ test.each([
   await activities.giveUpData({ ...mandate, node: 'cp-1', data });
   expect(happened).toEqual(effects.map((effect) => expect.stringMatching(effect) as unknown));
 });
+
+test.each([
+  ['trash', /^rename .*etcd-cke\/m-old.*etcd-cke\/trash\/m-old-7-\d+"/u],
+  ['purge', /^remove tree .*etcd-cke\/m-old"/u],
+] as const)('data from before a restore is discarded too: %s', async (data, effect) => {
+  const memberships = { 'cp-1': { directory: 'm-1', memberId: '1', state: 'settled' as const } };
+  const { deps, happened } = fakeEtcdDeps({
+    etcd: etcdWith({ synced: 3 }),
+    memberships,
+    container: 'exited',
+    leftovers: ['m-old'],
+  });
+  await destructionActivities(deps as unknown as Deps).giveUpData({ ...mandate, node: 'cp-1', data });
+  expect(happened[1]).toMatch(effect);
+});

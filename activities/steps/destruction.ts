@@ -1,4 +1,4 @@
-import { etcdDataDirectory } from '../../cluster/components/etcd.ts';
+import { etcdDataDirectory, etcdDataRoot } from '../../cluster/components/etcd.ts';
 import { nodesToClean, destructionStateOf } from '../../cluster/destruction.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { requireAllowed } from '../../cluster/etcd/require-allowed.ts';
@@ -104,7 +104,7 @@ interface DataDisposal {
 }
 
 /**
- * Moves an etcd member's data to the trash directory. If the request to destroy the cluster asks for a purge, deletes both the data and
+ * Moves a node's etcd data to the trash directory. If the request to destroy the cluster asks for a purge, deletes both the data and
  * the trash instead. Throws if that request is not recorded, or if a container is using the data (W-01, W-02).
  */
 async function disposeOfData(deps: DestructionDeps, { mandate, nodeAccess, membership }: DataDisposal): Promise<void> {
@@ -116,17 +116,23 @@ async function disposeOfData(deps: DestructionDeps, { mandate, nodeAccess, membe
     mayWipeForDestruction({ cluster: await readDestructionState(deps, mandate), container: state }),
     `discard the etcd data of ${node}`,
   );
-  const from = etcdDataDirectory(declaration, membership.directory);
-  await deps.fence.mayAct(mandate);
-  if (data === 'purge') {
-    await files.removeTree(from);
+  const remove = async (directory: string) => {
     await deps.fence.mayAct(mandate);
-    await files.removeTree(etcdDataDirectory(declaration, 'trash'));
-    return;
-  }
-  const memberId = membership.memberId ?? membership.directory;
-  const name = trashName({ memberId, epoch, at: Math.floor(Date.now() / 1000) });
-  await files.renamePath({ from, to: etcdDataDirectory(declaration, `trash/${name}`) });
+    await files.removeTree(etcdDataDirectory(declaration, directory));
+  };
+  const discard = async (directory: string, memberId = directory) => {
+    if (data === 'purge') return remove(directory);
+    const name = trashName({ memberId, epoch, at: Math.floor(Date.now() / 1000) });
+    const [from, to] = [etcdDataDirectory(declaration, directory), etcdDataDirectory(declaration, `trash/${name}`)];
+    await deps.fence.mayAct(mandate);
+    await files.renamePath({ from, to });
+  };
+  await discard(membership.directory, membership.memberId);
+  // A restore leaves the previous data directory in place (W-09). It would block the bootstrap of a new cluster (W-04).
+  const findLeftover = () => files.findMemberDirectory(etcdDataRoot(declaration));
+  for (let leftover = await findLeftover(); leftover !== undefined; leftover = await findLeftover())
+    await discard(leftover);
+  if (data === 'purge') await remove('trash');
 }
 
 async function membershipIfAny(

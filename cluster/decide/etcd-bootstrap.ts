@@ -1,3 +1,4 @@
+import { etcdDataRoot } from '../components/etcd.ts';
 import { controlPlanes, controlPlaneNames } from '../declaration/nodes.ts';
 import type { EtcdRecord } from '../observation.ts';
 import type { Blocker } from '../plan.ts';
@@ -76,7 +77,9 @@ function unrecordedEtcdBlocker(facts: Facts, record: EtcdRecord): Blocker | unde
     code: 'QuorumAtRisk',
     component: 'etcd',
     because: `etcd has run on ${where} already, and there is no record of its bootstrap: no new cluster is started over its data`,
-    fix: 'restore the records of this cluster in the management etcd, or move the old container and its data away',
+    fix:
+      'restore the records of this cluster in the management etcd; or, to build a new cluster, remove the container etcd (if any) ' +
+      `and move the directories ${etcdDataRoot(facts.declaration)}/m-* elsewhere`,
   };
 }
 

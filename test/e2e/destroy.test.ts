@@ -39,6 +39,8 @@ describe('destroying a cluster', () => {
 
   test('every reachable node is cleaned although the Temporal worker is killed halfway; an unreachable node is reported', async () => {
     await lab.node(unreachableNode).powerOff();
+    // A restore leaves such a directory. Unless it is moved to the trash too, no new cluster can be built on this node.
+    await lab.node('cp-1').exec(['mkdir', '-p', '/var/lib/etcd-cke/m-0123456789ab/member/snap']);
     const begun = performance.now();
     // Kill the Temporal worker after the activity's second call, which is for a control plane. The first call is for a worker node.
     const { code, stdout, stderr } = await withWorkerKills(

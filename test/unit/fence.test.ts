@@ -299,6 +299,7 @@ function fakeNodeDeps({ existingContainers, restore }: World, effects: string[])
   const files = fakePort(effects, {
     readManifest: async () => undefined,
     directoryState: async () => (restore === undefined ? 'intact' : 'absent'),
+    findMemberDirectory: async () => undefined,
     damage: async () => [],
     stat: async () => ({ state: 'directory' }),
   });

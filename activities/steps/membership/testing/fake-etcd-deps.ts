@@ -13,6 +13,8 @@ export interface FakeEtcdState {
   spec?: string;
   /** The state of etcd's data directory on every node. */
   directory?: ObservedNode['etcdDirectory'];
+  /** Data directories that no membership names. Each is found once. */
+  leftovers?: string[];
 }
 
 const { declaration } = converged(declare());
@@ -22,7 +24,14 @@ export const mandate = { cluster: declaration.name, revision: 1, epoch: 7 };
  * Returns fake dependencies for the etcd activities, and `happened`, a log of the changes that the activities make.
  * Only cp-1 to cp-3 are declared.
  */
-export function fakeEtcdDeps({ etcd, memberships, container, spec = '', directory = 'intact' }: FakeEtcdState) {
+export function fakeEtcdDeps({
+  etcd,
+  memberships,
+  container,
+  spec = '',
+  directory = 'intact',
+  leftovers = [],
+}: FakeEtcdState) {
   const happened: string[] = [];
   const recordCall = (name: string) => async (what?: unknown) => {
     happened.push(`${name} ${JSON.stringify(what)}`);
@@ -37,6 +46,7 @@ export function fakeEtcdDeps({ etcd, memberships, container, spec = '', director
   };
   const files = {
     directoryState: async () => directory,
+    findMemberDirectory: async () => leftovers.shift(),
     renamePath: recordCall('rename'),
     removeTree: recordCall('remove tree'),
   };
