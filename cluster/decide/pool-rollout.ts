@@ -12,9 +12,10 @@ type WithPools = Pick<Declaration, 'options' | 'pools'>;
  */
 export function rollOutByPool(declaration: WithPools, placements: Placement[], limits: RolloutLimits): Contribution {
   const down = countDownContainers(placements);
+  const paused = new Set(placements.filter(({ isPaused }) => isPaused).map(({ node }) => node.name));
   const contributions: Contribution[] = [];
   for (const group of groupBySettings(declaration, placements)) {
-    const plannedRestarts = contributions.reduce((sum, one) => sum + countPlannedRestarts(one), 0);
+    const plannedRestarts = contributions.flatMap(restartedNodes).filter((node) => !paused.has(node)).length;
     const atOnce = limits.atOnce - plannedRestarts - (down - countDownContainers(group));
     contributions.push(rollOut(group, { ...limits, atOnce, ...(plannedRestarts > 0 && { atLeast: 0 }) }));
   }
@@ -40,9 +41,9 @@ function countDownContainers(placements: Placement[]): number {
   return placements.filter((one) => one.condition !== 'healthy' && !isOutdated(one)).length;
 }
 
-function countPlannedRestarts({ steps }: Contribution): number {
+function restartedNodes({ steps }: Contribution): string[] {
   const targets = steps.flatMap((step) =>
     step.kind === 'run-component' && step.disruption === 'restart' ? step.targets : [],
   );
-  return targets.length;
+  return targets.map(({ node }) => node);
 }

@@ -93,6 +93,12 @@ describe('all kubelets are outdated, and the pools have kubelet settings of thei
     expect(steps(allOutdated(2))).toEqual(['run kubelet on cp-1 (restart)', 'run kubelet on worker-1 (restart)']);
   });
 
+  test('a paused node does not use up the limit', () => {
+    const facts = outdated('kubelet', 'cp-1', 'worker-1')(converged(withDistinctPools(1)));
+    facts.observation.records.leases = { 'cp-1': { holder: 'alice', because: 'a new disk', at: facts.observation.at } };
+    expect(steps(facts)).toEqual(['run kubelet on worker-1 (restart)']);
+  });
+
   test('a kubelet that is down in another pool counts against the limit', () => {
     const facts = crashLooping(
       'kubelet',
