@@ -115,15 +115,15 @@ async function causeOf(
 ): Promise<Cause> {
   if (started.requestedBy !== 'event' || !started.because.includes(declarationChanged)) return started;
   const stored = await store.declarations.get(cluster, revision);
-  // Keep the original cause if a CA rotation, not `cke-client apply`, stored this revision. Only such revisions have `appliedBy`.
+  // Only a revision that a CA rotation stored has `appliedBy`. No person applied that revision, so the original cause is kept.
   if (stored === undefined || stored.appliedBy !== undefined) return started;
   const applied = `${stored.by} applied revision ${revision}`;
   return { requestedBy: stored.by, because: started.because.replace(declarationChanged, () => applied) };
 }
 
 /**
- * Whether the approval policy in force must be stored. While no policy is stored, a policy is stored only if it sets `by_another_person`.
- * Once a policy is stored, every change to it is stored too.
+ * Whether the approval policy in force must be stored. The first policy is stored only if it sets `by_another_person`. After that, every
+ * change is stored.
  */
 function mustStorePolicy(inForce: ApprovalPolicy, stored: ApprovalPolicy | undefined): boolean {
   if (stored === undefined) return inForce.by_another_person === true;

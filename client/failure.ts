@@ -71,7 +71,7 @@ function neverReconciled(): Complaint {
   return {
     code: 'NotInitialised',
     message: 'Temporal knows no such cluster: nothing has been reconciled under this name yet',
-    fix: 'cke-client apply cluster.yaml (or cke-client nodes --cluster NAME, if the name was mistyped)',
+    fix: 'check the cluster’s name; if the cluster is new, run: cke-client apply cluster.yaml',
     remedy: 'never',
   };
 }

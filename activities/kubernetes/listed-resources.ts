@@ -75,7 +75,7 @@ export async function listResourcesAt(
     kinds.map((one) =>
       listKindAt(server, one).catch((error: unknown) => {
         const { kind, because } = classifyKubernetesError(error);
-        // After a 50x status, only this kind is unknown. If the API server is otherwise unavailable, the whole listing fails.
+        // A 50x status fails only this resource kind. If the API server is otherwise unavailable, the whole listing fails.
         if (kind === 'unavailable' && !because.startsWith('50')) throw error;
         unknown.set(`${groupOf(one.apiVersion)}/${one.kind}`, because);
         return [];

@@ -22,8 +22,8 @@ export async function ensureRoles(call: OperatorCall): Promise<string[]> {
 }
 
 /**
- * Deletes PKI roles that are not in `rolesWrittenByInit`, except those that the worker may write. The deleted roles come from an
- * older release, or from somebody who had a copy of the worker's Vault credentials. Returns what was done.
+ * Deletes PKI roles that are not in `rolesWrittenByInit`, except those that the worker may write. Such a role is left over from
+ * an older release, or was created by an intruder. Returns what was done.
  */
 export async function dropOtherRoles({ client, token, cluster }: OperatorCall): Promise<string[]> {
   let dropped = 0;

@@ -15,8 +15,8 @@ const dataAnswer = z.object({ data: z.record(z.string(), z.unknown()) });
 /**
  * Prepares Vault for the encryption provider `kms`. Needs an operator's token. Creates the transit key, a CA for the KMS plugin
  * (vault-kms), and a `cert` auth role that trusts that CA. The Temporal worker issues the plugin's certificates and could use one to log
- * in as the plugin, so the role is restricted to the networks in `from`. The worker can't lift this restriction: it may change only which
- * CAs the role trusts. Returns a description of each change. Idempotent.
+ * in as the plugin, so the role is restricted to the networks in `from`. The worker can't lift this restriction, because its only right on
+ * the role is to change the list of trusted CAs. Returns a description of each change. Idempotent.
  */
 export async function ensureKmsAccess(
   call: OperatorCall,

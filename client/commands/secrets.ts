@@ -47,7 +47,7 @@ async function queryWaitReason(session: Session, cluster: string): Promise<strin
     const client = await session.temporal();
     const handle = client.workflow.getHandle(keyChangeWorkflowId(cluster));
     const { status } = await handle.describe();
-    if (status.name !== 'RUNNING') return 'a restart of the key change workflow: run cke-client secrets rotate-key';
+    if (status.name !== 'RUNNING') return 'you: the key change workflow has stopped; run cke-client secrets rotate-key';
     return (await askProgress(handle)).because;
   } catch {
     return undefined;

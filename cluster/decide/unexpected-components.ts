@@ -34,7 +34,7 @@ const controlPlaneComponents = ['kube-apiserver', 'kube-controller-manager', 'ku
 
 /**
  * Stops the API server, controller-manager and scheduler on control planes that were removed from the declaration. They are stopped once
- * the declared API servers are healthy, even if the node's etcd member is not removed yet. The node's other containers are removed
+ * `mayRemoveApiServer` allows it, even if the node's etcd member is not removed yet. The node's other containers are removed
  * together with the node.
  */
 function stopOnDepartingNodes(facts: Facts): Step[] {
