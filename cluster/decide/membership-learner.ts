@@ -45,7 +45,7 @@ export function advanceLearner(input: MembershipContext, learner: EtcdMember): C
   const whySpecIsUnproven = whyUnproven(input.members.filter((one) => one !== placement));
   if (membership.state === 'first-start')
     return whySpecIsUnproven === undefined
-      ? step({ kind: 'settle-etcd-member', target: { node, because: 'it has caught up' } })
+      ? step({ kind: 'settle-etcd-member', installsFiles: true, target: { node, because: 'it has caught up' } })
       : held(node, whySpecIsUnproven);
   if (!isRunning(placement.condition) || placement.drift !== undefined)
     return wait(node, 'the learner is not running with its final spec yet');

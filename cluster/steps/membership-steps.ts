@@ -19,6 +19,8 @@ export interface AddEtcdMember extends StepBase {
  */
 export interface SettleEtcdMember extends StepBase {
   kind: 'settle-etcd-member';
+  /** Absent in plans of older releases, whose running workflows have to replay without the activity `installFiles`. */
+  installsFiles?: true;
   target: Target;
 }
 
@@ -69,8 +71,10 @@ export const membershipSteps = {
   'settle-etcd-member': singleUnitStep<SettleEtcdMember>({
     ...onEtcd,
     title: ({ target }) => `restart the etcd learner on ${target.node} with its final spec: ${target.because}`,
-    async run({ target: { node } }, mandate, activities) {
+    async run({ target: { node }, installsFiles }, mandate, activities) {
       const nodeMandate = { ...mandate, node };
+      // The wanted files may have changed while the learner caught up. The new container's label will claim that it has them.
+      if (installsFiles) await activities.installFiles({ ...nodeMandate, component: 'etcd' });
       await activities.recordSettled(nodeMandate);
       await activities.restartMember(nodeMandate);
       await activities.awaitMemberSynced(nodeMandate);

@@ -22,3 +22,8 @@ test('despite faults during CA and key rotations, credentials stay trusted, Secr
   }
   expect(scheduleCount).toBeGreaterThan(0);
 });
+
+test('a learner that is added during a rotation gets the current files when it is restarted with its final spec', async () => {
+  const schedule = rotationScheduleOf(1078, 120);
+  expect((await runRotationSchedule({ schedule, specCache: createSpecCache() })).violations).toEqual([]);
+});
