@@ -1,5 +1,6 @@
 import { componentsOf } from '../../cluster/components/component-spec.ts';
 import type { Component } from '../../cluster/components/component.ts';
+import { isSettledSpec } from '../../cluster/components/etcd.ts';
 import { controlPlaneNames } from '../../cluster/declaration/nodes.ts';
 import { wantedSpec } from '../../cluster/decide/wanted-spec.ts';
 import type { Observation } from '../../cluster/observation.ts';
@@ -152,6 +153,9 @@ function isNeedlesslyDown(world: World, host: Host, component: Component): boole
   const container = host.containers.get(component);
   if (container === undefined || serves(world, host, component)) return false;
   if (component === 'etcd' && directoryState(world, host) !== 'intact') return false;
+  // An undeclared voter stays down if its container would have to be recreated (`startVotersAwaitingRemoval`).
+  const isUndeclared = !controlPlaneNames(newestDeclaration(world)).includes(host.name);
+  if (component === 'etcd' && isUndeclared && !isSettledSpec(container.spec)) return false;
   return !specOf(world, container).container.command.includes(badFlag);
 }
 

@@ -75,8 +75,11 @@ export function beforeStop(
   // P15 forbids replacing a healthy container that has the wanted spec. A kubelet without a Node object is exempt, because a restart
   // registers it again. A kubelet younger than 10 s is exempt too: it may have registered only after the plan was made.
   const mayNeedRegistration = !safety.registered.has(host.name) || world.now - container.startedAt < 10;
+  // A container is also exempt if Docker restarted it between two activities of its renewal: installing the files and replacing it.
+  const hasJustLoadedNewFiles = world.now - (container.restartedWithNewFilesAt ?? -Infinity) < 10;
   if (
     container.spec === wanted &&
+    !hasJustLoadedNewFiles &&
     !(component === 'kubelet' && mayNeedRegistration) &&
     container.filesAtStart === host.fileSets.get(component)
   )

@@ -57,7 +57,10 @@ export function start(world: World, host: Host, container: ModelContainer): 'sta
   container.startedAt = world.now;
   container.registered = 'no';
   container.stoppedBy = 'nobody';
-  container.filesAtStart = host.fileSets.get(container.component);
+  const files = host.fileSets.get(container.component);
+  if (container.filesAtStart !== undefined && container.filesAtStart !== files)
+    container.restartedWithNewFilesAt = world.now;
+  container.filesAtStart = files;
   if (outcome.state === 'no directory') return 'no mount source';
   if (outcome.state === 'up') container.state = 'running';
   else crashContainer(world, host, container, outcome.message);

@@ -79,6 +79,8 @@ export interface ModelContainer {
   stoppedBy: 'nobody' | 'us' | 'a person';
   /** The file set that the container's process read at startup. */
   filesAtStart: InstalledSet | undefined;
+  /** When the container was restarted and found other files than at its previous start. */
+  restartedWithNewFilesAt?: number;
   /** Whether this kubelet has registered its node since it started. A kubelet registers only once per start. */
   registered: 'no' | 'yes';
 }
