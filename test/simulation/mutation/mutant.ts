@@ -49,7 +49,7 @@ export const caughtByTest = (test: NamedTest, rows: MutantRow[]): Mutant[] =>
   rows.map(([rule, removes, ...edits]) => ({ rule, removes, edits, search: { in: 'a test', test } }));
 
 /** The maximum number of rotation schedules per mutant. Each takes as long as dozens of ordinary schedules. */
-const maxRotationSchedulesPerMutant = 150;
+const maxRotationSchedulesPerMutant = 600;
 
 /** Mutants that are caught by rotation schedules. */
 export const caughtByRotations = (rows: MutantRow[]): Mutant[] =>
