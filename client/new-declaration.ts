@@ -73,13 +73,8 @@ ${yaml({ nodes })}
 ${yaml({ ssh: { require_host_keys: true } })}
 # The subnets for Services and pods must not overlap other networks, and cannot be changed later.
 ${yaml({ service_subnet: service, pod_subnet: pod })}
-# Pods reach each other through a network plug-in of your choice. You can declare its manifest as an add-on:
-#
-# addons:
-#   - name: flannel
-#     source: kube-flannel.yml
-#     sha256: the output of sha256sum kube-flannel.yml
-
+# The network between pods: flannel, calico (which also enforces NetworkPolicies), or none if you bring your own.
+${yaml({ network: 'flannel' })}
 # Extra names and addresses for the API servers' certificates, such as a load balancer's. The control planes are always included:
 #
 # certificates:

@@ -25,39 +25,17 @@ nodes:
     user: cke
 
 service_subnet: 10.96.0.0/16
-# Each node gets a /24 of this subnet. The lab routes these subnets between its nodes.
+# Each node gets a /24 of this subnet.
 pod_subnet: 10.244.0.0/16
+network: flannel
 
 options:
   kubelet:
     config:
       apiVersion: kubelet.config.k8s.io/v1beta1
       kind: KubeletConfiguration
-      cgroupDriver: cgroupfs
       # The machine that hosts the lab may have swap.
       failSwapOn: false
-    cni_conf_file:
-      name: 10-ptp.conflist
-      # Uses ptp instead of bridge, because the lab's kernel may lack br_netfilter. Without that module, a client gets no
-      # response from a Service whose pod is on the same bridge.
-      content: |
-        {
-          "cniVersion": "0.4.0",
-          "name": "ptp",
-          "plugins": [
-            {
-              "type": "ptp",
-              "ipMasq": true,
-              "ipam": {
-                "type": "host-local",
-                "ranges": [[{ "subnet": "$POD_CIDR" }]],
-                "routes": [{ "dst": "0.0.0.0/0" }]
-              }
-            },
-            { "type": "portmap", "capabilities": { "portMappings": true } }
-          ]
-        }
-
   kube-proxy:
     config:
       apiVersion: kubeproxy.config.k8s.io/v1alpha1

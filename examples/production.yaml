@@ -59,9 +59,11 @@ taint_control_plane: true
 
 # The range of cluster IPs. It cannot be changed later, and must not overlap the node addresses or the pod subnet.
 service_subnet: 10.96.0.0/16
-# Each node gets a /24 of this subnet. Omit pod_subnet if your network plug-in assigns pod addresses itself (Cilium, Coil, …).
+# Each node gets a /24 of this subnet. With network: none, omit pod_subnet if your plug-in assigns pod addresses itself (Cilium, Coil, …).
 pod_subnet: 10.244.0.0/16
 node_cidr_mask_size: 24
+# The network between pods: flannel, calico (which also enforces NetworkPolicies), or none if you bring your own.
+network: flannel
 
 # Upstream resolvers for names outside the cluster.
 dns_servers: [10.20.0.2, 10.20.0.3]
@@ -107,34 +109,11 @@ options:
     config:
       apiVersion: kubelet.config.k8s.io/v1beta1
       kind: KubeletConfiguration
-      cgroupDriver: systemd
       containerLogMaxSize: 20Mi
       maxPods: 110
-    # This file is written once the node has its part of pod_subnet. $POD_CIDR is replaced with that part.
-    cni_conf_file:
-      name: 10-bridge.conflist
-      content: |
-        {
-          "cniVersion": "0.4.0",
-          "name": "bridge",
-          "plugins": [
-            {
-              "type": "bridge",
-              "bridge": "cni0",
-              "isGateway": true,
-              "ipMasq": true,
-              "hairpinMode": true,
-              "ipam": {
-                "type": "host-local",
-                "ranges": [[{ "subnet": "$POD_CIDR" }]],
-                "routes": [{ "dst": "0.0.0.0/0" }]
-              }
-            },
-            { "type": "portmap", "capabilities": { "portMappings": true } }
-          ]
-        }
 
-# Images are pulled from your mirror. You can also override a single image with its full name, preferably including its digest.
+# Images are pulled from your mirror; `cke-client nodes prepare` points containerd’s pause image there too.
+# You can also override a single image with its full name, preferably including its digest.
 images:
   registry_mirror: registry.example.com/mirror
   rivers: registry.example.com/haproxy:3.0.25

@@ -78,11 +78,10 @@ export async function saveKubeconfig(lab: Lab): Promise<void> {
   writeAtomically(lab.paths.kubeconfig, `${text}\n`, 0o600);
 }
 
-/** Waits until every Node of the lab is Ready, then sets the routes to each Node's pod CIDR. */
+/** Waits until every Node of the lab is Ready. */
 export async function waitForNodes(lab: Lab): Promise<void> {
   const names = lab.nodes().map(({ name }) => `node/${name}`);
   await runForOutput(lab, 'kubectl', 'wait', ...names, '--for=condition=Ready', '--timeout=120s');
-  await lab.setPodRoutes();
 }
 
 /** Reconciles a second time, which should find nothing to do. */

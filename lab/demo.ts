@@ -24,7 +24,7 @@ async function demo(lab: Lab, progress: Progress): Promise<void> {
   await progress.phase('starting a worker', () => lab.startWorkers());
   const bootstrap = await applyDeclaration(lab, progress, declaration);
   await progress.phase('cke-client kubeconfig', () => saveKubeconfig(lab));
-  await progress.phase('five Ready nodes, and routes between their pods', () => waitForNodes(lab));
+  await progress.phase('five Ready nodes', () => waitForNodes(lab));
   await progress.phase('a Deployment and its Service', () => runWorkload(lab));
   const fromNodes = await progress.phase('sending requests to the Service from each node', () => askFromNodes(lab));
   const fromPod = await progress.phase('sending requests to pods and the Service from a pod', () => askFromPod(lab));

@@ -7,7 +7,7 @@ export function containerRequest(spec: ContainerSpec, labels: Record<string, str
   const [program = '', ...args] = spec.command;
   return {
     Image: spec.image,
-    Entrypoint: [program],
+    Entrypoint: spec.mount_namespace === 'host' ? ['/bin/sh', '-c', runInHostNamespace, program] : [program],
     Cmd: args,
     // Runs as root, since only root can read the keys, and some images default to another user.
     User: '0:0',
@@ -37,6 +37,13 @@ export function containerRequest(spec: ContainerSpec, labels: Record<string, str
     },
   };
 }
+
+/**
+ * Runs the image's program `$0` in the host's mount namespace. The image is not visible there, so the program is reached through an open
+ * directory; nothing is copied to the host. Tools such as dmsetup wait for udev on a semaphore, so the IPC namespace is the host's too.
+ */
+const runInHostNamespace =
+  'program=$(command -v "$0") && exec nsenter --target 1 --mount --ipc -- "/proc/self/fd/3/$0" "$@" 3<"${program%/*}"';
 
 /** At most 30 MB of log per container. */
 export const rotatedLog = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '3' } };

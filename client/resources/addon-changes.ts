@@ -1,4 +1,5 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
+import { addonsToInstall } from '../../cluster/declaration/pod-network.ts';
 import { addonOf } from '../../cluster/resources/user/addon.ts';
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import { undeclaredAddonKeys, readAddons } from './addons.ts';
@@ -26,9 +27,10 @@ export interface PreparedAddons {
  * Fetches the declared add-ons whose pinned version is not stored, and compares them with the stored objects. Changes nothing yet.
  * @throws CkeError InvalidRequest on a SHA-256 mismatch, or if an object is already defined by a user or by another add-on
  */
-export async function prepareAddons(session: Session, { name: cluster, addons }: Declaration): Promise<PreparedAddons> {
+export async function prepareAddons(session: Session, declaration: Declaration): Promise<PreparedAddons> {
+  const cluster = declaration.name;
   const stored = await session.store().resources.definitions(cluster);
-  const { kept, toFetch } = splitAddons(addons, stored);
+  const { kept, toFetch } = splitAddons(addonsToInstall(declaration), stored);
   const desired = await readAddons(toFetch);
   const remove = undeclaredAddonKeys(desired, stored, kept);
   const changes = await diffDefinitions(session, { cluster, desired, stored });

@@ -65,7 +65,7 @@ async function bytesOf(addon: Addon): Promise<Buffer> {
     throw refused(addon, {
       message: `${addon.source} can't be read`,
       got: error instanceof Error && error.cause instanceof Error ? error.cause.message : got,
-      fix: 'download the manifests on a machine that has access, and set the add-on’s source to the downloaded file',
+      fix: `download the manifests on a machine that has access, and declare under addons: { name: ${addon.name}, source: FILE, sha256: ${addon.sha256} }`,
     });
   }
 }

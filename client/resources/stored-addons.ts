@@ -5,11 +5,16 @@ import { addonOf, addonPinOf } from '../../cluster/resources/user/addon.ts';
 import type { Definitions } from './given-resources.ts';
 
 /**
- * Returns the annotation value that records an add-on's version on each of its objects. The value is a digest of the add-on's `sha256` and
- * `images`, followed by the number of objects.
+ * Returns the annotation value that records an add-on's version on each of its objects. The value is a digest of the add-on's `sha256`,
+ * `images` and `environment`, followed by the number of objects.
  */
-export function addonPin({ sha256, images }: Pick<Addon, 'sha256' | 'images'>, objectCount: number): string {
-  const digest = createHash('sha256').update(canonicalJson({ sha256, images })).digest('hex');
+export function addonPin(
+  { sha256, images, environment }: Pick<Addon, 'sha256' | 'images' | 'environment'>,
+  objectCount: number,
+): string {
+  const digest = createHash('sha256')
+    .update(canonicalJson({ sha256, images, ...(environment && { environment }) }))
+    .digest('hex');
   return `${digest.slice(0, 32)}-${objectCount}`;
 }
 

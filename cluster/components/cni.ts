@@ -4,9 +4,9 @@ import { optionsOf } from '../declaration/pools.ts';
 /** Where container runtimes look for CNI programs. */
 export const cniProgramDirectory = '/opt/cni/bin';
 
-/** The plug-ins that the CNI project publishes. Any other plug-in is installed by the network add-on that uses it. */
+/** The plug-ins in the default image: those of the CNI project, and Flannel's. Any other plug-in is installed by the network add-on that uses it. */
 export const upstreamCniPlugins =
-  'bandwidth bridge dhcp dummy firewall host-device host-local ipvlan loopback macvlan portmap ptp sbr static tap tuning vlan vrf'.split(
+  'bandwidth bridge dhcp dummy firewall flannel host-device host-local ipvlan loopback macvlan portmap ptp sbr static tap tuning vlan vrf'.split(
     ' ',
   );
 
@@ -26,7 +26,7 @@ function typesIn(value: unknown): string[] {
 }
 
 interface CniInput {
-  declaration: Pick<Declaration, 'options' | 'pools'>;
+  declaration: Pick<Declaration, 'options' | 'pools' | 'network'>;
   node: Pick<NodeDeclaration, 'pool'>;
   podCidr: string | undefined;
 }

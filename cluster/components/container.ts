@@ -15,6 +15,7 @@ export interface ContainerParts {
   root_filesystem?: ContainerSpec['root_filesystem'];
   privilege?: ContainerSpec['privilege'];
   pid?: ContainerSpec['pid'];
+  mount_namespace?: ContainerSpec['mount_namespace'];
   restart?: ContainerSpec['restart'];
   stop_seconds?: number;
 }
@@ -36,6 +37,7 @@ export function containerOf(
     ...(rest.root_filesystem && { root_filesystem: rest.root_filesystem }),
     privilege: rest.privilege ?? 'none',
     pid: rest.pid ?? 'container',
+    ...(rest.mount_namespace && { mount_namespace: rest.mount_namespace }),
     restart: rest.restart ?? 'always',
     stop_seconds: rest.stop_seconds ?? 10,
   };

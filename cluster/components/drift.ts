@@ -60,6 +60,7 @@ function comparable(spec: ComponentSpec): string {
 function containerDrift(current: ContainerSpec, wanted: ContainerSpec): string[] {
   return [
     ...scalarDrift('image', current.image, wanted.image),
+    ...scalarDrift('mount_namespace', current.mount_namespace ?? 'container', wanted.mount_namespace ?? 'container'),
     ...scalarDrift('privilege', current.privilege, wanted.privilege),
     ...scalarDrift('capabilities', capabilityText(current), capabilityText(wanted)),
     ...listDrift('args', current.command, wanted.command, argumentName),

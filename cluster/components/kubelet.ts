@@ -1,4 +1,6 @@
 import { certificateRequest } from '../certificates/catalogue.ts';
+import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
+import { defaultsOf } from '../declaration/defaults.ts';
 import { flagValue } from '../declaration/extra-args.ts';
 import { bind, fileRootMount } from './container.ts';
 import { reachabilityOf, type ComponentDefinition } from './definition.ts';
@@ -10,7 +12,7 @@ import type { PrivateRegistry } from '../declaration/private-registries.ts';
 import type { BindMount, FileSpec } from './spec.ts';
 
 /**
- * The kubelet of a node. It runs in a container, and the paths that it manages are shared with the host. This program sets the node's
+ * The kubelet of a node. It runs in a container; `kubeletSeesHost` says whose files it sees. This program sets the node's
  * labels and taints (cluster/node-attributes), because a kubelet can add them only when it registers the node.
  */
 export const kubelet: ComponentDefinition = {
@@ -35,8 +37,9 @@ export const kubelet: ComponentDefinition = {
           `--node-ip=${node.address}`,
         ],
         ...(registries.length > 0 && { env: { HOME: paths.home } }),
-        mounts: [...hostMounts, ...runtimeMounts(options.cri_endpoint)],
-        tmpfs: ['/tmp'],
+        ...(kubeletSeesHost(declaration, node)
+          ? { mount_namespace: 'host' as const, mounts: [] }
+          : { mounts: [...hostMounts, ...runtimeMounts(options.cri_endpoint)], tmpfs: ['/tmp'] }),
         privilege: 'privileged',
         pid: 'host',
         // After a reboot, this program first puts the boot taints back on the Node object and then starts the kubelet. Docker's
@@ -54,6 +57,19 @@ export const kubelet: ComponentDefinition = {
     };
   },
 };
+
+/**
+ * Whether a node's kubelet runs in the host's mount namespace, as under kubeadm. Otherwise it sees only its image and `hostMounts`, and
+ * looks for the paths of hostPath volumes there. The host's namespace can't show a path under another name, so a kubelet whose
+ * `extra_binds` do that stays in its container.
+ */
+export function kubeletSeesHost(declaration: Declaration, node: NodeDeclaration): boolean {
+  const { extra_binds } = optionsOf(declaration, node).kubelet;
+  return (
+    defaultsOf(declaration.defaults).kubeletSees === 'its host' &&
+    extra_binds.every(({ source, destination }) => source === destination)
+  );
+}
 
 /**
  * Gives the kubelet the credentials of the private registries. Pods, including the cluster DNS pods, then need no image pull secret.

@@ -37,6 +37,11 @@ export interface ContainerSpec {
   /** Linux capabilities; the container can't gain others. If omitted, Docker's defaults apply. */
   capabilities?: Capability[];
   pid: 'container' | 'host';
+  /**
+   * Set for a program that runs in the host's mount namespace, and so sees the host's files and tools instead of its image and its
+   * `mounts`. Needs `privileged` and the host's `pid`.
+   */
+  mount_namespace?: 'host';
   restart: 'always' | 'no';
   /** Seconds between SIGTERM and SIGKILL. */
   stop_seconds: number;

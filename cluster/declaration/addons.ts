@@ -9,6 +9,8 @@ export interface Addon {
   sha256: string;
   /** Maps an image in the manifests to the image that replaces it. */
   images: Record<string, string>;
+  /** Environment variables that are set in the manifests' containers, by container name. Set only by `addonsToInstall`. */
+  environment?: Record<string, Record<string, string>>;
 }
 
 /** Default sources of well-known add-ons. */

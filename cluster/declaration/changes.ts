@@ -3,6 +3,7 @@ import { clusterDomain } from './cluster-addresses.ts';
 import type { Declaration } from './declaration.ts';
 import { parseImageReference, versionOfImage } from './image-reference.ts';
 import { controlPlanes, nodeAt, nodeNamed } from './nodes.ts';
+import { networkChangeProblems } from './pod-network.ts';
 import { problemAt } from './problem.ts';
 import type { PathStep, Problem } from './problem.ts';
 import { compareVersions, minorOf, parseVersion } from './versions.ts';
@@ -14,6 +15,7 @@ import { compareVersions, minorOf, parseVersion } from './versions.ts';
 export function validateChange(accepted: Declaration, desired: Declaration): Problem[] {
   return [
     ...immutableProblems(accepted, desired),
+    ...networkChangeProblems(accepted, desired),
     ...upgradeProblems(accepted, desired),
     ...majorityProblems(accepted, desired),
     ...clusterNameInUseProblems(accepted, desired),

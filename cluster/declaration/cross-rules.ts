@@ -1,6 +1,7 @@
 import { nodeIdentityProblems } from './identity-rules.ts';
 import { imageProblems } from './image-rules.ts';
 import { networkProblems } from './network-rules.ts';
+import { podNetworkProblems } from './pod-network.ts';
 import { poolProblems } from './pool-rules.ts';
 import type { Problem } from './problem.ts';
 import { removedEtcdFlags } from './removed-etcd-flags.ts';
@@ -11,6 +12,8 @@ import { unsupportedSettingProblems } from './unsupported-settings.ts';
 /** The valid fields of a document, and its nodes as they were written. */
 export interface DeclarationParts {
   fields: Partial<DeclarationInput>;
+  /** Names of all top-level fields, including invalid fields. */
+  declaredFields: string[];
   nodes: RawNode[];
   /** Names of all pools, including invalid pools. */
   poolNames: string[];
@@ -34,6 +37,7 @@ export interface RawNode {
 export function crossFieldProblems(root: Record<string, unknown>): Problem[] {
   const parts = {
     fields: validFields(root),
+    declaredFields: Object.keys(root),
     nodes: rawNodes(root['nodes']),
     poolNames: asList(root['pools']).flatMap((pool) => asString(field(pool, 'name')) ?? []),
   };
@@ -41,6 +45,7 @@ export function crossFieldProblems(root: Record<string, unknown>): Problem[] {
     ...nodeIdentityProblems(parts),
     ...poolProblems(parts),
     ...networkProblems(parts),
+    ...podNetworkProblems(parts),
     ...imageProblems(parts),
     ...removedEtcdFlags(parts),
     ...unsupportedSettingProblems(parts),

@@ -16,6 +16,10 @@ export interface Defaults {
   podSecurity?: PodSecurity;
   /** Group of a kubeconfig that is issued without `--group`. `system:masters` has all rights, whatever RBAC says. */
   administrators: 'system:masters' | typeof administratorsGroup;
+  /** The files, mounts and tools that the kubelet sees: its image with a list of the host's directories, or everything of the host. */
+  kubeletSees: 'its container' | 'its host';
+  /** The cgroup driver that `nodes prepare` gives the container runtime of a new node, unless the declaration names one. */
+  cgroupDriver: 'as the runtime has it' | 'systemd under systemd';
 }
 
 /** This group is bound to cluster-admin, by a ClusterRoleBinding with the same name as the group. */
@@ -58,63 +62,69 @@ rules:
   - level: Metadata
 `;
 
-const generations: readonly [Defaults, ...Defaults[]] = [
-  {
-    options: {},
-    visibleFiles: 'of all components',
-    capabilities: 'as Docker has them',
-    administrators: 'system:masters',
-  },
-  {
-    options: {
-      etcd: { extra_args: [`--cipher-suites=${aeadCipherSuites.join(',')}`] },
-      'kube-api': {
-        extra_args: ['--service-account-extend-token-expiration=false', tlsCipherSuites],
-        audit_log_enabled: true,
-        audit_log_path: '/var/log/kubernetes/audit.log',
-        audit_log_policy: auditPolicy,
-      },
-      'kube-controller-manager': { extra_args: [onLoopback, tlsCipherSuites] },
-      // The scheduler's configuration file also disables profiling, but security audits check only the command-line flag.
-      'kube-scheduler': { extra_args: [onLoopback, '--profiling=false', tlsCipherSuites] },
-      'kube-proxy': {
-        config: {
-          apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
-          kind: 'KubeProxyConfiguration',
-          healthzBindAddress: '127.0.0.1:10256',
-          metricsBindAddress: '127.0.0.1:10249',
-        },
-      },
-      kubelet: {
-        config: {
-          apiVersion: 'kubelet.config.k8s.io/v1beta1',
-          kind: 'KubeletConfiguration',
-          healthzBindAddress: '127.0.0.1',
-          podPidsLimit: 4096,
-          seccompDefault: true,
-          tlsCipherSuites: aeadCipherSuites,
-        },
+const first: Defaults = {
+  options: {},
+  visibleFiles: 'of all components',
+  capabilities: 'as Docker has them',
+  administrators: 'system:masters',
+  kubeletSees: 'its container',
+  cgroupDriver: 'as the runtime has it',
+};
+
+const second: Defaults = {
+  ...first,
+  options: {
+    etcd: { extra_args: [`--cipher-suites=${aeadCipherSuites.join(',')}`] },
+    'kube-api': {
+      extra_args: ['--service-account-extend-token-expiration=false', tlsCipherSuites],
+      audit_log_enabled: true,
+      audit_log_path: '/var/log/kubernetes/audit.log',
+      audit_log_policy: auditPolicy,
+    },
+    'kube-controller-manager': { extra_args: [onLoopback, tlsCipherSuites] },
+    // The scheduler's configuration file also disables profiling, but security audits check only the command-line flag.
+    'kube-scheduler': { extra_args: [onLoopback, '--profiling=false', tlsCipherSuites] },
+    'kube-proxy': {
+      config: {
+        apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
+        kind: 'KubeProxyConfiguration',
+        healthzBindAddress: '127.0.0.1:10256',
+        metricsBindAddress: '127.0.0.1:10249',
       },
     },
-    visibleFiles: 'of its own',
-    capabilities: {
-      // HAProxy switches to another user once it has read its keys.
-      rivers: ['SETGID', 'SETUID'],
-      'etcd-rivers': ['SETGID', 'SETUID'],
-      etcd: [],
-      'vault-kms': [],
-      // The upstream binary is marked with this capability (setcap), so the kernel refuses to execute it in a container without it.
-      'kube-apiserver': ['NET_BIND_SERVICE'],
-      'kube-controller-manager': [],
-      'kube-scheduler': [],
-      // kubelet and kube-proxy are privileged: they set up mounts, cgroups and the kernel's network.
-      kubelet: 'as Docker has them',
-      'kube-proxy': 'as Docker has them',
+    kubelet: {
+      config: {
+        apiVersion: 'kubelet.config.k8s.io/v1beta1',
+        kind: 'KubeletConfiguration',
+        healthzBindAddress: '127.0.0.1',
+        podPidsLimit: 4096,
+        seccompDefault: true,
+        tlsCipherSuites: aeadCipherSuites,
+      },
     },
-    podSecurity: { enforce: 'privileged', audit: 'baseline', warn: 'baseline' },
-    administrators: administratorsGroup,
   },
-];
+  visibleFiles: 'of its own',
+  capabilities: {
+    // HAProxy switches to another user once it has read its keys.
+    rivers: ['SETGID', 'SETUID'],
+    'etcd-rivers': ['SETGID', 'SETUID'],
+    etcd: [],
+    'vault-kms': [],
+    // The upstream binary is marked with this capability (setcap), so the kernel refuses to execute it in a container without it.
+    'kube-apiserver': ['NET_BIND_SERVICE'],
+    'kube-controller-manager': [],
+    'kube-scheduler': [],
+    // kubelet and kube-proxy are privileged: they set up mounts, cgroups and the kernel's network.
+    kubelet: 'as Docker has them',
+    'kube-proxy': 'as Docker has them',
+  },
+  podSecurity: { enforce: 'privileged', audit: 'baseline', warn: 'baseline' },
+  administrators: administratorsGroup,
+};
+
+const third: Defaults = { ...second, kubeletSees: 'its host', cgroupDriver: 'systemd under systemd' };
+
+const generations: readonly [Defaults, ...Defaults[]] = [first, second, third];
 
 /** The generation for a cluster whose declaration was accepted before generations existed, and so has none stored. */
 export const firstDefaultsGeneration = 1;

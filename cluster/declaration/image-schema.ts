@@ -55,6 +55,11 @@ export const imagesSchema = strict({
     'Image that contains `sh`, and CNI plug-ins in /opt/cni/bin. Plug-ins that a node lacks are copied from this image. If ' +
       '`require_digests` is set, the default image is not used, so plug-ins are copied only if this field is set.',
   ),
+  flannel: image.describe('flanneld, used with `network: flannel`.'),
+  pause: image.describe(
+    'The sandbox image of pods. `nodes prepare` writes it into containerd’s configuration. ' +
+      'Without this field and without `registry_mirror`, the container runtime keeps its own.',
+  ),
 });
 
 /** `private_registries`: the registries that need a login, and the Vault entry that holds each login. */

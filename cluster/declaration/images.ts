@@ -14,12 +14,16 @@ export const imageNames = [
   'unbound-exporter',
   'vault-kms',
   'cni-plugins',
+  'flannel',
+  'pause',
 ] as const;
 
 export type ImageName = (typeof imageNames)[number];
 
-/** The images of a cluster. `cni-plugins` is absent if `require_digests` is set and the declaration has no override for that image. */
-export type Images = Record<Exclude<ImageName, 'cni-plugins'>, string> & { 'cni-plugins'?: string };
+/** Images that a cluster may be without; `resolveImages` says when. */
+type OptionalImageName = 'cni-plugins' | 'flannel' | 'pause';
+
+export type Images = Record<Exclude<ImageName, OptionalImageName>, string> & Partial<Record<OptionalImageName, string>>;
 
 /** The default images for an exact Kubernetes version (`1.34.4`). Each is used unless the declaration overrides it. */
 export function defaultImages(kubernetesVersion: string): Record<ImageName, string> {
@@ -38,5 +42,7 @@ export function defaultImages(kubernetesVersion: string): Record<ImageName, stri
     'unbound-exporter': 'ghcr.io/cybozu/unbound_exporter:0.5.0.4',
     'vault-kms': 'ghcr.io/falcosuessgott/vault-kubernetes-kms:v1.4.0',
     'cni-plugins': 'rancher/hardened-cni-plugins:v1.9.1-build20260903',
+    flannel: 'ghcr.io/flannel-io/flannel:v0.28.11',
+    pause: 'registry.k8s.io/pause:3.10',
   };
 }

@@ -91,10 +91,10 @@ function dnsProblems({ fields }: DeclarationParts): Problem[] {
 }
 
 /** Kubelet settings of the whole cluster and of each pool. */
-function kubeletSections({
+export function kubeletSections({
   options,
   pools = [],
-}: DeclarationParts['fields']): { steps: PathStep[]; kubelet: Pool['kubelet'] }[] {
+}: Pick<DeclarationParts['fields'], 'options' | 'pools'>): { steps: PathStep[]; kubelet: Pool['kubelet'] }[] {
   return [
     ...(options === undefined ? [] : [{ steps: ['options', 'kubelet'], kubelet: options.kubelet }]),
     ...pools.map(({ kubelet }, index) => ({ steps: ['pools', index, 'kubelet'], kubelet })),

@@ -1,6 +1,7 @@
 import { overlay } from '../components/component-config.ts';
 import type { Declaration, NodeDeclaration } from './declaration.ts';
 import { flagOf } from './extra-args.ts';
+import { flannelCniFile } from './pod-network.ts';
 import type { ConfigDocument, Options, ServiceParams, Taint } from './service-options.ts';
 
 /** A named group of nodes. The pool's settings are merged over the cluster's settings. */
@@ -9,7 +10,7 @@ export type Pool = Declaration['pools'][number];
 /** The components whose options a pool can change. */
 export type NodeOptions = Pick<Options, 'kubelet' | 'kube-proxy'>;
 
-type WithPools = Pick<Declaration, 'options' | 'pools'>;
+type WithPools = Pick<Declaration, 'options' | 'pools'> & Partial<Pick<Declaration, 'network'>>;
 
 /** The pool of a node, or undefined. */
 export function poolOf({ pools }: Pick<WithPools, 'pools'>, { pool }: Pick<NodeDeclaration, 'pool'>): Pool | undefined {
@@ -19,10 +20,12 @@ export function poolOf({ pools }: Pick<WithPools, 'pools'>, { pool }: Pick<NodeD
 /**
  * The options of kubelet and kube-proxy on a node: the pool's options, merged over the cluster's options. Flags and environment variables
  * are merged by name, and bind mounts by destination. Configuration documents are merged with `overlay`: mappings are merged, and lists
- * are replaced. For any other field, the pool's value replaces the cluster's value.
+ * are replaced. For any other field, the pool's value replaces the cluster's value. `network: flannel` adds its CNI configuration.
  */
 export function optionsOf(declaration: WithPools, node: Pick<NodeDeclaration, 'pool'>): NodeOptions {
-  const { options } = declaration;
+  const { options: declared, network } = declaration;
+  const options =
+    network === 'flannel' ? { ...declared, kubelet: { ...declared.kubelet, cni_conf_file: flannelCniFile } } : declared;
   const pool = poolOf(declaration, node);
   if (pool === undefined) return options;
   return {

@@ -1,6 +1,7 @@
 import { parseImageReference, mirrored } from './image-reference.ts';
 import { defaultImages, imageNames } from './images.ts';
 import type { ImageName, Images } from './images.ts';
+import type { PodNetwork } from './pod-network.ts';
 import type { Finding } from './problem.ts';
 import { minorOf, parseVersion } from './versions.ts';
 
@@ -8,9 +9,10 @@ export type ImageSettings = { registry_mirror?: string; require_digests: boolean
 
 /**
  * Resolves every image of a cluster. A declared image takes precedence. Otherwise the default image is used, with its registry replaced
- * by the mirror if a mirror is declared.
+ * by the mirror if a mirror is declared. `flannel` is present only for that network. Without an override, `pause` is present only with a
+ * mirror, since the container runtime has a default of its own.
  */
-export function resolveImages(kubernetesVersion: string, settings: ImageSettings): Images {
+export function resolveImages(kubernetesVersion: string, settings: ImageSettings, network: PodNetwork): Images {
   const { registry_mirror } = settings;
   const images = defaultImages(kubernetesVersion);
   for (const name of imageNames) {
@@ -18,10 +20,15 @@ export function resolveImages(kubernetesVersion: string, settings: ImageSettings
     if (override !== undefined) images[name] = override;
     else if (registry_mirror !== undefined) images[name] = mirrored(images[name], registry_mirror);
   }
-  // The default `cni-plugins` image has no digest, so it is left out if digests are required.
-  if (!settings.require_digests || settings['cni-plugins'] !== undefined) return images;
-  const { 'cni-plugins': _, ...pinned } = images;
-  return pinned;
+  const { 'cni-plugins': cniPlugins, flannel, pause, ...required } = images;
+  // The defaults of `cni-plugins` and `pause` have no digest, so they are left out if digests are required.
+  const mayUseDefaults = !settings.require_digests;
+  return {
+    ...required,
+    ...((settings['cni-plugins'] !== undefined || mayUseDefaults) && { 'cni-plugins': cniPlugins }),
+    ...(network === 'flannel' && { flannel }),
+    ...((settings.pause !== undefined || (mayUseDefaults && registry_mirror !== undefined)) && { pause }),
+  };
 }
 
 /**

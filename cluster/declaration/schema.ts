@@ -20,6 +20,7 @@ import { isDnsLabel, qualifiedNameFinding } from './kubernetes-names.ts';
 import { rebootSchema, repairSchema, trustedRestMappings } from './maintenance-schema.ts';
 import { MAX_NODES, nodeSchema } from './node-schema.ts';
 import { optionsSchema } from './options-schema.ts';
+import { podNetworks } from './pod-network.ts';
 import { poolsSchema } from './pool-schema.ts';
 import type { Finding } from './problem.ts';
 import { defaultKubernetesVersion, newestMinor, supportedMinors } from './minors.ts';
@@ -81,6 +82,13 @@ export const declarationSchema = strict({
   node_cidr_mask_size: intBetween({ least: 9, most: 126 })
     .exactOptional()
     .describe('Prefix length of each node’s pod CIDR within pod_subnet. The default is 24 for IPv4 and 64 for IPv6.'),
+  network: z
+    .enum(podNetworks)
+    .default('none')
+    .describe(
+      'The pod network. `flannel` and `calico` are installed and kept for you, and take their addresses from pod_subnet. ' +
+        'With `none`, you provide the network, as an add-on or with `cni_conf_file`.',
+    ),
   dns_servers: z
     .array(withRule(z.string(), resolverAddressFinding))
     .max(10)

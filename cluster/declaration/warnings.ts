@@ -1,7 +1,10 @@
 import { isRetiredAddon } from './addons.ts';
 import type { Declaration } from './declaration.ts';
+import { defaultsOf } from './defaults.ts';
 import { flagOf } from './extra-args.ts';
+import { kubeletSections } from './network-rules.ts';
 import { constraintsSchema } from './operations-schema.ts';
+import { networkAddonWarnings } from './pod-network.ts';
 import { emptyPoolWarnings } from './pool-rules.ts';
 import { poolOf } from './pools.ts';
 import type { Pool } from './pools.ts';
@@ -21,6 +24,8 @@ export function warningsFor(declaration: Declaration): Problem[] {
     ...emptyPoolWarnings(declaration),
     ...shortLivedCertificates(declaration),
     ...retiredAddons(declaration),
+    ...networkAddonWarnings(declaration),
+    ...kubeletBindWarnings(declaration),
     ...inventoryOnlyWarnings(declaration),
   ];
 }
@@ -103,6 +108,24 @@ function clusterCidrFlagWarnings({ options, nodes }: Declaration): Problem[] {
       problemAt(steps, entry, { code: 'address-in-subnet', want: 'a subnet without nodes in it', hint }),
     ];
   });
+}
+
+/** A kubelet that sees its host needs no bind mounts, and a mount at another path keeps it from seeing the host (`kubeletSeesHost`). */
+function kubeletBindWarnings(declaration: Declaration): Problem[] {
+  if (defaultsOf(declaration.defaults).kubeletSees !== 'its host') return [];
+  return kubeletSections(declaration).flatMap(({ steps, kubelet }) =>
+    kubelet.extra_binds.map(({ source, destination }, index) => {
+      const hint =
+        source === destination
+          ? 'a kubelet that sees all files of its host does not need this mount'
+          : `this mount confines the kubelet to its container, where hostPath volumes with a type or a subPath don't work: let the kubelet use ${source} directly`;
+      return problemAt([...steps, 'extra_binds', index], destination, {
+        code: 'kubelet-bind',
+        want: 'nothing here',
+        hint,
+      });
+    }),
+  );
 }
 
 const MASTER = 'cke.cybozu.com/master';

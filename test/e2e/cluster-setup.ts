@@ -40,11 +40,10 @@ export async function freshSpare(): Promise<void> {
   await run('etcdctl', 'del', '--prefix', `cke/${cluster}/host-keys/${lab.node(spare).address}`);
 }
 
-/** Writes a kubeconfig for kubectl, waits until all Nodes are Ready, and adds the lab's routes to the pods. */
+/** Writes a kubeconfig for kubectl, and waits until all Nodes are Ready. */
 export async function prepareKubectl(): Promise<void> {
   writeAtomically(lab.paths.kubeconfig, await kubeconfig(), 0o600);
   await kubectl('wait', 'nodes', '--all', '--for=condition=Ready', '--timeout=120s');
-  await lab.setPodRoutes();
 }
 
 interface NodeList {

@@ -4,6 +4,7 @@ import { administratorsBinding } from './administrators.ts';
 import { apiServerAccess } from './api-server-access.ts';
 import { clusterDns } from './cluster-dns.ts';
 import { etcdServiceObject } from './etcd-service.ts';
+import { flannel } from './flannel.ts';
 import { nodeDns } from './node-dns.ts';
 
 /** The input from which the built-in objects are generated. */
@@ -22,6 +23,7 @@ export function builtInObjects(input: BuiltInInput): KubernetesObject[] {
     ...apiServerAccess(),
     ...administratorsBinding(input.declaration),
     etcdServiceObject,
+    ...flannel(input.declaration),
     ...clusterDns(input),
     ...nodeDns(input),
   ];

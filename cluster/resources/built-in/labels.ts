@@ -14,5 +14,8 @@ export const dnsNames = {
   role: 'system:cluster-dns',
 } as const;
 
+/** Name of the objects of `network: flannel` in kube-system. */
+export const flannelName = 'flannel';
+
 /** Label selector for the pods of CoreDNS. */
 export const corednsSelector = { 'cke.cybozu.com/appname': dnsNames.app } as const;

@@ -1,5 +1,5 @@
 import type { Addon } from '../../declaration/addons.ts';
-import { isMapping } from '../../declaration/mapping.ts';
+import { isMapping, ownEntry } from '../../declaration/mapping.ts';
 import type { Json } from '../../declaration/service-options.ts';
 import type { KubernetesObject } from '../kubernetes-object.ts';
 
@@ -21,12 +21,12 @@ export function addonPinOf({ metadata }: Pick<KubernetesObject, 'metadata'>): st
   return metadata.annotations?.[addonPinAnnotation];
 }
 
-/** Returns the object with the add-on's annotations added and the declared image overrides applied. */
+/** Returns the object with the add-on's annotations added, and its image overrides and environment variables applied. */
 export function asAddonObject(
   object: KubernetesObject,
-  { name, images, pin }: Pick<Addon, 'name' | 'images'> & { pin: string },
+  { name, pin, ...overrides }: Pick<Addon, 'name' | 'images' | 'environment'> & { pin: string },
 ): KubernetesObject {
-  const { metadata, ...rest } = withImages(object, images) as KubernetesObject;
+  const { metadata, ...rest } = withOverrides(object, overrides) as KubernetesObject;
   return {
     ...rest,
     metadata: {
@@ -36,15 +36,25 @@ export function asAddonObject(
   };
 }
 
-function withImages(value: unknown, images: Readonly<Record<string, string>>): unknown {
-  if (Array.isArray(value)) return value.map((one: unknown) => withImages(one, images));
+/** Every mapping with an `image` counts as a container, so that those in custom resources are found too. */
+function withOverrides(value: unknown, overrides: Pick<Addon, 'images' | 'environment'>): unknown {
+  if (Array.isArray(value)) return value.map((one: unknown) => withOverrides(one, overrides));
   if (!isMapping(value)) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([key, one]) => [
-      key,
-      key === 'image' && typeof one === 'string' ? (images[one] ?? one) : withImages(one, images),
-    ]),
-  );
+  const fields = Object.fromEntries(Object.entries(value).map(([key, one]) => [key, withOverrides(one, overrides)]));
+  const { image, name, env } = fields;
+  if (typeof image !== 'string') return fields;
+  const variables = typeof name === 'string' ? ownEntry(overrides.environment ?? {}, name) : undefined;
+  return {
+    ...fields,
+    image: ownEntry(overrides.images, image) ?? image,
+    ...(variables && { env: withVariables(Array.isArray(env) ? env : [], variables) }),
+  };
+}
+
+/** Adds the variables that the manifest does not set itself. */
+function withVariables(env: unknown[], variables: Readonly<Record<string, string>>): unknown[] {
+  const names = new Set(env.map((entry) => (isMapping(entry) ? entry['name'] : undefined)));
+  return [...env, ...Object.entries(variables).flatMap(([name, value]) => (names.has(name) ? [] : [{ name, value }]))];
 }
 
 /** Returns the value of every `image` field in `value`, at any depth. */
