@@ -28,11 +28,14 @@ function rootFilesystemLines({
   busybox,
   arrange = [],
 }: DockerfileOptions): string[] {
-  if (root === 'debian') {
+  if (root === 'debian' || root === 'busybox') {
     const commands = [...arrange, ...(iptables === 'wrapper' ? [updateAlternativesCommand] : [])];
-    return [`FROM ${debian}`, `ADD ${rootArchiveName} /`, ...commands.map((command) => `RUN ${command}`)];
+    return [
+      `FROM ${{ debian, busybox }[root]}`,
+      `ADD ${rootArchiveName} /`,
+      ...commands.map((command) => `RUN ${command}`),
+    ];
   }
-  if (root === 'busybox') return [`FROM ${busybox}`, `ADD ${rootArchiveName} /`];
   if (root !== 'iptables') return ['FROM scratch', `ADD ${rootArchiveName} /`];
   const staging = `${stageIptablesScript}; ${linkToWrapperCommand('/stage')}`;
   return [

@@ -87,10 +87,12 @@ export const imageRecipes: readonly ImageRecipe[] = [
   {
     name: 'rancher/hardened-cni-plugins:v1.9.1-build20260903',
     facts: publishedImages['cni-plugins'],
-    programs: {},
+    programs: { '/flannel': 'flannel-cni' },
     packaged: { '/opt/cni/bin': '/usr/lib/cni' },
+    arrange: ['mv /flannel /opt/cni/bin/'],
     forPods: 'no',
   },
+  publishedImageRecipe('flannel', { name: 'ghcr.io/flannel-io/flannel:v0.28.11', tool: 'flanneld', forPods: 'yes' }),
   singleProgramRecipe(pauseImage, '/pause', 'cke-lab-pause'),
   singleProgramRecipe('cke.lab/echo:1', '/echo', 'cke-lab-echo'),
 ];

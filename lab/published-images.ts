@@ -154,4 +154,15 @@ export const publishedImages = {
     entrypoint: ['./install-cnis.sh'],
     sources: ['https://github.com/rancher/image-build-cni-plugins/blob/master/Dockerfile'],
   },
+  // The published image is Alpine with these programs and more. Flannel with VXLAN runs only iptables.
+  flannel: {
+    root: 'iptables',
+    program: '/opt/bin/flanneld',
+    iptables: 'wrapper',
+    path: usualPath,
+    user: '0',
+    directory: '/',
+    entrypoint: ['/opt/bin/flanneld'],
+    sources: ['https://github.com/flannel-io/flannel/blob/v0.28.11/images/Dockerfile'],
+  },
 } as const satisfies Record<string, PublishedImage>;

@@ -121,15 +121,26 @@ const noDebugInformation = '-gcflags=all=-dwarf=false';
 const goGcEnvironment = { GOGC: '400', GOMEMLIMIT: '2GiB' };
 
 /** The flags, packages, working directory and environment with which Go is called for a batch. */
-function goInvocationOf({ module, programs }: Batch) {
+async function goInvocationOf(go: string, { module, programs }: Batch) {
   const { stamp, tags } = modules[module];
+  const options = {
+    cwd: join(repository, 'lab', 'toolchain', module),
+    env: { ...goGcEnvironment, ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off' },
+  };
+  const sourceOf = async ([program, name]: [string, ToolName]) => {
+    const { package: path, leftOut } = tools[name];
+    if (leftOut === undefined) return path;
+    // Go's `-overlay` refuses to replace a file of a downloaded module, so a copy of main.go is built.
+    const directory = await run(go, ['list', '-find', '-f', '{{.Dir}}', path], options);
+    const lines = readFileSync(join(directory.trim(), 'main.go'), 'utf8').split('\n');
+    const copy = join(cacheDirectory(), 'sources', `${program}.go`);
+    writeAtomically(copy, lines.filter((line) => !leftOut.some((left) => line === `\t_ "${left}"`)).join('\n'));
+    return copy;
+  };
   return {
     flags: ['-trimpath', noDebugInformation, `-ldflags=${['-s', '-w', ...stamp].join(' ')}`, `-tags=${tags}`],
-    packages: [...programs.values()].map((name) => tools[name].package),
-    options: {
-      cwd: join(repository, 'lab', 'toolchain', module),
-      env: { ...goGcEnvironment, ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off' },
-    },
+    packages: await Promise.all([...programs].map(sourceOf)),
+    options,
   };
 }
 
@@ -138,14 +149,14 @@ function goInvocationOf({ module, programs }: Batch) {
  * once.
  */
 async function stalePackages(go: string, batch: Batch): Promise<string[]> {
-  const { flags, packages, options } = goInvocationOf(batch);
+  const { flags, packages, options } = await goInvocationOf(go, batch);
   const format = '{{if .Stale}}{{.ImportPath}} {{with .Module}}{{.Version}}{{end}}{{end}}';
   const listed = await run(go, ['list', '-deps', '-f', format, ...flags, ...packages], options);
   return listed.split('\n').filter((line) => line !== '');
 }
 
 async function buildBatch(go: string, batch: Batch, onPackage: () => void): Promise<void> {
-  const { flags, packages, options } = goInvocationOf(batch);
+  const { flags, packages, options } = await goInvocationOf(go, batch);
   const bin = join(cacheDirectory(), 'bin');
   mkdirSync(bin, { recursive: true });
   const staging = freshPartialPath(join(bin, `.${batch.module}`));

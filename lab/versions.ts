@@ -39,6 +39,13 @@ const currentModules = {
   etcd: { version: currentVersions.etcd, tags: '', stamp: [] },
   vault: { version: '1.21.1', tags: 'minimal', stamp: [] },
   coredns: { version: '1.14.7', tags: '', stamp: [] },
+  flannel: { version: '0.28.11', tags: '', stamp: ['-X github.com/flannel-io/flannel/pkg/version.Version=v0.28.11'] },
+  // The last release of the CNI plugins that has `flannel`. The Go module to which that plugin moved is not available.
+  'flannel-cni': {
+    version: '0.9.1',
+    tags: '',
+    stamp: ['-X github.com/containernetworking/plugins/pkg/utils/buildversion.BuildVersion=v0.9.1'],
+  },
   'metrics-server': {
     version: '0.8.0',
     tags: '',
@@ -72,6 +79,8 @@ export const modules = Object.fromEntries<Module>([
 interface Tool {
   readonly module: ModuleName;
   readonly package: string;
+  /** Packages that the program's main.go, its only file, imports for their side effects, and that the lab builds it without. */
+  readonly leftOut?: readonly string[];
   /** Arguments that make the program print its version. */
   readonly askVersion: readonly string[];
   /** Text that identifies the pinned version in the program's version output. Defaults to the module's version number. */
@@ -130,6 +139,18 @@ const currentTools = {
   kubectl: kubernetesTool('kubectl', ['version', '--client']),
   ...kubernetesPrograms,
   coredns: { module: 'coredns', package: 'cke.lab/toolchain/coredns', askVersion: ['-version'] },
+  flanneld: {
+    module: 'flannel',
+    package: 'github.com/flannel-io/flannel',
+    // One back end needs a C compiler, the other a cloud's library.
+    leftOut: ['udp', 'tencentvpc'].map((backend) => `github.com/flannel-io/flannel/pkg/backend/${backend}`),
+    askVersion: ['--version'],
+  },
+  'flannel-cni': {
+    module: 'flannel-cni',
+    package: 'github.com/containernetworking/plugins/plugins/meta/flannel',
+    askVersion: [],
+  },
   'metrics-server': {
     module: 'metrics-server',
     package: 'sigs.k8s.io/metrics-server/cmd/metrics-server',
