@@ -1,4 +1,4 @@
-import type { DnsHealth } from '../cluster/resources/built-in/dns-health.ts';
+import type { DnsHealth } from '../cluster/resources/built-in/pod-health.ts';
 import type { Pause } from '../activities/store/pause.ts';
 import type { RepairView } from '../cluster/repair.ts';
 import type { ClusterView, ComponentView, EtcdView, NodeView } from '../cluster/view.ts';

@@ -1,4 +1,4 @@
-import type { DnsHealth } from './resources/built-in/dns-health.ts';
+import type { DnsHealth } from './resources/built-in/pod-health.ts';
 import type { ClusterView, ComponentView, EtcdView, NodeView } from './view.ts';
 
 /**

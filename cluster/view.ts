@@ -17,7 +17,7 @@ import type {
 import { viewReboots, type RebootView } from './reboot.ts';
 import { isOpenOrFailed, viewRepairs, type RepairView } from './repair.ts';
 import { deprecatedRuntimes, type OldRuntime } from './node-needs/old-runtimes.ts';
-import type { DnsHealth } from './resources/built-in/dns-health.ts';
+import type { DnsHealth } from './resources/built-in/pod-health.ts';
 import { driftOnNode } from './decide/node-drift.ts';
 import { wantedSpec } from './decide/wanted-spec.ts';
 

@@ -3,7 +3,7 @@ import { CkeError, describeOnOneLine } from '../../cluster/errors.ts';
 import type { Health, KubernetesNode, KubernetesObservation, OwnedAttributes } from '../../cluster/observation.ts';
 import { endpointsIn, type Endpoints } from '../../cluster/resources/endpoint-slice.ts';
 import { builtInObjects } from '../../cluster/resources/built-in/built-in-objects.ts';
-import { dnsHealth } from '../../cluster/resources/built-in/dns-health.ts';
+import { dnsHealth } from '../../cluster/resources/built-in/pod-health.ts';
 import { builtInLabels } from '../../cluster/resources/built-in/labels.ts';
 import { objectKey, type KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
 import { describeResource, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';

@@ -1,6 +1,6 @@
 import type { V1ContainerState, V1ContainerStatus } from '@kubernetes/client-node';
 import { describe, expect, test } from 'vitest';
-import type { UnreadyPod } from '../../cluster/resources/built-in/dns-health.ts';
+import type { UnreadyPod } from '../../cluster/resources/built-in/pod-health.ts';
 import type { AsJson, Event, Pod } from './core.ts';
 import { unreadyCachePods, explainUnreadyPod, mostRelevantPod, missingPodFromEvents } from './unready-pods.ts';
 

@@ -1,5 +1,5 @@
 import type { V1ContainerStatus } from '@kubernetes/client-node';
-import type { DnsHealth, UnreadyPod } from '../../cluster/resources/built-in/dns-health.ts';
+import type { DnsHealth, UnreadyPod } from '../../cluster/resources/built-in/pod-health.ts';
 import { dnsNames } from '../../cluster/resources/built-in/labels.ts';
 import { listCore, type AsJson, type Event, type Pod } from './core.ts';
 import type { ApiServer } from './servers.ts';

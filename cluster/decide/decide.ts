@@ -12,7 +12,7 @@ import {
 } from './api-servers.ts';
 import type { Blocks } from './blocks.ts';
 import { departures } from './departing.ts';
-import { reportDnsHealth } from './dns.ts';
+import { reportDnsHealth } from './system-pods.ts';
 import { withoutStepsOnPausedNodes } from './leases.ts';
 import { pendingExclusionApprovals, reportEncryptionMismatch } from './encryption.ts';
 import { decideEtcd } from './etcd.ts';

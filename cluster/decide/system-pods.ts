@@ -1,7 +1,7 @@
 import { cniProgramDirectory, upstreamCniPlugins } from '../components/cni.ts';
 import type { Images } from '../declaration/images.ts';
 import type { Blocker, Wait } from '../plan.ts';
-import type { DnsHealth, UnreadyPod } from '../resources/built-in/dns-health.ts';
+import type { DnsHealth, UnreadyPod } from '../resources/built-in/pod-health.ts';
 import { kubernetesNode } from '../view.ts';
 import { nothing, type PlanningRule } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';

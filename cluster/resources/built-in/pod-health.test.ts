@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { dnsHealth } from './dns-health.ts';
+import { dnsHealth } from './pod-health.ts';
 
 test('the health of DNS is read from the status of its workloads', () => {
   const live = new Map<string, unknown>([

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { DnsHealth, UnreadyPod, PodCounts } from '../resources/built-in/dns-health.ts';
+import type { DnsHealth, UnreadyPod, PodCounts } from '../resources/built-in/pod-health.ts';
 import { decide } from './decide.ts';
 import { forecast } from './forecast.ts';
 import { converged } from './testing/fleet.ts';
