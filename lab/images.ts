@@ -93,7 +93,7 @@ export const imageRecipes: readonly ImageRecipe[] = [
     forPods: 'no',
   },
   publishedImageRecipe('flannel', { name: 'ghcr.io/flannel-io/flannel:v0.28.11', tool: 'flanneld', forPods: 'yes' }),
-  singleProgramRecipe(pauseImage, '/pause', 'cke-lab-pause'),
+  publishedImageRecipe('pause', { name: pauseImage, tool: 'cke-lab-pause', forPods: 'yes' }),
   singleProgramRecipe('cke.lab/echo:1', '/echo', 'cke-lab-echo'),
 ];
 

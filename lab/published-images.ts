@@ -165,4 +165,12 @@ export const publishedImages = {
     entrypoint: ['/opt/bin/flanneld'],
     sources: ['https://github.com/flannel-io/flannel/blob/v0.28.11/images/Dockerfile'],
   },
+  pause: {
+    root: 'empty',
+    program: '/pause',
+    user: '65535:65535',
+    directory: '/',
+    entrypoint: ['/pause'],
+    sources: [`${kubernetesRepository}/build/pause/Dockerfile`],
+  },
 } as const satisfies Record<string, PublishedImage>;
