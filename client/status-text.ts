@@ -1,9 +1,9 @@
-import type { DnsHealth } from '../cluster/resources/built-in/pod-health.ts';
+import type { DnsHealth, NetworkHealth } from '../cluster/resources/built-in/pod-health.ts';
 import type { Pause } from '../activities/store/pause.ts';
 import type { RepairView } from '../cluster/repair.ts';
 import type { ClusterView, ComponentView, EtcdView, NodeView } from '../cluster/view.ts';
 import { deprecatedRuntimesTitle, oldRuntimeTexts } from '../cluster/node-needs/old-runtimes.ts';
-import { isDnsHealthy, isHealthyAndUpToDate, waitsForPerson } from '../cluster/health.ts';
+import { areAllReady, isDnsHealthy, isHealthyAndUpToDate, waitsForPerson } from '../cluster/health.ts';
 import { describeBackup } from '../cluster/etcd/backup.ts';
 import type { ClusterSituation } from './commands/status.ts';
 import type { Destruction } from '../cluster/destruction.ts';
@@ -34,6 +34,7 @@ export function statusText(situation: ClusterSituation, context: RenderContext):
     backupLine(situation, context),
     drillLine(situation, context),
     inventoryLine(situation, context),
+    view?.network === undefined ? '' : networkLine(view.network, context.paint),
     view?.dns === undefined ? '' : dnsLine(view.dns, context.paint),
     pausedQueueLine('reboot', view?.rebootPause, situation, context),
     pausedQueueLine('repair', view?.repairPause, situation, context),
@@ -205,6 +206,11 @@ function pausedQueueLine(
   if (pause === undefined) return '';
   const paused = paint.yellow(`paused by ${pause.by} ${ago(pause.at, now)}: ${pause.because}`);
   return `${queue}s    ${paused}; cke-client ${queue} resume --cluster ${cluster}`;
+}
+
+function networkLine(health: NetworkHealth, paint: Paint): string {
+  const text = `${health.network} on ${health.ready} of ${count(health.wanted, 'node')}`;
+  return `network    ${areAllReady(health) ? text : paint.yellow(text)}`;
 }
 
 function dnsLine(dns: DnsHealth, paint: Paint): string {

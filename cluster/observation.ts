@@ -8,7 +8,7 @@ import type { Endpoints } from './resources/endpoint-slice.ts';
 import type { ResourceFindings } from './resources/user/findings.ts';
 import type { NodeDeclaration } from './declaration/declaration.ts';
 import type { Taint } from './declaration/service-options.ts';
-import type { DnsHealth } from './resources/built-in/pod-health.ts';
+import type { DnsHealth, NetworkHealth } from './resources/built-in/pod-health.ts';
 
 /** Result of one observation of a cluster. Whatever could not be observed is marked as unknown, never left out. */
 export interface Observation {
@@ -142,6 +142,8 @@ export type KubernetesObservation =
       approvedRequests?: ApprovedRequest[];
       /** How many DNS pods are ready; absent when DNS was not observed. */
       dns?: DnsHealth;
+      /** Absent with `network: none`. */
+      network?: NetworkHealth;
       /** Pods that have to be evicted, by node name. Covers nodes that are leaving or being drained. */
       podsToEvict?: Record<string, string[]>;
     };

@@ -17,7 +17,7 @@ import type {
 import { viewReboots, type RebootView } from './reboot.ts';
 import { isOpenOrFailed, viewRepairs, type RepairView } from './repair.ts';
 import { deprecatedRuntimes, type OldRuntime } from './node-needs/old-runtimes.ts';
-import type { DnsHealth } from './resources/built-in/pod-health.ts';
+import type { DnsHealth, NetworkHealth } from './resources/built-in/pod-health.ts';
 import { driftOnNode } from './decide/node-drift.ts';
 import { wantedSpec } from './decide/wanted-spec.ts';
 
@@ -33,6 +33,8 @@ export interface ClusterView {
   kubernetes: 'observed' | { because: string };
   /** How many DNS pods are ready; absent when Kubernetes could not be observed. */
   dns?: DnsHealth;
+  /** How many pods of the declared pod network are ready; absent with `network: none`, and when Kubernetes could not be observed. */
+  network?: NetworkHealth;
   /** How Secrets are encrypted; absent when that is not recorded. */
   encryption?: EncryptionRecord;
   /** Container runtimes that lose support under the declared version of Kubernetes; absent when there are none. */
@@ -115,6 +117,7 @@ export function viewCluster(input: {
     etcd: viewEtcd(observation),
     kubernetes: kubernetes.state === 'observed' ? 'observed' : { because: kubernetes.because },
     ...(kubernetes.state === 'observed' && kubernetes.dns && { dns: kubernetes.dns }),
+    ...(kubernetes.state === 'observed' && kubernetes.network && { network: kubernetes.network }),
     ...(observation.records.encryption && { encryption: observation.records.encryption }),
     ...(oldRuntimes.length > 0 && { oldRuntimes }),
     ...(reboots.length > 0 && { reboots }),

@@ -1,4 +1,5 @@
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
+import { nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { CkeError, describeOnOneLine } from '../../cluster/errors.ts';
 import type { Health, KubernetesNode, KubernetesObservation, OwnedAttributes } from '../../cluster/observation.ts';
 import { endpointsIn, type Endpoints } from '../../cluster/resources/endpoint-slice.ts';
@@ -25,7 +26,7 @@ import { createKeepAliveAgent } from './keep-alive.ts';
 import { fetchKmsKeyId, type KmsKeyId } from './kms-key-id.ts';
 import { patchNodeAttributes, type NodeUpdate } from './node-attributes.ts';
 import { listAllNodes } from './nodes.ts';
-import { explainDnsHealth } from './unready-pods.ts';
+import { explainDnsHealth, observeNetwork } from './unready-pods.ts';
 import { applyLiveObject, listLabelledObjects, findOutdatedObjects } from './objects.ts';
 import { probeApiServer } from './probe.ts';
 import { listResourcesAt, type ListedResources } from './listed-resources.ts';
@@ -220,14 +221,15 @@ async function desiredBuiltInsAt(server: ApiServer, declaration: Declaration): P
   return builtInObjects({ declaration, upstreams: await readUpstreamDnsServers(server, declaration) });
 }
 
-/** Returns the outdated built-in objects and the health of the DNS pods. Both results come from the same list calls. */
+/** Returns the outdated built-in objects and the health of the pods of DNS and of the pod network. */
 async function observeBuiltIns(server: ApiServer, declaration: Declaration, nodes: Promise<KubernetesNode[]>) {
   const wanted = await desiredBuiltInsAt(server, declaration);
   const live = await listLabelledObjects(server, wanted, builtInLabels);
-  const ready = new Set((await nodes).filter((node) => node.ready === 'true').map(({ name }) => name));
-  const readyNodes = declaration.nodes.flatMap(({ name }) => (ready.has(name) ? [name] : []));
-  return {
-    outdatedObjects: findOutdatedObjects(wanted, live),
-    dns: await explainDnsHealth(server, { health: dnsHealth(live), readyNodes }),
-  };
+  const declaredNodes = (await nodes).filter(({ name }) => nodeNamed(declaration, name) !== undefined);
+  const readyNodes = declaredNodes.flatMap(({ name, ready }) => (ready === 'true' ? [name] : []));
+  const [dns, network] = await Promise.all([
+    explainDnsHealth(server, { health: dnsHealth(live), readyNodes }),
+    declaration.network === 'none' ? undefined : observeNetwork(server, declaration.network, declaredNodes),
+  ]);
+  return { outdatedObjects: findOutdatedObjects(wanted, live), dns, ...(network && { network }) };
 }

@@ -2,7 +2,13 @@ import type { V1ContainerState, V1ContainerStatus } from '@kubernetes/client-nod
 import { describe, expect, test } from 'vitest';
 import type { UnreadyPod } from '../../cluster/resources/built-in/pod-health.ts';
 import type { AsJson, Event, Pod } from './core.ts';
-import { unreadyCachePods, explainUnreadyPod, mostRelevantPod, missingPodFromEvents } from './unready-pods.ts';
+import {
+  unreadyDaemonPods,
+  explainCreation,
+  explainUnreadyPod,
+  mostRelevantPod,
+  missingPodFromEvents,
+} from './unready-pods.ts';
 
 const created = '2026-01-01T00:00:00Z';
 const unreadySince = '2026-01-01T01:00:00Z';
@@ -88,7 +94,7 @@ describe('finding DNS cache pods that should be ready but are not', () => {
     status: { conditions: [{ type: 'Ready', status }] },
   });
   const unreadyNames = (pods: Pod[], readyNodes: string[]) =>
-    unreadyCachePods(pods, readyNodes)?.map(({ metadata }) => metadata?.name);
+    unreadyDaemonPods(pods, readyNodes)?.map(({ metadata }) => metadata?.name);
   const readyPod = cachePod('a', 'cp-1', 'True');
   const unreadyPod = cachePod('b', 'worker-1', 'False');
 
@@ -119,4 +125,36 @@ test('a pod that can’t be created is reported as missing, with the time of its
     because: 'quota',
   });
   expect(missingPodFromEvents('cluster-dns', [], now)).toMatchObject({ ...missing, since: now.toISOString() });
+});
+
+test('an init container that fails explains its pod', () => {
+  const pod = podWith({ waiting: { reason: 'PodInitializing' } });
+  const failing =
+    podWith({ waiting: { reason: 'ErrImagePull', message: 'not found' } }).status?.containerStatuses ?? [];
+  expect(explainUnreadyPod({ ...pod, status: { ...pod.status, initContainerStatuses: failing } })).toMatchObject({
+    state: 'pulling',
+    because: 'not found',
+  });
+});
+
+describe('a pod that is being created', () => {
+  const pod = explainUnreadyPod(podWith({ waiting: { reason: 'ContainerCreating' } }));
+  const event = (type: string, reason: string, lastTimestamp: string): Event => ({
+    metadata: {},
+    involvedObject: {},
+    type,
+    reason,
+    message: reason,
+    lastTimestamp,
+  });
+
+  test('is downloading if the pull is its last event, whatever failed before', () => {
+    const events = [event('Normal', 'Pulling', unreadySince), event('Warning', 'FailedCreatePodSandBox', created)];
+    expect(explainCreation(pod, events)).toMatchObject({ state: 'downloading' });
+  });
+
+  test('is otherwise explained by its last warning', () => {
+    const events = [event('Normal', 'SandboxChanged', unreadySince), event('Warning', 'FailedMount', created)];
+    expect(explainCreation(pod, events)).toMatchObject({ state: 'creating', because: 'FailedMount' });
+  });
 });

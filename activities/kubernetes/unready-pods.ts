@@ -1,7 +1,16 @@
 import type { V1ContainerStatus } from '@kubernetes/client-node';
-import type { DnsHealth, UnreadyPod } from '../../cluster/resources/built-in/pod-health.ts';
+import type { PodNetwork } from '../../cluster/declaration/pod-network.ts';
+import type { KubernetesNode } from '../../cluster/observation.ts';
+import {
+  daemonSetCounts,
+  networkDaemonSets,
+  type DnsHealth,
+  type NetworkHealth,
+  type UnreadyPod,
+} from '../../cluster/resources/built-in/pod-health.ts';
 import { dnsNames } from '../../cluster/resources/built-in/labels.ts';
 import { listCore, type AsJson, type Event, type Pod } from './core.ts';
+import { readLiveObject } from './objects.ts';
 import type { ApiServer } from './servers.ts';
 
 const namespace = 'kube-system';
@@ -18,8 +27,10 @@ export async function explainDnsHealth(server: ApiServer, { health, readyNodes }
   const { cluster, nodes } = health;
   const allCachesReady = nodes.ready >= Math.max(nodes.wanted, readyNodes.length);
   const [unreadyClusterPod, unreadyCachePod] = await Promise.all([
-    cluster.ready > 0 ? undefined : findUnreadyPod(server, dnsNames.app, (pods) => pods),
-    allCachesReady ? undefined : findUnreadyPod(server, dnsNames.cache, (pods) => unreadyCachePods(pods, readyNodes)),
+    cluster.ready > 0 ? undefined : findUnreadyPod(server, builtIn(dnsNames.app), (pods) => pods),
+    allCachesReady
+      ? undefined
+      : findUnreadyPod(server, builtIn(dnsNames.cache), (pods) => unreadyDaemonPods(pods, readyNodes)),
   ]);
   return {
     cluster: { ...cluster, ...(unreadyClusterPod && { idle: unreadyClusterPod }) },
@@ -27,34 +38,65 @@ export async function explainDnsHealth(server: ApiServer, { health, readyNodes }
   };
 }
 
+/** Counts the pods of the declared pod network. If a node that needs one has no ready pod, adds the reason. */
+export async function observeNetwork(
+  server: ApiServer,
+  network: Exclude<PodNetwork, 'none'>,
+  nodes: readonly KubernetesNode[],
+): Promise<NetworkHealth> {
+  const name = networkDaemonSets[network];
+  const counts = daemonSetCounts(
+    await readLiveObject(server, { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name, namespace } }),
+  );
+  // A node whose network installs its own CNI configuration is not Ready until the network's pod has run.
+  const inNeed = nodes
+    .filter(({ ready, readyMessage }) => ready === 'true' || readyMessage.includes('NetworkPluginNotReady'))
+    .map((node) => node.name);
+  const idle =
+    counts.ready >= Math.max(counts.wanted, inNeed.length)
+      ? undefined
+      : await findUnreadyPod(server, { name, labelSelector: `k8s-app=${name}` }, (pods) =>
+          unreadyDaemonPods(pods, inNeed),
+        );
+  return { network, ...counts, ...(idle && { idle }) };
+}
+
+/** A workload in kube-system. */
+interface App {
+  name: string;
+  labelSelector: string;
+}
+
+const builtIn = (name: string): App => ({ name, labelSelector: `cke.cybozu.com/appname=${name}` });
+
 /**
  * Returns the pod that best explains why `app` is not ready. `selectUnready` picks the candidates from the app's pods. If
  * `selectUnready` returns undefined, the app is healthy and no pod is returned.
  */
 async function findUnreadyPod(
   server: ApiServer,
-  app: string,
+  { name, labelSelector }: App,
   selectUnready: (pods: Pod[]) => Pod[] | undefined,
 ): Promise<UnreadyPod | undefined> {
-  const labelSelector = `cke.cybozu.com/appname=${app}`;
   const { items } = await listCore(server, 'pods', { namespace, labelSelector });
   const candidates = selectUnready(items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined));
   if (candidates === undefined) return undefined;
   const mostRelevant = mostRelevantPod(candidates.map(explainUnreadyPod));
-  if (mostRelevant === undefined) return missingPod(server, app);
+  if (mostRelevant === undefined) return missingPod(server, name);
   if (mostRelevant.state !== 'creating') return mostRelevant;
-  return { ...mostRelevant, because: (await lastWarning(server, mostRelevant.name)) ?? mostRelevant.because };
+  const fieldSelector = `involvedObject.name=${mostRelevant.name}`;
+  return explainCreation(mostRelevant, (await listCore(server, 'events', { namespace, fieldSelector })).items);
 }
 
 /**
- * Returns the DNS cache pods that are unscheduled, or that are on a Ready node with no ready cache pod. Returns undefined if every Ready
- * node has a ready cache pod. During a rolling update a node has two cache pods, and one ready pod is enough.
+ * Returns the pods of a DaemonSet that are unscheduled, or that are on one of `nodes` that has no ready pod. Returns undefined if each of
+ * `nodes` has a ready pod. During a rolling update a node may have two pods, and one ready pod is enough.
  */
-export function unreadyCachePods(pods: readonly Pod[], readyNodes: readonly string[]): Pod[] | undefined {
-  const nodesWithCache = new Set(pods.filter(isReady).map(({ spec }) => spec?.nodeName));
-  const nodesWithoutCache = new Set(readyNodes.filter((node) => !nodesWithCache.has(node)));
-  if (nodesWithoutCache.size === 0) return undefined;
-  return pods.filter(({ spec }) => spec?.nodeName === undefined || nodesWithoutCache.has(spec.nodeName));
+export function unreadyDaemonPods(pods: readonly Pod[], nodes: readonly string[]): Pod[] | undefined {
+  const served = new Set(pods.filter(isReady).map(({ spec }) => spec?.nodeName));
+  const unserved = new Set(nodes.filter((node) => !served.has(node)));
+  if (unserved.size === 0) return undefined;
+  return pods.filter(({ spec }) => spec?.nodeName === undefined || unserved.has(spec.nodeName));
 }
 
 const isReady = ({ status }: Pod): boolean =>
@@ -86,11 +128,11 @@ export function mostRelevantPod(pods: readonly UnreadyPod[]): UnreadyPod | undef
   return (scheduled.length > 0 ? scheduled : pods).toSorted((a, b) => b.since.localeCompare(a.since))[0];
 }
 
-/** Returns the pod's latest Warning event message. Only events show why a container was not created. */
-async function lastWarning(server: ApiServer, pod: string): Promise<string | undefined> {
-  const fieldSelector = `involvedObject.name=${pod},type=Warning`;
-  const { items } = await listCore(server, 'events', { namespace, fieldSelector });
-  return latest(items)?.message;
+/** Adds what only a pod's events show: that its image is being downloaded, or why its container was not created. */
+export function explainCreation(pod: UnreadyPod, events: readonly Event[]): UnreadyPod {
+  const last = latest(events);
+  if (last?.reason === 'Pulling') return { ...pod, state: 'downloading', because: last.message ?? pod.because };
+  return { ...pod, because: latest(events.filter(({ type }) => type === 'Warning'))?.message ?? pod.because };
 }
 
 function latest(events: readonly Event[]): Event | undefined {
@@ -109,7 +151,8 @@ export function explainUnreadyPod({ metadata, spec, status }: Pod): UnreadyPod {
   };
   if (spec?.nodeName === undefined)
     return { ...pod, state: 'unscheduled', because: condition('PodScheduled')?.message ?? 'no node was chosen yet' };
-  const container = status?.containerStatuses?.find(({ ready }) => !ready);
+  const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const container = containers.find(({ ready }) => !ready);
   return { ...pod, ...containerTrouble(container) };
 }
 

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
+import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { commands } from '../../cluster/node-needs/unmet-requirement.ts';
 import type { NodeView } from '../../cluster/view.ts';
 import { checkLine, type CheckResult } from '../checks.ts';
 import { plain } from '../paint.ts';
-import { runtimeChecks, supportCheck, doctorSummary } from './doctor.ts';
+import { kubeletChecks, runtimeChecks, supportCheck, doctorSummary } from './doctor.ts';
 
 const now = Date.parse('2026-12-18T17:00:00Z');
 const nodesRunning = (version: string): NodeView[] => [
@@ -65,4 +66,14 @@ test('old container runtimes cause a single warning with the command to upgrade 
   ]);
   expect(doctorSummary(results)).toBe('All is well, except for 1 warning.');
   expect(runtimeChecks([])).toEqual([]);
+});
+
+test.each([
+  [{}, undefined],
+  [{ defaults: 'defaults: 2' }, 'defaults: 3'],
+  [{ options: 'options: {kubelet: {extra_binds: [{source: /a, destination: /b}]}}' }, 'extra_binds'],
+])('doctor says how a kubelet gets to see its host: %o', (fields, cure) => {
+  expect(kubeletChecks(accepted(document(fields)))).toMatchObject(
+    cure === undefined ? [] : [{ state: 'ok', warning: { fix: expect.stringContaining(cure) as string } }],
+  );
 });

@@ -1,4 +1,7 @@
 import { shortList } from '../../cluster/components/drift-text.ts';
+import { kubeletSeesHost } from '../../cluster/components/kubelet.ts';
+import type { Declaration } from '../../cluster/declaration/declaration.ts';
+import { defaultsOf } from '../../cluster/declaration/defaults.ts';
 import { minorRefusingOldRuntimes } from '../../cluster/declaration/minors.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { type OldRuntime, upgradeCommand } from '../../cluster/node-needs/old-runtimes.ts';
@@ -63,7 +66,7 @@ async function checkServicesAndNodes(session: Session, options: DoctorOptions, r
   if (cluster === undefined)
     return void report(skipped('vault', 'the Vault login is per cluster, and no cluster is selected'));
   report(await runCheck('vault', () => checkVault(session, cluster)));
-  if (storeOk) for (const result of await checkKms(session, cluster)) report(result);
+  if (storeOk) for (const result of await checkDeclaration(session, cluster)) report(result);
   if (!workerOk) return void report(skipped('nodes', 'no Temporal worker is available to check them'));
   for (const result of await checkNodes(session, cluster)) report(result);
 }
@@ -120,13 +123,31 @@ async function checkVault(session: Session, cluster: string): Promise<string> {
   return `unsealed; this client can log in and read the CA of ${cluster}`;
 }
 
-/** Checks the `kms` encryption provider. Returns an empty list if the cluster has no accepted declaration yet. */
-async function checkKms(session: Session, cluster: string): Promise<CheckResult[]> {
+/** Checks the `kms` encryption provider and what the kubelets see. Returns an empty list if the cluster has no accepted declaration yet. */
+async function checkDeclaration(session: Session, cluster: string): Promise<CheckResult[]> {
   const { declarations, encryption } = session.store();
   if ((await declarations.get(cluster, 'latest')) === undefined) return [];
   const declaration = await acceptedDeclaration(session, cluster);
   const record = (await encryption.get(cluster))?.value;
-  return kmsChecks({ cluster, declaration, record, vault: session.vault() });
+  return [
+    ...(await kmsChecks({ cluster, declaration, record, vault: session.vault() })),
+    ...kubeletChecks(declaration),
+  ];
+}
+
+/** Returns a warning about kubelets that see only their container, or an empty list if all see their hosts. Pure. */
+export function kubeletChecks(declaration: Declaration): CheckResult[] {
+  const confined = declaration.nodes.filter((node) => !kubeletSeesHost(declaration, node)).map(({ name }) => name);
+  if (confined.length === 0) return [];
+  const because =
+    `the kubelet of ${shortList(confined)} sees only its container: hostPath volumes with a type fail, a subPath of one can be ` +
+    'written elsewhere and lost, and graceful shutdown does not work';
+  const edit =
+    defaultsOf(declaration.defaults).kubeletSees === 'its host'
+      ? 'remove the kubelet’s extra_binds from cluster.yaml'
+      : 'read docs/defaults.md, and declare defaults: 3';
+  const fix = `${edit}, then: cke-client apply cluster.yaml (pods keep running)`;
+  return [{ check: 'kubelet', state: 'ok', detail: because, warning: { because, fix } }];
 }
 
 export async function checkNodes(session: Session, cluster: string): Promise<CheckResult[]> {

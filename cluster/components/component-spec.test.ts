@@ -25,6 +25,8 @@ function declare(fields: Record<string, string> = {}): Declaration {
   return accepted(document({ ...withKms, ...fields }));
 }
 
+const generation2 = { defaults: 'defaults: 2' };
+
 function containerdSources({ container }: ComponentSpec): string[] {
   return container.mounts
     .filter(({ destination }) => destination === '/var/lib/containerd')
@@ -130,7 +132,8 @@ describe('what the user adds', () => {
       declare(options(componentInfo[component].options, `${args}${binds}, extra_env: {TZ: UTC}`)),
       component,
     );
-    const plain = spec(declare(), component);
+    // A mount under another name keeps a kubelet in its container, as generation 2 does.
+    const plain = spec(declare(generation2), component);
     expect(customized.container).toEqual({
       ...plain.container,
       command: expect.arrayContaining([...plain.container.command, ...(isProxy ? [] : ['--v=7'])]) as string[],
@@ -156,7 +159,7 @@ describe('what the user adds', () => {
         'extra_binds: [{source: /data/containerd, destination: /var/lib/containerd, propagation: rshared}]',
       ),
     );
-    expect(containerdSources(spec(declare(), 'kubelet'))).toEqual(['/var/lib/containerd']);
+    expect(containerdSources(spec(declare(generation2), 'kubelet'))).toEqual(['/var/lib/containerd']);
     expect(containerdSources(spec(customized, 'kubelet'))).toEqual(['/data/containerd']);
   });
 
@@ -238,7 +241,10 @@ describe('configuration files', () => {
   test.each(['unix:///var/run/crio/crio.sock', '/var/run/crio/crio.sock', '/run/crio/crio.sock'])(
     'with CRI-O at %s, the kubelet can reach the socket and CRI-O’s image storage',
     (endpoint) => {
-      const kubeletSpec = spec(declare(options('kubelet', `cri_endpoint: '${endpoint}'`)), 'kubelet');
+      const kubeletSpec = spec(
+        declare({ ...generation2, ...options('kubelet', `cri_endpoint: '${endpoint}'`) }),
+        'kubelet',
+      );
       expect(textOf(kubeletSpec, 'kubelet/config.yml')).toContain(
         'containerRuntimeEndpoint: "unix:///run/crio/crio.sock"',
       );
@@ -282,4 +288,20 @@ describe('private registries', () => {
       expect(spec(declare({ registries }), component)).toEqual(spec(declare(), component));
     },
   );
+});
+
+test.each([
+  ['a new cluster', {}, 'host'],
+  ['a mount at its own path', options('kubelet', 'extra_binds: [{source: /srv, destination: /srv}]'), 'host'],
+  ['a mount under another name', options('kubelet', 'extra_binds: [{source: /srv, destination: /data}]'), undefined],
+  ['generation 2', generation2, undefined],
+])('the kubelet’s mount namespace with %s', (_, fields, namespace) => {
+  expect(spec(declare(fields), 'kubelet').container.mount_namespace).toBe(namespace);
+});
+
+test('generation 3 changes no container but the kubelet’s', () => {
+  const changed = components.filter(
+    (component) => JSON.stringify(spec(declare(), component)) !== JSON.stringify(spec(declare(generation2), component)),
+  );
+  expect(changed).toEqual(['kubelet']);
 });

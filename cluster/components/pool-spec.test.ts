@@ -15,7 +15,7 @@ const proxy = 'apiVersion: kubeproxy.config.k8s.io/v1alpha1, kind: KubeProxyConf
 function specs(component: Component, settings: string): { outsidePool: string; inPool: string } {
   const key = component === 'kubelet' ? 'kubelet' : 'kube-proxy';
   const pools = `pools: [{name: gpu, ${key}: {${settings}}}]`;
-  const declaration = accepted(document({ ...declared, pools }));
+  const declaration = accepted(document({ ...declared, pools, defaults: 'defaults: 2' }));
   const specOn = (name: string) => {
     const node = declaration.nodes.find((one) => one.name === name);
     if (node === undefined) throw new Error(`no ${name}`);

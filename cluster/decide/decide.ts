@@ -12,7 +12,7 @@ import {
 } from './api-servers.ts';
 import type { Blocks } from './blocks.ts';
 import { departures } from './departing.ts';
-import { reportDnsHealth } from './system-pods.ts';
+import { reportSystemPods } from './system-pods.ts';
 import { withoutStepsOnPausedNodes } from './leases.ts';
 import { pendingExclusionApprovals, reportEncryptionMismatch } from './encryption.ts';
 import { decideEtcd } from './etcd.ts';
@@ -124,9 +124,9 @@ const afterEtcdIsAvailable: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   // 16. Label and taint Node objects, and install the CNI configuration, which needs the node's pod CIDR.
   nodeAttributes,
   cniConfigurations,
-  // 17. Report nodes that are not Ready, and report when cluster DNS is not working.
+  // 17. Report nodes that are not Ready, and report when the pod network or cluster DNS is not working.
   readiness,
-  reportDnsHealth,
+  reportSystemPods,
 };
 
 /** Plans the next steps. No other function plans steps. It is pure and synchronous, and returns a plan for every input. */

@@ -9,10 +9,10 @@ import { machineAddress } from '../repair.ts';
 import type { Draft } from './predict.ts';
 import { predictContainerRunning } from './predicted-nodes.ts';
 
-/** Predicts that all built-in objects are up to date. Also clears any DNS failure, because new DNS pods may fix it. */
+/** Predicts that all built-in objects are up to date. Also clears any failure of DNS or the pod network, because new pods may fix it. */
 export function predictObjectsApplied({ observation }: Draft): void {
   if (observation.kubernetes.state !== 'observed') return;
-  const { dns: _, ...kubernetes } = observation.kubernetes;
+  const { dns: _dns, network: _network, ...kubernetes } = observation.kubernetes;
   observation.kubernetes = { ...kubernetes, outdatedObjects: [] };
 }
 

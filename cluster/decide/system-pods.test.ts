@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { DnsHealth, UnreadyPod, PodCounts } from '../resources/built-in/pod-health.ts';
 import { decide } from './decide.ts';
 import { forecast } from './forecast.ts';
@@ -121,4 +121,37 @@ test('if a third-party CNI binary is missing, the fix points to the network plug
 test('when no node is Ready, the nodes are reported and DNS is not', () => {
   const { blockers } = planWith({ cluster: { ready: 0, wanted: 2, idle: pod() } }, 'false');
   expect(new Set(blockers.map(({ gate }) => gate))).toEqual(new Set(['node-not-ready']));
+});
+
+describe('the pod network', () => {
+  const flannelPod = pod({ name: 'flannel-1', state: 'pulling', because: 'not found' });
+  const planWithNetwork = (idle: UnreadyPod, nodesReady: 'true' | 'false' = 'true', readySince?: string) => {
+    const { facts, kubernetes } = factsWith({ cluster: { ready: 0, wanted: 2, idle: pod() } }, nodesReady);
+    kubernetes.network = { network: 'flannel', ready: 4, wanted: 5, idle };
+    if (readySince) kubernetes.nodes = kubernetes.nodes.map((node) => ({ ...node, readySince }));
+    return decide(facts);
+  };
+
+  test('blocks while a pod can’t start, and DNS is not reported beside it', () => {
+    expect(planWithNetwork(flannelPod).blockers).toMatchObject([
+      { gate: 'network-not-serving', code: 'NotHealthy', fix: expect.stringContaining('images.flannel') as string },
+    ]);
+  });
+
+  test('is reported although no node is Ready without it', () => {
+    expect(planWithNetwork(flannelPod, 'false').blockers.map(({ gate }) => gate)).toContain('network-not-serving');
+  });
+
+  test('is waited for on a node that has just come back', () => {
+    expect(planWithNetwork(flannelPod, 'true', '2025-12-31T23:59:30Z')).toMatchObject({
+      blockers: [],
+      waits: [{ on: 'the pod network', until: 'started' }],
+    });
+  });
+
+  test('gets more time while its image is on the way', () => {
+    const since = '2025-12-31T23:55:00Z';
+    expect(planWithNetwork({ ...flannelPod, since, state: 'downloading' }).blockers).toEqual([]);
+    expect(planWithNetwork({ ...flannelPod, since, state: 'creating' }).blockers).toHaveLength(1);
+  });
 });

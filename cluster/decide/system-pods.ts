@@ -1,81 +1,98 @@
 import { cniProgramDirectory, upstreamCniPlugins } from '../components/cni.ts';
 import type { Images } from '../declaration/images.ts';
-import type { Blocker, Wait } from '../plan.ts';
-import type { DnsHealth, UnreadyPod } from '../resources/built-in/pod-health.ts';
+import type { NetworkHealth, UnreadyPod } from '../resources/built-in/pod-health.ts';
 import { kubernetesNode } from '../view.ts';
-import { nothing, type PlanningRule } from './facts.ts';
+import { combine, nothing, type Contribution, type Facts, type PlanningRule } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 
-/** Seconds that DNS may be without a ready pod before a blocker is reported. This allows time for pulling the images. */
-const dnsGraceSeconds = 180;
+/** Seconds that a workload may be without a ready pod before a blocker is reported. An image that is on its way gets longer. */
+const graceSeconds = ({ state }: UnreadyPod): number => (state === 'downloading' ? 540 : 180);
 
-interface DnsWorkload {
+/** A workload in kube-system that the cluster can't do without. */
+interface Workload {
   name: string;
+  gate: 'dns-not-serving' | 'network-not-serving';
   /** The first words of the blocker's message. */
   trouble: string;
-  image: 'coredns' | 'unbound';
-  /** The workload's kind as kubectl spells it: `deployment` or `daemonset`. */
-  kind: string;
+  /** The field of cluster.yaml that names the workload's image. */
+  imageField: string;
+  /** The workload's kind as kubectl spells it. */
+  kind: 'deployment' | 'daemonset';
 }
 
-const dnsWorkloads: Record<keyof DnsHealth, DnsWorkload> = {
-  cluster: {
-    name: 'cluster DNS',
-    trouble: 'cluster DNS is not working',
-    image: 'coredns',
-    kind: 'deployment',
-  },
-  nodes: {
-    name: 'the DNS cache of nodes',
-    trouble: 'the DNS cache is not working on some nodes',
-    image: 'unbound',
-    kind: 'daemonset',
-  },
+const clusterDns: Workload = {
+  name: 'cluster DNS',
+  gate: 'dns-not-serving',
+  trouble: 'cluster DNS is not working',
+  imageField: 'images.coredns',
+  kind: 'deployment',
 };
 
-/**
- * A cluster is converged only while its DNS works. One ready CoreDNS pod is enough. The node-local DNS cache has to be ready on every
- * node, since pods query only the cache of their own node. Nodes that are not Ready don't count, because the rules `readiness` and
- * `reachability` already report them.
- */
-export const reportDnsHealth: PlanningRule = ({ declaration, observation }) => {
-  const { kubernetes, at } = observation;
-  if (kubernetes.state !== 'observed' || kubernetes.dns === undefined) return nothing;
-  const { dns, outdatedObjects } = kubernetes;
-  // Report nothing while Kubernetes objects still have to be applied, because applying them may repair DNS.
-  if (outdatedObjects.length > 0) return nothing;
-  if (declaration.nodes.every(({ name }) => kubernetesNode(observation, name)?.ready !== 'true')) return nothing;
-  const waits: Wait[] = [];
-  const blockers: Blocker[] = [];
-  for (const part of ['cluster', 'nodes'] as const) {
-    const { idle: unreadyPod } = dns[part];
-    if (unreadyPod === undefined) continue;
-    const { name, trouble } = dnsWorkloads[part];
-    const because = describeUnreadyPod(unreadyPod);
-    if (secondsBetween(unreadyPod.since, at) < dnsGraceSeconds) waits.push({ on: name, because, until: 'started' });
-    else
-      blockers.push({
-        gate: 'dns-not-serving',
-        code: 'NotHealthy',
-        because: `${trouble}: ${because}`,
-        fix: fixFor(unreadyPod, dnsWorkloads[part], declaration.images),
-      });
-  }
-  return { ...nothing, waits, blockers };
+const dnsCache: Workload = {
+  name: 'the DNS cache of nodes',
+  gate: 'dns-not-serving',
+  trouble: 'the DNS cache is not working on some nodes',
+  imageField: 'images.unbound',
+  kind: 'daemonset',
 };
+
+const podNetwork = ({ network }: NetworkHealth): Workload => ({
+  name: 'the pod network',
+  gate: 'network-not-serving',
+  trouble: `the pod network ${network} is not working on some nodes`,
+  imageField: network === 'flannel' ? 'images.flannel' : 'images.registry_mirror',
+  kind: 'daemonset',
+});
+
+/**
+ * A cluster is converged only while its declared pod network and its DNS work. One ready CoreDNS pod is enough. The network and the DNS
+ * cache have to be ready on every node, since pods use only those of their own node. Nodes that are down don't count, because the rules
+ * `readiness` and `reachability` already report them.
+ */
+export const reportSystemPods: PlanningRule = (facts) => {
+  const { declaration, observation } = facts;
+  const { kubernetes } = observation;
+  // Report nothing while Kubernetes objects still have to be applied, because applying them may repair the pods.
+  if (kubernetes.state !== 'observed' || kubernetes.outdatedObjects.length > 0) return nothing;
+  const { network, dns } = kubernetes;
+  // CoreDNS needs the pod network, so its failure would only be a consequence.
+  if (network?.idle !== undefined) return report(facts, podNetwork(network), network.idle);
+  if (declaration.nodes.every(({ name }) => kubernetesNode(observation, name)?.ready !== 'true')) return nothing;
+  return combine([report(facts, clusterDns, dns?.cluster.idle), report(facts, dnsCache, dns?.nodes.idle)]);
+};
+
+function report({ declaration, observation }: Facts, workload: Workload, pod: UnreadyPod | undefined): Contribution {
+  if (pod === undefined) return nothing;
+  const because = describeUnreadyPod(pod);
+  // The time for which its node was down does not count against a pod.
+  const nodeSince = pod.node === undefined ? undefined : kubernetesNode(observation, pod.node)?.readySince;
+  const seconds = Math.min(
+    ...[pod.since, nodeSince ?? pod.since].map((since) => secondsBetween(since, observation.at)),
+  );
+  if (seconds < graceSeconds(pod)) return { ...nothing, waits: [{ on: workload.name, because, until: 'started' }] };
+  const { gate, trouble } = workload;
+  const fix = fixFor(pod, workload, declaration.images);
+  return { ...nothing, blockers: [{ gate, code: 'NotHealthy', because: `${trouble}: ${because}`, fix }] };
+}
 
 function describeUnreadyPod({ name, node, state, because }: UnreadyPod): string {
   if (state === 'missing') return `a pod of ${name} is missing: ${because}`;
   return `pod ${name}${node === undefined ? '' : ` on ${node}`}: ${because}`;
 }
 
-function fixFor({ name, node = '', state, because }: UnreadyPod, { image, kind }: DnsWorkload, images: Images): string {
+function fixFor(
+  { name, node = '', state, because }: UnreadyPod,
+  { imageField, kind }: Workload,
+  images: Images,
+): string {
   const program = /failed to find plugin "([^"]+)" in path/.exec(because)?.[1];
   if (program !== undefined) return missingCniProgramFix(program, node, images['cni-plugins']);
   if (state === 'missing')
     return `${admissionFix(because)}, then: kubectl --namespace kube-system rollout restart ${kind} ${name}`;
-  if (state === 'pulling')
-    return `make the registry reachable from ${node}, or correct images.${image} in cluster.yaml`;
+  if (because.includes('failed to get sandbox image'))
+    return `declare images.registry_mirror or images.pause that ${node} can reach, then: cke-client nodes prepare cluster.yaml ${node}`;
+  if (state === 'pulling' || state === 'downloading')
+    return `make the registry reachable from ${node}, or correct ${imageField} in cluster.yaml`;
   if (state === 'running') return `kubectl --namespace kube-system logs ${name} --all-containers`;
   if (state === 'crashing') return `kubectl --namespace kube-system logs ${name} --all-containers --previous`;
   return `kubectl --namespace kube-system describe pod ${name}`;

@@ -121,6 +121,7 @@ test('the original CKE’s cluster.yml is accepted unchanged, and keeps its mean
     'needs-inventory /control_plane_tolerations',
     'needs-inventory /sabakan',
     'older-form /options/kube-controller-manager/extra_args/1',
+    'kubelet-bind /options/kubelet/extra_binds/0',
   ]);
   expect(declaration.nodes[0]).toMatchObject({
     name: 'host-101',

@@ -62,6 +62,7 @@ const validationOnly = ['.apiVersion', '.images.require_digests'];
  * merges them into other fields.
  */
 const readIndirectly = [
+  '.addons',
   '.nodes[].hostname',
   '.pools[].labels',
   '.pools[].taints',

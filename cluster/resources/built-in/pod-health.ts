@@ -1,5 +1,6 @@
+import type { PodNetwork } from '../../declaration/pod-network.ts';
 import { isMapping } from '../../declaration/mapping.ts';
-import { dnsNames } from './labels.ts';
+import { dnsNames, flannelName } from './labels.ts';
 
 /** How many DNS pods are ready, and how many are wanted. */
 export interface DnsHealth {
@@ -9,14 +10,22 @@ export interface DnsHealth {
   nodes: PodCounts;
 }
 
+/** How many pods of the declared pod network are ready. */
+export interface NetworkHealth extends PodCounts {
+  network: Exclude<PodNetwork, 'none'>;
+}
+
+/** The DaemonSet of each pod network, in kube-system. Its name is also the label `k8s-app` of its pods. */
+export const networkDaemonSets = { flannel: flannelName, calico: 'calico-node' } as const;
+
 export interface PodCounts {
   ready: number;
   wanted: number;
-  /** The pod that best explains why DNS is down, either in the whole cluster or on a Ready node. Absent when DNS works. */
+  /** The pod that best explains why the workload is down, either in the whole cluster or on one node. Absent when it works. */
   idle?: UnreadyPod;
 }
 
-/** A DNS pod that is not ready. */
+/** A pod of DNS or of the pod network that is not ready. */
 export interface UnreadyPod {
   /** The pod's name, or the workload's name while the pod is missing. */
   name: string;
@@ -24,8 +33,11 @@ export interface UnreadyPod {
   node?: string;
   /** Since when the pod has been missing or not ready, RFC 3339. */
   since: string;
-  /** `missing`: the pod was not created. `pulling`: its image can't be pulled. `running`: the pod has started but is not ready. */
-  state: 'missing' | 'unscheduled' | 'creating' | 'pulling' | 'crashing' | 'running';
+  /**
+   * `missing`: the pod was not created. `downloading`: its image is on the way. `pulling`: its image can't be pulled. `running`: the pod
+   * has started but is not ready.
+   */
+  state: 'missing' | 'unscheduled' | 'creating' | 'downloading' | 'pulling' | 'crashing' | 'running';
   /** Message of the API server, the scheduler, the kubelet or the container runtime. */
   because: string;
 }
@@ -36,10 +48,15 @@ export function dnsHealth(live: ReadonlyMap<string, unknown>): DnsHealth {
   const daemonSet = live.get(`DaemonSet/kube-system/${dnsNames.cache}`);
   return {
     cluster: { ready: count(deployment, 'status', 'readyReplicas'), wanted: count(deployment, 'spec', 'replicas') },
-    nodes: {
-      ready: count(daemonSet, 'status', 'numberReady'),
-      wanted: count(daemonSet, 'status', 'desiredNumberScheduled'),
-    },
+    nodes: daemonSetCounts(daemonSet),
+  };
+}
+
+/** Reads the pod counts from the status of a live DaemonSet; a missing one counts as zero pods. */
+export function daemonSetCounts(daemonSet: unknown): PodCounts {
+  return {
+    ready: count(daemonSet, 'status', 'numberReady'),
+    wanted: count(daemonSet, 'status', 'desiredNumberScheduled'),
   };
 }
 
