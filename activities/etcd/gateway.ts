@@ -1,4 +1,5 @@
 import type { Etcd3 } from 'etcd3';
+import { fieldOf } from '../answer.ts';
 import { openEtcdClient } from './client.ts';
 import type { EtcdClientOptions } from './client.ts';
 import { classifyEtcdError } from './failure.ts';
@@ -92,15 +93,24 @@ export function openEtcdGateway(options: EtcdClientOptions): EtcdGateway {
       throw new EtcdCallError(endpoint, classifyEtcdError(error));
     }
   };
+  /** In gRPC an unset message is `null`, whatever the library's types say. Lists and plain values always have a value. */
+  const withField = async <T>(field: keyof T & string, call: Promise<T>): Promise<T> => {
+    const answer = await withCallError(call);
+    if (fieldOf(answer, field)) return answer;
+    const because = `its answer can't be read: the field ${field} is missing`;
+    throw new EtcdCallError(endpoint, { kind: 'unknown', because });
+  };
   return {
     endpoint,
-    status: async () => statusOf(await withCallError(client.maintenance.status())),
+    status: async () => statusOf(await withField('header', client.maintenance.status())),
     members: async () => {
-      const { header, members } = await withCallError(client.cluster.memberList({ linearizable: true }));
+      const { header, members } = await withField('header', client.cluster.memberList({ linearizable: true }));
       return { clusterId: header.cluster_id, members: members.map(listedMember) };
     },
     addLearner: async (peerUrl) =>
-      listedMember((await withCallError(client.cluster.memberAdd({ peerURLs: [peerUrl], isLearner: true }))).member),
+      listedMember(
+        (await withField('member', client.cluster.memberAdd({ peerURLs: [peerUrl], isLearner: true }))).member,
+      ),
     promote: async (id) => void (await withCallError(client.cluster.memberPromote({ ID: id }))),
     remove: async (id) => void (await withCallError(client.cluster.memberRemove({ ID: id }))),
     moveLeader: async (to) => void (await withCallError(client.maintenance.moveLeader({ targetID: to }))),

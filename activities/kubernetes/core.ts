@@ -1,5 +1,7 @@
 import type { CoreV1Event, V1ConfigMap, V1Namespace, V1Node, V1Pod, V1Secret, V1Taint } from '@kubernetes/client-node';
+import { z } from 'zod';
 import { fieldManager } from '../../cluster/resources/object-drift.ts';
+import { readAnswer } from '../answer.ts';
 import { pathOf } from './discovery.ts';
 import type { ApiServer } from './servers.ts';
 
@@ -44,16 +46,30 @@ interface Page<T> {
   metadata?: { continue?: string };
 }
 
+const pageSchema = z.object({
+  metadata: z.object({ continue: z.string().exactOptional() }).exactOptional(),
+  items: z.array(z.unknown()),
+});
+
+/** Reads one page of a list. The items are trusted to have the type `T`. */
+export async function listPage<T>(
+  { send }: Server,
+  path: string,
+  query: Record<string, string> = {},
+): Promise<Page<T>> {
+  return readAnswer(pageSchema, await send({ method: 'GET', path, query })) as Page<T>;
+}
+
 export const corePath = (plural: keyof CoreResourceTypes, objectName: Partial<ObjectName> = {}): string =>
   pathOf({ apiVersion: 'v1', plural, ...objectName });
 
-export async function listCore<K extends keyof CoreResourceTypes>(
-  { send }: Server,
+export function listCore<K extends keyof CoreResourceTypes>(
+  server: Server,
   plural: K,
   { namespace, ...query }: Selection = {},
 ): Promise<Page<CoreResourceTypes[K]>> {
   const path = corePath(plural, namespace === undefined ? {} : { namespace });
-  return (await send({ method: 'GET', path, query: { ...query } })) as Page<CoreResourceTypes[K]>;
+  return listPage(server, path, { ...query });
 }
 
 export async function readCore<K extends keyof CoreResourceTypes>(

@@ -1,5 +1,5 @@
 import type { V1DaemonSet } from '@kubernetes/client-node';
-import { listCore, type AsJson } from './core.ts';
+import { listCore, listPage, type AsJson } from './core.ts';
 import { pathOf } from './discovery.ts';
 import { deletePod, podKey } from './drain.ts';
 import type { ApiServer } from './servers.ts';
@@ -10,7 +10,7 @@ import type { ApiServer } from './servers.ts';
  */
 export async function deletePodsOfOnDeleteDaemonSets(server: ApiServer, node: string): Promise<void> {
   const path = pathOf({ apiVersion: 'apps/v1', plural: 'daemonsets' });
-  const { items: sets } = (await server.send({ method: 'GET', path })) as { items: AsJson<V1DaemonSet>[] };
+  const { items: sets } = await listPage<AsJson<V1DaemonSet>>(server, path);
   const onDeleteUids = new Set(
     sets.filter(({ spec }) => spec?.updateStrategy?.type === 'OnDelete').map(({ metadata }) => metadata?.uid),
   );

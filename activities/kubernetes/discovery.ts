@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { TrustedRestMapping } from '../../cluster/declaration/maintenance.ts';
 import type { KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
+import { readAnswer } from '../answer.ts';
 import { isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
@@ -79,7 +80,7 @@ export async function resolveObjectPath(
 
 async function kindsOf(send: ApiServer['send'], apiVersion: string): Promise<Map<string, ResourceMapping>> {
   try {
-    const { resources } = listSchema.parse(await send({ method: 'GET', path: versionPath(apiVersion) }));
+    const { resources } = readAnswer(listSchema, await send({ method: 'GET', path: versionPath(apiVersion) }));
     return new Map(
       resources
         .filter(({ name }) => !name.includes('/'))

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { UnreadableAnswer } from '../answer.ts';
 import { classifyKubernetesError, kubernetesError } from './failure.ts';
 import { ApiRefusal } from './request.ts';
 
@@ -13,6 +14,8 @@ test.each([
   ['an invalid object', refusal(422, statusBody('invalid')), 'refused', 'never'],
   ['a certificate that is not accepted', refusal(401, statusBody('Unauthorized')), 'refused', 'never'],
   ['a denial by an admission webhook', refusal(403, statusBody('denied')), 'refused', 'retry'],
+  ['an answer in another form', new UnreadableAnswer('it is not JSON'), 'unreadable', 'retry'],
+  ['an object in another form', new TypeError('taints.flatMap is not a function'), 'unreadable', 'retry'],
   ['a closed port', Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' }), 'unavailable', 'retry'],
   ['a timeout', Object.assign(new Error('aborted'), { name: 'AbortError' }), 'unavailable', 'retry'],
   ['a thrown value that is not an Error', 'text', 'unavailable', 'retry'],

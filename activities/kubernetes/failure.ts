@@ -1,18 +1,27 @@
 import { CkeError, type ErrorCode, type Remedy } from '../../cluster/errors.ts';
+import { fieldOf, UnreadableAnswer } from '../answer.ts';
 import { ApiRefusal } from './request.ts';
 
 /**
  * A classified request failure. `unavailable` means that this API server did not answer, so another API server is worth trying. `missing`,
- * `conflict` and `refused` are answers that every API server would give.
+ * `conflict`, `refused` and `unreadable` are answers that every API server would give.
  */
 export interface KubernetesFailure {
-  kind: 'unavailable' | 'missing' | 'conflict' | 'refused';
+  kind: 'unavailable' | 'missing' | 'conflict' | 'refused' | 'unreadable';
   because: string;
   remedy: Remedy;
 }
 
 /** Classifies the error of a request. */
 export function classifyKubernetesError(error: unknown): KubernetesFailure {
+  if (error instanceof UnreadableAnswer) return { kind: 'unreadable', because: error.message, remedy: 'retry' };
+  // Objects of the built-in kinds are read without a schema, so an unexpected form shows as a TypeError. Node.js's own errors have a code.
+  if (error instanceof TypeError && !('code' in error))
+    return {
+      kind: 'unreadable',
+      because: `an object has an unexpected form (${oneLine(error.message)})`,
+      remedy: 'retry',
+    };
   if (!(error instanceof ApiRefusal)) return { kind: 'unavailable', because: transportText(error), remedy: 'retry' };
   const because = `${error.code} ${statusMessage(error.body)}`.trim();
   if (error.code === 429 || error.code >= 500) return { kind: 'unavailable', because, remedy: 'retry' };
@@ -24,9 +33,22 @@ export function classifyKubernetesError(error: unknown): KubernetesFailure {
 /** Builds the error that operators and Temporal see. `what` is the failed action, e.g. `applying ClusterRole/x`. */
 export function kubernetesError(what: string, { kind, because, remedy }: KubernetesFailure): CkeError {
   const code: ErrorCode = kind === 'unavailable' ? 'KubernetesUnavailable' : 'KubernetesRefused';
-  const summary = kind === 'unavailable' ? 'no API server answers' : 'the API server refuses';
-  return new CkeError({ code, message: `${what}: ${summary}`, got: because, remedy });
+  return new CkeError({
+    code,
+    message: `${what}: ${summaries[kind] ?? 'the API server refuses'}`,
+    got: because,
+    remedy,
+  });
 }
+
+const summaries: Partial<Record<KubernetesFailure['kind'], string>> = {
+  unavailable: 'no API server answers',
+  unreadable: "the API server's answer can't be read",
+};
+
+/** Why the API server at `address` failed a request about one object or kind, as a sentence for a blocker. */
+export const describeFailure = (address: string, { kind, because }: KubernetesFailure): string =>
+  kind === 'unreadable' ? `the answer of the API server at ${address} can't be read: ${because}` : because;
 
 /** Whether the requested object does not exist. */
 export function isMissing(error: unknown): boolean {
@@ -66,9 +88,6 @@ function budgetMessage(status: unknown): unknown {
     'message',
   );
 }
-
-const fieldOf = (value: unknown, name: string): unknown =>
-  typeof value === 'object' && value !== null ? (Reflect.get(value, name) as unknown) : undefined;
 
 function transportText(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown error';

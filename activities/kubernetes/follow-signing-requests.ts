@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { endpoint, ports } from '../../cluster/components/endpoint.ts';
 import type { Alarms } from '../alarms.ts';
+import { readAnswer } from '../answer.ts';
 import type { ClientCredentials } from '../credentials.ts';
 import { readJsonLines } from '../node/json-lines.ts';
 import type { ApiServers } from './servers.ts';
@@ -32,7 +33,7 @@ const maxPauseMilliseconds = 30_000;
  */
 export async function followSigningRequests({ servers, alarms, signal }: FollowSigningRequestsOptions): Promise<void> {
   const onEvent = (line: unknown) => {
-    const object = eventSchema.safeParse(line).data?.object;
+    const object = requestIn(line);
     if (object === undefined || !awaitsCertificate(object)) return;
     const because = `CertificateSigningRequest ${object.metadata.name} awaits its certificate`;
     alarms.raise({ key: because, because });
@@ -56,6 +57,15 @@ export async function followSigningRequests({ servers, alarms, signal }: FollowS
 }
 
 const eventSchema = z.object({ object: requestSchema });
+
+/** Undefined for a bookmark or an unreadable request. Neither must end the watch of the other requests. */
+function requestIn(event: unknown): z.infer<typeof requestSchema> | undefined {
+  try {
+    return readAnswer(eventSchema, event).object;
+  } catch {
+    return undefined;
+  }
+}
 
 interface WatchTarget {
   address: string;

@@ -6,8 +6,9 @@ import { isOurApplyEntry } from '../../cluster/resources/object-drift.ts';
 import { resourceLabel, resourceLabelValue } from '../../cluster/resources/user/definition.ts';
 import type { LiveResource } from '../../cluster/resources/user/findings.ts';
 import { groupOf, resourceKeyOfName, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
+import { readAnswer } from '../answer.ts';
 import { pathOf } from './discovery.ts';
-import { classifyKubernetesError, isMissing } from './failure.ts';
+import { classifyKubernetesError, describeFailure, isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
 
 /** Returns an Accept header that requests only the metadata of objects, so that the data of a Secret is never read. */
@@ -74,10 +75,10 @@ export async function listResourcesAt(
   const lists = await Promise.all(
     kinds.map((one) =>
       listKindAt(server, one).catch((error: unknown) => {
-        const { kind, because } = classifyKubernetesError(error);
-        // A 50x status fails only this resource kind. If the API server is otherwise unavailable, the whole listing fails.
-        if (kind === 'unavailable' && !because.startsWith('50')) throw error;
-        unknown.set(`${groupOf(one.apiVersion)}/${one.kind}`, because);
+        const failure = classifyKubernetesError(error);
+        // A 50x status or an unreadable answer fails only this resource kind. An API server that is otherwise unavailable fails them all.
+        if (failure.kind === 'unavailable' && !failure.because.startsWith('50')) throw error;
+        unknown.set(`${groupOf(one.apiVersion)}/${one.kind}`, describeFailure(server.address, failure));
         return [];
       }),
     ),
@@ -97,7 +98,8 @@ async function listKindAt(
   const selection = { labelSelector: `${resourceLabel}=${resourceLabelValue}`, limit: pageSize };
   let continueToken: string | undefined;
   do {
-    const page = pageSchema.parse(
+    const page = readAnswer(
+      pageSchema,
       await send({
         method: 'GET',
         path,

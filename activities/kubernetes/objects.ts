@@ -1,6 +1,6 @@
 import { fieldManager, objectDrift } from '../../cluster/resources/object-drift.ts';
 import { objectKey, type KubernetesObject } from '../../cluster/resources/kubernetes-object.ts';
-import { mergePatch } from './core.ts';
+import { listPage, mergePatch } from './core.ts';
 import { type ObjectIdentity, pathOf, resolveObjectPath } from './discovery.ts';
 import { isMissing } from './failure.ts';
 import type { ApiServer } from './servers.ts';
@@ -66,7 +66,7 @@ async function listObjectsOfKind(
 ): Promise<[string, unknown][]> {
   const { plural } = (await discover(apiVersion, kind)) ?? unknownKind({ apiVersion, kind });
   const path = pathOf({ apiVersion, plural, ...(namespace !== undefined && { namespace }) });
-  const { items } = (await send({ method: 'GET', path, query: { labelSelector } })) as { items: KubernetesObject[] };
+  const { items } = await listPage<KubernetesObject>({ send }, path, { labelSelector });
   return items.map((item) => [objectKey({ kind, metadata: item.metadata }), item]);
 }
 

@@ -1,4 +1,5 @@
 import type { Agent } from 'node:https';
+import { parseJsonAnswer, UnreadableAnswer } from '../answer.ts';
 import { readStreamWithLimit } from '../read-stream.ts';
 import type { ClientCredentials } from '../credentials.ts';
 import { sendIdempotentRequest, createKeepAliveAgent } from './keep-alive.ts';
@@ -12,7 +13,10 @@ export interface ApiRequest {
   body?: unknown;
 }
 
-/** Returns the JSON of a successful answer. Throws ApiRefusal for an error status, and another error if no answer arrives. */
+/**
+ * Returns the JSON of a successful answer. Throws ApiRefusal for an error status, UnreadableAnswer if the answer is not JSON, and another
+ * error if no answer arrives.
+ */
 export type SendRequest = (request: ApiRequest) => Promise<unknown>;
 
 /** Thrown when an API server responds with an error status. */
@@ -34,7 +38,7 @@ const deadlineMilliseconds = 5_000;
 
 /** Size limit of a response. It is large enough for any list response in a cluster of a thousand nodes. */
 const maxResponseBytes = 256 * 1024 * 1024;
-const tooLong = () => new Error(`the answer exceeds ${maxResponseBytes} bytes`);
+const tooLong = () => new UnreadableAnswer(`it exceeds ${maxResponseBytes} bytes`);
 
 /** Creates a client for one API server. The client reuses connections, sets a deadline for each request, and follows no redirects. */
 export function createRequestSender(baseUrl: string, { ca, certificate, privateKey }: ClientCredentials): SendRequest {
@@ -42,7 +46,7 @@ export function createRequestSender(baseUrl: string, { ca, certificate, privateK
   return async (request) => {
     const { status, text } = await exchange(agent, baseUrl, request);
     if (status >= 300) throw new ApiRefusal(status, text);
-    return JSON.parse(text) as unknown;
+    return parseJsonAnswer(text);
   };
 }
 

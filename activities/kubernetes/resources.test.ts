@@ -36,6 +36,16 @@ test('a kind that is missing from API discovery is located through trusted_rest_
   expect(requests).toEqual([`PATCH ${path}`, `GET ${path}`, `DELETE ${path}`]);
 });
 
+test('a CRD whose conditions are null is awaited until it is established', async () => {
+  const spec = { group: 'monitoring.example', names: { kind: 'Probe' }, versions: [{ name: 'v1', served: true }] };
+  const conditions = [null, null, [{ type: 'Established', status: 'True' }]];
+  const send = async () => ({ metadata: { name: 'probes' }, spec, status: { conditions: conditions.shift() } });
+  const locate: ApiServer['locate'] = async () => ({ plural: 'any', scope: 'cluster' });
+  const crd = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', metadata: { name: 'probes' } };
+  const result = await applyResourceAt({ address: '10.0.0.11', send, locate, discover: locate }, crd);
+  expect([result.outcome, conditions]).toEqual(['applied', []]);
+});
+
 test.each([
   ['no mapping', []],
   ['a mapping for another version', [{ ...mapping, version: 'v2' }]],

@@ -4,8 +4,9 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import { fieldManager, isOurApplyEntry } from '../../cluster/resources/object-drift.ts';
 import { withResourceLabel } from '../../cluster/resources/user/definition.ts';
 import { parseResourceKey, type ResourceKey } from '../../cluster/resources/user/resource-key.ts';
+import { readAnswer } from '../answer.ts';
 import { pathOf, resolveObjectPath } from './discovery.ts';
-import { classifyKubernetesError, isMissing, isPathNotServed } from './failure.ts';
+import { classifyKubernetesError, describeFailure, isMissing, isPathNotServed } from './failure.ts';
 import { metadataOnlyAccept, objectMetadataSchema, ownershipOf } from './listed-resources.ts';
 import type { ApiServer } from './servers.ts';
 
@@ -27,7 +28,8 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
     const resolved = await resolveObjectPath(server.locate, object);
     if (resolved === undefined) return unknownKind;
     const { path, ...namespaceField } = resolved;
-    const { metadata: live } = objectMetadataSchema.parse(
+    const { metadata: live } = readAnswer(
+      objectMetadataSchema,
       await server.send({
         method: 'PATCH',
         path,
@@ -40,7 +42,7 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
     if (kind === 'CustomResourceDefinition') await untilEstablished(server, object);
     return { outcome: 'applied', fields: ownershipOf(live).fields, ...namespaceField };
   } catch (error) {
-    return isPathNotServed(error) ? unknownKind : refusalOf(error);
+    return isPathNotServed(error) ? unknownKind : refusalOf(server, error);
   }
 }
 
@@ -48,10 +50,10 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
  * Turns an error into a refusal, or rethrows it if the API server is unavailable. Status 500 counts as a refusal of the object, because
  * unknown fields and failing webhooks cause that status.
  */
-function refusalOf(error: unknown): ResourceOutcome {
-  const { kind, because } = classifyKubernetesError(error);
-  if (kind === 'unavailable' && !because.startsWith('500 ')) throw error;
-  return { outcome: 'refused', because };
+function refusalOf({ address }: ApiServer, error: unknown): ResourceOutcome {
+  const failure = classifyKubernetesError(error);
+  if (failure.kind === 'unavailable' && !failure.because.startsWith('500 ')) throw error;
+  return { outcome: 'refused', because: describeFailure(address, failure) };
 }
 
 const crdSchema = z.object({
@@ -70,7 +72,7 @@ async function untilEstablished(
 ): Promise<void> {
   const path = pathOf({ apiVersion, plural: 'customresourcedefinitions', name: metadata.name });
   for (const end = Date.now() + establishTimeoutMilliseconds; Date.now() < end; await sleep(100)) {
-    const { spec, status } = crdSchema.parse(await send({ method: 'GET', path }));
+    const { spec, status } = readAnswer(crdSchema, await send({ method: 'GET', path }));
     const established = status?.conditions?.some(({ type, status: is }) => type === 'Established' && is === 'True');
     const version = spec.versions.find(({ served }) => served);
     if (version === undefined) return;
@@ -98,7 +100,8 @@ export async function deleteResourceAt(
     };
     const path = (await resolveObjectPath(server.locate, object))?.path;
     if (path === undefined) return deleted;
-    const { metadata } = objectMetadataSchema.parse(
+    const { metadata } = readAnswer(
+      objectMetadataSchema,
       await server.send({ method: 'GET', path, accept: metadataOnlyAccept('PartialObjectMetadata') }),
     );
     const isOurs = metadata.managedFields?.some(isOurApplyEntry);
@@ -112,6 +115,6 @@ export async function deleteResourceAt(
     await server.send({ method: 'DELETE', path, body });
     return deleted;
   } catch (error) {
-    return isMissing(error) ? deleted : refusalOf(error);
+    return isMissing(error) ? deleted : refusalOf(server, error);
   }
 }

@@ -28,7 +28,7 @@ export interface ApiServer {
 export interface ServerPool {
   /**
    * Tries the servers in turn until one answers, starting with the server that answered most recently. The call must be idempotent.
-   * @throws CkeError KubernetesUnavailable when no server answers, KubernetesRefused when a server refuses the request
+   * @throws CkeError KubernetesUnavailable when no server answers, KubernetesRefused when a server refuses the request or its answer can't be read
    */
   call<T>(servers: ApiServers, action: string, call: (server: ApiServer) => Promise<T>): Promise<T>;
   /** Reads from any API server. If a server is slow, also sends the read to the next server and uses the first answer. */
@@ -61,10 +61,18 @@ export function createServerPool(): ServerPool {
 
   return {
     async read(servers, action, read) {
+      let failedAddress = '';
       const query = async (address: string, progress: () => void) => {
         const server = serverAt(servers, address);
-        const result = await read({ ...server, send: (request) => server.send(request).finally(progress) });
-        return { address, result };
+        try {
+          return {
+            address,
+            result: await read({ ...server, send: (request) => server.send(request).finally(progress) }),
+          };
+        } catch (error) {
+          failedAddress = address;
+          throw error;
+        }
       };
       if (servers.addresses.length === 0) throw kubernetesError(action, noServerKnown);
       const isFinalError = (error: unknown) => classifyKubernetesError(error).kind !== 'unavailable';
@@ -78,7 +86,7 @@ export function createServerPool(): ServerPool {
         preferredAddresses.set(servers.cluster, first.address);
         return first.result;
       } catch (error) {
-        throw kubernetesError(action, classifyKubernetesError(error));
+        throw kubernetesError(action, failureAt(failedAddress, error));
       }
     },
     async call(servers, action, call) {
@@ -89,14 +97,18 @@ export function createServerPool(): ServerPool {
           preferredAddresses.set(servers.cluster, address);
           return result;
         } catch (error) {
-          const classified = classifyKubernetesError(error);
-          failure = { ...classified, because: `${address}: ${classified.because}` };
-          if (classified.kind !== 'unavailable') break;
+          failure = failureAt(address, error);
+          if (failure.kind !== 'unavailable') break;
         }
       }
       throw kubernetesError(action, failure);
     },
   };
+}
+
+function failureAt(address: string, error: unknown): KubernetesFailure {
+  const failure = classifyKubernetesError(error);
+  return { ...failure, because: `${address}: ${failure.because}` };
 }
 
 type ApiClient = Omit<ApiServer, 'locate'>;

@@ -4,6 +4,7 @@ import {
   type ApprovedRequest,
   type SigningRequest,
 } from '../../cluster/certificates/signing-request.ts';
+import { readAnswer } from '../answer.ts';
 import { mergePatch } from './core.ts';
 import { ignoreNotFound } from './failure.ts';
 import { readCsr, type CsrContents } from './read-csr.ts';
@@ -48,7 +49,7 @@ const pageSize = '1000';
 const tableSchema = z.object({
   metadata: z.object({ continue: z.string().optional() }).optional(),
   columnDefinitions: z.array(z.object({ name: z.string() })).default([]),
-  rows: z.array(z.object({ cells: z.array(z.unknown()) })).nullish(),
+  rows: z.array(z.object({ cells: z.array(z.unknown()).default([]) })).default([]),
 });
 
 /**
@@ -63,9 +64,9 @@ export async function listApprovedRequestsAt({ send }: ApiServer): Promise<Appro
     const query = { includeObject: 'None', limit: pageSize, ...(continueToken && { continue: continueToken }) };
     // A 404 means that the API server does not serve certificates.k8s.io, so there is nothing to sign.
     const answer = await send({ method: 'GET', path: requestsPath, query, accept: tableAccept }).catch(ignoreNotFound);
-    const page = tableSchema.parse(answer ?? {});
+    const page = readAnswer(tableSchema, answer ?? {});
     const columns = page.columnDefinitions.map(({ name }) => name);
-    for (const { cells } of page.rows ?? []) {
+    for (const { cells } of page.rows) {
       const cell = (name: string) => String(cells[columns.indexOf(name)]);
       const signer = cell('SignerName');
       if (cell('Condition') === 'Approved' && isBuiltInSigner(signer)) found.push({ name: cell('Name'), signer });
@@ -95,7 +96,7 @@ export async function readUnsignedRequestAt({ send }: ApiServer, name: string): 
     ignoreNotFound,
   );
   if (answer === undefined) return undefined;
-  const object = requestSchema.parse(answer);
+  const object = readAnswer(requestSchema, answer);
   if (!awaitsCertificate(object)) return undefined;
   const { resourceVersion } = object.metadata;
   return { name, resourceVersion, conditions: object.status.conditions, contents: parseRequest(object) };

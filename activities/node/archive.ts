@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { extract, pack, type Extract } from 'tar-stream';
 import { z } from 'zod';
+import { parseJsonAnswer, readAnswer } from '../answer.ts';
 import { dockerRefused, type Engine } from './engine.ts';
 import { asReadable } from './json-lines.ts';
 import { fileContainerName } from './container-names.ts';
@@ -154,10 +155,10 @@ export async function statArchive(engine: Engine, path: string): Promise<PathSta
       const response: unknown = await fileContainer(docker).infoArchive({ path, abortSignal });
       if (!(response instanceof IncomingMessage)) throw new Error('Docker sent no answer');
       response.resume();
-      return String(response.headers['x-docker-container-path-stat']);
+      return readStat(String(response.headers['x-docker-container-path-stat']));
     },
   });
-  if (answer.state === 'answered') return readStat(answer.value);
+  if (answer.state === 'answered') return answer.value;
   // The answer to a HEAD request does not say whether the container or the path is missing.
   if (answer.refusal.status === 404 && (await fileContainerExists(engine))) return { state: 'absent' };
   throw dockerRefused(engine.target, doing, answer.refusal);
@@ -167,8 +168,9 @@ const statSchema = z.object({ mode: z.number(), size: z.number(), mtime: z.strin
 
 /** Parses Docker's stat header. The header is base64-encoded JSON, and its `mode` uses the bits of Go's `os.FileMode`. */
 export function readStat(header: string): PathState {
-  const { mode, size, mtime, linkTarget } = statSchema.parse(
-    JSON.parse(Buffer.from(header, 'base64').toString('utf8')),
+  const { mode, size, mtime, linkTarget } = readAnswer(
+    statSchema,
+    parseJsonAnswer(Buffer.from(header, 'base64').toString('utf8')),
   );
   const hasBit = (bit: number) => Math.floor(mode / 2 ** bit) % 2 === 1;
   const permissions = mode % 0o1000;

@@ -1,5 +1,7 @@
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
+import { z } from 'zod';
+import { readAnswer } from '../answer.ts';
 import { readContainerList } from './container-list.ts';
 import { rotatedLog } from './container-request.ts';
 import { secondsSinceExit, containerExitCode, containerStateOf, upSeconds } from './container-status.ts';
@@ -33,12 +35,21 @@ export async function listContainers(engine: Engine): Promise<ListedContainer[]>
   });
 }
 
+const inspectedSchema = z.object({
+  Id: z.string(),
+  Name: z.string(),
+  Config: z.object({ Image: z.string(), Labels: z.record(z.string(), z.string()).default({}) }),
+  State: z.object({ Status: z.string(), StartedAt: z.string(), ExitCode: z.number(), Error: z.string().default('') }),
+  RestartCount: z.number(),
+});
+
 export async function inspectContainer(engine: Engine, idOrName: string): Promise<InspectedContainer | undefined> {
   const doing = `inspect container ${shortContainerId(idOrName)}`;
   const answer = await engine.attempt({
     doing,
     repeat: 'when the channel broke',
-    use: (docker, abortSignal) => docker.getContainer(idOrName).inspect({ abortSignal }),
+    use: async (docker, abortSignal) =>
+      readAnswer(inspectedSchema, await docker.getContainer(idOrName).inspect({ abortSignal })),
   });
   if (answer.state === 'refused') {
     if (answer.refusal.status === 404) return undefined;
@@ -140,12 +151,14 @@ export async function removeContainer(
   throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
+const exitSchema = z.object({ StatusCode: z.number() });
+
 /** Waits until a container exits, and returns its exit code. */
 export async function awaitContainerExit(engine: Engine, id: string, milliseconds: number): Promise<number> {
-  const { StatusCode } = await engine.call<{ StatusCode: number }>({
+  const { StatusCode } = await engine.call({
     doing: `wait for container ${shortContainerId(id)}`,
     milliseconds,
-    use: (docker, abortSignal) => docker.getContainer(id).wait({ abortSignal }),
+    use: async (docker, abortSignal) => readAnswer(exitSchema, await docker.getContainer(id).wait({ abortSignal })),
   });
   return StatusCode;
 }

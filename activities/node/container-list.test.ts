@@ -21,9 +21,9 @@ test('the request filters containers by name and includes stopped containers', a
   let url = '';
   const list = listWithHandler((request, response) => {
     url = decodeURIComponent(request.url ?? '');
-    response.end('[{"Id":"1"}]');
+    response.end('[{"Id":"1","Names":null,"Labels":null,"State":"dead"}]');
   });
-  expect(await list).toEqual([{ Id: '1' }]);
+  expect(await list).toMatchObject([{ Id: '1', Names: [], Labels: {} }]);
   expect(url).toContain('/containers/json?all=true&filters={"name":[');
   expect(url).toContain('"^/?etcd$"');
 });

@@ -1,5 +1,6 @@
 import { get, type Agent, type IncomingMessage } from 'node:http';
-import type Docker from 'dockerode';
+import { z } from 'zod';
+import { parseJsonAnswer, readAnswer } from '../answer.ts';
 import { readStreamWithLimit } from '../read-stream.ts';
 import { containerNames } from './container-names.ts';
 
@@ -10,18 +11,30 @@ const tooLong = () => new Error(`its answer is longer than ${maxBytes / 1024 / 1
 const filters = JSON.stringify({ name: containerNames.map((name) => `^/?${name}$`) });
 const path = `/containers/json?${new URLSearchParams({ all: 'true', filters }).toString()}`;
 
+const listSchema = z.array(
+  z.object({
+    Id: z.string(),
+    Names: z.array(z.string()),
+    Labels: z.record(z.string(), z.string()).default({}),
+    State: z.string(),
+    // These two only describe a container. If one of them is unreadable, the node's containers can still be managed.
+    Image: z.string().catch(''),
+    Status: z.string().catch(''),
+  }),
+);
+
 /**
  * Lists this program's containers, selected by name. Throws if the response exceeds 4 MB. If Docker refuses the request, throws an error
  * with `statusCode`.
  * Every observation calls this function for every node, so the function bypasses dockerode. dockerode would take a fifth of an
  * observation's CPU time, and it reads responses of any size into memory.
  */
-export async function readContainerList(agent: Agent, signal: AbortSignal): Promise<Docker.ContainerInfo[]> {
+export async function readContainerList(agent: Agent, signal: AbortSignal): Promise<z.infer<typeof listSchema>> {
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     get({ host: 'docker.invalid', path, agent, signal }, resolve).on('error', reject);
   });
   const text = (await readStreamWithLimit(answer, { maxBytes, tooLong })).toString();
-  if (answer.statusCode === 200) return JSON.parse(text) as Docker.ContainerInfo[];
+  if (answer.statusCode === 200) return readAnswer(listSchema, parseJsonAnswer(text));
   throw Object.assign(new Error(messageIn(text)), { statusCode: answer.statusCode });
 }
 

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import Docker from 'dockerode';
 import { CkeError } from '../../cluster/errors.ts';
+import { UnreadableAnswer } from '../answer.ts';
 import { ChannelAgent } from './channel-agent.ts';
 import type { NodeConnection } from './connection.ts';
 import { DeadlineExceeded, awaitWithTimeout } from './deadlines.ts';
 import type { Deadlines } from './deadlines.ts';
 import { asError } from './dial.ts';
-import { dockerFailed, unreachable } from './node-errors.ts';
+import { dockerFailed, dockerUnreadable, unreachable } from './node-errors.ts';
 import type { NodeTarget } from './target.ts';
 
 export interface Call<T> {
@@ -140,6 +141,7 @@ async function refusalOrThrow<T>(
 ): Promise<DockerAnswer<T>> {
   const { target } = connection;
   if (error instanceof CkeError) throw error;
+  if (error instanceof UnreadableAnswer) throw dockerUnreadable(target, doing, error.message);
   const status = statusOf(error);
   if (status !== undefined) return { state: 'refused', refusal: { status, because: dockerMessage(error) } };
   if (signal?.aborted === true) throw signal.reason;

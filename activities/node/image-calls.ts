@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { z } from 'zod';
 import type { CkeError } from '../../cluster/errors.ts';
+import { readAnswer } from '../answer.ts';
 import { dockerRefused } from './engine.ts';
 import type { Engine } from './engine.ts';
 import { asReadable, readJsonLines } from './json-lines.ts';
@@ -47,15 +48,19 @@ export async function hasImage(engine: Engine, image: string): Promise<boolean> 
   throw dockerRefused(engine.target, doing, answer.refusal);
 }
 
+const names = z.array(z.string()).default([]);
+const imagesSchema = z.array(z.object({ Id: z.string(), RepoTags: names, RepoDigests: names, Size: z.number() }));
+
 export async function listImages(engine: Engine): Promise<NodeImage[]> {
   const found = await engine.call({
     doing: 'list images',
     repeat: 'when the channel broke',
-    use: (docker: DockerWithAbortSignal, abortSignal) => docker.listImages({ abortSignal }),
+    use: async (docker: DockerWithAbortSignal, abortSignal) =>
+      readAnswer(imagesSchema, await docker.listImages({ abortSignal })),
   });
   return found.map(({ Id, RepoTags, RepoDigests, Size }) => ({
     id: Id,
-    references: [...(RepoTags ?? []), ...(RepoDigests ?? [])].filter((reference) => !reference.startsWith('<none>')),
+    references: [...RepoTags, ...RepoDigests].filter((reference) => !reference.startsWith('<none>')),
     bytes: Size,
   }));
 }
@@ -96,7 +101,7 @@ export async function pullImage(
 ): Promise<void> {
   let failure: string | undefined;
   const onLine = (line: unknown) => {
-    const { status, error } = progressSchema.parse(line);
+    const { status, error } = readAnswer(progressSchema, line);
     if (error !== undefined) failure = error;
     else if (status !== undefined) onProgress?.(status);
   };

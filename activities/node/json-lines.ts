@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import { parseJsonAnswer } from '../answer.ts';
 import { DeadlineExceeded } from './deadlines.ts';
 
 export interface JsonLinesOptions {
@@ -22,9 +23,9 @@ export async function readJsonLines(
       idleTimer?.refresh();
       const lines = (rest + String(chunk)).split('\n');
       rest = lines.pop() ?? '';
-      for (const line of lines) if (line.trim() !== '') onLine(JSON.parse(line));
+      for (const line of lines) if (line.trim() !== '') onLine(parseJsonAnswer(line));
     }
-    if (rest.trim() !== '') onLine(JSON.parse(rest));
+    if (rest.trim() !== '') onLine(parseJsonAnswer(rest));
   } finally {
     clearTimeout(idleTimer);
     stream.destroy();

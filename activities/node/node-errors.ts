@@ -131,6 +131,15 @@ export function dockerFailed(target: NodeTarget, action: string, got: string): C
   });
 }
 
+/** Docker answered, but not in the expected form. `because` names the field. */
+export function dockerUnreadable(target: NodeTarget, action: string, because: string): CkeError {
+  return nodeError(target, {
+    code: 'DockerFailed',
+    sentence: `Docker's answer to the request to ${action} can't be read: ${because}`,
+    fix: `report this line, with the output of this command on ${target.name}: docker version`,
+  });
+}
+
 /** The image could not be pulled. Pass `fix` to replace the default advice when Docker's message points to a different cause. */
 export function imageMissing(
   target: NodeTarget,

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { parseDeclaration } from '../../cluster/declaration/parse.ts';
 import type { NodeDocker } from '../node/docker.ts';
+import { dockerUnreadable } from '../node/node-errors.ts';
+import { nodeTarget } from '../node/target.ts';
 import { observeNode } from './observe-node.ts';
 
 const text = `
@@ -97,4 +99,31 @@ test('nodes installed together have their files checked at different times, but 
   expect(later - soon).toBeGreaterThan(20);
   expect(200 - later).toBeGreaterThan(20);
   expect(await countCheckedAfter(600)).toBe(200);
+});
+
+test('if Docker’s answer about one container is unreadable, the node and its other containers are still observed', async () => {
+  const { declaration, node } = parseFixture();
+  const error = dockerUnreadable(nodeTarget(declaration, node), 'inspect container 1', 'the field State is missing');
+  const docker: Partial<NodeDocker> = {
+    list: async () => [
+      { id: '1', name: 'kubelet', image: 'x', labels: {}, state: 'dead', upSeconds: 0 },
+      { id: '2', name: 'rivers', image: 'x', labels: {}, state: 'running', upSeconds: 600 },
+    ],
+    inspect: () => Promise.reject(error),
+    logs: async () => [],
+  };
+  const seen = await observeNode({
+    declaration,
+    node,
+    records: { etcd: { state: 'never' }, ownedAttributes: {}, cniConfigurations: {} },
+    docker: docker as NodeDocker,
+    files: () => ({}) as never,
+    fileCheck: 'as checked last',
+    authorityBundle: rejectUnexpectedCall,
+    health: async () => ({ state: 'healthy' }),
+  });
+  expect(seen).toMatchObject({
+    state: 'observed',
+    containers: { kubelet: { lastLog: [error.message] }, rivers: { health: { state: 'healthy' } } },
+  });
 });

@@ -138,8 +138,19 @@ async function healthOf(input: NodeToObserve, component: Component, container: L
   return input.health(component, container);
 }
 
+/** If Docker fails on this one container, the error takes the place of its log, and the other containers are still observed. */
 async function inspectInDetail(docker: NodeDocker, id: string): Promise<Partial<ContainerObservation>> {
-  const [inspected, lastLog] = await Promise.all([docker.inspect(id), docker.logs(id, maxLogLines)]);
+  const failures: string[] = [];
+  const noteFailure = (error: unknown): undefined => {
+    if (!(error instanceof CkeError) || error.complaint.code !== 'DockerFailed') throw error;
+    const { message, got } = error.complaint;
+    failures.push(got === undefined ? message : `${message}: ${got}`);
+  };
+  const [inspected, log = []] = await Promise.all([
+    docker.inspect(id).catch(noteFailure),
+    docker.logs(id, maxLogLines).catch(noteFailure),
+  ]);
+  const lastLog = [...log, ...failures];
   const lines = inspected?.startFailure === undefined ? lastLog : [...lastLog, inspected.startFailure];
   return { lastLog: lines, ...(inspected && { restarts: inspected.restarts, exitCode: inspected.exitCode }) };
 }

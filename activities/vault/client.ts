@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import type { Complaint } from '../../cluster/errors.ts';
 import { describeFileError } from '../../cluster/file-errors.ts';
+import { readAnswer, UnreadableAnswer } from '../answer.ts';
 import type { VaultSettings } from '../settings.ts';
 import { failureOf, hasNoActiveServer, mayTryNextServer, vaultError } from './failures.ts';
 import { createTransport } from './transport.ts';
@@ -116,11 +117,14 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
       if (whenRefused !== undefined && isPermanentRefusal(error)) throw new CkeError(whenRefused);
       throw error;
     });
-    if (answer instanceof NotFoundAnswer && answer.body.data === undefined) return undefined;
-    const parsed = shape.safeParse(answer instanceof NotFoundAnswer ? answer.body : answer);
-    if (parsed.success) return parsed.data;
-    if (answer instanceof NotFoundAnswer) return undefined;
-    throw unexpectedAnswerError(attempt.path);
+    // In a 404 answer, `null` stands for deleted data, so it must not be read as an empty map.
+    if (answer instanceof NotFoundAnswer)
+      return answer.body.data === undefined ? undefined : shape.safeParse(answer.body).data;
+    try {
+      return readAnswer(shape, answer);
+    } catch (error) {
+      throw error instanceof UnreadableAnswer ? unexpectedAnswerError(attempt.path, error.message) : error;
+    }
   }
 
   return {
@@ -128,7 +132,7 @@ export function createVaultClient(options: VaultClientOptions): VaultClient {
     list: (args) => call('LIST', { ...args, body: undefined }),
     async write(args) {
       const answer = await call('POST', args);
-      if (answer === undefined) throw unexpectedAnswerError(args.path);
+      if (answer === undefined) throw unexpectedAnswerError(args.path, 'it is empty');
       return answer;
     },
     async remove(args) {
@@ -277,10 +281,11 @@ function noAddressError(): CkeError {
   });
 }
 
-function unexpectedAnswerError(path: string): CkeError {
+function unexpectedAnswerError(path: string, got: string): CkeError {
   return new CkeError({
     code: 'VaultFailed',
     message: `Vault's answer for ${path} has an unexpected format`,
+    got,
     want: 'Vault 1.17 or newer, or OpenBao 2',
     remedy: 'never',
   });

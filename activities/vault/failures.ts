@@ -1,5 +1,6 @@
 import { CkeError } from '../../cluster/errors.ts';
 import type { Complaint } from '../../cluster/errors.ts';
+import { fieldOf } from '../answer.ts';
 import { TransportFailure } from './transport.ts';
 
 /** Why a request to one server failed. `errorMessages` holds the error messages in Vault's answer. */
@@ -12,21 +13,17 @@ export function failureOf(error: unknown): Failure {
   if (error instanceof TransportFailure) {
     return { failed: 'connection', reason: error.reason, sent: error.phase === 'connecting' ? 'no' : 'perhaps' };
   }
-  const response = field(error, 'response');
-  const status = field(response, 'statusCode');
+  const response = fieldOf(error, 'response');
+  const status = fieldOf(response, 'statusCode');
   if (typeof status !== 'number') return { failed: 'connection', reason: 'unknown', sent: 'perhaps' };
-  const body = field(response, 'body');
-  const [errors, data] = [field(body, 'errors'), field(body, 'data')];
+  const body = fieldOf(response, 'body');
+  const [errors, data] = [fieldOf(body, 'errors'), fieldOf(body, 'data')];
   return {
     failed: 'refusal',
     status,
     errorMessages: Array.isArray(errors) ? errors.filter((message) => typeof message === 'string') : [],
     ...(status === 404 && { data }),
   };
-}
-
-function field(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null && name in value ? Reflect.get(value, name) : undefined;
 }
 
 /** Whether the next server may be tried without executing the request twice. */
