@@ -111,6 +111,8 @@ options:
       kind: KubeletConfiguration
       containerLogMaxSize: 20Mi
       maxPods: 110
+      # When a server shuts down, its pods get this long to end.
+      shutdownGracePeriod: 30s
 
 # Images are pulled from your mirror; `cke-client nodes prepare` points containerd’s pause image there too.
 # You can also override a single image with its full name, preferably including its digest.

@@ -21,8 +21,10 @@ export interface ReportInput {
 /** The demo's final report: what is running, how long each phase took, the Web UI's address, and commands to try next. */
 export async function reportText({ lab, progress, ...results }: ReportInput): Promise<string> {
   const nodes = await runForOutput(lab, 'kubectl', 'get', 'nodes', '--no-headers');
+  const flannel = ['daemonset/flannel', '--namespace=kube-system', '--output=jsonpath={.status.numberReady}'];
+  const flannelPods = await runForOutput(lab, 'kubectl', 'get', ...flannel);
   return `
-${runningServicesTable({ lab, nodes, ...results })}
+${runningServicesTable({ lab, nodes, flannelPods, ...results })}
 
 ${durations(progress)}
 
@@ -46,11 +48,12 @@ const noColours = { head: [], border: [] };
 function runningServicesTable({
   lab,
   nodes,
+  flannelPods,
   bootstrap,
   fromNodes,
   fromPod,
   secondReconcile,
-}: Omit<ReportInput, 'progress'> & { nodes: string }) {
+}: Omit<ReportInput, 'progress'> & { nodes: string; flannelPods: string }) {
   const { ports } = lab.record();
   const lines = nodes.split('\n').map((line) => line.split(/\s+/));
   const ready = lines.filter(([, status]) => status === 'Ready');
@@ -65,6 +68,7 @@ function runningServicesTable({
       'Kubernetes nodes',
       `${ready.length} of ${lines.length} Ready: ${ready.map(([name]) => name).join(', ')} (${version})`,
     ],
+    ['pod network', `Flannel, ready on ${flannelPods} nodes`],
     ['Deployment and Service', `echo at http://${fromNodes.address}, answers on ${fromNodes.answers.length} nodes`],
     ['a pod’s view', `from ${fromPod.node}: reached ${new Set(fromPod.answers).size} pods and the Service`],
     ['cke-client apply', `${bootstrap.report.outcome}, ${describeStepsAndDuration(bootstrap)}`],

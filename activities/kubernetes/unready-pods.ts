@@ -3,6 +3,7 @@ import type { PodNetwork } from '../../cluster/declaration/pod-network.ts';
 import type { KubernetesNode } from '../../cluster/observation.ts';
 import {
   daemonSetCounts,
+  lacksPodNetwork,
   networkDaemonSets,
   type DnsHealth,
   type NetworkHealth,
@@ -48,10 +49,7 @@ export async function observeNetwork(
   const counts = daemonSetCounts(
     await readLiveObject(server, { apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { name, namespace } }),
   );
-  // A node whose network installs its own CNI configuration is not Ready until the network's pod has run.
-  const inNeed = nodes
-    .filter(({ ready, readyMessage }) => ready === 'true' || readyMessage.includes('NetworkPluginNotReady'))
-    .map((node) => node.name);
+  const inNeed = nodes.filter((node) => node.ready === 'true' || lacksPodNetwork(node)).map((node) => node.name);
   const idle =
     counts.ready >= Math.max(counts.wanted, inNeed.length)
       ? undefined

@@ -2,6 +2,8 @@ import { cniConfiguration } from '../components/cni.ts';
 import { attributeChanges } from '../node-attributes/attribute-changes.ts';
 import type { Blocker, Wait } from '../plan.ts';
 import { mayBePoweredOff } from '../out-of-service.ts';
+import { flannelAnnotation } from '../resources/built-in/labels.ts';
+import { lacksPodNetwork } from '../resources/built-in/pod-health.ts';
 import { kubernetesNode } from '../view.ts';
 import { isPrepared, nothing, usableNode, type PlanningRule } from './facts.ts';
 
@@ -21,11 +23,15 @@ export const nodeAttributes: PlanningRule = ({ declaration, observation }) => {
   return { ...nothing, steps: [{ kind: 'update-node-attributes', targets, disruption: 'none' }] };
 };
 
-/** Installs the CNI configuration as soon as a node has its pod CIDR. */
+/**
+ * Installs the CNI configuration as soon as a node has its pod CIDR. Flannel's waits for flanneld too: until that has run, a node that was
+ * in a cluster before would give its pods addresses from its former pod CIDR.
+ */
 export const cniConfigurations: PlanningRule = (facts) => {
   const { declaration, observation } = facts;
   const targets = declaration.nodes.flatMap((node) => {
-    const podCidr = kubernetesNode(observation, node.name)?.podCidr;
+    const { podCidr, annotations = {} } = kubernetesNode(observation, node.name) ?? {};
+    if (declaration.network === 'flannel' && !(flannelAnnotation in annotations)) return [];
     const wanted = cniConfiguration({ declaration, node, podCidr });
     const seen = usableNode(facts, node.name);
     if (wanted === undefined || seen === undefined || !isPrepared(seen)) return [];
@@ -39,18 +45,22 @@ export const cniConfigurations: PlanningRule = (facts) => {
 
 /**
  * Reports a blocker for each node that is not Ready although its kubelet has run for `readySeconds`. Before that time is up, the plan
- * only reports that it waits for the node. If this program installed no CNI configuration on the node, the operation waits only briefly,
+ * only reports that it waits for the node. Without a declared network or CNI configuration, the operation waits only briefly,
  * because the node may stay not Ready until a person installs a network add-on.
  */
 export const readiness: PlanningRule = (facts) => {
   const blockers: Blocker[] = [];
   const waits: Wait[] = [];
+  const { kubernetes } = facts.observation;
+  const isNetworkReported = kubernetes.state === 'observed' && kubernetes.network?.idle !== undefined;
   for (const { name } of facts.declaration.nodes) {
     const node = kubernetesNode(facts.observation, name);
     const kubelet = usableNode(facts, name)?.containers.kubelet;
     if (node === undefined || node.ready === 'true' || kubelet === undefined || mayBePoweredOff(facts, name)) continue;
+    if (isNetworkReported && lacksPodNetwork(node)) continue;
     const because = `${name} is not Ready: ${node.readyMessage}`;
-    const hasCni = facts.observation.records.cniConfigurations[name] !== undefined;
+    const { network } = facts.declaration;
+    const hasCni = network !== 'none' || facts.observation.records.cniConfigurations[name] !== undefined;
     if (kubelet.upSeconds < readySeconds) waits.push({ on: name, because, ...(hasCni && { until: 'started' }) });
     else
       blockers.push({ gate: 'node-not-ready', code: 'NotHealthy', node: name, because, fix: `cke-client why ${name}` });

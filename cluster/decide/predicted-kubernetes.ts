@@ -1,4 +1,5 @@
 import { builtInObjects } from '../resources/built-in/built-in-objects.ts';
+import { flannelAnnotation } from '../resources/built-in/labels.ts';
 import { objectKey } from '../resources/kubernetes-object.ts';
 import { cniConfiguration } from '../components/cni.ts';
 import type { Component } from '../components/component.ts';
@@ -10,10 +11,18 @@ import type { Draft } from './predict.ts';
 import { predictContainerRunning } from './predicted-nodes.ts';
 
 /** Predicts that all built-in objects are up to date. Also clears any failure of DNS or the pod network, because new pods may fix it. */
-export function predictObjectsApplied({ observation }: Draft): void {
+export function predictObjectsApplied(draft: Draft): void {
+  const { observation, nodeObjects } = draft;
   if (observation.kubernetes.state !== 'observed') return;
   const { dns: _dns, network: _network, ...kubernetes } = observation.kubernetes;
   observation.kubernetes = { ...kubernetes, outdatedObjects: [] };
+  for (const [name, node] of nodeObjects) nodeObjects.set(name, withPodNetwork(draft, node));
+}
+
+/** Predicts that flanneld, if it is declared, has run on the node. */
+function withPodNetwork({ declaration }: Draft, node: KubernetesNode): KubernetesNode {
+  if (declaration.network !== 'flannel') return node;
+  return { ...node, annotations: { ...node.annotations, [flannelAnnotation]: 'true' } };
 }
 
 /** Predicts that the component is healthy. The first API server makes Kubernetes observable, and a kubelet registers its node. */
@@ -29,7 +38,7 @@ export function predictComponentHealthy(draft: Draft, name: string, component: C
     observation.kubernetes = { state: 'observed', nodes: [], ...endpoints, outdatedObjects };
   }
   if (component === 'kubelet' && kubernetes.state === 'observed')
-    nodeObjects.set(name, { ...(nodeObjects.get(name) ?? newNodeObject(name)), ready: 'true' });
+    nodeObjects.set(name, { ...(nodeObjects.get(name) ?? withPodNetwork(draft, newNodeObject(name))), ready: 'true' });
 }
 
 const newNodeObject = (name: string): KubernetesNode => ({

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { DnsHealth, UnreadyPod, PodCounts } from '../resources/built-in/pod-health.ts';
+import { flannelAnnotation } from '../resources/built-in/labels.ts';
 import { decide } from './decide.ts';
 import { forecast } from './forecast.ts';
 import { converged } from './testing/fleet.ts';
@@ -154,4 +155,15 @@ describe('the pod network', () => {
     expect(planWithNetwork({ ...flannelPod, since, state: 'downloading' }).blockers).toEqual([]);
     expect(planWithNetwork({ ...flannelPod, since, state: 'creating' }).blockers).toHaveLength(1);
   });
+});
+
+test('Flannel’s CNI configuration is installed only on nodes where flanneld has run, and the forecast expects that on all', () => {
+  const { facts, kubernetes } = factsWith({});
+  facts.declaration = { ...facts.declaration, network: 'flannel' };
+  const [first] = kubernetes.nodes;
+  if (first !== undefined) first.annotations[flannelAnnotation] = 'true';
+  expect(decide(facts).steps).toMatchObject([{ kind: 'install-cni-configuration', targets: [{ node: first?.name }] }]);
+  kubernetes.outdatedObjects = [{ key: 'DaemonSet/kube-system/flannel', because: 'it is missing' }];
+  const forecastText = JSON.stringify(forecast(facts));
+  expect(forecastText.match(/install the CNI configuration/g)).toHaveLength(2);
 });

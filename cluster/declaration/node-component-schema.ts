@@ -24,7 +24,9 @@ export const cniConfFields = strict({
   ),
   content: z.string().describe('JSON of the file; `$POD_CIDR` stands for the node’s pod CIDR.'),
 });
-const cniConfFile = withPathRule(cniConfFields, cniConfFindings).describe('CNI configuration that each node gets.');
+const cniConfFile = withPathRule(cniConfFields, cniConfFindings).describe(
+  'CNI configuration that each node gets, with `network: none`.',
+);
 
 /** `options.kubelet`. */
 export const kubeletSchema = strict({

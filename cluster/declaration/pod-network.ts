@@ -12,7 +12,8 @@ export type PodNetwork = (typeof podNetworks)[number];
 
 /**
  * The CNI configuration of `network: flannel`. The program `flannel` takes the node's pod CIDR and the MTU from flanneld. `bridge` and
- * `host-local` are its defaults; they are named so that they are installed with it.
+ * `host-local` are its defaults; they are named so that they are installed with it. `forceAddress` replaces the address that the bridge
+ * still has if the node was in a cluster before.
  */
 export const flannelCniFile: CniConfFile = {
   name: '10-flannel.conflist',
@@ -23,7 +24,7 @@ export const flannelCniFile: CniConfFile = {
       plugins: [
         {
           type: 'flannel',
-          delegate: { type: 'bridge', hairpinMode: true, isDefaultGateway: true },
+          delegate: { type: 'bridge', hairpinMode: true, isDefaultGateway: true, forceAddress: true },
           ipam: { type: 'host-local' },
         },
         { type: 'portmap', capabilities: { portMappings: true } },

@@ -125,4 +125,28 @@ describe('a cluster declared with `defaults: 1`, the older set of default settin
     expect((await readEncryptionRecord()).settled).toEqual(['kms v1']);
     await expectContainersIsolated();
   });
+
+  test('`defaults: 3`, which doctor recommends, replaces only the kubelets, restarts no pod, and lets them see their hosts', async () => {
+    const podContainers = () =>
+      kubectl('get', 'pods', '-A', '-o', 'jsonpath={.items[*].status.containerStatuses[*].containerID}');
+    const recommends = async () => (await cke('doctor', '--cluster', cluster)).stdout.includes('defaults: 3');
+    const [containersBefore, podsBefore] = [await containerIds(), await podContainers()];
+    expect(await recommends()).toBe(true);
+    const file = writeDeclaration((document) => {
+      withVaultKms(document);
+      document.set('defaults', 3);
+    });
+    expect(await apply(file)).toMatchObject({ outcome: 'converged', failed: [] });
+    expect(changedContainers(containersBefore, await containerIds())).toEqual(
+      declaredNames.map((name) => `${name}/kubelet`),
+    );
+    const volumes = [{ name: 'v', hostPath: { path: '/opt/typed', type: 'DirectoryOrCreate' } }];
+    const containers = [{ name: 'c', image: 'cke.lab/echo:1', volumeMounts: [{ name: 'v', mountPath: '/data' }] }];
+    const overrides = JSON.stringify({ spec: { containers, volumes } });
+    await kubectl('run', 'typed', '--image=cke.lab/echo:1', `--overrides=${overrides}`);
+    await kubectl('wait', 'pod/typed', '--for=condition=Ready', '--timeout=120s');
+    await kubectl('delete', 'pod/typed');
+    expect(await podContainers()).toBe(podsBefore);
+    expect(await recommends()).toBe(false);
+  });
 });

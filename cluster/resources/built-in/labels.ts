@@ -17,5 +17,8 @@ export const dnsNames = {
 /** Name of the objects of `network: flannel` in kube-system. */
 export const flannelName = 'flannel';
 
+/** The annotation that flanneld puts on a Node when it takes the node's pod CIDR. */
+export const flannelAnnotation = 'flannel.alpha.coreos.com/kube-subnet-manager';
+
 /** Label selector for the pods of CoreDNS. */
 export const corednsSelector = { 'cke.cybozu.com/appname': dnsNames.app } as const;

@@ -18,6 +18,10 @@ export interface NetworkHealth extends PodCounts {
 /** The DaemonSet of each pod network, in kube-system. Its name is also the label `k8s-app` of its pods. */
 export const networkDaemonSets = { flannel: flannelName, calico: 'calico-node' } as const;
 
+/** Whether a node's kubelet reports that it is not Ready for lack of a CNI configuration. */
+export const lacksPodNetwork = ({ readyMessage }: { readyMessage: string }): boolean =>
+  readyMessage.includes('NetworkPluginNotReady');
+
 export interface PodCounts {
   ready: number;
   wanted: number;

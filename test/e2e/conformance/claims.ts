@@ -13,7 +13,7 @@ export const claims: Check[] = [
     what: 'a PersistentVolumeClaim binds to a matching volume, is not deleted while in use, and releases the volume once its pod is gone',
     run: async (ns) => {
       const name = ns.uniqueName('volume');
-      const hostPath = { path: `/tmp/${ns.namespace}`, type: 'DirectoryOrCreate' };
+      const hostPath = { path: `/srv/${ns.namespace}`, type: 'DirectoryOrCreate' };
       const commonSpec = { accessModes: ['ReadWriteOnce'], storageClassName: '', volumeMode: 'Filesystem' };
       await ns.create('PersistentVolume', name, {
         spec: { ...commonSpec, capacity: { storage: '2Mi' }, hostPath, persistentVolumeReclaimPolicy: 'Retain' },

@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import { workerNames } from '../declaration.ts';
+import { lab } from '../harness.ts';
 import type { Check } from './check.ts';
 import {
   runPodToCompletion,
@@ -162,7 +163,7 @@ export const storageChecks: Check[] = [
   {
     what: 'a hostPath outlives the pods on its node; a mount with the wrong hostPath type is refused',
     run: async (ns) => {
-      const path = `/tmp/${ns.namespace}`;
+      const path = `/opt/${ns.namespace}/volume`;
       const hostPathSpec = (type: string) => ({
         nodeName: node,
         restartPolicy: 'Never',
@@ -184,6 +185,29 @@ export const storageChecks: Check[] = [
       expect(log).toBe('kept\n');
       await ns.untilEvent('wrong', 'hostPath type check failed');
       expect((await ns.read('Pod', 'wrong')).status?.phase).toBe('Pending');
+    },
+  },
+  {
+    what: 'what a pod writes to a subPath of a hostPath is at that path on the node',
+    run: async (ns) => {
+      const path = `/srv/${ns.namespace}`;
+      const volumeMounts = [{ name: 'host', mountPath: '/data', subPath: 'db' }];
+      const volumes = [{ name: 'host', hostPath: { path } }];
+      const writer = shellContainer('echo kept >/data/out.txt', { volumeMounts });
+      await runPodToCompletion(ns, 'writer', pod([writer], { nodeName: node, restartPolicy: 'Never', volumes }));
+      expect(await lab.node(node).exec(['cat', `${path}/db/out.txt`])).toContain('kept');
+    },
+  },
+  {
+    what: 'a mount that a pod makes in a hostPath with Bidirectional propagation appears on the node, as CSI drivers and Calico need',
+    run: async (ns) => {
+      const path = `/var/lib/${ns.namespace}`;
+      const volumeMounts = [{ name: 'host', mountPath: '/host', mountPropagation: 'Bidirectional' }];
+      const volumes = [{ name: 'host', hostPath: { path, type: 'DirectoryOrCreate' } }];
+      const script = 'mkdir /host/inner && mount -t tmpfs of-the-pod /host/inner';
+      const mounter = shellContainer(script, { volumeMounts, securityContext: { privileged: true } });
+      await runPodToCompletion(ns, 'mounter', pod([mounter], { nodeName: node, restartPolicy: 'Never', volumes }));
+      expect(await lab.node(node).exec(['findmnt', '-no', 'SOURCE', `${path}/inner`])).toContain('of-the-pod');
     },
   },
   {
