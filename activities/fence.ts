@@ -1,4 +1,4 @@
-import { Context } from '@temporalio/activity';
+import { asyncLocalStorage, Context } from '@temporalio/activity';
 import { CkeError } from '../cluster/errors.ts';
 import type { Mandate } from './contracts/mandates.ts';
 import type { Epochs } from './store/epoch.ts';
@@ -23,11 +23,22 @@ export function createFence(epochs: Pick<Epochs, 'assertCurrent'>): Fence {
   };
 }
 
+/** Whether the calling activity attempt must make no more changes (E-04). False outside of an activity. */
+export function isAttemptOutdated(): boolean {
+  const context = asyncLocalStorage.getStore();
+  if (context === undefined) return false;
+  const { info, cancellationSignal } = context;
+  return (
+    wasAttemptFrozen() || cancellationSignal.aborted || ageOf(info) >= info.startToCloseTimeoutMs - marginMilliseconds
+  );
+}
+
+const ageOf = (info: Context['info']): number => Date.now() - info.currentAttemptScheduledTimestampMs;
+
 function throwIfAttemptOutdated(cluster: string): void {
-  const { info, cancellationSignal } = Context.current();
-  const age = Date.now() - info.currentAttemptScheduledTimestampMs;
-  if (!wasAttemptFrozen() && !cancellationSignal.aborted && age < info.startToCloseTimeoutMs - marginMilliseconds)
-    return;
+  const { info } = Context.current();
+  if (!isAttemptOutdated()) return;
+  const age = ageOf(info);
   throw new CkeError({
     code: 'Fenced',
     message: `${cluster}: this attempt is outdated and stops without further changes`,

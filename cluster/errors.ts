@@ -55,6 +55,8 @@ export interface Complaint {
   want?: string;
   /** The command or action that fixes the error. */
   fix?: string;
+  /** Set if a node is up but too slow: what timed out, and after how many seconds. */
+  slow?: { in: 'SSH handshake' | 'SSH request' | 'Docker call'; seconds: number };
   remedy: Remedy;
 }
 

@@ -2,10 +2,17 @@ import type { Agent } from 'node:https';
 import { endpoint, ports, readyPath } from '../../cluster/components/endpoint.ts';
 import type { Health } from '../../cluster/observation.ts';
 import type { ClientCredentials } from '../credentials.ts';
+import { awaitWithTimeout, DeadlineExceeded } from '../node/deadlines.ts';
 import { sendIdempotentRequest } from './keep-alive.ts';
 
 /** Timeout of the probe. A healthy API server needs a few milliseconds, and a longer timeout would delay every observation. */
 const deadlineMilliseconds = 1_500;
+
+/** Timeout for an API server that has proved to be slow. */
+const slowDeadlineMilliseconds = 10_000;
+
+/** Addresses of the API servers that have answered after the deadline, and have not failed to answer since. */
+const slowAddresses = new Set<string>();
 
 interface ProbeInput {
   address: string;
@@ -32,11 +39,33 @@ export async function probeApiServer(probe: ProbeInput): Promise<Health> {
 
 type ProbeResult = { state: 'answered'; status: number; body: string } | { state: 'unanswered'; health: Health };
 
-function probePath({ address, credentials, agent }: ProbeInput, path: string): Promise<ProbeResult> {
+/**
+ * A request that misses the deadline continues in the background. If its answer arrives after all, the server is slow and not dead, and
+ * later probes wait for it.
+ */
+async function probePath(probe: ProbeInput, path: string): Promise<ProbeResult> {
+  const { address } = probe;
+  let isLate = false;
+  const result = requestPath(probe, path).then((answer) => {
+    if (answer.state === 'unanswered') slowAddresses.delete(address);
+    else if (isLate) slowAddresses.add(address);
+    return answer;
+  });
+  if (slowAddresses.has(address)) return result;
+  return awaitWithTimeout(deadlineMilliseconds, result).catch((error: unknown): ProbeResult => {
+    if (!(error instanceof DeadlineExceeded)) throw error;
+    isLate = true;
+    return { state: 'unanswered', health: timedOut };
+  });
+}
+
+const timedOut: Health = { state: 'unknown', because: `port ${ports.apiServer}: no answer in time` };
+
+function requestPath({ address, credentials, agent }: ProbeInput, path: string): Promise<ProbeResult> {
   const url = `https://${endpoint(address, ports.apiServer)}${path}`;
   return new Promise((resolve) => {
     const onError = (error: Error) => resolve({ state: 'unanswered', health: healthOfError(error) });
-    const signal = AbortSignal.timeout(deadlineMilliseconds);
+    const signal = AbortSignal.timeout(slowDeadlineMilliseconds);
     const { ca, certificate: cert, privateKey: key } = credentials;
     sendIdempotentRequest(url, { agent, ca, cert, key, signal }).then((response) => {
       let body = '';
@@ -80,7 +109,6 @@ function healthOfAnswer(status: number, body: string): Health {
 function healthOfError(error: Error & { code?: string }): Health {
   if (error.code === 'ECONNREFUSED')
     return { state: 'unhealthy', because: `nothing listens on port ${ports.apiServer} yet` };
-  if (error.name === 'AbortError' || error.name === 'TimeoutError')
-    return { state: 'unknown', because: `port ${ports.apiServer}: no answer in time` };
+  if (error.name === 'AbortError' || error.name === 'TimeoutError') return timedOut;
   return { state: 'unknown', because: `port ${ports.apiServer}: ${error.code ?? error.message}` };
 }

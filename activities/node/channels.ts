@@ -1,6 +1,5 @@
 import type { Client, ClientChannel } from 'ssh2';
-import { awaitWithTimeout } from './deadlines.ts';
-import type { Deadlines } from './deadlines.ts';
+import { CkeError } from '../../cluster/errors.ts';
 import { asError } from './dial.ts';
 
 /** A function that requests a channel from ssh2. */
@@ -24,11 +23,11 @@ const connectFailed = 2;
 /** A liveness probe: asks sshd to forward to `/`, which is not a socket. sshd refuses at once, and the refusal proves that it is alive. */
 export const livenessProbeRequest: ChannelRequest = (client, done) => client.openssh_forwardOutStreamLocal('/', done);
 
-/** Opens a channel within `milliseconds`. Never throws. */
+/** Opens a channel, and waits for the server's answer with `wait`. Throws only the CkeErrors of `wait`. */
 export async function openChannel(
   client: Client,
   request: ChannelRequest,
-  milliseconds: number,
+  wait: (answer: Promise<OpenChannelResult>) => Promise<OpenChannelResult>,
 ): Promise<OpenChannelResult> {
   const answer = new Promise<OpenChannelResult>((resolve) => {
     request(client, (error, channel) => {
@@ -40,16 +39,20 @@ export async function openChannel(
     });
   });
   try {
-    return await awaitWithTimeout(milliseconds, answer);
+    return await wait(answer);
   } catch (error) {
     void answer.then((late) => late.outcome === 'open' && late.channel.close()).catch(() => undefined);
+    if (error instanceof CkeError) throw error;
     return { outcome: 'lost', client, because: asError(error).message };
   }
 }
 
-/** Runs a command and returns its stdout. Used only by `diagnosis.ts`, `authorized-keys.ts` and `machine.ts`; other code uses Docker. */
-export function execute(client: Client, command: string, deadlines: Deadlines): Promise<string> {
-  const answer = new Promise<string>((resolve, reject) => {
+/**
+ * Runs a command and returns its stdout; the caller sets the deadline. Used only by `diagnosis.ts`, `authorized-keys.ts` and `machine.ts`;
+ * other code uses Docker.
+ */
+export function execute(client: Client, command: string): Promise<string> {
+  return new Promise<string>((resolve, reject) => {
     client.exec(command, (error, channel) => {
       if (error) return reject(error);
       let text = '';
@@ -58,5 +61,4 @@ export function execute(client: Client, command: string, deadlines: Deadlines): 
       channel.on('close', () => resolve(text));
     });
   });
-  return awaitWithTimeout(deadlines.channel, answer);
 }

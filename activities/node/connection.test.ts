@@ -145,7 +145,7 @@ test('when sshd blocks our address after refused logins, the error is still the 
 });
 
 test('the SSH key is read only once while a machine is frozen; afterwards login works, even if sshd waits for the client’s banner', async () => {
-  await setUp('accepts', { ...defaultDeadlines, handshake: 1_000 });
+  await setUp('accepts', { ...defaultDeadlines, silence: 1_000 });
   const machine = { state: 'frozen', connections: 0 };
   const proxy = createServer((socket) => {
     machine.connections += 1;

@@ -1,16 +1,19 @@
 import type { Duplex } from 'node:stream';
 import type { Client } from 'ssh2';
 import { CkeError } from '../../cluster/errors.ts';
+import { isAttemptOutdated } from '../fence.ts';
 import { ChannelSocket } from './channel-socket.ts';
-import { livenessProbeRequest, execute, openChannel } from './channels.ts';
+import { execute, openChannel } from './channels.ts';
 import type { ChannelRequest, OpenChannelResult } from './channels.ts';
+import { awaitWhileAlive, awaitWithTimeout, DeadlineExceeded } from './deadlines.ts';
 import { diagnose, diagnosticCommand, dockerSocketPath } from './diagnosis.ts';
 import { asError, openTcp } from './dial.ts';
 import { openAndAwaitBanner } from './ssh-banner.ts';
+import { whyNotAlive } from './liveness.ts';
 import { checkForReplacedKey, sshLogin } from './login.ts';
 import type { Login, SshLoginOptions } from './login.ts';
 import type { LoginTicket } from './login-queue.ts';
-import { nodeError, unreachable } from './node-errors.ts';
+import { nodeError, sshTimedOut, unreachable } from './node-errors.ts';
 import { isLoginRefusal } from './refused-logins.ts';
 import type { NodeTarget } from './target.ts';
 
@@ -42,12 +45,18 @@ export interface NodeConnection {
   run: (command: string) => Promise<string>;
   /** Resolves when the next login succeeds, or when the signal aborts. */
   nextLogin: (signal: AbortSignal) => Promise<void>;
-  /** Whether the login is waiting in this process's login queue. If so, the delay is not the server's fault. */
-  isQueued: () => boolean;
+  /**
+   * Whether a call's deadline is suspended: the login waits in this process's login queue, or the server has accepted the TCP connection
+   * and the login is within its own deadlines. An outdated activity attempt does not wait for a slow login.
+   */
+  isLoggingIn: () => boolean;
   /** Whether a connection is open. */
   isOpen: () => boolean;
-  /** Checks whether the server still answers. If it does not, closes the connection, long before the keepalive would time out. */
-  isAnswering: () => Promise<boolean>;
+  /**
+   * Throws CkeError NodeUnreachable unless the server still answers. The connection to a machine that is off is closed long before the
+   * keepalive would time out.
+   */
+  requireAlive: () => Promise<void>;
   close: () => void;
 }
 
@@ -59,6 +68,8 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
   let loginPromise: Promise<Login> | undefined;
   let currentLogin: Login | undefined;
   let lastFailure: Failure | undefined;
+  let isHandshaking = false;
+  let livenessCheck: Promise<void> | undefined;
   const loginListeners = new Set<() => void>();
 
   const drop = (dead: Login) => {
@@ -73,17 +84,25 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
    * and the host key from the management etcd at every attempt while the server is down.
    */
   const logIn = async (): Promise<Login> => {
-    if (!wasUnreachable(lastFailure)) return sshLogin({ ...options, ticket }, openStream);
-    const first = await openAndAwaitBanner(openStream, options);
+    const open = async () => {
+      const stream = await openStream();
+      isHandshaking = true;
+      return stream;
+    };
+    if (!wasUnreachable(lastFailure)) return sshLogin({ ...options, ticket }, open);
+    const first = await openAndAwaitBanner(open, options);
     const streams = [first];
-    return sshLogin({ ...options, ticket }, async () => streams.pop() ?? openStream()).catch((error: unknown) => {
+    return sshLogin({ ...options, ticket }, async () => streams.pop() ?? open()).catch((error: unknown) => {
       first.destroy();
       throw error;
     });
   };
 
   const logInAndTrack = async (): Promise<Login> => {
-    const login = await logIn().finally(() => (ticket.wantedBy = 'a stream'));
+    const login = await logIn().finally(() => {
+      ticket.wantedBy = 'a stream';
+      isHandshaking = false;
+    });
     const onLost = () => drop(login);
     login.client.on('close', onLost).on('error', onLost).on('end', onLost);
     currentLogin = login;
@@ -111,26 +130,51 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
     return login;
   };
 
+  const checkLiveness = async (probed: Login) => {
+    const error = await whyNotAlive({ client: probed.client, target, deadlines, openStream });
+    if (error === undefined) return;
+    // A newer login may have succeeded in the meantime.
+    if (currentLogin === undefined || currentLogin === probed) lastFailure = { error, at: Date.now() };
+    drop(probed);
+    throw error;
+  };
+
+  const requireAlive = async (): Promise<void> => {
+    if (currentLogin) livenessCheck ??= checkLiveness(currentLogin).finally(() => (livenessCheck = undefined));
+    if (livenessCheck) return livenessCheck;
+    // A login in progress ends within its own deadlines, and its error says best what is wrong.
+    if (loginPromise) return void (await loginPromise);
+    throw lastFailure?.error ?? unreachable(target, 'the connection broke');
+  };
+
+  /** Waits for sshd's answer to a request, and longer if the node is slow. */
+  const awaitAnswer = <T>(answer: Promise<T>): Promise<T> =>
+    awaitWhileAlive(answer, { usual: deadlines.channel, extra: deadlines.extra.channel, requireAlive }).catch(
+      (error: unknown) => {
+        throw error instanceof DeadlineExceeded ? sshTimedOut(target, 'SSH request', error.milliseconds) : error;
+      },
+    );
+
   /** Opens a channel. If the connection turns out to be lost, reconnects once. */
   const openChannelWithRetry = async (
     request: ChannelRequest,
-    wantedBy?: LoginTicket['wantedBy'],
+    { wantedBy, wait = awaitAnswer }: ChannelOptions = {},
   ): Promise<OpenChannelResult> => {
     const current = await ensureLogin(wantedBy);
-    const first = await openChannel(current.client, request, deadlines.channel);
+    const first = await openChannel(current.client, request, wait);
     if (first.outcome !== 'lost') return first;
     drop(current);
     const fresh = await ensureLogin(wantedBy);
-    const second = await openChannel(fresh.client, request, deadlines.channel);
+    const second = await openChannel(fresh.client, request, wait);
     if (second.outcome === 'lost') drop(fresh);
     return second;
   };
 
   const openSocket = async (
     request: ChannelRequest,
-    wantedBy?: LoginTicket['wantedBy'],
+    channelOptions: ChannelOptions,
   ): Promise<{ client: Client; stream: Duplex } | { client: Client; refusal: string }> => {
-    const result = await openChannelWithRetry(request, wantedBy);
+    const result = await openChannelWithRetry(request, channelOptions);
     if (result.outcome === 'open') return { client: result.client, stream: new ChannelSocket(result.channel) };
     if (result.outcome === 'refused') return { client: result.client, refusal: result.because };
     throw unreachable(target, result.because);
@@ -149,21 +193,10 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
         signal.addEventListener('abort', done);
         if (signal.aborted) done();
       }),
-    isQueued: () => ticket.state === 'queued' || bastion?.isQueued() === true,
+    isLoggingIn: () =>
+      ticket.state === 'queued' || (isHandshaking && !isAttemptOutdated()) || bastion?.isLoggingIn() === true,
     isOpen: () => currentLogin !== undefined,
-    isAnswering: async () => {
-      const probed = currentLogin;
-      if (probed === undefined) return false;
-      const answer = await openChannel(
-        probed.client,
-        livenessProbeRequest,
-        Math.min(deadlines.channel, livenessProbeMilliseconds),
-      );
-      if (answer.outcome !== 'lost') return true;
-      drop(probed);
-      lastFailure = { error: unreachable(target, answer.because), at: Date.now() };
-      return false;
-    },
+    requireAlive,
     close: () => {
       loginPromise?.then(drop).catch(() => undefined);
       loginPromise = undefined;
@@ -171,16 +204,16 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
     run: async (command) => {
       const { client } = await ensureLogin();
       try {
-        return await execute(client, command, deadlines);
+        return await awaitAnswer(execute(client, command));
       } catch (error) {
-        throw unreachable(target, asError(error).message);
+        throw error instanceof CkeError ? error : unreachable(target, asError(error).message);
       }
     },
     openDocker: async (wantedBy) => {
       const request: ChannelRequest = (client, done) => client.openssh_forwardOutStreamLocal(dockerSocketPath, done);
-      const result = await openSocket(request, wantedBy);
+      const result = await openSocket(request, { wantedBy });
       if ('stream' in result) return result.stream;
-      const output = await execute(result.client, diagnosticCommand, deadlines).catch(() => '');
+      const output = await awaitAnswer(execute(result.client, diagnosticCommand)).catch(() => '');
       const error = diagnose(target, output, result.refusal);
       // The user's groups and sshd's configuration are read only at login. Drop the connection, so that the next login sees any changes.
       if (
@@ -199,20 +232,34 @@ export function createConnection(options: NodeConnectionOptions): NodeConnection
       throw unreachable(target, result.because);
     },
     openPort: async (address, port) => {
-      const result = await openSocket((client, done) => client.forwardOut('127.0.0.1', 0, address, port, done));
-      if ('stream' in result) return result.stream;
-      throw nodeError(target, {
-        code: 'NodeUnreachable',
-        sentence: `${address} port ${port} cannot be reached through this server`,
-        got: result.refusal,
-        want: 'a server listening on that port, and AllowTcpForwarding yes in sshd_config',
+      const notReached = (got: string) =>
+        nodeError(target, {
+          code: 'NodeUnreachable',
+          sentence: `${address} port ${port} cannot be reached through this server: ${got}`,
+          got,
+          want: 'a server listening on that port, and AllowTcpForwarding yes in sshd_config',
+        });
+      // This is the TCP connect to another machine. That this server is alive says nothing about that machine, so there is no extra time.
+      const wait: ChannelOptions['wait'] = (answer) =>
+        awaitWithTimeout(deadlines.connect, answer).catch(async (error: unknown) => {
+          if (!(error instanceof DeadlineExceeded)) throw error;
+          await requireAlive();
+          throw notReached(`the TCP connect timed out after ${deadlines.connect / 1000} s`);
+        });
+      const result = await openSocket((client, done) => client.forwardOut('127.0.0.1', 0, address, port, done), {
+        wait,
       });
+      if ('stream' in result) return result.stream;
+      throw notReached(result.refusal);
     },
   };
 }
 
-/** Timeout of the liveness probe in `isAnswering`. */
-const livenessProbeMilliseconds = 2_000;
+interface ChannelOptions {
+  wantedBy?: LoginTicket['wantedBy'];
+  /** Sets the deadline for the server's answer. */
+  wait?: (answer: Promise<OpenChannelResult>) => Promise<OpenChannelResult>;
+}
 
 interface Failure {
   error: unknown;

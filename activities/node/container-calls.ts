@@ -16,6 +16,7 @@ export async function listContainers(engine: Engine): Promise<ListedContainer[]>
   const found = await engine.call({
     doing: 'list containers',
     milliseconds: engine.deadlines.list,
+    extraMilliseconds: engine.deadlines.extra.list,
     repeat: 'when the channel broke',
     use: (_docker, signal, agent) => readContainerList(agent, signal),
   });
@@ -153,11 +154,12 @@ export async function removeContainer(
 
 const exitSchema = z.object({ StatusCode: z.number() });
 
-/** Waits until a container exits, and returns its exit code. */
+/** Waits until a container exits, and returns its exit code. A node that is alive gets `deadlines.extra.exit` on top of `milliseconds`. */
 export async function awaitContainerExit(engine: Engine, id: string, milliseconds: number): Promise<number> {
   const { StatusCode } = await engine.call({
     doing: `wait for container ${shortContainerId(id)}`,
     milliseconds,
+    extraMilliseconds: engine.deadlines.extra.exit,
     use: async (docker, abortSignal) => readAnswer(exitSchema, await docker.getContainer(id).wait({ abortSignal })),
   });
   return StatusCode;

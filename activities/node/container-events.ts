@@ -44,7 +44,9 @@ export async function followEvents(engine: Engine, { signal, onEvent, onOpen }: 
         filters: { type: ['container'], event: [...actions], container: [...containerNames] },
         abortSignal,
       };
-      const stream = asReadable(await awaitWithTimeout(engine.deadlines.call, docker.getEvents(options)));
+      const { call, extra } = engine.deadlines;
+      // The login and the channel have their own, shorter deadlines, and the keepalive notices a machine that goes off.
+      const stream = asReadable(await awaitWithTimeout(call + extra.call, docker.getEvents(options)));
       onOpen?.();
       const end = () => stream.destroy();
       abortSignal.addEventListener('abort', end, { once: true });

@@ -13,6 +13,7 @@ import {
   authenticationRefused,
   hostKeyChanged,
   closedBeforeBannerError,
+  sshTimedOut,
   unreachable,
   unusableKey,
 } from './node-errors.ts';
@@ -71,6 +72,9 @@ type Handshake = DialResult | { unexpectedKey: string | undefined };
 /** A login releases its queue slot if the server sends nothing for this long, so that other logins are not delayed. */
 const releaseSlotAfterMs = 500;
 
+/** A login to a slow server releases its queue slot after this long. */
+const releaseSlowSlotAfterMs = 5_000;
+
 interface Attempt {
   algorithms: ServerHostKeyAlgorithm[];
   stream: Duplex;
@@ -88,6 +92,8 @@ function handshake(
   // Pause the stream, so that no data is lost before ssh2 starts reading.
   sock.pause().once('data', (first: Buffer) => (greeting = first.toString('latin1')));
   setTimeout(() => greeting === '' && releaseSlot(), releaseSlotAfterMs).unref();
+  const began = performance.now();
+  const timers = [setTimeout(releaseSlot, releaseSlowSlotAfterMs)];
   return new Promise<Handshake>((resolve, reject) => {
     const fail = (error: Error & { level?: string }) => {
       client.destroy();
@@ -101,11 +107,20 @@ function handshake(
     const onClose = () => fail(new Error('the connection was closed during the SSH handshake'));
     // The stream may have been closed while the login was queued.
     if (sock.destroyed) return onClose();
+    const onTimeout = () => {
+      reject(sshTimedOut(target, 'SSH handshake', performance.now() - began));
+      onClose();
+    };
+    const silence = setTimeout(onTimeout, deadlines.silence);
+    timers.push(silence, setTimeout(onTimeout, deadlines.handshake));
+    const onProgress = () => void silence.refresh();
+    sock.on('data', onProgress);
     client.on('error', fail);
     client.on('close', onClose);
     client.on('ready', () => {
       if (hostKey === undefined) return fail(new Error('the server showed no host key'));
       client.removeAllListeners('close');
+      sock.off('data', onProgress);
       resolve({ client, hostKey });
     });
     try {
@@ -114,7 +129,7 @@ function handshake(
         username: target.user,
         privateKey,
         authHandler: ['publickey'],
-        readyTimeout: deadlines.handshake,
+        readyTimeout: 0,
         ...keepalive(target),
         algorithms: { serverHostKey: algorithms, hmac: strongMacs },
         hostVerifier: (key: Buffer) => {
@@ -125,7 +140,7 @@ function handshake(
     } catch (error) {
       fail(Object.assign(asError(error), { level: 'private-key' }));
     }
-  });
+  }).finally(() => timers.forEach((timer) => clearTimeout(timer)));
 }
 
 /**
@@ -177,14 +192,15 @@ export async function openTcp(target: NodeTarget, deadlines: Deadlines): Promise
     return corkEachTick(socket);
   } catch (error) {
     socket.destroy();
-    throw unreachable(target, whyNoConnection(error));
+    throw unreachable(target, whyNoConnection(error, deadlines));
   }
 }
 
-function whyNoConnection(thrown: unknown): string {
-  if (thrown instanceof DeadlineExceeded) return `no TCP connection within ${thrown.milliseconds / 1000} s`;
+function whyNoConnection(thrown: unknown, { connect: milliseconds }: Deadlines): string {
   const error: NodeJS.ErrnoException = asError(thrown);
-  return error.code ?? error.message;
+  // The attempts to reach a machine that is off end in either way. With one text, the history records the outage only once.
+  const isUnanswered = thrown instanceof DeadlineExceeded || error.code === 'EHOSTUNREACH';
+  return isUnanswered ? `no answer to the TCP connect within ${milliseconds / 1000} s` : (error.code ?? error.message);
 }
 
 export function asError(thrown: unknown): Error {

@@ -4,10 +4,10 @@ import { CkeError } from '../../cluster/errors.ts';
 import { UnreadableAnswer } from '../answer.ts';
 import { ChannelAgent } from './channel-agent.ts';
 import type { NodeConnection } from './connection.ts';
-import { DeadlineExceeded, awaitWithTimeout } from './deadlines.ts';
+import { DeadlineExceeded, awaitWhileAlive } from './deadlines.ts';
 import type { Deadlines } from './deadlines.ts';
 import { asError } from './dial.ts';
-import { dockerFailed, dockerUnreadable, unreachable } from './node-errors.ts';
+import { dockerFailed, dockerTimedOut, dockerUnreadable, unreachable } from './node-errors.ts';
 import type { NodeTarget } from './target.ts';
 
 export interface Call<T> {
@@ -17,6 +17,8 @@ export interface Call<T> {
   use: (docker: Docker, signal: AbortSignal, agent: ChannelAgent) => Promise<T>;
   /** Deadline for the whole call, in milliseconds; `deadlines.call` by default. */
   milliseconds?: number;
+  /** Further milliseconds while the node is alive; `deadlines.extra.call` by default. */
+  extraMilliseconds?: number;
   /** Cancels the call. */
   signal?: AbortSignal;
   /** Whether to retry once if the SSH channel breaks. Enable this for reads. */
@@ -115,14 +117,18 @@ interface Transport {
 }
 
 async function callOnce<T>(
-  { use, milliseconds, signal }: Call<T>,
+  { use, milliseconds, extraMilliseconds, signal }: Call<T>,
   { docker, agent, connection, deadlines }: Transport,
 ): Promise<T> {
-  const limit = milliseconds ?? deadlines.call;
   const controller = new AbortController();
   const combinedSignal = signal === undefined ? controller.signal : AbortSignal.any([controller.signal, signal]);
   try {
-    return await awaitWithTimeout(limit, use(docker, combinedSignal, agent), connection.isQueued);
+    return await awaitWhileAlive(use(docker, combinedSignal, agent), {
+      usual: milliseconds ?? deadlines.call,
+      extra: extraMilliseconds ?? deadlines.extra.call,
+      requireAlive: connection.requireAlive,
+      isPaused: connection.isLoggingIn,
+    });
   } catch (error) {
     controller.abort();
     throw error;
@@ -145,8 +151,11 @@ async function refusalOrThrow<T>(
   const status = statusOf(error);
   if (status !== undefined) return { state: 'refused', refusal: { status, because: dockerMessage(error) } };
   if (signal?.aborted === true) throw signal.reason;
-  // After a timeout, check whether the whole node is unresponsive or only Docker.
-  if (error instanceof DeadlineExceeded && !(await connection.isAnswering())) throw unreachable(target, error.message);
+  if (error instanceof DeadlineExceeded) {
+    // Check whether the whole node is unresponsive or only Docker.
+    await connection.requireAlive();
+    throw dockerTimedOut(target, doing, error.milliseconds);
+  }
   if (isChannelBroken(error) && !connection.isOpen())
     throw unreachable(target, `the connection broke during the request to ${doing}`);
   throw dockerFailed(target, doing, isChannelBroken(error) ? 'it closed the connection' : asError(error).message);

@@ -11,12 +11,13 @@ interface NodeErrorDetails {
   got?: string | undefined;
   want?: string;
   fix?: string;
+  slow?: Complaint['slow'];
   remedy?: Complaint['remedy'];
 }
 
 /** An error about one node: its message begins with the node's name and address. */
 export function nodeError(target: NodeTarget, details: NodeErrorDetails): CkeError {
-  const { code, sentence, got, want, fix, remedy = 'retry' } = details;
+  const { code, sentence, got, want, fix, slow, remedy = 'retry' } = details;
   return new CkeError({
     code,
     message: `${target.name} (${target.address}): ${sentence}`,
@@ -24,6 +25,7 @@ export function nodeError(target: NodeTarget, details: NodeErrorDetails): CkeErr
     ...(got === undefined ? {} : { got: oneLine(got) }),
     ...(want === undefined ? {} : { want }),
     ...(fix === undefined ? {} : { fix }),
+    ...(slow && { slow }),
     remedy,
   });
 }
@@ -32,10 +34,40 @@ export function nodeError(target: NodeTarget, details: NodeErrorDetails): CkeErr
 export function unreachable(target: NodeTarget, got: string): CkeError {
   return nodeError(target, {
     code: 'NodeUnreachable',
-    sentence: 'the node cannot be reached over SSH',
+    sentence: `the node cannot be reached over SSH: ${oneLine(got)}`,
     got,
     want: `sshd answering at ${target.address} port ${target.port}`,
     fix: `check power, network and firewall; try: ssh -p ${target.port} ${target.user}@${target.address}`,
+  });
+}
+
+const loadAdvice = ({ port, user, address }: NodeTarget): string =>
+  `check the node's load, memory and disk: ssh -p ${port} ${user}@${address} vmstat 1 5`;
+
+/** The machine accepts TCP connections, so it is on and its network works, but sshd does not answer in time. */
+export function sshTimedOut(
+  target: NodeTarget,
+  phase: 'SSH handshake' | 'SSH request',
+  milliseconds: number,
+): CkeError {
+  const seconds = Math.round(milliseconds / 1000);
+  return nodeError(target, {
+    code: 'NodeUnreachable',
+    sentence: `the node accepts connections, but ${phase === 'SSH request' ? 'an' : 'the'} ${phase} timed out after ${seconds} s`,
+    fix: `${loadAdvice(target)}; if that hangs too, look at its console`,
+    slow: { in: phase, seconds },
+  });
+}
+
+/** sshd answers, but Docker does not answer in time. */
+export function dockerTimedOut(target: NodeTarget, action: string, milliseconds: number): CkeError {
+  const seconds = milliseconds / 1000;
+  return nodeError(target, {
+    code: 'DockerFailed',
+    sentence: `SSH works, but the request to Docker to ${action} timed out after ${seconds} s`,
+    got: `no answer within ${seconds} s`,
+    fix: `${loadAdvice(target)}; if the node is idle, run there: journalctl -u docker -n 50`,
+    slow: { in: 'Docker call', seconds },
   });
 }
 
@@ -121,7 +153,7 @@ export function dockerForwardingOff(target: NodeTarget): CkeError {
   });
 }
 
-/** Docker answered with an error, or not in time. `got` is usually Docker's own message. */
+/** Docker answered with an error. `got` is usually Docker's own message. */
 export function dockerFailed(target: NodeTarget, action: string, got: string): CkeError {
   return nodeError(target, {
     code: 'DockerFailed',

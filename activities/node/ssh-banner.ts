@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import { DeadlineExceeded, awaitWithTimeout, type Deadlines } from './deadlines.ts';
-import { unreachable } from './node-errors.ts';
+import { sshTimedOut } from './node-errors.ts';
 import type { NodeTarget } from './target.ts';
 
 /** Milliseconds to wait for sshd to send its version unprompted. Some proxies wait for the client's version first. */
@@ -19,11 +19,10 @@ export async function openAndAwaitBanner(
   if (await sendsDataWithin(stream, bannerWaitMilliseconds)) return stream;
   // Send our version to prompt an answer. The login sends its own version, so it then needs a new stream.
   stream.write('SSH-2.0-cke\r\n');
-  const hasAnswered = await sendsDataWithin(stream, deadlines.handshake);
+  const hasAnswered = await sendsDataWithin(stream, deadlines.silence);
   stream.destroy();
   if (hasAnswered) return open();
-  // Use ssh2's wording, so that the operator sees the same error whether this check or the login times out.
-  throw unreachable(target, 'Timed out while waiting for handshake');
+  throw sshTimedOut(target, 'SSH handshake', deadlines.silence);
 }
 
 /**

@@ -82,10 +82,10 @@ function unreachable({ name }: NodeDeclaration, error: unknown): NodeObservation
     const fix = 'cke-client doctor; if everything is ok there, this is a bug: please report the line above';
     return { state: 'unreachable', code: 'InvalidRequest', because: `${name}: ${String(error)}`, fix };
   }
-  const { code, message, fix, node } = error.complaint;
-  // Suggest removing the node only if the node itself does not answer. If its bastion is down or Vault is sealed, the node is not at
-  // fault.
-  const isNodeDown = code === 'NodeUnreachable' && node === name;
+  const { code, message, fix, node, slow } = error.complaint;
+  // Suggest removing the node only if the node itself does not answer. If it is only slow, its bastion is down or Vault is sealed, the
+  // node is not gone.
+  const isNodeDown = code === 'NodeUnreachable' && node === name && slow === undefined;
   const fixes = [fix, isNodeDown && `if ${name} is gone for good, take it out of the declaration`].filter(Boolean);
   return { state: 'unreachable', code, because: message, ...(fixes.length > 0 && { fix: fixes.join('; ') }) };
 }

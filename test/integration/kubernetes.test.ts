@@ -1,4 +1,5 @@
 import { get } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ClientCredentials } from '../../activities/credentials.ts';
 import { createKubernetes } from '../../activities/kubernetes/kubernetes.ts';
@@ -66,6 +67,18 @@ describe('the readiness probe of an API server', () => {
     const health = await kubernetes.probe({ ...servers(), address: second.address });
     second.signal('SIGCONT');
     expect(health).toEqual({ state: 'unknown', because: 'port 6443: no answer in time' });
+  });
+
+  test('a server that always answers late counts as healthy from its second probe on', async () => {
+    const probeDuringStall = () => {
+      first.signal('SIGSTOP');
+      const resumed = sleep(2_500).then(() => first.signal('SIGCONT'));
+      return Promise.all([kubernetes.probe({ ...servers(), address: first.address }), resumed]);
+    };
+    expect((await probeDuringStall())[0].state).toBe('unknown');
+    await kubernetes.probe({ ...servers(), address: first.address });
+    await sleep(500);
+    expect((await probeDuringStall())[0].state).toBe('healthy');
   });
 
   test.each([

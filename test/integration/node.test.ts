@@ -240,12 +240,13 @@ describe('connections', () => {
   });
 
   test('a hanging Docker is not mistaken for an unreachable node', async () => {
-    const docker = testNode.open({ deadlines: { ...defaultDeadlines, list: 1_000 } }).docker(testNode.target);
+    const deadlines = { ...defaultDeadlines, list: 1_000, extra: { ...defaultDeadlines.extra, list: 1_000 } };
+    const docker = testNode.open({ deadlines }).docker(testNode.target);
     await docker.list();
     await inNode('kill -STOP $(cat /run/lab/dockerd.pid)');
     try {
       const complaint = await complaintOf(docker.list());
-      expect(complaint).toMatchObject({ code: 'DockerFailed', got: 'no answer within 1 s' });
+      expect(complaint).toMatchObject({ code: 'DockerFailed', slow: { in: 'Docker call', seconds: 2 } });
     } finally {
       await inNode('kill -CONT $(cat /run/lab/dockerd.pid)');
     }
