@@ -165,5 +165,5 @@ test('Flannel’s CNI configuration is installed only on nodes where flanneld ha
   expect(decide(facts).steps).toMatchObject([{ kind: 'install-cni-configuration', targets: [{ node: first?.name }] }]);
   kubernetes.outdatedObjects = [{ key: 'DaemonSet/kube-system/flannel', because: 'it is missing' }];
   const forecastText = JSON.stringify(forecast(facts));
-  expect(forecastText.match(/install the CNI configuration/g)).toHaveLength(2);
+  expect(forecastText).toContain('install the CNI configuration on cp-2, cp-3, worker-1');
 });

@@ -10,6 +10,15 @@ import { cke, cluster, lab, reconcile, run } from './harness.ts';
 
 const other = 'neighbour';
 
+/** The second cluster brings its own CNI configuration. It converges only if CoreDNS gets an address from it. */
+const ownNetwork = {
+  cniVersion: '0.4.0',
+  name: 'ptp',
+  type: 'ptp',
+  ipMasq: true,
+  ipam: { type: 'host-local', subnet: '$POD_CIDR', routes: [{ dst: '0.0.0.0/0' }] },
+};
+
 describe('two clusters managed by one Temporal worker', () => {
   beforeAll(async () => {
     await ensureCluster();
@@ -25,6 +34,9 @@ describe('two clusters managed by one Temporal worker', () => {
     const file = writeDeclaration((document) => {
       document.set('name', other);
       document.set('nodes', document.createNode([{ ...nodeEntry(spare), control_plane: true }]));
+      document.set('network', 'none');
+      const cniFile = { name: '10-ptp.conf', content: JSON.stringify(ownNetwork) };
+      document.setIn(['options', 'kubelet', 'cni_conf_file'], document.createNode(cniFile));
     });
     const { stdout, stderr } = await cke('apply', file, '--output', 'json');
     const report = fromJson<OperationReport>(stdout === '' ? JSON.stringify({ stderr }) : stdout);
