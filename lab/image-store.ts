@@ -17,25 +17,28 @@ import { busyboxImage, debianImage, imageRecipes, moreImages, toolsOf } from './
 import type { ImageRecipe } from './images.ts';
 import { iptablesWrapper, wrapperScript } from './iptables-wrapper.ts';
 import { withLock } from './lock.ts';
-import { nodeFiles } from './node/files.ts';
+import { nodeFiles, pauseImage } from './node/files.ts';
 import { removeCgroup } from './node/cgroups.ts';
 import { bootMachine, removeMachineCgroups, killMachine, runInside, waitForServices } from './node/machine.ts';
 import { runtimeForNodes } from './node/runtime.ts';
 import type { Progress } from './progress.ts';
+import { addToRegistryStorage } from './registry-storage.ts';
+import { registryStorageOf } from './registry.ts';
 import type { Roots } from './roots.ts';
 import { cacheDirectory, makeDirectories, pathsOf, writeAtomically } from './state.ts';
 import { resolveTools } from './toolchain.ts';
 import type { Toolchain } from './toolchain.ts';
 import type { ToolName } from './versions.ts';
 
-const recipeVersion = 4;
+const recipeVersion = 5;
 
 /** Which images a lab's nodes hold: only the default images (`present`), or the default images plus a set from `moreImages`. */
 export type ImageChoice = 'present' | keyof typeof moreImages;
 
 /**
  * Returns the path of the image store, building it if needed. A store is a /var/lib directory in which Docker and containerd already hold
- * every image. Each node gets a copy that shares the layers' files. Stores with additional images are built on a copy of the default store.
+ * every image except the pause image. Each node gets a copy that shares the layers' files. The registry's storage, with all images, is built
+ * next to it. Stores with additional images are built on a copy of the default store.
  */
 export async function ensureImageStore(
   roots: Roots,
@@ -107,9 +110,18 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
   const builder = { name: 'builder', address: '192.0.2.2', link: '' };
   const lab = { gateway: '192.0.2.1', prefixLength: 24, nodes: [builder] };
   const machineId = createHash('md5').update(store).digest('hex');
-  for (const file of nodeFiles({ lab, node: builder, machineId, authorizedKey: '', runtime: runtimeForNodes() })) {
+  for (const file of nodeFiles({
+    lab,
+    node: builder,
+    machineId,
+    authorizedKey: '',
+    caCertificate: '',
+    runtime: runtimeForNodes(),
+  })) {
     writeAtomically(join(directory, 'files', file.path), file.text, file.mode);
   }
+  const registryStorage = join(workDirectory, 'registry');
+  if (from !== undefined) await run('cp', ['-al', registryStorageOf(from), registryStorage]);
   const parentCgroup = `cke-lab-builder-${basename(store)}`;
   const machine = {
     directory,
@@ -125,6 +137,11 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
     await waitForServices(machine, undefined);
     if (from === undefined) await importBaseImages({ pid, roots, detail, workDirectory });
     await makeImages({ pid, roots, toolchain, recipes, detail, workDirectory });
+    detail('the registry’s storage');
+    const names = [...(from === undefined ? [debianImage, busyboxImage] : []), ...recipes.map(({ name }) => name)];
+    await runInside(pid, ['bash', '-ec', saveScript, 'save', ...names]);
+    addToRegistryStorage(join(directory, 'disk/saved'), registryStorage);
+    if (names.includes(pauseImage)) await runInside(pid, ['docker', 'rmi', pauseImage]);
     await runInside(pid, ['sh', '-c', 'touch /run/lab/stopped/dockerd /run/lab/stopped/containerd']);
     await runInside(pid, [
       'sh',
@@ -142,9 +159,16 @@ async function build({ store, roots, toolchain, recipes, from, detail }: BuildOp
     await removeCgroup(parentCgroup);
   }
   mkdirSync(join(store, '..'), { recursive: true });
+  // Each node's Docker creates its own networks.
+  for (const path of ['saved', 'docker/network'])
+    rmSync(join(directory, 'disk', path), { recursive: true, force: true });
+  rmSync(registryStorageOf(store), { recursive: true, force: true });
+  renameSync(registryStorage, registryStorageOf(store));
   renameSync(join(directory, 'disk'), store);
   rmSync(workDirectory, { recursive: true, force: true });
 }
+
+const saveScript = 'set -o pipefail; mkdir /var/lib/saved; docker save "$@" | tar -x -C /var/lib/saved';
 
 type BuildStepOptions<Needed extends keyof BuildOptions> = Pick<BuildOptions, Needed> & {
   readonly pid: number;
@@ -170,7 +194,7 @@ async function makeImages(options: BuildStepOptions<'roots' | 'toolchain' | 'rec
     detail(recipe.name);
     await makeImage({ pid, recipe, roots, toolchain, context: join(workDirectory, 'context') });
   }
-  const podImages = recipes.flatMap((recipe) => (recipe.forPods === 'yes' ? [recipe.name] : []));
+  const podImages = recipes.flatMap(({ name, forPods }) => (forPods === 'yes' && name !== pauseImage ? [name] : []));
   if (podImages.length === 0) return;
   const quoted = [busyboxImage, ...podImages].map((name) => `'${name}'`).join(' ');
   detail('images for pods');

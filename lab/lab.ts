@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { tryRun } from './command.ts';
 import { LabError } from './errors.ts';
 import { tearDown } from './down.ts';
@@ -59,7 +60,10 @@ export interface Lab {
   endWorkers(how?: 'stop' | 'kill'): Promise<void>;
   /** Lets pods of different nodes reach each other; without an argument the pod CIDRs are read from Kubernetes. */
   setPodRoutes(podCidrs?: Readonly<Record<string, string>>): Promise<Record<string, string>>;
-  /** Runs a program with the lab's environment, e.g. kubectl or cke-client, and returns its exit code and output. */
+  /**
+   * Runs a program with the lab's environment, e.g. kubectl or cke-client, and returns its exit code and output. A kubectl
+   * that would find no server in the lab's kubeconfig is not started, because it would try its default address; the exit code is 1.
+   */
   run(command: string, args: readonly string[], input?: string): ReturnType<typeof tryRun>;
 }
 
@@ -85,6 +89,12 @@ export function openLab({ name = 'demo', progress = silentProgress() }: OpenLabO
   };
   const stopServer = (server: ServerName, how: 'stop' | 'kill' = 'stop') =>
     stopProcess(paths.record(server), { signal: how === 'kill' ? 'SIGKILL' : 'SIGTERM' });
+  const run: Lab['run'] = async (command, args, input) => {
+    const env = { ...process.env, ...labEnvironment() };
+    if (command === 'kubectl' && lacksServer(args, paths.kubeconfig))
+      return { code: 1, stdout: '', stderr: `${paths.kubeconfig} is missing or names no API server\n` };
+    return tryRun(command, args, { env, ...(input === undefined ? {} : { input }) });
+  };
 
   return {
     name,
@@ -112,13 +122,15 @@ export function openLab({ name = 'demo', progress = silentProgress() }: OpenLabO
     unsealVault: () => unseal(record(), paths),
     startWorkers: (options) => startWorkers(record(), paths, options),
     endWorkers: (how = 'stop') => endWorkers(paths, how),
-    setPodRoutes: (podCidrs) => setRoutes({ lab: record(), paths, environment: labEnvironment(), podCidrs }),
-    run: (command, args, input) =>
-      tryRun(command, args, {
-        env: { ...process.env, ...labEnvironment() },
-        ...(input === undefined ? {} : { input }),
-      }),
+    setPodRoutes: (podCidrs) => setRoutes({ lab: record(), paths, kubectl: (args) => run('kubectl', args), podCidrs }),
+    run,
   };
+}
+
+/** Whether kubectl needs an API server for these arguments, and neither they nor the file `kubeconfig` name one. */
+function lacksServer(args: readonly string[], kubeconfig: string): boolean {
+  if (args.some((word) => /^--(kubeconfig|server|client)(=|$)/.test(word))) return false;
+  return !existsSync(kubeconfig) || !/\bserver"?:/.test(readFileSync(kubeconfig, 'utf8'));
 }
 
 interface AddNodeOptions {

@@ -76,7 +76,8 @@ export async function powerOn(context: NodeContext, rootFileSystem: string): Pro
 function writeNodeFiles({ lab, paths, node }: NodeContext): void {
   const machineId = readFileSync(join(paths.node(node.name), 'machine-id'), 'utf8');
   const authorizedKey = readFileSync(`${paths.sshKey}.pub`, 'utf8');
-  for (const file of nodeFiles({ lab, node, machineId, authorizedKey, runtime: runtimeForNodes() })) {
+  const caCertificate = readFileSync(paths.pki('ca.crt'), 'utf8');
+  for (const file of nodeFiles({ lab, node, machineId, authorizedKey, caCertificate, runtime: runtimeForNodes() })) {
     writeAtomically(join(paths.node(node.name), 'files', file.path), file.text, file.mode);
   }
 }

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { getuid, platform } from 'node:process';
 import { tryRun, run } from './command.ts';
 import { LabError } from './errors.ts';
@@ -63,17 +63,33 @@ async function install(packages: readonly string[]): Promise<void> {
       fix: `install them with your distribution's tools and try again`,
     });
   }
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  const argv = ['install', '-y', '-qq', '--no-install-recommends', ...packages];
-  if ((await tryRun('apt-get', argv, { env })).code === 0) return;
-  await tryRun('apt-get', ['update', '-qq'], { env });
+  await runApt(['install', '-y', '--no-install-recommends'], packages);
+}
+
+/** Unpacks Debian packages into a directory. The packages are not installed, because installing some of them starts services. */
+export async function unpackPackages(directory: string, packages: readonly string[]): Promise<void> {
+  mkdirSync(directory, { recursive: true });
+  await runApt(['download'], packages, directory);
+  await run('sh', ['-ec', 'for package in *.deb; do dpkg -x "$package" .; done'], { cwd: directory });
+}
+
+/** Runs apt-get. If it fails, updates the package lists and runs it once more. */
+async function runApt(
+  [verb, ...flags]: readonly [string, ...string[]],
+  packages: readonly string[],
+  cwd = '/',
+): Promise<void> {
+  const options = { cwd, env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' } };
+  const argv = [verb, '-qq', ...flags, ...packages];
+  if ((await tryRun('apt-get', argv, options)).code === 0) return;
+  await tryRun('apt-get', ['update', '-qq'], options);
   try {
-    await run('apt-get', argv, { env });
+    await run('apt-get', argv, options);
   } catch (error) {
     throw new LabError({
-      what: `the Debian packages ${packages.join(', ')} could not be installed`,
+      what: `apt-get could not ${verb} the Debian packages ${packages.join(', ')}`,
       why: error instanceof LabError ? error.why : String(error),
-      fix: `make this work by hand: apt-get install ${packages.join(' ')}`,
+      fix: `make this work by hand: apt-get ${verb} ${packages.join(' ')}`,
     });
   }
 }

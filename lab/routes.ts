@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { run } from './command.ts';
+import type { RunResult } from './command.ts';
 import { LabError } from './errors.ts';
 import { nodePid, runInside } from './node/machine.ts';
 import { writeAtomically } from './state.ts';
@@ -15,7 +16,8 @@ export type PodCidrs = Readonly<z.infer<typeof podCidrsSchema>>;
 export interface SetRoutesOptions {
   readonly lab: LabRecord;
   readonly paths: LabPaths;
-  readonly environment: Readonly<Record<string, string>>;
+  /** Runs kubectl with the lab's kubeconfig. */
+  readonly kubectl: (args: readonly string[]) => Promise<RunResult>;
   /** Read from the Kubernetes Nodes when absent. */
   readonly podCidrs?: PodCidrs | undefined;
 }
@@ -25,8 +27,8 @@ export interface SetRoutesOptions {
  * owns it. The routes are saved, so that they survive a power cycle. Returns the pod CIDRs that were routed. Throws LabError when
  * Kubernetes cannot be queried.
  */
-export async function setRoutes({ lab, paths, environment, podCidrs }: SetRoutesOptions): Promise<PodCidrs> {
-  const wanted = podCidrs ?? (await queryPodCidrs(environment));
+export async function setRoutes({ lab, paths, kubectl, podCidrs }: SetRoutesOptions): Promise<PodCidrs> {
+  const wanted = podCidrs ?? (await queryPodCidrs(kubectl));
   const cidrsByNode = Object.fromEntries(
     lab.nodes.flatMap(({ name, address }) => {
       const cidr = wanted[name] ?? wanted[address];
@@ -69,18 +71,16 @@ function routesFile(paths: LabPaths): string {
   return join(paths.directory, 'routes.json');
 }
 
-async function queryPodCidrs(environment: Readonly<Record<string, string>>): Promise<PodCidrs> {
+async function queryPodCidrs(kubectl: SetRoutesOptions['kubectl']): Promise<PodCidrs> {
   const template = '{range .items[*]}{.metadata.name} {.spec.podCIDR}{"\\n"}{end}';
-  try {
-    const env = { ...process.env, ...environment };
-    const text = await run('kubectl', ['get', 'nodes', '-o', `jsonpath=${template}`], { env });
-    const pairs = text.split('\n').map((line) => line.trim().split(' '));
-    return Object.fromEntries(pairs.flatMap(([name, cidr]) => (name && cidr ? [[name, cidr] as const] : [])));
-  } catch (error) {
+  const { code, stdout, stderr } = await kubectl(['get', 'nodes', '-o', `jsonpath=${template}`]);
+  if (code !== 0) {
     throw new LabError({
       what: 'the pod CIDRs of the nodes are not known',
-      why: error instanceof LabError ? error.why : String(error),
-      fix: 'write a kubeconfig first: cke-client kubeconfig > "$KUBECONFIG"',
+      why: stderr.trim(),
+      fix: 'write a kubeconfig (cke-client kubeconfig > "$KUBECONFIG"), or give NODE=CIDR pairs',
     });
   }
+  const pairs = stdout.split('\n').map((line) => line.trim().split(' '));
+  return Object.fromEntries(pairs.flatMap(([name, cidr]) => (name && cidr ? [[name, cidr] as const] : [])));
 }

@@ -4,6 +4,7 @@ import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { z } from 'zod';
 import type { LabAddresses } from './addresses.ts';
 import { LabError } from './errors.ts';
+import type { moreImages } from './images.ts';
 import { setups, systems } from './systems.ts';
 import type { MachineKind } from './systems.ts';
 
@@ -41,7 +42,7 @@ const labRecord = z.object({
   /** The parent of the nodes' cgroups, in every cgroup hierarchy. */
   cgroup: z.string(),
   /** Which additional images the nodes hold. If absent, they hold only the default images. */
-  images: z.enum(['older too', 'all older too', 'first release too', 'metrics-server too', 'kms too']).optional(),
+  images: z.custom<keyof typeof moreImages>((set) => typeof set === 'string').optional(),
   nodes: z.array(nodeRecord),
 });
 

@@ -4,9 +4,9 @@ import { runningProcess } from './processes.ts';
 import { serverNames } from './servers/server.ts';
 import { workerNames } from './workers.ts';
 
-/** A table of a lab's servers (Temporal, Vault, etcd), nodes and Temporal workers, with each one's state, pid, and address or log file. */
+/** A table of a lab's servers (Temporal, Vault, etcd, registry), nodes and Temporal workers, with each one's state, pid, and address or log file. */
 export async function statusText(lab: Lab): Promise<string> {
-  const { ports, subnet, bridge } = lab.record();
+  const { ports, subnet, bridge, gateway } = lab.record();
   const where = {
     temporal: `127.0.0.1:${ports.temporal}, Web UI http://127.0.0.1:${ports.temporalUi}`,
     vault: `https://127.0.0.1:${ports.vault}`,
@@ -14,6 +14,7 @@ export async function statusText(lab: Lab): Promise<string> {
   };
   const table = new Table({ head: ['what', 'state', 'pid', 'where'], style: { head: [], border: [] } });
   for (const name of serverNames) table.push([name, ...stateOf(lab, name), where[name]]);
+  table.push(['registry', ...stateOf(lab, 'registry'), `https://${gateway}`]);
   for (const node of lab.nodes()) {
     const pid = node.pid();
     table.push([node.name, await node.state(), pid === undefined ? '' : String(pid), node.address]);

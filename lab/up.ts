@@ -13,6 +13,7 @@ import { isPortOpen } from './node/machine.ts';
 import { linkName, powerOn, prepareDisk } from './nodes.ts';
 import { ensurePackageProxy } from './packages.ts';
 import type { Progress } from './progress.ts';
+import { ensureRegistry } from './registry.ts';
 import { ensureProgramsInstalled } from './requirements.ts';
 import { ensureNodeRoot, ensureRootFileSystems } from './roots.ts';
 import { applyHostRoutes, readRoutes } from './routes.ts';
@@ -71,6 +72,7 @@ export async function bringUp(
   });
   await ensureBridge(lab);
   await ensurePackageProxy(lab, paths);
+  await ensureRegistry(lab, paths, store);
   await Promise.all([
     progress.phase('starting Temporal, Vault and etcd', () => startServers({ lab, paths, tools })),
     progress.phase(`starting ${lab.nodes.length} nodes`, () => startNodes({ lab, paths, store, nodeRoots, progress })),

@@ -12,7 +12,14 @@ const other = { name: 'worker-1', address: '10.88.7.12', link: 'ckvdef' };
 const lab = { gateway: '10.88.7.1', prefixLength: 24, nodes: [node, other] };
 
 function fileOf(path: string, runtime: NodeFilesOptions['runtime']): string | undefined {
-  const files = nodeFiles({ lab, node, machineId: 'f'.repeat(32), authorizedKey: 'ssh-ed25519 AAAA lab\n\n', runtime });
+  const files = nodeFiles({
+    lab,
+    node,
+    machineId: 'f'.repeat(32),
+    authorizedKey: 'ssh-ed25519 AAAA lab\n\n',
+    caCertificate: '',
+    runtime,
+  });
   return files.find((file) => file.path === path)?.text;
 }
 
@@ -41,7 +48,14 @@ describe('node-specific files', () => {
 
 test('a node with the setup as-installed gets no daemon.json, sshd_config or resolv.conf from the lab', () => {
   const installed = { ...node, system: 'trixie', setup: 'as-installed' } as const;
-  const files = nodeFiles({ lab, node: installed, machineId: '', authorizedKey: 'ssh-ed25519 AAAA', runtime: 'runc' });
+  const files = nodeFiles({
+    lab,
+    node: installed,
+    machineId: '',
+    authorizedKey: 'ssh-ed25519 AAAA',
+    caCertificate: '',
+    runtime: 'runc',
+  });
   const text = (path: string) => files.find((file) => file.path === path)?.text;
   for (const path of ['etc/docker/daemon.json', 'etc/ssh/sshd_config', 'etc/resolv.conf'])
     expect(text(path), path).toBeUndefined();

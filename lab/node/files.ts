@@ -1,3 +1,4 @@
+import { registryHosts } from '../registry.ts';
 import { machineKindOf } from '../state.ts';
 import type { LabRecord, NodeRecord } from '../state.ts';
 import { asInstalledNodeFiles } from './as-installed.ts';
@@ -15,11 +16,13 @@ export interface NodeFilesOptions {
   /** 32 hexadecimal digits, the same at each boot. */
   readonly machineId: string;
   readonly authorizedKey: string;
+  /** The lab's CA in PEM, which signs the registry's certificate. */
+  readonly caCertificate: string;
   /** `wrapped-runc` if the kernel refuses CAP_SYS_RESOURCE: a wrapper then keeps runc from requesting that capability. */
   readonly runtime: 'runc' | 'wrapped-runc';
 }
 
-/** The sandbox image of every pod. */
+/** The sandbox image of pods. It is only in the registry, under several tags; a node's runtime pulls the tag that it wants. */
 export const pauseImage = 'registry.k8s.io/pause:3.10';
 const runcWrapperPath = '/usr/local/sbin/runc-lab';
 
@@ -34,7 +37,8 @@ export function nodeFiles(options: NodeFilesOptions): NodeFile[] {
   const authorizedKey = `${options.authorizedKey.trim()}\n`;
   return [
     nodeFile('etc/hostname', `${node.name}\n`),
-    nodeFile('etc/hosts', etcHostsText(lab.nodes, node)),
+    nodeFile('etc/hosts', etcHostsText(lab, node)),
+    nodeFile('usr/local/share/ca-certificates/cke-lab.crt', options.caCertificate),
     nodeFile('etc/machine-id', `${machineId}\n`),
     nodeFile(
       'etc/lab-node.env',
@@ -67,11 +71,11 @@ function nodeFile(path: string, text: string, mode = 0o644): NodeFile {
   return { path, text, mode };
 }
 
-function etcHostsText(nodes: readonly NodeRecord[], self: NodeRecord): string {
+function etcHostsText({ nodes, gateway }: NodeFilesOptions['lab'], self: NodeRecord): string {
   const lines = [...nodes.filter(({ name }) => name !== self.name), self].map(
     ({ address, name }) => `${address} ${name}`,
   );
-  return ['127.0.0.1 localhost', '::1 localhost', ...lines, ''].join('\n');
+  return ['127.0.0.1 localhost', '::1 localhost', `${gateway} ${registryHosts.join(' ')}`, ...lines, ''].join('\n');
 }
 
 const sshdConfig = `Port 22
@@ -89,8 +93,6 @@ MaxSessions 200
 function dockerConfig(runtime: NodeFilesOptions['runtime']): string {
   const wrapped = { runtimes: { lab: { path: runcWrapperPath } }, 'default-runtime': 'lab' };
   const settings = {
-    iptables: false,
-    bridge: 'none',
     'storage-driver': 'overlay2',
     'exec-opts': ['native.cgroupdriver=cgroupfs'],
     'shutdown-timeout': 3,
@@ -102,7 +104,6 @@ function dockerConfig(runtime: NodeFilesOptions['runtime']): string {
 function containerdConfig(runtime: NodeFilesOptions['runtime']): string {
   return `version = 2
 [plugins."io.containerd.grpc.v1.cri"]
-  sandbox_image = "${pauseImage}"
   restrict_oom_score_adj = ${runtime === 'wrapped-runc'}
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "/opt/cni/bin"

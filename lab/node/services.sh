@@ -53,8 +53,15 @@ list_built_in_modules() {
   depmod
 }
 
+# What update-ca-certificates would do for the lab's CA, without its seconds of work on all the others.
+if [ ! -L /etc/ssl/certs/cke-lab.pem ]; then
+  ln -s /usr/local/share/ca-certificates/cke-lab.crt /etc/ssl/certs/cke-lab.pem
+  cat /etc/ssl/certs/cke-lab.pem >>/etc/ssl/certs/ca-certificates.crt
+fi
+
 case $NODE_SETUP in
   prepared)
+    # Docker sets the FORWARD policy to DROP if it has to turn forwarding on itself.
     echo 1 >/proc/sys/net/ipv4/ip_forward
     for setting in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 >"$setting"; done
     [ -f /etc/ssh/ssh_host_ed25519_key ] || ssh-keygen -q -t ed25519 -N '' -C "$(hostname)" -f /etc/ssh/ssh_host_ed25519_key
@@ -73,11 +80,5 @@ esac
 keep_running sshd /usr/sbin/sshd -D -e &
 keep_running containerd /usr/bin/containerd &
 until [ -S /run/containerd/containerd.sock ]; do sleep 0.05; done
-if [ "$NODE_SETUP" = as-installed ]; then
-  # There is no registry: the lab's pause image also gets the name that this containerd would pull.
-  for name in $(containerd config default | grep -o 'registry.k8s.io/pause:[0-9.]*'); do
-    ctr -n k8s.io images tag --force "$(ctr -n k8s.io images ls -q | grep -m 1 /pause:)" "$name" >/dev/null
-  done
-fi
 keep_running dockerd /usr/sbin/dockerd --containerd=/run/containerd/containerd.sock &
 wait

@@ -4,11 +4,12 @@ import { run } from '../../lab/command.ts';
 import { pauseImage, runcPath } from '../../lab/node/files.ts';
 import { runtimeForNodes } from '../../lab/node/runtime.ts';
 import { Progress } from '../../lab/progress.ts';
+import { unpackPackages } from '../../lab/requirements.ts';
 import { cacheDirectory } from '../../lab/state.ts';
 import { resolveTools } from '../../lab/toolchain.ts';
 import { lab, until } from '../e2e/harness.ts';
 import type { Registry } from './registry.ts';
-import { moduleSources, unpackPackages } from './sources.ts';
+import { moduleSources } from './sources.ts';
 
 export const crioSocket = '/var/run/crio/crio.sock';
 

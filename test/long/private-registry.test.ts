@@ -110,7 +110,7 @@ async function proxyImagesOn(name: string): Promise<string[]> {
     .sort();
 }
 
-/** Restores kube-proxy's original image tag, which image cleanup removes. Other test files need it, and can't pull it in the lab. */
+/** Restores kube-proxy's original image tag, which image cleanup removes. Other test files expect it on the nodes. */
 async function restoreOriginalTag(): Promise<void> {
   const [repo = '', tag = ''] = upstreamProxyImage.split(':');
   for (const name of declaredNames)

@@ -3,11 +3,10 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process, { env } from 'node:process';
 import { run as runProgram } from '../../lab/command.ts';
-import { cacheDirectory } from '../../lab/state.ts';
+import { registryProgram } from '../../lab/registry.ts';
 import { dockerOf } from '../e2e/containers.ts';
 import { declaredNames } from '../e2e/declaration.ts';
 import { lab, until } from '../e2e/harness.ts';
-import { unpackPackages } from './sources.ts';
 
 const port = 5443;
 const login = { username: 'robot', password: 'right-and-long' };
@@ -18,7 +17,7 @@ export interface Registry {
   readonly host: string;
   /** `USERNAME:PASSWORD`. */
   readonly login: string;
-  /** Pushes cp-1's image `image` to the registry as `name`, and returns `host/name`. cp-1 does not keep the new tag. */
+  /** Pushes the lab's image `image` from cp-1 to the registry as `name`, and returns `host/name`. cp-1 does not keep the new tag. */
   push(image: string, name: string): Promise<string>;
   stop(): void;
 }
@@ -59,14 +58,6 @@ export async function startRegistry(): Promise<Registry> {
   };
 }
 
-/** Returns the path of the registry binary. If it is missing, unpacks Debian's package into the lab's cache directory. */
-async function registryProgram(): Promise<string> {
-  const directory = join(cacheDirectory(), 'docker-registry');
-  const program = join(directory, 'usr/bin/docker-registry');
-  if (!existsSync(program)) await unpackPackages(directory, ['docker-registry']);
-  return program;
-}
-
 const bcrypt = (password: string): Promise<string> =>
   runProgram('perl', ['-e', 'print crypt($ARGV[0], q($2y$05$abcdefghijklmnopqrstuu))', password]);
 
@@ -92,6 +83,8 @@ async function installRegistryCa(name: string, host: string, caPem: string): Pro
 }
 
 async function pushToRegistry(host: string, image: string, name: string): Promise<string> {
+  if ((await lab.node('cp-1').tryExec(['docker', 'image', 'inspect', image])).code !== 0)
+    await lab.node('cp-1').exec(['docker', 'pull', image]);
   const docker = dockerOf(lab.node('cp-1'));
   const [repository = '', tag = ''] = name.split(':');
   await docker.getImage(image).tag({ repo: `${host}/${repository}`, tag });
