@@ -38,19 +38,12 @@ const addressSubstitutions = (): GuideSubstitution[] =>
 const vaultInitField = (field: string): string =>
   `$(tr -d ' \\n' <~/vault.json | sed 's/.*"${field}":\\[*"\\([^"]*\\)".*/\\1/')`;
 
-/** Replaces flannel, whose image is not available in the lab, with the ptp plugin. Also adds the settings that the lab's kernel needs. */
-const networkSetupScript = `cat >>cluster.yaml <<'END'
-options:
+/** The settings that nodes need if they share the host's kernel. */
+const sharedKernelOptions = `options:
   kubelet:
     config: {apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, failCgroupV1: false}
-    cni_conf_file:
-      name: 10-ptp.conflist
-      content: >-
-        {"cniVersion": "0.4.0", "name": "ptp", "plugins": [{"type": "ptp", "ipMasq": true,
-        "ipam": {"type": "host-local", "ranges": [[{"subnet": "$POD_CIDR"}]], "routes": [{"dst": "0.0.0.0/0"}]}}]}
   kube-proxy:
     config: {apiVersion: kubeproxy.config.k8s.io/v1alpha1, kind: KubeProxyConfiguration, conntrack: {maxPerCore: 0, min: 0}}
-END
 `;
 
 beforeAll(async () => {
@@ -109,25 +102,10 @@ test(
     await runChapter('3.', '~', [setVaultToken, saveInitOutput, pasteSshKey, ...addressSubstitutions()]);
     await runChapter('4.', '~/cluster', [
       ...addressSubstitutions(),
-      { find: /^curl .*?^END\n/gms, replaceWith: networkSetupScript },
+      { find: /^END$/gm, replaceWith: `${sharedKernelOptions}END` },
     ]);
     await runChapter('5.', '~/cluster', [{ find: 'prepare cluster.yaml', replaceWith: 'prepare cluster.yaml --yes' }]);
     expect(await runChapter('6.', '~/cluster')).toContain('converged');
-    const cidrs = '{range .items[*]}{.metadata.name}={.spec.podCIDR} {end}';
-    const podCidrs = await runOnManager(
-      `cd ~/cluster; docker compose --file ~/cke/docker-compose.yml run --rm client kubeconfig >~/kubeconfig; ~/kubectl --kubeconfig ~/kubeconfig get nodes --output jsonpath='${cidrs}'`,
-    );
-    await lab.setPodRoutes(
-      Object.fromEntries(
-        podCidrs
-          .trim()
-          .split(' ')
-          .map((pair) => pair.split('=')),
-      ),
-    );
-    // Docker drops packets that its own rules do not forward, so accept pod traffic here, as Flannel would.
-    const forwarding = 'for way in -s -d; do iptables -I FORWARD $way 10.244.0.0/16 -j ACCEPT; done';
-    for (const name of servers) await lab.node(name).exec(['sh', '-ec', forwarding]);
     const answer = await runChapter('7.', '~/cluster', [
       { find: /^curl --fail .*$/gm, replaceWith: 'cp ~/kubectl .' },
       { find: 'nginx:1.29', replaceWith: 'cke.lab/echo:1' },
