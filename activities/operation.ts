@@ -3,6 +3,7 @@ import { canonicalJson } from '../cluster/canonical.ts';
 import { policyInForce } from '../cluster/decide/approvals.ts';
 import { decide } from '../cluster/decide/decide.ts';
 import { forecast } from '../cluster/decide/forecast.ts';
+import { explainQueues, isAnyQueued } from '../cluster/decide/queue-reasons.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import type { ApprovalPolicy } from '../cluster/declaration/maintenance.ts';
 import { withUnrecordedMembers } from '../cluster/etcd/unrecorded-members.ts';
@@ -205,16 +206,23 @@ function isSameResult(a: Report, b: Report): boolean {
 }
 
 interface ViewDeps extends Omit<OperationDeps, 'store' | 'quiet'> {
-  store: Pick<Store, 'declarations' | 'approvals'>;
+  store: Pick<Store, 'declarations' | 'approvals' | 'pauses'>;
 }
 
 /** Read-only activities. */
 export function viewActivities({ store, declarations, observe }: ViewDeps): Pick<ViewActivities, 'view' | 'preview'> {
+  const approvalsOf = async (cluster: string, revision: number) => {
+    const [records, policy] = await Promise.all([store.approvals.list(cluster), store.approvals.policy(cluster)]);
+    return approvalFacts(records, revision, new Date(), policy);
+  };
   return {
     view: async ({ cluster }) => {
       const { declaration, revision } = await declarations.get(cluster, 'latest');
       const observation = withUnrecordedMembers(await observeCluster(observe, declaration, { upgrades: 'judged' }));
-      return viewCluster({ declaration, revision, observation });
+      const view = viewCluster({ declaration, revision, observation });
+      if (!isAnyQueued(view)) return view;
+      const [approvals, pause] = await Promise.all([approvalsOf(cluster, revision), store.pauses.get(cluster)]);
+      return { ...view, ...explainQueues({ declaration, observation, setAside: [], approvals }, view, pause) };
     },
     preview: async ({ cluster, text: proposed }) => {
       const latest = await store.declarations.get(cluster, 'latest');
@@ -222,11 +230,7 @@ export function viewActivities({ store, declarations, observe }: ViewDeps): Pick
       if (text === undefined) throw declarationMissingError(cluster, 'latest');
       const { declaration, revision } = previewAcceptance({ cluster, latest, text });
       const observation = withUnrecordedMembers(await observeCluster(observe, declaration));
-      const [approvalRecords, policy] = await Promise.all([
-        store.approvals.list(cluster),
-        store.approvals.policy(cluster),
-      ]);
-      const approvals = approvalFacts(approvalRecords, revision, new Date(), policy);
+      const approvals = await approvalsOf(cluster, revision);
       const facts = { declaration, observation, setAside: [], approvals };
       const plan = decide(facts);
       const identity = planIdentityOf({ plan, observation, revision, text });

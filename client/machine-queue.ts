@@ -1,4 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { reasonNotRecorded } from '../cluster/machine-queue.ts';
+import type { ClusterView } from '../cluster/view.ts';
+import { askView } from './ask-worker.ts';
 import { cancelledByText, stateOfCampaign } from './campaign.ts';
 import { chosenCluster } from './cluster-name.ts';
 import { notifyEntity } from './commands/pause.ts';
@@ -47,6 +50,51 @@ export async function warnOfPause(session: Session, cluster: string, queue: Queu
   stderr.write(`warning: ${pause.by} paused ${queue}s: ${pause.because}. To let them start, run: ${resume}\n`);
 }
 
+interface QueueEntry {
+  stage: string;
+  because: string;
+}
+
+/** A command that waits observes the cluster at most this often, because an observation queries every node. */
+const observeIntervalMilliseconds = 30_000;
+
+/**
+ * Returns a function that completes the entries for which the records show no reason, from an observation by a Temporal worker. If no
+ * worker answers, the entries stay as they are. The first observation is made after `graceMilliseconds`.
+ */
+export function createReasonFinder<T extends QueueEntry>(
+  session: Session,
+  { cluster, graceMilliseconds = 0, findIn }: ReasonSource<T>,
+): (entries: T[]) => Promise<T[]> {
+  let view: ClusterView | undefined;
+  let dueAt = Date.now() + graceMilliseconds;
+  const lacksReason = ({ because }: QueueEntry) => because === reasonNotRecorded;
+  return async (entries) => {
+    if (!entries.some(lacksReason)) view = undefined;
+    else if (Date.now() >= dueAt) {
+      view = await session
+        .temporal()
+        .then((client) => askView(client, cluster))
+        .catch(() => undefined);
+      dueAt = Date.now() + observeIntervalMilliseconds;
+    }
+    return entries.map((entry) => {
+      const observed = view && lacksReason(entry) ? findIn(view, entry) : undefined;
+      return observed?.stage === entry.stage ? { ...entry, because: observed.because } : entry;
+    });
+  };
+}
+
+interface ReasonSource<T> {
+  cluster: string;
+  graceMilliseconds?: number;
+  /** Finds the entry for the same machine in an observation. */
+  findIn: (view: ClusterView, entry: T) => QueueEntry | undefined;
+}
+
+/** A request that nothing holds up begins within this time, so a command that waits needs no observation before. */
+export const queueGraceMilliseconds = 5_000;
+
 /** A machine in a queue, and its progress. */
 export interface QueuedMachine {
   name: string;
@@ -69,7 +117,8 @@ interface QueueWaitOptions {
 }
 
 /**
- * Waits until each named machine has left the queue or its entry is finished. Prints each change of stage to standard error.
+ * Waits until each named machine has left the queue or its entry is finished. Prints each change of stage, and each new reason why a machine
+ * is queued, to standard error.
  * @returns the machines that a person took out of the queue
  * @throws the error of a machine's workflow, if the machine is not in the queue and that workflow has failed
  */
@@ -82,9 +131,10 @@ export async function waitForQueuedMachines({
 }: QueueWaitOptions): Promise<string[]> {
   const lastPrinted = new Map<string, string>();
   const printStage = (name: string, stage: string, because?: string) => {
-    if (lastPrinted.get(name) !== stage)
+    const news = stage === 'queued' ? `${stage} ${because}` : stage;
+    if (lastPrinted.get(name) !== news)
       stderr.write(`${name}: ${stage}${because === undefined ? '' : ` (${because})`}\n`);
-    lastPrinted.set(name, stage);
+    lastPrinted.set(name, news);
   };
   const remaining = new Set(names);
   const seenInQueue = new Set<string>();

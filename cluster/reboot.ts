@@ -1,5 +1,6 @@
 import type { Declaration } from './declaration/declaration.ts';
 import { describeDrain } from './drain.ts';
+import { reasonNotRecorded, whyNoFreeSlot } from './machine-queue.ts';
 import type { ClusterRecords, DrainRecord, RebootRecord } from './observation.ts';
 
 /**
@@ -16,7 +17,7 @@ export function bootTimeoutSeconds({ constraints }: Pick<Declaration, 'constrain
 }
 
 interface RebootInput {
-  declaration: Pick<Declaration, 'constraints'>;
+  declaration: Pick<Declaration, 'constraints' | 'reboot'>;
   observation: { records: Pick<ClusterRecords, 'reboots' | 'rebootPause' | 'drains'>; at: string };
 }
 
@@ -71,10 +72,14 @@ export interface RebootView {
 /** Returns all reboots, oldest request first. */
 export function viewReboots(input: RebootInput): RebootView[] {
   const { reboots = {} } = input.observation.records;
-  return rebootQueue(input.observation.records).flatMap((node) => {
+  const queue = rebootQueue(input.observation.records);
+  const active = queue.filter((node) => ['draining', 'rebooting'].includes(rebootStage(input, node) ?? ''));
+  const whyQueued =
+    whyNoFreeSlot('reboot', active, input.declaration.reboot?.max_concurrent_reboots) ?? reasonNotRecorded;
+  return queue.flatMap((node) => {
     const [record, stage] = [reboots[node], rebootStage(input, node)];
     if (record === undefined || stage === undefined) return [];
-    const because = describeStage(input, node, { record, stage });
+    const because = describeStage(input, node, { record, stage, whyQueued });
     const needs = stage === 'postponed' && record.postponed?.needs;
     return [{ node, stage, by: record.by, at: record.at, because, ...(needs && { needs }) }];
   });
@@ -83,7 +88,7 @@ export function viewReboots(input: RebootInput): RebootView[] {
 function describeStage(
   { observation: { records, at } }: RebootInput,
   node: string,
-  { record, stage }: { record: RebootRecord; stage: RebootStage },
+  { record, stage, whyQueued }: { record: RebootRecord; stage: RebootStage; whyQueued: string },
 ): string {
   const { begun, postponed } = record;
   const drain = drainOf(records, node);
@@ -95,5 +100,5 @@ function describeStage(
     return stage === 'absent' ? `${sent}, but the node is not back` : sent;
   }
   const { rebootPause } = records;
-  return rebootPause ? `paused by ${rebootPause.by}: ${rebootPause.because}` : 'its turn has not come';
+  return rebootPause ? `paused by ${rebootPause.by}: ${rebootPause.because}` : whyQueued;
 }

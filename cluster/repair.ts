@@ -3,6 +3,7 @@ import type { RepairOperation, RepairStep } from './declaration/maintenance.ts';
 import { nodeAt, nodeNamed } from './declaration/nodes.ts';
 import { describeDrain } from './drain.ts';
 import { CkeError } from './errors.ts';
+import { reasonNotRecorded, whyNoFreeSlot } from './machine-queue.ts';
 import type { ClusterRecords, Postponement, RepairRecord } from './observation.ts';
 
 /**
@@ -177,7 +178,11 @@ function describeStage({ declaration, observation }: RepairInput, record: Repair
   if (stage === 'draining' && drain) return describeDrain(drain);
   const { repairPause } = records;
   if (repairPause) return `paused by ${repairPause.by}: ${repairPause.because}`;
-  return hasTurn(record) ? `${step} comes next` : 'its turn has not come';
+  if (hasTurn(record)) return `${step} comes next`;
+  const active = Object.values(records.repairs ?? {})
+    .filter(hasTurn)
+    .map(({ address }) => machineName(declaration, address));
+  return whyNoFreeSlot('repair', active, declaration.repair?.max_concurrent_repairs) ?? reasonNotRecorded;
 }
 
 type RepairKind = Pick<RepairRecord, 'machineType' | 'operation'>;

@@ -1,12 +1,16 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { document } from '../../cluster/declaration/testing/minimal.ts';
+import { reasonNotRecorded } from '../../cluster/machine-queue.ts';
 import type { ClusterRecords } from '../../cluster/observation.ts';
+import type { ClusterView } from '../../cluster/view.ts';
+import { askView } from '../ask-worker.ts';
 import { cancelledByText, startCampaign, stateOfCampaign } from '../campaign.ts';
 import { program } from '../program.ts';
 import { inSession, type Session } from '../session.ts';
 
 vi.mock('../session.ts');
 vi.mock('../campaign.ts');
+vi.mock('../ask-worker.ts');
 
 const operation = (name: string) =>
   `{operation: ${name}, health_check_command: [check], repair_steps: [{repair_command: [reset]}]}`;
@@ -109,4 +113,18 @@ test.each([
   ['repair add worker-1 --operation x', { message: 'demo: repair.repair_procedures has no operation x' }],
 ])('%s is refused, and the error says what is wrong', async (line, complaint) => {
   await expect(run(line)).rejects.toMatchObject({ complaint });
+});
+
+test('reboot list gives the reason that a worker observes, and still lists the reboot if no worker answers', async () => {
+  records = { reboots: { 'worker-1': requested } };
+  const listed = async () => {
+    printed.out = '';
+    await run('reboot list --output json');
+    return JSON.parse(printed.out) as unknown;
+  };
+  const observed = { ...requested, node: 'worker-1', stage: 'queued', because: 'cp-2 is away' } as const;
+  vi.mocked(askView).mockResolvedValueOnce({ reboots: [observed] } as ClusterView);
+  expect(await listed()).toEqual([observed]);
+  vi.mocked(askView).mockRejectedValueOnce(new Error('no worker'));
+  expect(await listed()).toEqual([{ ...observed, because: reasonNotRecorded }]);
 });

@@ -1,10 +1,11 @@
 import { nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { viewReboots, type RebootView } from '../../cluster/reboot.ts';
+import type { ClusterView } from '../../cluster/view.ts';
 import { rebootWorkflowId } from '../../workflows/contracts.ts';
 import { ignoreWorkflowNotFound } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
-import { waitForQueuedMachines, warnOfPause } from '../machine-queue.ts';
+import { createReasonFinder, queueGraceMilliseconds, waitForQueuedMachines, warnOfPause } from '../machine-queue.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { ago, print, table } from '../output.ts';
@@ -14,10 +15,10 @@ import { notifyEntity } from './pause.ts';
 
 type Options = ClusterOptions & OutputOptions;
 
-/** `cke-client reboot list`: reads the management etcd only, so it works while Temporal is down. */
+/** `cke-client reboot list`: also works while Temporal is down, but then gives only the reasons that the records show. */
 export async function listReboots(session: Session, options: Options): Promise<void> {
   const cluster = await chosenCluster(session, options);
-  const reboots = await rebootsOf(session, cluster);
+  const reboots = await createReasonFinder(session, { cluster, findIn })(await rebootsOf(session, cluster));
   print({ data: reboots, format: options.output, asText: (data) => rebootsText(data, Date.now()) });
   await warnOfPause(session, cluster, 'reboot');
 }
@@ -56,6 +57,8 @@ async function rebootsOf(session: Session, cluster: string): Promise<RebootView[
   return viewReboots({ declaration, observation: { records, at: new Date().toISOString() } });
 }
 
+const findIn = ({ reboots }: ClusterView, { node }: RebootView) => reboots?.find((one) => one.node === node);
+
 function rebootsText(reboots: RebootView[], now: number): string {
   if (reboots.length === 0) return 'no node is queued for a reboot';
   const rows = reboots.map(({ node, stage, by, at, because }) => [node, stage, by, ago(at, now), because]);
@@ -64,11 +67,12 @@ function rebootsText(reboots: RebootView[], now: number): string {
 
 /** Waits for the reboots and prints their progress to standard error. Returns the nodes whose reboot was cancelled. */
 export async function waitUntilRebooted(session: Session, cluster: string, nodes: string[]): Promise<string[]> {
+  const withReasons = createReasonFinder(session, { cluster, findIn, graceMilliseconds: queueGraceMilliseconds });
   return waitForQueuedMachines({
     session,
     names: nodes,
     listQueue: async () =>
-      (await rebootsOf(session, cluster)).map(({ node, ...reboot }) => ({ name: node, ...reboot })),
+      (await withReasons(await rebootsOf(session, cluster))).map(({ node, ...reboot }) => ({ name: node, ...reboot })),
     workflowId: (node) => rebootWorkflowId(cluster, node),
     outcomeText: async (node) =>
       nodeNamed(await acceptedDeclaration(session, cluster), node) ? 'rebooted' : 'has left the cluster',

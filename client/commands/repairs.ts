@@ -1,9 +1,10 @@
 import { CkeError } from '../../cluster/errors.ts';
 import { machineAddress, machineName, viewRepairs, type RepairView } from '../../cluster/repair.ts';
+import type { ClusterView } from '../../cluster/view.ts';
 import { repairWorkflowId } from '../../workflows/contracts.ts';
 import { ignoreWorkflowNotFound } from '../campaign.ts';
 import { chosenCluster } from '../cluster-name.ts';
-import { waitForQueuedMachines, warnOfPause } from '../machine-queue.ts';
+import { createReasonFinder, queueGraceMilliseconds, waitForQueuedMachines, warnOfPause } from '../machine-queue.ts';
 import { operatorName } from '../operator.ts';
 import type { ClusterOptions, OutputOptions } from '../options.ts';
 import { ago, print, table } from '../output.ts';
@@ -13,10 +14,10 @@ import { notifyEntity } from './pause.ts';
 
 type Options = ClusterOptions & OutputOptions;
 
-/** `cke-client repair list`: reads the management etcd only, so it works while Temporal is down. */
+/** `cke-client repair list`: also works while Temporal is down, but then gives only the reasons that the records show. */
 export async function listRepairs(session: Session, options: Options): Promise<void> {
   const cluster = await chosenCluster(session, options);
-  const repairs = await repairsOf(session, cluster);
+  const repairs = await createReasonFinder(session, { cluster, findIn })(await repairsOf(session, cluster));
   print({ data: repairs, format: options.output, asText: (data) => repairsText(data, Date.now()) });
   await warnOfPause(session, cluster, 'repair');
 }
@@ -76,6 +77,8 @@ export async function repairsOf(session: Session, cluster: string): Promise<Repa
   return viewRepairs({ declaration, observation: { records, at: new Date().toISOString() } });
 }
 
+const findIn = ({ repairs }: ClusterView, { address }: RepairView) => repairs?.find((one) => one.address === address);
+
 function repairsText(repairs: RepairView[], now: number): string {
   if (repairs.length === 0) return 'no machine is to be repaired';
   const rows = repairs.map(({ machine, operation, stage, by, at, because }) => [
@@ -107,11 +110,12 @@ export async function waitUntilRepaired(
   const finishedBeforeRequest = (one: RepairView) =>
     before.some((old) => isRepairFinished(old) && old.address === one.address && old.at === one.at);
   const listCurrent = async () => (await repairsOf(session, cluster)).filter((one) => !finishedBeforeRequest(one));
+  const withReasons = createReasonFinder(session, { cluster, findIn, graceMilliseconds: queueGraceMilliseconds });
   const cancelled = await waitForQueuedMachines({
     session,
     names: machines,
     listQueue: async () =>
-      (await listCurrent()).map((one) => ({
+      (await withReasons(await listCurrent())).map((one) => ({
         ...one,
         name: one.machine,
         ...(isRepairFinished(one) && { state: 'over' as const }),

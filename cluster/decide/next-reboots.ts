@@ -1,8 +1,9 @@
 import { controlPlanes, isControlPlane, nodeNamed } from '../declaration/nodes.ts';
+import { machineList, whyNoFreeSlot } from '../machine-queue.ts';
 import { mayBePoweredOff, isOutOfService } from '../out-of-service.ts';
 import type { RepairRecord } from '../observation.ts';
 import { isRepairInProgress, machineName, repairQueue, repairStage } from '../repair.ts';
-import { nodesOf, type Step } from '../steps/step.ts';
+import { describeStep, nodesOf, type Step } from '../steps/step.ts';
 import { isReadyEndpoint, mayOtherApiServersBeReady } from './api-endpoints.ts';
 import { placements, type Facts } from './facts.ts';
 import type { WantedReboot } from './reboots.ts';
@@ -17,7 +18,9 @@ export function whyNoRebootMayBegin(facts: Facts, otherSteps: readonly Step[]): 
   if (rebootPause) return `${rebootPause.by} paused reboots at ${rebootPause.at}: ${rebootPause.because}`;
   const repair = repairQueue(observation.records).find((one) => isRepairActive(facts, one, otherSteps));
   if (repair) return `${machineName(declaration, repair.address)} is being repaired`;
-  if (otherSteps.length > 0) return 'other work comes first';
+  const [otherStep] = otherSteps;
+  if (otherStep)
+    return `other work comes first: ${describeStep(otherStep)}${otherSteps.length > 1 ? `, and ${otherSteps.length - 1} more` : ''}`;
   if (observation.kubernetes.state !== 'observed') return kubernetesUnobservedReason;
   const unreachable = declaration.nodes.filter(
     ({ name }) => observation.nodes[name]?.state !== 'observed' && !mayBePoweredOff(facts, name),
@@ -55,7 +58,8 @@ export function nextReboots(facts: Facts, requests: WantedReboot[]): { names: st
       ? 0
       : Math.max(0, maxConcurrent - active.length);
     const names = workers.slice(0, freeSlots);
-    return { names, because: `${[...active, ...names].slice(0, 5).join(', ')} first` };
+    const ahead = [...active, ...names];
+    return { names, because: whyNoFreeSlot('reboot', ahead, maxConcurrent) ?? controlPlanesAlone(ahead) };
   }
   const [first] = queued;
   if (first === undefined)
@@ -64,8 +68,11 @@ export function nextReboots(facts: Facts, requests: WantedReboot[]): { names: st
       because: drainedForOtherWork === undefined ? '' : `${drainedForOtherWork} is drained for other work`,
     };
   const because = whyNotRebootControlPlane(facts, first);
-  return because === undefined ? { names: [first], because: `${first} first` } : { names: [], because };
+  return because === undefined ? { names: [first], because: controlPlanesAlone([first]) } : { names: [], because };
 }
+
+const controlPlanesAlone = (ahead: string[]): string =>
+  `${machineList(ahead)} first: a control plane is not rebooted together with another node`;
 
 /**
  * Why a control plane must not be rebooted now. Either the reboot might make etcd or the Kubernetes API unavailable (A-07), for

@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { noApprovalAnswers } from '../approval.ts';
 import type { DrainPurpose, RebootRecord } from '../observation.ts';
+import { reasonNotRecorded, reasonWhenNext } from '../machine-queue.ts';
+import { viewReboots } from '../reboot.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
+import { explainQueues } from './queue-reasons.ts';
 import { converged, declare, requireDeclaredNode } from './testing/fleet.ts';
 import { summarizeSteps } from './testing/situations.ts';
 
@@ -283,5 +286,47 @@ describe('the stages of a reboot', () => {
     expect(planAfter(960).blockers).toMatchObject([
       { node: 'worker-1', because: 'worker-1 was told to reboot 16 min ago, and is not back' },
     ]);
+  });
+});
+
+describe('why a reboot is queued', () => {
+  const later = { ...request, at: secondsAgo(60) };
+  const reasonOfLast = (clusterFacts: Facts, pause?: { by: string; because: string }) =>
+    explainQueues(clusterFacts, { reboots: viewReboots(clusterFacts) }, pause).reboots?.at(-1)?.because;
+
+  test.each<[question: string, situation: Situation, expected: RegExp | string]>([
+    ['nothing holds it up', { reboots: { 'worker-1': request } }, reasonWhenNext],
+    ['the limit', { reboots: { 'worker-1': request, 'worker-2': later } }, /worker-1.*max_concurrent_reboots is 1/],
+    [
+      'a control plane waits for a worker node',
+      { reboots: { 'worker-1': request, 'cp-1': later }, reboot: { max_concurrent_reboots: 3 } },
+      /worker-1.*control plane/,
+    ],
+    [
+      'unreachable nodes',
+      { reboots: { 'worker-1': request }, unreachable: ['worker-3', 'worker-4'] },
+      /worker-3, worker-4.*maximum_unreachable_nodes_for_reboot/,
+    ],
+  ])('%s', (_question, situation, expected) => {
+    expect(reasonOfLast(facts(situation))).toMatch(expected);
+  });
+
+  test('other work is named', () => {
+    const clusterFacts = facts({ reboots: { 'worker-1': request } });
+    const seen = clusterFacts.observation.nodes['worker-2'];
+    if (seen?.state === 'observed') delete seen.containers['kube-proxy'];
+    expect(reasonOfLast(clusterFacts)).toMatch(/kube-proxy.*worker-2/);
+  });
+
+  test('a pause of the whole cluster is named', () => {
+    expect(reasonOfLast(facts({ reboots: { 'worker-1': request } }), { by: 'bob', because: 'audit' })).toMatch(
+      /bob.*audit/,
+    );
+  });
+
+  test('the records alone show the nodes ahead, and nothing else', () => {
+    const behind = facts({ reboots: { 'worker-1': rebootBegunSecondsAgo(5), 'worker-2': later } });
+    expect(viewReboots(behind).at(-1)?.because).toMatch(/worker-1.*max_concurrent_reboots is 1/);
+    expect(viewReboots(facts({ reboots: { 'worker-1': request } }))[0]?.because).toBe(reasonNotRecorded);
   });
 });

@@ -1,10 +1,11 @@
 import { isControlPlane, nodeNamed } from '../declaration/nodes.ts';
+import { reasonWhenNext } from '../machine-queue.ts';
 import type { RebootRecord } from '../observation.ts';
 import { rebootQueue, rebootStage, type RebootStage } from '../reboot.ts';
 import { isOutForRepair } from '../repair.ts';
 import { nodesOf, type Step } from '../steps/step.ts';
 import { kubernetesNode } from '../view.ts';
-import { applyApprovalPolicy } from './approvals.ts';
+import { applyApprovalPolicy, lacksApproval } from './approvals.ts';
 import { decideDrain } from './maintenance-drain.ts';
 import { nothing, usableNode, type Contribution, type Facts } from './facts.ts';
 import { withoutStepsOnPausedNodes } from './leases.ts';
@@ -34,19 +35,9 @@ type PartialContribution = Partial<Contribution> & { notes?: string[] };
  * the steps of all other rules; no reboot begins while one of those steps can run.
  */
 export function reboots(facts: Facts, otherSteps: Step[]): Contribution & { notes: string[] } {
-  const requests = rebootQueue(facts.observation.records).flatMap((name): WantedReboot[] => {
-    const record = facts.observation.records.reboots?.[name];
-    const stage = rebootStage(facts, name);
-    return record && stage && nodeNamed(facts.declaration, name) ? [{ name, record, stage }] : [];
-  });
+  const requests = wantedReboots(facts);
   if (requests.length === 0) return { ...nothing, notes: [] };
-  const blockedReason = whyNoRebootMayBegin(facts, runnableSteps(facts, otherSteps));
-  // A queued node can't be drained if it is paused, if its drain has failed in this operation, or if an approval is missing. The nodes
-  // behind it in the queue are rebooted first. An undrainable node still gets a drain step, so that decide() requests any missing approval.
-  // decide() then drops the step.
-  const undrainable = new Set(blockedReason === undefined ? undrainableNodes(facts, requests) : []);
-  const eligible = requests.filter(({ name }) => !undrainable.has(name));
-  const next = blockedReason === undefined ? nextReboots(facts, eligible) : { names: [], because: blockedReason };
+  const { blockedReason, undrainable, eligible, next } = selectReboots(facts, requests, otherSteps);
   const parts = requests.map((one): PartialContribution => {
     const { name, record, stage } = one;
     // A node under repair is drained for the repair, and rebooted after it.
@@ -65,6 +56,44 @@ export function reboots(facts: Facts, otherSteps: Step[]): Contribution & { note
     blockers: parts.flatMap(({ blockers = [] }) => blockers),
     notes: [...parts.flatMap(({ notes = [] }) => notes), ...(laterCount > 0 ? [note] : [])],
   };
+}
+
+function wantedReboots(facts: Facts): WantedReboot[] {
+  return rebootQueue(facts.observation.records).flatMap((name): WantedReboot[] => {
+    const record = facts.observation.records.reboots?.[name];
+    const stage = rebootStage(facts, name);
+    return record && stage && nodeNamed(facts.declaration, name) ? [{ name, record, stage }] : [];
+  });
+}
+
+function selectReboots(facts: Facts, requests: WantedReboot[], otherSteps: Step[]) {
+  const blockedReason = whyNoRebootMayBegin(facts, runnableSteps(facts, otherSteps));
+  // A queued node can't be drained if it is paused, if its drain has failed in this operation, or if an approval is missing. The nodes
+  // behind it in the queue are rebooted first. An undrainable node still gets a drain step, so that decide() requests any missing approval.
+  // decide() then drops the step.
+  const undrainable = new Set(blockedReason === undefined ? undrainableNodes(facts, requests) : []);
+  const eligible = requests.filter(({ name }) => !undrainable.has(name));
+  const next = blockedReason === undefined ? nextReboots(facts, eligible) : { names: [], because: blockedReason };
+  return { blockedReason, undrainable, eligible, next };
+}
+
+/** For each queued node, why its reboot has not begun. `otherSteps` are as for `reboots`. */
+export function whyRebootsAreQueued(facts: Facts, otherSteps: Step[]): Map<string, string> {
+  const { leases, drains, rebootPause } = facts.observation.records;
+  if (rebootPause) return new Map();
+  const requests = wantedReboots(facts);
+  const { undrainable, next } = selectReboots(facts, requests, otherSteps);
+  const reasonOf = (one: WantedReboot): string => {
+    const { name } = one;
+    const [lease, drain] = [leases?.[name], drains?.[name]];
+    if (lease) return `${name} is paused by ${lease.holder}`;
+    if (drain) return `${name} is drained for other work: ${drain.purpose}`;
+    if (!undrainable.has(name)) return next.names.includes(name) ? reasonWhenNext : next.because;
+    if (lacksApproval(facts, firstDrainStep(one)))
+      return 'its drain is not approved; cke-client status shows the request';
+    return whyNotRebootControlPlane(facts, name) ?? `${name} can't be drained now`;
+  };
+  return new Map(requests.filter(({ stage }) => stage === 'queued').map((one) => [one.name, reasonOf(one)]));
 }
 
 /** Steps that can be done now: they have not failed in this operation, their node is not paused, and no approval is missing. */

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { RebootRecord, RepairRecord } from '../observation.ts';
+import { viewRepairs } from '../repair.ts';
 import { decide } from './decide.ts';
 import type { Facts } from './facts.ts';
+import { explainQueues } from './queue-reasons.ts';
 import { converged, declare, requireDeclaredNode } from './testing/fleet.ts';
 import { summarizeSteps } from './testing/situations.ts';
 
@@ -275,4 +277,13 @@ test('with `repair` in approvals.required_for, approval is requested once, befor
   const { steps: planned, pending } = decide(needsApproval);
   expect(planned).toEqual([]);
   expect(pending).toMatchObject([{ because: 'alice wants it repaired: reset' }]);
+});
+
+test.each<[question: string, situation: Situation, expected: RegExp]>([
+  ['the limit', { repairs: { 'worker-1': unhealthy, 'worker-2': {} } }, /worker-1.*max_concurrent_repairs is 1/],
+  ['another control plane', { repairs: { 'cp-1': {}, 'cp-2': {} }, maxConcurrent: 3 }, /cp-1.*one at a time/],
+  ['the quorum of etcd', { repairs: { 'cp-1': {} }, unsynced: ['cp-2'] }, /1 of 3 voters/],
+])('why a repair is queued: %s', (_question, situation, expected) => {
+  const facts = factsFor(situation);
+  expect(explainQueues(facts, { repairs: viewRepairs(facts) }).repairs?.at(-1)?.because).toMatch(expected);
 });

@@ -1,5 +1,6 @@
 import { isControlPlane, nodeNamed } from '../declaration/nodes.ts';
 import type { RepairOperation } from '../declaration/maintenance.ts';
+import { machineList, reasonWhenNext, whyNoFreeSlot } from '../machine-queue.ts';
 import type { RepairRecord } from '../observation.ts';
 import { rebootStage } from '../reboot.ts';
 import { hasTurn, machineName, repairOperationOf, repairQueue, undeclaredRepairText } from '../repair.ts';
@@ -37,10 +38,7 @@ export function repairs(facts: Facts, otherSteps: readonly Step[]): Contribution
   const { declaration, observation } = facts;
   const open = repairQueue(observation.records).filter(({ over }) => over === undefined);
   if (open.length === 0) return { ...nothing, notes: [] };
-  const requests = open.flatMap((record): WantedRepair[] => {
-    const operation = repairOperationOf(declaration, record);
-    return operation ? [{ machine: machineName(declaration, record.address), record, operation }] : [];
-  });
+  const requests = wantedRepairs(facts, open);
   const next = nextRepairs(facts, requests);
   const parts: PartialContribution[] = [
     ...open
@@ -50,7 +48,7 @@ export function repairs(facts: Facts, otherSteps: readonly Step[]): Contribution
     ...next.map(({ machine, record: { by } }) => ({ steps: [checkStep(machine, `${by} wants it repaired`)] })),
   ];
   const later = requests.filter((one) => !hasTurn(one.record) && !next.includes(one)).map(({ machine }) => machine);
-  const note = `to be repaired later: ${later.slice(0, 5).join(', ')}${later.length > 5 ? ` and ${later.length - 5} more` : ''}`;
+  const note = `to be repaired later: ${machineList(later)}`;
   return {
     ...nothing,
     steps: parts.flatMap(({ steps = [] }) => steps),
@@ -58,6 +56,36 @@ export function repairs(facts: Facts, otherSteps: readonly Step[]): Contribution
     blockers: parts.flatMap(({ blockers = [] }) => blockers),
     notes: later.length > 0 ? [note] : [],
   };
+}
+
+function wantedRepairs({ declaration }: Facts, open: RepairRecord[]): WantedRepair[] {
+  return open.flatMap((record): WantedRepair[] => {
+    const operation = repairOperationOf(declaration, record);
+    return operation ? [{ machine: machineName(declaration, record.address), record, operation }] : [];
+  });
+}
+
+/** For each machine whose repair has not begun, the reason. Empty while repairs are paused, which the records show. */
+export function whyRepairsAreQueued(facts: Facts): Map<string, string> {
+  const { declaration, observation } = facts;
+  if (observation.records.repairPause) return new Map();
+  const requests = wantedRepairs(
+    facts,
+    repairQueue(observation.records).filter(({ over }) => over === undefined),
+  );
+  const next = nextRepairs(facts, requests);
+  const ahead = [...requests.filter(({ record }) => hasTurn(record)), ...next].map(({ machine }) => machine);
+  const reasonFor = (one: WantedRepair): string => {
+    const lease = observation.records.leases?.[one.machine];
+    if (lease) return `${one.machine} is paused by ${lease.holder}`;
+    if (next.includes(one)) return reasonWhenNext;
+    return (
+      whyRepairMustWait(facts, one.machine, one.record) ??
+      whyNoFreeSlot('repair', ahead, declaration.repair?.max_concurrent_repairs) ??
+      `${machineList(ahead.filter((name) => isControlPlane(declaration, name)))} first: control planes are repaired one at a time`
+    );
+  };
+  return new Map(requests.filter(({ record }) => !hasTurn(record)).map((one) => [one.machine, reasonFor(one)]));
 }
 
 /**

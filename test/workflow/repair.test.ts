@@ -45,7 +45,7 @@ test('a person who cancels the workflow cancels the repair', async () => {
   const scripted = scriptActivities({
     overrides: {
       askForRepair: async () => undefined,
-      lookAtRepair: async () => ({ stage: 'queued', because: 'its turn has not come', isNext: false }),
+      lookAtRepair: async () => ({ stage: 'queued', because: 'worker-2 first', isNext: false }),
       cancelRepair: async ({ machine }) => void cancelled.push(machine),
     },
   });
@@ -63,7 +63,7 @@ test('a person who cancels the workflow cancels the repair', async () => {
 
 test('a repeated reboot or repair request is recorded even while the first request’s workflow is still running', async () => {
   const requested: string[] = [];
-  const queued = { stage: 'queued', because: 'its turn has not come', isNext: false } as const;
+  const queued = { stage: 'queued', because: 'worker-2 first', isNext: false } as const;
   const scripted = scriptActivities({
     overrides: {
       askForReboot: async ({ node }) => void requested.push(`reboot ${node}`),

@@ -62,7 +62,7 @@ function clusterFromMemory(nodes: number, { declaration, observation }: ReturnTy
   const store = {
     declarations: { get: async () => latest },
     approvals: { list: async () => [], policy: async () => undefined },
-  } as unknown as Pick<Store, 'declarations' | 'approvals'>;
+  } as unknown as Pick<Store, 'declarations' | 'approvals' | 'pauses'>;
   const observe = fakeObserveDeps(nodesFromMemory(observation), observation);
   const views = viewActivities({ store, declarations: acceptedDeclarations(store.declarations), observe });
   const cluster = declaration.name;
