@@ -65,6 +65,7 @@ export function createDrainDeps(session: Session, declaration: Declaration): Omi
       const drain = await drainContext(node);
       await underNewestEpoch(currentEpoch, (epoch) => endRecordedDrain({ ...drain, epoch }));
     },
+    isDrained: async (node) => (await records.all(cluster)).drains?.[node] !== undefined,
     drainSeconds: drainTimeoutSeconds(declaration.reboot),
     pauseMilliseconds: 5_000,
   };

@@ -28,6 +28,7 @@ async function runScenario({ observations, waitReasons = [], upgradeError, uncor
       return seen;
     },
     uncordon: uncordon ?? recordCall('uncordon'),
+    isDrained: async () => false,
     print: () => undefined,
     drainSeconds: 0,
     pauseMilliseconds: 0,
@@ -35,6 +36,7 @@ async function runScenario({ observations, waitReasons = [], upgradeError, uncor
   const upgrade = async () => {
     calls.push('upgrade');
     if (upgradeError !== undefined) throw new Error(upgradeError);
+    return 'kubelet started' as const;
   };
   const error = await drainAndUpgrade('w-1', upgrade, deps).catch((reason: unknown) => reason);
   return { calls, error, remainingObservations: observations };

@@ -28,6 +28,8 @@ export interface DrainDeps {
   evict: (node: string) => Promise<EvictionRefusal[]>;
   observe: (node: string) => Promise<ObservedDrainNode>;
   uncordon: (node: string) => Promise<void>;
+  /** Whether the node is still cordoned by `evict`. */
+  isDrained: (node: string) => Promise<boolean>;
   /** Prints a line of progress. */
   print: (text: string) => void;
   /** Seconds that a drain may take. */
@@ -42,10 +44,15 @@ const recoverySeconds = 600;
 /**
  * Upgrades the container runtime of a node in service. Drains the node first, and uncordons it when its kubelet is Ready with the new
  * runtime. If something fails after `upgrade` has begun, the node stays drained and paused, so that no pod starts on a runtime that may
- * not work.
+ * not work. If `upgrade` leaves the node without a kubelet, the node is resumed first: reconcile then creates the kubelet, and uncordons
+ * the node when the kubelet is healthy.
  * @throws CkeError NotHealthy with the reason why a wait timed out
  */
-export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>, deps: DrainDeps): Promise<void> {
+export async function drainAndUpgrade(
+  node: string,
+  upgrade: () => Promise<'kubelet started' | 'no kubelet'>,
+  deps: DrainDeps,
+): Promise<void> {
   await deps.pauseNode(node);
   const waitUntilDrainable = () =>
     pollUntilClear(() => deps.whyNotDrain(node), { ...recoveryLimits(deps, node), fix: 'cke-client status' });
@@ -67,12 +74,24 @@ export async function drainAndUpgrade(node: string, upgrade: () => Promise<void>
     await deps.resumeNode(node);
     throw error;
   }
-  await upgrade();
+  if ((await upgrade()) === 'no kubelet') return awaitNewKubelet(node, deps);
   deps.print(`${node}: waiting until its kubelet is Ready with the new runtime`);
   const fix = `${node} stays drained. When it is Ready: cke-client resume --node ${node}`;
   await pollUntilClear(() => whyNotUpgradedAndReady(node, deps), { ...recoveryLimits(deps, node), fix });
   await deps.uncordon(node);
   await deps.resumeNode(node);
+  deps.print(`${node}: is back in service`);
+}
+
+async function awaitNewKubelet(node: string, deps: DrainDeps): Promise<void> {
+  await deps.resumeNode(node);
+  deps.print(`${node}: waiting until it has a new kubelet and is Ready`);
+  const whyNotInService = async () => {
+    if (await deps.isDrained(node)) return 'it has no healthy kubelet yet';
+    return (await deps.observe(node)).ready === 'true' ? undefined : 'its kubelet is not Ready';
+  };
+  const fix = `${node} stays drained until its kubelet is healthy; to see what the kubelet waits for: cke-client status`;
+  await pollUntilClear(whyNotInService, { ...recoveryLimits(deps, node), fix });
   deps.print(`${node}: is back in service`);
 }
 

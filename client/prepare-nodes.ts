@@ -1,13 +1,18 @@
 import { type Complaint, describeComplaint } from '../cluster/errors.ts';
-import { fixLines, type RequirementFix, type UnmetRequirement } from '../cluster/node-needs/unmet-requirement.ts';
+import {
+  type CommandFix,
+  fixLines,
+  type RequirementFix,
+  type UnmetRequirement,
+} from '../cluster/node-needs/unmet-requirement.ts';
 import { count } from './output.ts';
 
 /** The result of checking a node's prerequisites. `unknown` means that the node could not be checked. */
 export type PrerequisiteCheck =
   { state: 'ready' } | { state: 'lacking'; lacks: UnmetRequirement[] } | { state: 'unknown'; error: Complaint };
 
-/** The result for one node, and the commands that ran there. */
-export type PreparedNode = { node: string; ran: string[] } & PrerequisiteCheck;
+/** The result for one node, and the commands that ran there. `failed` is the command at which a fix that stops containers broke off. */
+export type PreparedNode = { node: string; ran: string[]; failed?: string } & PrerequisiteCheck;
 
 export interface PrepareDeps {
   /** Checks a node's prerequisites. */
@@ -28,55 +33,84 @@ export async function prepareNodes(
   deps: PrepareDeps,
   fixKinds: readonly RequirementFix['by'][] = ['commands'],
 ): Promise<PreparedNode[]> {
-  const nodes = names.map((name) => ({ name, tried: new Set<string>(), ran: [] as string[] }));
+  const nodes = names.map((name): NodeProgress => ({ name, tried: new Set(), ran: [] }));
   for (;;) {
-    const checks = await Promise.all(nodes.map(async (node) => ({ node, check: await deps.check(node.name) })));
+    const checks = await Promise.all(
+      nodes.map(async (node) => ({ node, check: node.failure ?? (await deps.check(node.name)) })),
+    );
     deps.print(prerequisitesText(checks.map(({ node, check }) => ({ node: node.name, ...check }))));
     const todo = checks
       .map(({ node, check }) => ({
-        ...node,
-        fixes: fixCommandsOf(check, fixKinds).filter((cure) => !node.tried.has(cure.join('\n'))),
+        node,
+        fixes: fixesOf(check, fixKinds).filter(({ commands }) => !node.tried.has(commands.join('\n'))),
       }))
       .filter(({ fixes }) => fixes.length > 0);
-    if (todo.length === 0 || !(await deps.confirm(`Run these as root on ${todo.map(({ name }) => name).join(', ')}?`)))
+    const question = `Run these as root on ${todo.map(({ node }) => node.name).join(', ')}?`;
+    if (todo.length === 0 || nodes.some(({ failure }) => failure) || !(await deps.confirm(question)))
       return checks.map(({ node: { name, ran }, check }) => ({ node: name, ran, ...check }));
-    await Promise.all(todo.map((node) => runNodeFixes(node, deps)));
+    await Promise.all(todo.map(({ node, fixes }) => runNodeFixes(node, fixes, deps)));
   }
 }
 
-interface NodeToFix {
+type Failure = Extract<PrerequisiteCheck, { state: 'unknown' }> & { failed: string };
+
+interface NodeProgress {
   name: string;
   /** The fixes that were already tried, each as its commands joined by newlines. */
   tried: Set<string>;
   /** The commands that have run on the node. */
   ran: string[];
-  /** The fixes to run, each a list of commands. */
-  fixes: (readonly string[])[];
+  /** Replaces all further checks, which could take a half-installed runtime for a good one. */
+  failure?: Failure;
 }
 
-/** Runs the fixes one after the other. A failed command aborts only the fix that it belongs to. */
-async function runNodeFixes({ name, tried, ran, fixes }: NodeToFix, { run, print }: PrepareDeps): Promise<void> {
-  for (const fixCommands of fixes) {
-    tried.add(fixCommands.join('\n'));
-    for (const command of fixCommands) {
-      print(`${name} # ${command}`);
-      ran.push(command);
-      const failure = await run(name, command);
-      if (failure === undefined) continue;
-      print(`${name}: the command failed: ${failure}`);
-      break;
+/** Runs the fixes one after the other. A failed command aborts only the fix that it belongs to, unless that fix stops containers. */
+async function runNodeFixes(node: NodeProgress, fixes: CommandFix[], deps: PrepareDeps): Promise<void> {
+  for (const { commands, harmless } of fixes) {
+    node.tried.add(commands.join('\n'));
+    const failure = await runCommands(node, commands, deps);
+    if (failure === undefined) continue;
+    if (harmless !== undefined) {
+      node.failure = failure;
+      return;
     }
+    deps.print(`${node.name}: the command failed: ${failure.error.got}`);
   }
 }
 
-function fixCommandsOf(check: PrerequisiteCheck, kinds: readonly RequirementFix['by'][]): (readonly string[])[] {
+/** Runs commands up to the first that fails, and adds them to `ran`. */
+export async function runCommands(
+  { name, ran }: Pick<NodeProgress, 'name' | 'ran'>,
+  commands: readonly string[],
+  { run, print }: Pick<PrepareDeps, 'run' | 'print'>,
+): Promise<Failure | undefined> {
+  for (const command of commands) {
+    print(`${name} # ${command}`);
+    ran.push(command);
+    const got = await run(name, command);
+    if (got === undefined) continue;
+    const error: Complaint = {
+      code: 'PreflightFailed',
+      message: `${name}: a command that changes its container runtime failed`,
+      node: name,
+      got,
+      fix: `remove the cause, run this as root on ${name} until it succeeds, then repeat nodes prepare: ${command}`,
+      remedy: 'never',
+    };
+    return { state: 'unknown', failed: command, error };
+  }
+  return undefined;
+}
+
+/** The fixes of the given kinds that a node needs. */
+export function fixesOf(check: PrerequisiteCheck, kinds: readonly RequirementFix['by'][]): CommandFix[] {
   if (check.state !== 'lacking') return [];
-  return check.lacks.flatMap(({ cure }) => (cure.by !== 'person' && kinds.includes(cure.by) ? [cure.commands] : []));
+  return check.lacks.flatMap(({ cure }) => (cure.by !== 'person' && kinds.includes(cure.by) ? [cure] : []));
 }
 
 /** Whether a node has to be drained before it can be fixed. */
 export function needsDrain(check: PrerequisiteCheck): boolean {
-  return fixCommandsOf(check, ['commands on a drained node']).length > 0;
+  return fixesOf(check, ['commands on a drained node']).length > 0;
 }
 
 /** Lists unmet requirements and the commands that fix them. Nodes with the same results are listed together. Pure. */
@@ -102,6 +136,6 @@ function prerequisiteCheckText(check: PrerequisiteCheck): string {
 }
 
 function unmetRequirementLines({ what, cure }: UnmetRequirement): string[] {
-  const drainNote = cure.by === 'commands on a drained node' ? ' (needs a drained node: use --upgrade-runtime)' : '';
+  const drainNote = cure.by === 'commands on a drained node' ? ' (needs a drained node: use --drain)' : '';
   return [`  ${what}${drainNote}`, ...fixLines(cure).map((line) => `      ${line}`)];
 }

@@ -7,7 +7,7 @@ import { collectServerFacts } from '../activities/node/server-facts.ts';
 import { nodeTarget } from '../activities/node/target.ts';
 import type { Declaration } from '../cluster/declaration/declaration.ts';
 import { describeComplaint } from '../cluster/errors.ts';
-import { type NodeRequirements, requirementsToPrepareFor } from '../cluster/node-needs/requirements.ts';
+import { type PrepareWishes, requirementsToPrepareFor } from '../cluster/node-needs/requirements.ts';
 import { withManualFix } from '../cluster/node-needs/unmet-requirement.ts';
 import { unmetRequirementsOf } from '../cluster/node-needs/unmet-requirements.ts';
 import { hasKnownPackageManager } from '../cluster/node-needs/packages.ts';
@@ -16,12 +16,12 @@ import { complaintOf } from './failure.ts';
 import type { PrerequisiteCheck, PrepareDeps } from './prepare-nodes.ts';
 
 /**
- * Returns functions that check a declared server and run commands on it over SSH. `requirementOverrides` replaces requirements
- * derived from the declaration. Each check logs in again, because a change to the user's groups takes effect only at the next login.
+ * Returns functions that check a declared server and run commands on it over SSH. Each check logs in again, because a
+ * change to the user's groups takes effect only at the next login.
  */
 export function sshPrepareDeps(
   declaration: Declaration,
-  { requirementOverrides, ...deps }: ConnectionDeps & { requirementOverrides: Partial<NodeRequirements> },
+  { wishes, ...deps }: ConnectionDeps & { wishes: PrepareWishes },
 ): Pick<PrepareDeps, 'check' | 'run'> {
   const refused = createRefusedLogins();
   const openShell = (name: string) => {
@@ -36,10 +36,7 @@ export function sshPrepareDeps(
     const nodes = createNodes({ ...deps, deadlines });
     try {
       const facts = await collectServerFacts({ target, shell, docker: nodes.docker(target) });
-      const lacks = unmetRequirementsOf(facts, {
-        ...requirementsToPrepareFor(declaration, node),
-        ...requirementOverrides,
-      });
+      const lacks = unmetRequirementsOf(facts, requirementsToPrepareFor(declaration, node, wishes));
       if (lacks.length === 0) return { state: 'ready' };
       return { state: 'lacking', lacks: hasKnownPackageManager(facts.system) ? lacks : lacks.map(withManualFix) };
     } finally {

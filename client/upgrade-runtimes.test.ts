@@ -45,6 +45,7 @@ async function runScenario({ answer = 'yes', failingNode }: Scenario) {
       evict: async () => [],
       observe: async () => ({ ready: 'true', runtime: 'containerd://2.1.5', pods: [] }),
       uncordon: recordAction('uncordoned'),
+      isDrained: async () => false,
       drainSeconds: 0,
       pauseMilliseconds: 0,
     },
@@ -59,7 +60,7 @@ test('after one confirmation, nodes are upgraded one at a time, and CRI is re-en
   const { actions, questions, states } = await runScenario({});
   expect(actions).toEqual([...upgradeActions('w-1'), ...upgradeActions('w-2')]);
   expect(questions).toEqual([
-    'Upgrade the container runtime of w-1, w-2? The nodes are drained and upgraded one at a time.',
+    'Change the container runtime of w-1, w-2? The nodes are drained and changed one at a time.',
   ]);
   expect(states).toEqual(['w-1 ready', 'w-0 ready', 'w-2 ready']);
 });

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { z } from 'zod';
 import { issuedCertificateSchema } from '../certificate-schemas.ts';
 import { CkeError } from '../../cluster/errors.ts';
+import type { RuntimeFacts } from '../../cluster/node-needs/facts.ts';
 import {
   findEntry,
   readArchive,
@@ -25,6 +26,7 @@ import {
 } from './file-set.ts';
 import { readDamage, type Damage } from './damage.ts';
 import { dockerFailed } from './node-errors.ts';
+import { readRuntimeFacts } from './preflight.ts';
 import { hostPrefix, operationsFile, resolversFile, fileSetRoots } from './publish-script.ts';
 import type { CallQueue } from './call-queue.ts';
 
@@ -50,6 +52,8 @@ export interface NodeFiles {
   damage(): Promise<Damage[]>;
   /** Returns the path of the resolv.conf file that lists the node's DNS servers. */
   resolvConf(): Promise<string>;
+  /** Reads containerd's configuration, which lies outside our roots. */
+  runtime(): Promise<RuntimeFacts>;
   /** Copies missing CNI programs from an image to the node, and keeps existing programs. Can also throw ImageMissing. */
   installCniPrograms(image: string): Promise<void>;
   makeDirectories(directories: { path: string; mode: '0700' | '0755' }[]): Promise<void>;
@@ -107,6 +111,7 @@ export function createNodeFiles(engine: Engine, options: FileContainerOptions, q
       const path = await readArchive(engine, resolversFile);
       return path?.toString().trim() ?? '/etc/resolv.conf';
     },
+    runtime: () => enqueue(() => readRuntimeFacts(engine, options.image)),
     installFileSet: (set) => install({ engine, options, queue }, set),
     makeDirectories: (directories) =>
       enqueue(async () => {

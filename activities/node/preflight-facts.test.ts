@@ -57,6 +57,11 @@ test('the output of the preflight script is parsed', () => {
       configuration: 'newer than the process',
     },
     firewalld: { trusted: ['10.0.0.11'], open: [6443] },
+    processor: undefined,
+    runtime: { init: 'other', files: [] },
+    crioPauseImage: undefined,
+    ufw: 'off',
+    forwardRules: [],
   } satisfies ScriptFacts);
 });
 

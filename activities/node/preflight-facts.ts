@@ -1,4 +1,5 @@
-import type { ContainerdFacts, NodeFacts } from '../../cluster/node-needs/facts.ts';
+import type { ContainerdFacts, NodeFacts, UfwFacts } from '../../cluster/node-needs/facts.ts';
+import { parseRuntimeFacts, runtimeScript } from './runtime-facts.ts';
 
 /** The node facts that `factScript` prints. The remaining facts come from Docker and from the clock. */
 export type ScriptFacts = Omit<NodeFacts, 'docker' | 'clockOffset' | 'running'>;
@@ -10,6 +11,7 @@ export type ScriptFacts = Omit<NodeFacts, 'docker' | 'clockOffset' | 'running'>;
 export function factScript(where: 'in a container' | 'on the node'): string {
   return `host=${where === 'in a container' ? '/host' : ''}
 sed -n 's/^ID=/system /p; s/^ID_LIKE=/like /p' $host/etc/os-release
+echo "processor $(uname -m)"
 sed -n 's/^MemTotal: */memory /p' /proc/meminfo
 df -Pk $host/var/lib | tail -n 1 | sed 's/^/disk /'
 [ ! -e /sys/fs/cgroup/cgroup.controllers ] || echo 'cgroup 2'
@@ -27,10 +29,11 @@ for program in dockerd containerd crio; do
 done
 for socket in $(find $host/run -maxdepth 3 -type s 2>/dev/null); do echo "socket \${socket#$host}"; done
 for file in $(ls $host/etc/cni/net.d 2>/dev/null); do echo "cni $file"; done
+${runtimeScript}
 programs=
 config=$host/etc/containerd/config.toml
 if [ -f "$config" ]; then
-  { sed 's/#.*//' "$config" | tr '\\n' ' '; echo; } | sed -n 's/.*disabled_plugins *= *\\(\\[[^]]*\\]\\).*/containerd-disabled \\1/p'
+  list_of disabled_plugins "$config" | sed 's/^/containerd-disabled /'
   programs=$(sed -n 's/^[[:space:]]*bin_dir[[:space:]]*=[[:space:]]*.\\(.*\\).[[:space:]]*$/\\1/p' "$config" | head -n 1)
   [ "$config" -nt "$host/run/containerd/containerd.sock" ] && echo 'containerd-configuration newer'
 fi
@@ -42,7 +45,7 @@ if [ -n "$programs" ]; then
   for program in $(ls "$host$programs" 2>/dev/null); do echo "containerd-program $program"; done
 fi
 # An interface in the trusted zone admits all traffic, so firewalld counts as off. NetworkManager stores zones in its own files.
-if grep -qx firewalld /proc/[0-9]*/comm 2>/dev/null &&
+if [ "\${processes#*:firewalld}" != "$processes" ] &&
   ! grep -qs '^DefaultZone=trusted' $host/etc/firewalld/firewalld.conf &&
   ! grep -qs '<interface ' $host/etc/firewalld/zones/trusted.xml &&
   ! grep -rqs '^zone=trusted' $host/etc/NetworkManager/system-connections; then
@@ -50,6 +53,14 @@ if grep -qx firewalld /proc/[0-9]*/comm 2>/dev/null &&
   sed -n 's/.*<source address="\\([^"]*\\)".*/firewalld-trusted \\1/p' $host/etc/firewalld/zones/trusted.xml 2>/dev/null
   grep -h '<port ' $host/etc/firewalld/zones/*.xml 2>/dev/null | sed 's/.* port="\\([0-9]*\\)".*/firewalld-open \\1/'
 fi
+if grep -qs '^ENABLED=yes' $host/etc/ufw/ufw.conf && [ -x $host/usr/sbin/ufw ]; then
+  echo 'ufw on'
+  sed -n 's/^DEFAULT_\\(INPUT\\|FORWARD\\)_POLICY=.\\?ACCEPT.*/ufw-admits \\1/p' $host/etc/default/ufw
+  sed -n 's/^### tuple ### /ufw-rule /p' $host/etc/ufw/user.rules $host/etc/ufw/user6.rules
+fi
+[ ! -d $host/etc/crio ] ||
+  cat $host/etc/crio/crio.conf $host/etc/crio/crio.conf.d/* 2>/dev/null | sed -n 's/^[[:space:]]*pause_image *= */crio-pause /p'
+[ -n "$host" ] || iptables -w -S FORWARD 2>/dev/null | sed 's/^/forward /'
 :
 `;
 }
@@ -60,6 +71,7 @@ export function parseFacts(lines: string[]): ScriptFacts {
     lines.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
   return {
     system: { id: unquoted(valuesOf('system')[0]), like: unquoted(valuesOf('like')[0]).split(' ').filter(Boolean) },
+    processor: valuesOf('processor')[0],
     memoryKilobytes: valuesOf('memory').map((line) => Number.parseInt(line, 10))[0],
     freeKilobytes: valuesOf('disk').map((line) => Number(line.trim().split(/\s+/)[3]))[0],
     cgroupVersion: valuesOf('cgroup').includes('2') ? 2 : 1,
@@ -74,9 +86,31 @@ export function parseFacts(lines: string[]): ScriptFacts {
     sockets: valuesOf('socket'),
     cniFiles: valuesOf('cni'),
     containerd: containerdOf(valuesOf),
+    runtime: parseRuntimeFacts(lines),
+    crioPauseImage: valuesOf('crio-pause')
+      .map((value) => unquoted(value.replace(/#.*/, '')))
+      .at(-1),
     firewalld: valuesOf('firewalld').includes('on')
       ? { trusted: valuesOf('firewalld-trusted'), open: valuesOf('firewalld-open').map(Number) }
       : 'off',
+    ufw: valuesOf('ufw').includes('on') ? ufwOf(valuesOf) : 'off',
+    forwardRules: valuesOf('forward'),
+  };
+}
+
+/** ufw notes each rule as `ACTION PROTOCOL PORTS TO SOURCE-PORTS FROM [APPLICATIONS] DIRECTION [comment=…]`. */
+function ufwOf(valuesOf: (word: string) => string[]): UfwFacts {
+  const admitted = valuesOf('ufw-admits');
+  return {
+    admitsByDefault: { incoming: admitted.includes('INPUT'), routed: admitted.includes('FORWARD') },
+    rules: valuesOf('ufw-rule').flatMap((line) => {
+      const [action = '', protocol = '', ports = '', to = '', , from = '', ...rest] = line
+        .replace(/ comment=.*/, '')
+        .split(' ');
+      const traffic = action.startsWith('route:') ? 'routed' : 'incoming';
+      const isOutgoing = traffic === 'incoming' && rest.at(-1)?.startsWith('out');
+      return /^(route:)?allow/.test(action) && !isOutgoing ? [{ traffic, protocol, ports, from, to }] : [];
+    }),
   };
 }
 

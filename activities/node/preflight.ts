@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
+import type { RuntimeFacts } from '../../cluster/node-needs/facts.ts';
 import { requirementsOf } from '../../cluster/node-needs/requirements.ts';
 import { unmetRequirementText } from '../../cluster/node-needs/unmet-requirement.ts';
 import { unmetRequirementsOf } from '../../cluster/node-needs/unmet-requirements.ts';
@@ -11,8 +12,10 @@ import {
   startContainer,
 } from './container-calls.ts';
 import type { NodeDocker } from './docker.ts';
+import { dockerFacts } from './docker-facts.ts';
 import type { Engine } from './engine.ts';
 import { factScript, parseFacts } from './preflight-facts.ts';
+import { parseRuntimeFacts, runtimeScript } from './runtime-facts.ts';
 
 const containerName = 'cke-preflight';
 
@@ -29,20 +32,7 @@ export async function preflightNode(
   const { clockOffset, ...facts } = await docker.facts();
   const image = declaration.images.rivers;
   if (!(await docker.hasImage(image))) await pull(image);
-  const lines = await runOnce(engine, {
-    Image: image,
-    Entrypoint: ['/bin/sh', '-c'],
-    Cmd: [factScript('in a container')],
-    User: '0:0',
-    HostConfig: {
-      NetworkMode: 'host',
-      PidMode: 'host',
-      // Disable SELinux confinement, which would hide the node's files from the container. Relabelling the files is not an option, because
-      // all other programs would lose access to them.
-      SecurityOpt: ['label=disable'],
-      Binds: ['/etc', '/run', '/usr', '/var/lib'].map((path) => `${path}:/host${path}:ro`),
-    },
-  });
+  const lines = await runScript(engine, image, factScript('in a container'));
   const running = await runningComponents(docker, declaration.name);
   const nodeFacts = { ...parseFacts(lines), docker: { state: 'answers', ...facts } as const, clockOffset, running };
   return unmetRequirementsOf(nodeFacts, requirementsOf(declaration, node)).map(unmetRequirementText);
@@ -54,6 +44,30 @@ export async function runningComponents(docker: NodeDocker, cluster: string): Pr
   return listed
     .filter(({ state, labels }) => state === 'running' && labels['cke.cluster'] === cluster)
     .map(({ name }) => name);
+}
+
+/** Reads the facts that decide the cgroup driver. Runs one short-lived container from `image`, which needs a shell. */
+export async function readRuntimeFacts(engine: Engine, image: string): Promise<RuntimeFacts> {
+  const facts = parseRuntimeFacts(await runScript(engine, image, `host=/host\n${runtimeScript}`));
+  const { containerd: version } = await dockerFacts(engine);
+  return { ...facts, ...(version !== undefined && { version }) };
+}
+
+function runScript(engine: Engine, image: string, script: string): Promise<string[]> {
+  return runOnce(engine, {
+    Image: image,
+    Entrypoint: ['/bin/sh', '-c'],
+    Cmd: [script],
+    User: '0:0',
+    HostConfig: {
+      NetworkMode: 'host',
+      PidMode: 'host',
+      // Disable SELinux confinement, which would hide the node's files from the container. Relabelling the files is not an option, because
+      // all other programs would lose access to them.
+      SecurityOpt: ['label=disable'],
+      Binds: ['/etc', '/run', '/usr', '/var/lib'].map((path) => `${path}:/host${path}:ro`),
+    },
+  });
 }
 
 async function runOnce(engine: Engine, request: Docker.ContainerCreateOptions): Promise<string[]> {

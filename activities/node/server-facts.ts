@@ -21,13 +21,21 @@ export async function collectServerFacts({ target, shell, docker }: Server): Pro
   return { ...parseFacts(output.split('\n')), clockOffset, docker: state, running };
 }
 
-async function clockOffsetOf(shell: RootShell): Promise<NodeFacts['clockOffset']> {
+/**
+ * Compares the node's clock with ours. The node reads its clock at some moment of the call, so a slow call widens the uncertainty, and
+ * never makes a right clock look wrong. The output may also hold warnings of sudo. `%3N` is avoided, because uutils' date ignores the 3.
+ */
+export async function clockOffsetOf(shell: Pick<RootShell, 'run'>): Promise<NodeFacts['clockOffset']> {
   const before = Date.now();
-  const { output } = await shell.run('date +%s%3N');
+  const { output } = await shell.run("date '+clock %s.%N'");
   const after = Date.now();
+  const [, seconds, fraction] = /^clock (\d+)(\.\d{9})?/m.exec(output) ?? [];
+  if (seconds === undefined) return { milliseconds: 0, uncertainty: Infinity };
+  // BusyBox's date has no %N, so the time is known only to the second.
+  const [time, resolution] = fraction === undefined ? [`${seconds}.5`, 1000] : [seconds + fraction, 0];
   return {
-    milliseconds: Math.round(Number(output) - (before + after) / 2),
-    uncertainty: Math.ceil((after - before) / 2),
+    milliseconds: Math.round(Number(time) * 1000 - (before + after) / 2),
+    uncertainty: Math.ceil((after - before + resolution) / 2),
   };
 }
 

@@ -21,6 +21,7 @@ async function installedKubeletConfiguration({
   const files = {
     readManifest: async () => undefined,
     resolvConf: async () => resolvers,
+    runtime: async () => ({ init: 'systemd', files: [] }),
     installFileSet: async (set: FileSet) => void installed.push(set),
   };
   const spec = componentSpec({ declaration, node, component: 'kubelet' });

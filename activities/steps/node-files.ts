@@ -1,10 +1,19 @@
 import { cniConfiguration } from '../../cluster/components/cni.ts';
 import { type Component, componentInfo } from '../../cluster/components/component.ts';
 import { componentsOf } from '../../cluster/components/component-spec.ts';
-import { withResolvConf } from '../../cluster/components/kubelet-config.ts';
+import {
+  criSocketOf,
+  declaredCgroupDriver,
+  withCgroupDriver,
+  withResolvConf,
+} from '../../cluster/components/kubelet-config.ts';
 import { lifetimesOf, whyRenew, type ReissueOrder } from '../../cluster/certificates/expiry.ts';
 import type { Declaration } from '../../cluster/declaration/declaration.ts';
+import { optionsOf } from '../../cluster/declaration/pools.ts';
 import { CkeError } from '../../cluster/errors.ts';
+import { cgroupDriverConflict, containerdConfigOf, runtimeOf } from '../../cluster/node-needs/cgroup-driver.ts';
+import { cgroupDriverOf } from '../../cluster/node-needs/containerd-config.ts';
+import type { CgroupDriver } from '../../cluster/node-needs/facts.ts';
 import type { ImageActivities } from '../contracts/operations.ts';
 import type { NodeActivities } from '../contracts/steps.ts';
 import type { Fence } from '../fence.ts';
@@ -68,9 +77,13 @@ export function nodeFileActivities({ nodeLookup, fence, vault, store }: FileDeps
     },
 
     async installFiles(mandate) {
-      const { files, wanted, declaration } = await nodeLookup.declared(mandate);
+      const nodeAccess = await nodeLookup.declared(mandate);
+      const { files, wanted, declaration } = nodeAccess;
       const spec = await wanted(mandate.component);
-      const digest = filesDigest(spec);
+      const isKubelet = mandate.component === 'kubelet';
+      const driver = isKubelet ? await detectCgroupDriver(nodeAccess) : undefined;
+      // The digest covers the driver, so that files that were installed for another driver are replaced.
+      const digest = filesDigest({ ...spec, files: withCgroupDriver(spec.files, driver) });
       const rotations = await store.rotations.list(mandate.cluster);
       const installed = await files.readManifest(spec);
       if (installed?.digest === digest && needsNoRenewal(installed, { declaration, mandate, rotations })) {
@@ -78,7 +91,9 @@ export function nodeFileActivities({ nodeLookup, fence, vault, store }: FileDeps
         if (damage.every(({ set }) => set !== spec.component)) return;
       }
       await fence.mayAct(mandate);
-      const fileSpecs = mandate.component === 'kubelet' ? withResolvConf(spec, await files.resolvConf()) : spec.files;
+      const fileSpecs = isKubelet
+        ? withCgroupDriver(withResolvConf(spec, await files.resolvConf()), driver)
+        : spec.files;
       const rendered = await renderFiles({
         cluster: mandate.cluster,
         node: mandate.node,
@@ -107,6 +122,28 @@ export function nodeFileActivities({ nodeLookup, fence, vault, store }: FileDeps
       await store.records.putCniConfiguration(mandate.cluster, mandate.node, configuration.text, mandate);
     },
   };
+}
+
+/**
+ * The cgroup driver of the node's containerd; undefined if a driver is declared, or if the node has another runtime.
+ * @throws CkeError PreflightFailed if a kubelet with the declared driver could run no pod
+ */
+async function detectCgroupDriver({ declaration, node, files }: NodeAccess): Promise<CgroupDriver | undefined> {
+  const { kubelet } = optionsOf(declaration, node);
+  if (runtimeOf(criSocketOf(kubelet)) !== 'containerd') return undefined;
+  const runtime = await files.runtime();
+  const declared = declaredCgroupDriver(kubelet);
+  const conflict = cgroupDriverConflict(runtime, { declared, node: node.name });
+  if (conflict !== undefined)
+    throw new CkeError({
+      code: 'PreflightFailed',
+      message: `the kubelet on ${node.name} would have the cgroup driver ${declared}, which its containerd does not use: the kubelet is left alone`,
+      node: node.name,
+      ...conflict,
+      remedy: 'never',
+    });
+  const config = containerdConfigOf(runtime);
+  return declared === undefined && config !== undefined ? cgroupDriverOf(config) : undefined;
 }
 
 /** The activity that pulls images in advance. It does not touch running containers, so it needs no fencing epoch. */

@@ -1,5 +1,10 @@
 import { fingerprintCommand } from '../../activities/node/host-key.ts';
 import type { ConnectionDeps } from '../../activities/node/login.ts';
+import { declaredCgroupDriver } from '../../cluster/components/kubelet-config.ts';
+import type { Declaration } from '../../cluster/declaration/declaration.ts';
+import { nodeNamed } from '../../cluster/declaration/nodes.ts';
+import { optionsOf } from '../../cluster/declaration/pools.ts';
+import { CkeError } from '../../cluster/errors.ts';
 import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { requireDeclaredNode } from '../declared-node.ts';
 import type { DrainDeps } from '../drained-node.ts';
@@ -21,7 +26,7 @@ import { acceptedDeclaration } from './kubeconfig.ts';
 type PrepareOptions = ConnectionOptions &
   OutputOptions &
   FileOptions &
-  YesOptions & { sshKey?: string; upgradeRuntime?: true };
+  YesOptions & { sshKey?: string; upgradeRuntime?: true; drain?: true };
 
 /**
  * `cke-client nodes prepare FILE [NODE…]`: shows what each server lacks for Kubernetes, asks for confirmation, and runs the commands that
@@ -60,10 +65,12 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   for (const name of chosen) requireDeclaredNode(declaration, name);
   // Loaded here, because the SSH and Docker libraries would delay every other command by a third of a second.
   const { sshPrepareDeps } = await import('../ssh-prepare-deps.ts');
+  const upgradeRuntime = options.upgradeRuntime === true;
+  const drain = upgradeRuntime || options.drain === true;
   const sshDeps = sshPrepareDeps(declaration, {
     privateKey,
     hostKeys: session.store().hostKeys,
-    requirementOverrides: options.upgradeRuntime ? { oldRuntimeSupport: 'refused' } : {},
+    wishes: { drain, upgradeRuntime },
   });
   const deps: PrepareDeps = {
     ...sshDeps,
@@ -71,9 +78,10 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
     print: (line) => void (options.output === 'table' ? stdout : stderr).write(`${line}\n`),
   };
   const firstPass = await prepareNodes(chosen, deps);
+  const toDrain = firstPass.filter(needsDrain).map(({ node }) => node);
   const prepared =
-    options.upgradeRuntime && firstPass.some(needsDrain)
-      ? await upgradeRuntimes(firstPass, { ...deps, ...(await drainDeps(session, declaration.name)) })
+    drain && toDrain.length > 0
+      ? await upgradeRuntimes(firstPass, { ...deps, ...(await drainDeps(session, declaration, toDrain)) })
       : firstPass;
   // Offer to declare host keys only for nodes that were reached. An unreachable node may be a replaced machine with a new host key, and
   // declaring the stored key would lock that machine out.
@@ -94,9 +102,31 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
 }
 
 /** Imports `drain-deps.ts` on demand, because only a drain needs the Kubernetes client. */
-async function drainDeps(session: Session, cluster: string): Promise<Omit<DrainDeps, 'print'>> {
+async function drainDeps(session: Session, given: Declaration, nodes: string[]): Promise<Omit<DrainDeps, 'print'>> {
+  const accepted = await acceptedDeclaration(session, given.name);
+  for (const node of nodes) requireAppliedDriver({ given, accepted }, node);
   const { createDrainDeps } = await import('../drain-deps.ts');
-  return createDrainDeps(session, await acceptedDeclaration(session, cluster));
+  return createDrainDeps(session, accepted);
+}
+
+/** Throws if the runtime would get a cgroup driver with which the accepted declaration could start no kubelet after the drain. */
+export function requireAppliedDriver(
+  { given, accepted }: Record<'given' | 'accepted', Declaration>,
+  name: string,
+): void {
+  const [wanted, applied] = [given, accepted].map((declaration) => {
+    const node = nodeNamed(declaration, name);
+    return node && declaredCgroupDriver(optionsOf(declaration, node).kubelet);
+  });
+  if (applied === undefined || applied === wanted) return;
+  throw new CkeError({
+    code: 'InvalidRequest',
+    message: `${name} is not drained: its cgroupDriver in the file has not been applied`,
+    node: name,
+    got: `${wanted ?? 'none'} in the file, ${applied} in the cluster’s declaration`,
+    fix: 'cke-client apply, which leaves the running kubelets alone; then repeat this command',
+    remedy: 'never',
+  });
 }
 
 function privateKeyGetter(session: Session, { sshKey }: PrepareOptions): ConnectionDeps['privateKey'] {
@@ -134,7 +164,8 @@ export function preparedText(
     cluster,
     sshKey,
     upgradeRuntime,
-  }: Pick<PrepareOptions, 'sshKey' | 'upgradeRuntime'> & { file: string; cluster: string },
+    drain,
+  }: Pick<PrepareOptions, 'sshKey' | 'upgradeRuntime' | 'drain'> & { file: string; cluster: string },
 ): string {
   const ready = nodes.filter(({ state }) => state === 'ready').length;
   const summary = [
@@ -143,7 +174,8 @@ export function preparedText(
   ].join('\n');
   const keyFlag = sshKey === undefined ? '' : ` --ssh-key ${shellWord(sshKey)}`;
   const applyCommand = `cke-client apply ${shellWord(file)}`;
-  const rerun = `cke-client nodes prepare ${shellWord(file)}${keyFlag}${upgradeRuntime ? ' --upgrade-runtime' : ''}`;
+  const drainFlag = drain || nodes.some(needsDrain) ? ' --drain' : '';
+  const rerun = `cke-client nodes prepare ${shellWord(file)}${keyFlag}${upgradeRuntime ? ' --upgrade-runtime' : drainFlag}`;
   if (ready < nodes.length) return `${summary}\nNext: fix the remaining problems, then rerun: ${rerun}`;
   return `${summary}\nNext: ${keyFlag === '' ? applyCommand : `cke-client init ${cluster}${keyFlag} (if not yet run), then ${applyCommand}`}`;
 }

@@ -30,12 +30,14 @@ Finally, it shows the SSH host keys that are missing from cluster.yaml, and adds
     .argument('[file]', 'cluster.yaml, or - for standard input')
     .argument('[nodes...]', 'names of nodes (default: all declared nodes)')
     .option('--ssh-key <file>', 'private key to log in with, if init has not stored a key in Vault yet')
-    .option('--upgrade-runtime', 'also upgrade containerd 1.x; nodes in service are drained first, one at a time')
+    .option('--drain', 'also apply fixes that need a drained node, such as another cgroup driver, one node at a time')
+    .option('--upgrade-runtime', 'also upgrade containerd 1.x; implies --drain')
     .action(lazyAction(async () => (await import('../commands/nodes-prepare.ts')).prepareServers));
   withYes(command, 'apply the fixes without asking');
   return withExamples(withOutput(withConfig(withFileOption(command))), [
     'cke-client nodes prepare cluster.yaml',
     'cke-client nodes prepare cluster.yaml worker-4 --yes',
+    'cke-client nodes prepare cluster.yaml worker-4 --drain',
     'cke-client nodes prepare cluster.yaml worker-4 --upgrade-runtime',
     'cke-client nodes prepare cluster.yaml --output json </dev/null   # only check',
   ]);

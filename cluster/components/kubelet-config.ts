@@ -1,6 +1,7 @@
 import type { NodeDeclaration } from '../declaration/declaration.ts';
 import type { ConfigDocument, Json, KubeletOptions, Taint } from '../declaration/service-options.ts';
 import { flagValue } from '../declaration/extra-args.ts';
+import type { CgroupDriver } from '../node-needs/facts.ts';
 import { configText } from './component-config.ts';
 import type { ComponentSpec, FileSpec } from './spec.ts';
 
@@ -19,8 +20,8 @@ export const kubeletPaths = {
 } as const;
 
 /**
- * Text of the KubeletConfiguration, merged by `configText`. No cgroup driver is set here: the kubelet uses the driver that the container
- * runtime reports, or else the user's setting.
+ * Text of the KubeletConfiguration, merged by `configText`. Unless the user declares a cgroup driver, none is set here: see
+ * `withCgroupDriver`.
  */
 export function kubeletConfigText(options: KubeletOptions, node: NodeDeclaration): string {
   const { config, boot_taints, cri_endpoint } = options;
@@ -76,11 +77,34 @@ export function withResolvConf(
   const flag = flagValue(container.command, 'resolv-conf');
   if (flag === undefined && detectedPath === '/etc/resolv.conf') return files;
   const value = flag === undefined ? `${detectedPath} ${detectedResolvConfComment}` : JSON.stringify(flag);
+  return withDefaultField(files, 'resolvConf', value);
+}
+
+/** The cgroup driver that the user has declared, by the flag or in the configuration. */
+export function declaredCgroupDriver({ extra_args, config }: KubeletOptions): CgroupDriver | undefined {
+  const value = flagValue(extra_args, 'cgroup-driver') ?? config?.['cgroupDriver'];
+  return value === 'systemd' || value === 'cgroupfs' ? value : undefined;
+}
+
+/**
+ * Returns the kubelet's files with the driver of the node's containerd, which containerd 1 can't tell the kubelet itself. As with
+ * `withResolvConf`, a declared value takes precedence, and the kubelet's default, cgroupfs, is not written.
+ */
+export function withCgroupDriver(files: FileSpec[], detected: CgroupDriver | undefined): FileSpec[] {
+  return detected === 'systemd' ? withDefaultField(files, 'cgroupDriver', detected) : files;
+}
+
+function withDefaultField(files: FileSpec[], field: string, value: string): FileSpec[] {
   return files.map((file) =>
-    file.path !== kubeletPaths.configuration || file.content !== 'text' || /^resolvConf:/mu.test(file.text)
+    file.path !== kubeletPaths.configuration || file.content !== 'text' || `\n${file.text}`.includes(`\n${field}:`)
       ? file
-      : { ...file, text: `${file.text}resolvConf: ${value}\n` },
+      : { ...file, text: `${file.text}${field}: ${value}\n` },
   );
+}
+
+/** Path of the container runtime's socket. */
+export function criSocketOf({ cri_endpoint }: KubeletOptions): string {
+  return runtimeUrl(cri_endpoint).replace(/^unix:\/\//, '');
 }
 
 /**

@@ -5,6 +5,7 @@ import { changesFrozenFields, frozenFieldProblems } from './frozen-kubelet.ts';
 
 const kind = 'apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration';
 const config = (fields: string) => `config: {${kind}, ${fields}}`;
+const crio = 'cri_endpoint: /run/crio/crio.sock';
 
 interface DeclarationOptions {
   /** `options.kubelet`. */
@@ -56,7 +57,6 @@ describe('changing a frozen field, which must not change under a running kubelet
     ['systemCgroups', '/a', 'nothing'],
     ['cgroupRoot', '/a', 'nothing'],
     ['cgroupsPerQOS', 'false', 'true'],
-    ['cgroupDriver', 'systemd', 'the container runtime’s driver'],
     ['cpuManagerPolicy', 'static', 'none'],
     ['topologyManagerPolicy', 'best-effort', 'none'],
     ['qosReserved', '{memory: 50%}', 'nothing'],
@@ -84,8 +84,8 @@ describe('changing a frozen field, which must not change under a running kubelet
     ],
     [
       'removing the field from a pool is refused',
-      { pool: config('cgroupDriver: systemd') },
-      { pool: '' },
+      { options: crio, pool: config('cgroupDriver: systemd') },
+      { options: crio, pool: '' },
       '/pools/1/kubelet/config/cgroupDriver',
       /from systemd to the container/,
     ],
@@ -120,6 +120,11 @@ describe('changing a frozen field, which must not change under a running kubelet
 
 describe('changes that are accepted', () => {
   test.each<[title: string, from: DeclarationOptions, to: DeclarationOptions]>([
+    [
+      'cgroupDriver changes on containerd, whose driver is compared on each node before a kubelet is touched',
+      { options: config('cgroupDriver: cgroupfs') },
+      { options: config('cgroupDriver: systemd') },
+    ],
     ['a field that is not frozen changes', {}, { options: config('maxPods: 42') }],
     [
       'the default value is declared explicitly',

@@ -1,10 +1,12 @@
 import { canonicalJson } from '../canonical.ts';
 import { shortList } from '../components/drift-text.ts';
+import { criSocketOf } from '../components/kubelet-config.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { flagValue } from '../declaration/extra-args.ts';
 import { optionsOf, poolOf } from '../declaration/pools.ts';
 import { problemAt, type PathStep, type Problem } from '../declaration/problem.ts';
 import type { ConfigDocument } from '../declaration/service-options.ts';
+import { runtimeOf } from '../node-needs/cgroup-driver.ts';
 import type { ClusterView, NodeView } from '../view.ts';
 import { crashLoopRestarts } from './placement.ts';
 
@@ -87,7 +89,10 @@ function frozenChanges({ accepted, proposed }: DeclarationChange): FrozenChange[
     const old = before.get(node.name);
     if (old === undefined) return [];
     const [current, wanted] = [optionsOf(accepted, old).kubelet, optionsOf(proposed, node).kubelet];
+    // With containerd, the node itself is checked: no kubelet starts with a driver other than that of the pods (`cgroupDriverConflict`).
+    const isDriverChecked = [current, wanted].every((kubelet) => runtimeOf(criSocketOf(kubelet)) === 'containerd');
     return frozenFields.flatMap((frozenField) => {
+      if (frozenField.field === 'cgroupDriver' && isDriverChecked) return [];
       const from = declaredValue(current, frozenField) ?? frozenField.kubeletDefault;
       const to = declaredValue(wanted, frozenField) ?? frozenField.kubeletDefault;
       if (from === to) return [];

@@ -49,7 +49,7 @@ function dnfDockerCommands({ id }: OsRelease): string[] {
   return [
     // Add the repository unless a mirror already provides docker-ce. All downloads are left to dnf, because dnf has the proxy settings.
     `dnf list docker-ce >/dev/null 2>&1 || printf '%s\\n' ${lines.map(shellWord).join(' ')} >/etc/yum.repos.d/docker-ce.repo`,
-    'dnf install --assumeyes docker-ce docker-ce-cli containerd.io',
+    `dnf install --assumeyes ${dockerPackages}`,
   ];
 }
 
@@ -61,18 +61,58 @@ export function upgradeContainerd(system: OsRelease): RequirementFix {
   const family = system.id === 'amzn' ? 'unknown' : packageManagerOf(system);
   switch (family) {
     case 'apt':
-      return commands(
-        `apt-get update && ${aptInstall} ca-certificates`,
-        dockerRepositoryForApt(system),
+      return afterDryRun(
+        [
+          `apt-get update && ${aptInstall} ca-certificates`,
+          dockerRepositoryForApt(system),
+          `apt-get update && apt-cache policy containerd.io && ${aptOffersContainerd2}`,
+          `${aptInstall} --download-only ${aptDockerPackages}`,
+          aptFileConflictCheck,
+        ],
         // Without --force-confold, dpkg would prompt about the modified /etc/containerd/config.toml.
-        `apt-get update && ${aptInstall} --option Dpkg::Options::=--force-confold docker-ce docker-ce-cli containerd.io`,
+        `${aptInstall} --option Dpkg::Options::=--force-confold ${aptDockerPackages}`,
       );
     case 'dnf':
-      return commands('dnf upgrade --refresh --assumeyes docker-ce docker-ce-cli containerd.io');
+      return afterDryRun(
+        [`dnf upgrade --refresh --assumeyes --setopt=tsflags=test ${dockerPackages}`],
+        `dnf upgrade --assumeyes ${dockerPackages}`,
+      );
     case 'unknown':
       return advice('install containerd 2, or a release of the system that has it');
   }
 }
+
+function afterDryRun(dryRun: string[], command: string): RequirementFix {
+  return { by: 'commands', commands: [...dryRun, command], harmless: dryRun.length };
+}
+
+const dockerPackages = 'docker-ce docker-ce-cli containerd.io';
+
+/** docker-ce-cli recommends docker-buildx-plugin, which has the same file as Debian's docker-buildx, but does not replace that package. */
+const aptDockerPackages = `--no-install-recommends ${dockerPackages}`;
+
+const aptOffersContainerd2 = "apt-cache policy containerd.io | grep -q 'Candidate: [2-9]'";
+
+/**
+ * Fails, and prints the owners, if a package that stays has a file of the new packages. apt does not know the packages' files, and dpkg
+ * would notice only after it has removed Docker. `apt-get download` fetches only what is not in apt's cache yet, which is the packages of
+ * a `file:` repository.
+ */
+const aptFileConflictCheck = [
+  'cd /var/cache/apt/archives',
+  `plan=$(apt-get install --simulate ${aptDockerPackages})`,
+  `new=$(echo "$plan" | awk '/^Inst/ {print $2}')`,
+  `changing=$(echo "$plan" | awk '/^(Inst|Remv)/ {printf "%s|", $2}')`,
+  'echo $new | xargs -r apt-get download',
+  [
+    '! for name in $new; do for deb in "$name"_*.deb; do dpkg-deb --fsys-tarfile "$deb" | tar -t; done; done',
+    String.raw`sed -n 's/^\.\(.*[^/]\)$/\1/p'`,
+    String.raw`xargs -r -d '\n' dpkg-query --search 2>/dev/null`,
+    'grep -Ev "^(${changing}diversion|local diversion)[:, ]"',
+    "sed 's/^/file conflict with the package /'",
+    'grep .',
+  ].join(' | '),
+].join(' && ');
 
 /**
  * The command that adds Docker's apt repository. The command does nothing if a repository already provides containerd 2, because apt
@@ -83,7 +123,7 @@ function dockerRepositoryForApt({ id, like }: OsRelease): string {
   const key = '/usr/share/keyrings/docker.asc';
   const release = '$(. /etc/os-release && echo "${UBUNTU_CODENAME:-$VERSION_CODENAME}")';
   return (
-    "apt-cache policy containerd.io | grep -q 'Candidate: [2-9]' || " +
+    `${aptOffersContainerd2} || ` +
     `{ /usr/lib/apt/apt-helper download-file ${url}/gpg ${key} && echo "deb [signed-by=${key}] ${url} ${release} stable" >/etc/apt/sources.list.d/docker.list; }`
   );
 }

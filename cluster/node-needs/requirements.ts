@@ -2,17 +2,34 @@ import { componentsOf, componentSpec } from '../components/component-spec.ts';
 import { type Component, componentInfo } from '../components/component.ts';
 import { ports } from '../components/endpoint.ts';
 import { healthPortOf } from '../components/health-port.ts';
-import { runtimeUrl } from '../components/kubelet-config.ts';
+import { criSocketOf, declaredCgroupDriver } from '../components/kubelet-config.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
+import { defaultsOf } from '../declaration/defaults.ts';
+import { parseImageReference } from '../declaration/image-reference.ts';
+import { defaultImages } from '../declaration/images.ts';
 import { kubernetesMinorFacts, type Minor } from '../declaration/minors.ts';
 import { optionsOf } from '../declaration/pools.ts';
 import type { KubeletOptions } from '../declaration/service-options.ts';
+import type { CgroupDriver } from './facts.ts';
 
 /** What Kubernetes requires of a node. */
 export interface NodeRequirements {
   /** The required kernel settings (sysctls). */
   settings: KernelSetting[];
   cgroup: 'any version' | 'only version 2';
+  cgroupDriver: {
+    declared: CgroupDriver | undefined;
+    /** Whether a runtime that tells the kubelet its driver, such as containerd 2, may override the declared driver. */
+    overridden: 'tolerated' | 'refused';
+    /** The nodes under systemd on which containerd must have the driver `systemd` if no driver is declared. */
+    systemdOn: 'no node' | 'new nodes' | 'all nodes';
+  };
+  /** The image that the runtime must use for the pods' sandboxes, and whether its registry is one of `private_registries`. */
+  pauseImage?: { image: string; needsLogin: boolean };
+  /** The fields of `images` that name a default image that exists only for amd64. */
+  amd64Images: string[];
+  /** If present, ufw and the chain FORWARD are checked. They must let the pods' packets through. */
+  packetFilter?: { podSubnet: string | undefined; forwarding: 'opened by the network' | 'must be open' };
   /** Ports that the node's components listen on. */
   ports: { port: number; component: Component }[];
   swap: 'refused' | 'tolerated';
@@ -65,9 +82,15 @@ export function requirementsOf(declaration: Declaration, node: NodeDeclaration):
       ...(cni?.programs.includes('bridge') ? [bridgeNetfilter] : []),
     ],
     cgroup: needsCgroup2(declaration, kubelet) ? 'only version 2' : 'any version',
+    cgroupDriver: {
+      declared: declaredCgroupDriver(kubelet),
+      overridden: prefersSystemd(declaration) ? 'refused' : 'tolerated',
+      systemdOn: 'no node',
+    },
+    amd64Images: amd64ImagesOf(declaration),
     ports: components.flatMap((component) => componentInfo[component].ports.map((port) => ({ port, component }))),
     swap: kubelet.config?.['failSwapOn'] === false ? 'tolerated' : 'refused',
-    criSocket: runtimeUrl(kubelet.cri_endpoint).replace(/^unix:\/\//, ''),
+    criSocket: criSocketOf(kubelet),
     oldRuntimeSupport: kubernetesMinorFacts(declaration.kubernetes_version).oldRuntimeSupport,
     cni,
     sharedPaths: sharedPathsOf(declaration, node),
@@ -83,14 +106,51 @@ export function requirementsOf(declaration: Declaration, node: NodeDeclaration):
   };
 }
 
+/** What the flags of `cke-client nodes prepare` ask for. */
+export interface PrepareWishes {
+  /** Nodes in service may be drained. */
+  drain?: boolean;
+  upgradeRuntime?: boolean;
+}
+
 /**
- * The requirements for `cke-client nodes prepare`. They add the br_netfilter module if no CNI configuration is declared, because a network
- * add-on may put pods on a bridge. For example, Flannel needs the module to start, and Docker 27.3 and later don't load the module.
- * `cke-client apply` does not require the module, because other add-ons work without it.
+ * The requirements for `cke-client nodes prepare`. They go beyond those of `cke-client apply`, which refuses only what can't work. For
+ * example, they add the br_netfilter module if no CNI configuration is declared: an add-on such as Flannel needs the module to start, and
+ * Docker 27.3 and later don't load it, but other add-ons work without it.
  */
-export function requirementsToPrepareFor(declaration: Declaration, node: NodeDeclaration): NodeRequirements {
+export function requirementsToPrepareFor(
+  declaration: Declaration,
+  node: NodeDeclaration,
+  { drain, upgradeRuntime }: PrepareWishes = {},
+): NodeRequirements {
   const requirements = requirementsOf(declaration, node);
-  return requirements.cni ? requirements : { ...requirements, settings: [...requirements.settings, bridgeNetfilter] };
+  const { images, private_registries: registries, pod_subnet: podSubnet, network } = declaration;
+  const pauseRegistry = parseImageReference(images.pause ?? '')?.registry ?? 'docker.io';
+  return {
+    ...requirements,
+    ...(requirements.cni === undefined && { settings: [...requirements.settings, bridgeNetfilter] }),
+    ...(upgradeRuntime && { oldRuntimeSupport: 'refused' }),
+    cgroupDriver: {
+      ...requirements.cgroupDriver,
+      overridden: 'refused',
+      ...(prefersSystemd(declaration) && { systemdOn: drain ? 'all nodes' : 'new nodes' }),
+    },
+    ...(images.pause !== undefined && {
+      pauseImage: { image: images.pause, needsLogin: registries.some(({ host }) => host === pauseRegistry) },
+    }),
+    // Flannel and Calico add their own rules to the chain FORWARD.
+    packetFilter: { podSubnet, forwarding: network === 'none' ? 'must be open' : 'opened by the network' },
+  };
+}
+
+const prefersSystemd = ({ defaults }: Declaration) => defaultsOf(defaults).cgroupDriver === 'systemd under systemd';
+
+/** A mirror's copy of a default image counts as that image. It is recognised by its path and tag. */
+function amd64ImagesOf({ images, dns_exporter, kubernetes_version }: Declaration): string[] {
+  const defaults = defaultImages(kubernetes_version);
+  return (['unbound', ...(dns_exporter ? (['unbound-exporter'] as const) : [])] as const).filter((name) =>
+    images[name].replace(/@.*/, '').endsWith(defaults[name].slice(defaults[name].indexOf('/'))),
+  );
 }
 
 function needsCgroup2({ kubernetes_version: version }: Declaration, { config }: KubeletOptions): boolean {

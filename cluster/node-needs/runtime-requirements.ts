@@ -1,11 +1,12 @@
 import type { NodeRequirements } from './requirements.ts';
-import type { NodeFacts } from './facts.ts';
+import type { NodeFacts, RuntimeFacts } from './facts.ts';
 import { advice, commands, shellWord, type UnmetRequirement } from './unmet-requirement.ts';
+import { containerdConfigOf, runtimeOf, unmetCgroupDriverRequirements } from './cgroup-driver.ts';
+import { pauseImageOf, restartContainerd, setPauseImage } from './containerd-config.ts';
 import { isOldRuntime } from './old-runtimes.ts';
 import { upgradeContainerd } from './packages.ts';
 
 const containerdConfigPath = '/etc/containerd/config.toml';
-const restartContainerdCommand = 'systemctl restart containerd';
 
 /** The directory into which network add-ons and this program install CNI plug-ins. */
 const cniDirectory = '/opt/cni/bin';
@@ -13,12 +14,47 @@ const cniDirectory = '/opt/cni/bin';
 /** Unmet requirements for the container runtime, such as a missing CRI socket, or containerd running without its CRI plugin. */
 export function unmetRuntimeRequirements(facts: NodeFacts, requirements: NodeRequirements): UnmetRequirement[] {
   const { criSocket } = requirements;
-  const runtime = /\/(containerd|crio)\/\1\.sock$/.exec(criSocket)?.[1];
+  const runtime = runtimeOf(criSocket);
   if (criSocket.startsWith('/run/') && !facts.sockets.includes(criSocket))
     return missingSocket(facts, criSocket, runtime);
-  return runtime === 'containerd'
-    ? [...unmetVersionRequirements(facts, requirements), ...unmetContainerdRequirements(facts, requirements)]
-    : [];
+  if (runtime !== 'containerd') return unmetSettingRequirements(facts, requirements);
+  const outdated = unmetVersionRequirements(facts, requirements);
+  return [
+    ...outdated,
+    ...unmetContainerdRequirements(facts, requirements),
+    // An upgrade may replace the configuration file.
+    ...(outdated.length > 0 ? [] : unmetSettingRequirements(facts, requirements)),
+  ];
+}
+
+/** The cgroup driver and the pause image. Only Docker can tell whether the node is in service, and which containerd reads the settings. */
+function unmetSettingRequirements(facts: NodeFacts, requirements: NodeRequirements): UnmetRequirement[] {
+  if (facts.docker.state !== 'answers') return [];
+  const { containerd: version } = facts.docker;
+  const runtime = { ...facts.runtime, ...(version !== undefined && { version }) };
+  return [
+    ...unmetPauseImageRequirements({ ...facts, runtime }, requirements),
+    ...unmetCgroupDriverRequirements({ ...facts, runtime }, requirements),
+  ];
+}
+
+function unmetPauseImageRequirements(
+  { runtime, crioPauseImage }: Pick<NodeFacts, 'crioPauseImage'> & { runtime: RuntimeFacts },
+  { pauseImage, criSocket }: NodeRequirements,
+): UnmetRequirement[] {
+  if (pauseImage === undefined) return [];
+  const { image, needsLogin } = pauseImage;
+  const login = needsLogin ? ', which it pulls without the login of private_registries (see docs/images.md)' : '';
+  const what = (name: string, found = 'its default') => `${name}’s pause image is ${found}, want ${image}${login}`;
+  if (runtimeOf(criSocket) === 'crio' && crioPauseImage !== image) {
+    const text = shellWord(`pause_image = ${JSON.stringify(image)}`);
+    const write = String.raw`printf '[crio.image]\n%s\n' ${text} >/etc/crio/crio.conf.d/99-pause.conf`;
+    return [{ what: what('CRI-O', crioPauseImage), cure: advice(`${write} && systemctl reload crio`) }];
+  }
+  const config = runtimeOf(criSocket) === 'containerd' ? containerdConfigOf(runtime) : undefined;
+  if (config === undefined || pauseImageOf(config) === image) return [];
+  const { draft, activate } = setPauseImage(config, image);
+  return [{ what: what('containerd', pauseImageOf(config)), cure: commands(...draft, ...activate) }];
 }
 
 /** Reports an outdated containerd. The upgrade restarts all containers, even etcd, so a node that is in use must be drained first. */
@@ -56,7 +92,7 @@ function unmetContainerdRequirements({ containerd }: NodeFacts, { cni }: NodeReq
   return [
     {
       what: `${containerdConfigPath} was changed after containerd had started`,
-      cure: commands(restartContainerdCommand),
+      cure: commands(restartContainerd),
     },
   ];
 }
@@ -72,7 +108,7 @@ function unmetPluginRequirements(disabledPluginsToml: string): UnmetRequirement[
   return [
     {
       what: 'containerd runs without its CRI plugin',
-      cure: commands(`sed ${edit} ${containerdConfigPath}`, restartContainerdCommand),
+      cure: commands(`sed ${edit} ${containerdConfigPath}`, restartContainerd),
     },
   ];
 }

@@ -11,8 +11,17 @@ export interface UnmetRequirement {
  * - `commands on a drained node`: like `commands`, but the node must be drained first, because the commands restart all its containers.
  * - `person`: advice for an operator, with a command. Advice is used for a fix that may lose data, or that needs a reboot or a decision.
  */
-export type RequirementFix =
-  { by: 'commands' | 'commands on a drained node'; commands: readonly string[] } | { by: 'person'; advice: string };
+export type RequirementFix = CommandFix | { by: 'person'; advice: string };
+
+export interface CommandFix {
+  by: 'commands' | 'commands on a drained node';
+  commands: readonly string[];
+  /**
+   * Present if the fix stops containers: the number of leading commands that disturb nothing, and that fail if the rest would. They also
+   * run before a drain. If a command of such a fix fails, nothing else is tried on the node.
+   */
+  harmless?: number;
+}
 
 export function commands(...list: string[]): RequirementFix {
   return { by: 'commands', commands: list };

@@ -137,7 +137,7 @@ test.each<Case>([
     docker: { containerd: 'v1.7.24' },
     requirements: { oldRuntimeSupport: 'refused' },
     lacks: [
-      'its containerd is v1.7.24, want 2 or newer: dnf upgrade --refresh --assumeyes docker-ce docker-ce-cli containerd.io',
+      'its containerd is v1.7.24, want 2 or newer: dnf upgrade --refresh --assumeyes --setopt=tsflags=test docker-ce docker-ce-cli containerd.io && dnf upgrade --assumeyes docker-ce docker-ce-cli containerd.io',
     ],
   },
   {
@@ -314,10 +314,10 @@ test('all unmet requirements are reported at once', () => {
     containerd: { ...readyNode.containerd, disabledPlugins: '["cri"]', cniDirectory: '/usr/lib/cni' },
   };
   expect(unmetRequirementsOf(node, ordinaryRequirements).map(({ what }) => what)).toEqual([
-    'containerd runs without its CRI plugin',
-    'containerd looks for CNI programs in /usr/lib/cni, want /opt/cni/bin',
     'swap is on (/swap), and failSwapOn is not false in the kubelet’s config',
     'the kernel has no net/ipv4/ip_forward',
+    'containerd runs without its CRI plugin',
+    'containerd looks for CNI programs in /usr/lib/cni, want /opt/cni/bin',
   ]);
 });
 

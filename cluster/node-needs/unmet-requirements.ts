@@ -16,10 +16,12 @@ export function unmetRequirementsOf(facts: NodeFacts, requirements: NodeRequirem
   return [
     ...unmetClockRequirements(facts),
     ...unmetMemoryAndDiskRequirements(facts),
+    ...unmetProcessorRequirements(facts, requirements),
+    // The kernel is fixed before Docker: a Docker that has to turn on ip_forward itself also sets the policy of FORWARD to DROP.
+    ...unmetKernelRequirements(facts, requirements),
     // The container runtime is fixed before Docker, because Docker runs its containers through containerd.
     ...unmetRuntimeRequirements(facts, requirements),
     ...unmetDockerRequirements(facts),
-    ...unmetKernelRequirements(facts, requirements),
     ...unmetFirewallRequirements(facts, requirements),
     ...unmetPortRequirements(facts, requirements),
     ...unmetCniFileRequirements(facts, requirements),
@@ -50,6 +52,19 @@ function unmetMemoryAndDiskRequirements({ memoryKilobytes, freeKilobytes }: Node
         ]
       : []),
   ];
+}
+
+function unmetProcessorRequirements({ processor }: NodeFacts, { amd64Images }: NodeRequirements): UnmetRequirement[] {
+  if (processor === undefined || processor === 'x86_64') return [];
+  return amd64Images.map((name) => ({
+    what: `its processor is ${processor}, but the default ${name} image exists only for amd64`,
+    cure: advice(
+      `set images.${name} in the YAML to an image for the processors of all nodes, with ` +
+        (name === 'unbound'
+          ? 'sh, unbound, unbound-control and unbound-checkconf in its PATH'
+          : 'an unbound_exporter that has the flag -web.reuse-port; or turn dns_exporter off'),
+    ),
+  }));
 }
 
 function unmetPortRequirements({ listening, running }: NodeFacts, { ports }: NodeRequirements): UnmetRequirement[] {

@@ -230,6 +230,7 @@ function modelFiles({ world, safety, calls }: Simulation, run: Run, host: Host) 
     damage: () => calls.read(host, () => []),
     stat: async () => ({ state: 'file' }),
     resolvConf: () => calls.read(host, () => '/etc/resolv.conf'),
+    runtime: async () => ({ init: 'systemd', files: [] }),
     installFileSet: (set: FileSet) =>
       calls.effect({
         what: `install the files of ${set.component} on ${host.name}`,

@@ -14,6 +14,7 @@ const docker: Extract<NodeFacts['docker'], { state: 'answers' }> = {
 /** A node that meets all requirements. */
 export const readyNode: NodeFacts & { docker: typeof docker } = {
   system: { id: 'debian', like: [] },
+  processor: 'x86_64',
   docker,
   clockOffset: { milliseconds: 12, uncertainty: 3 },
   memoryKilobytes: 4 * 1024 ** 2,
@@ -29,12 +30,18 @@ export const readyNode: NodeFacts & { docker: typeof docker } = {
   sockets: [containerdSocket],
   cniFiles: [],
   containerd: { disabledPlugins: '[]', cniDirectory: undefined, cniPrograms: [], configuration: 'in force' },
+  runtime: { init: 'systemd', files: [{ path: '/etc/containerd/config.toml', content: {}, headers: [] }] },
+  crioPauseImage: undefined,
   firewalld: 'off',
+  ufw: 'off',
+  forwardRules: [],
 };
 
 export const ordinaryRequirements: NodeRequirements = {
   settings: [{ name: 'net/ipv4/ip_forward', wanted: '1' }],
   cgroup: 'any version',
+  cgroupDriver: { declared: undefined, overridden: 'refused', systemdOn: 'no node' },
+  amd64Images: ['unbound'],
   ports: [{ port: 6443, component: 'kube-apiserver' }],
   swap: 'refused',
   criSocket: containerdSocket,
