@@ -11,8 +11,11 @@ const deadlineMilliseconds = 1_500;
 /** Timeout for an API server that has proved to be slow. */
 const slowDeadlineMilliseconds = 10_000;
 
-/** Addresses of the API servers that have answered after the deadline, and have not failed to answer since. */
-const slowAddresses = new Set<string>();
+/** How long an API server counts as slow after it has answered late, unless it fails to answer at all. */
+const slowForMilliseconds = 10 * 60_000;
+
+/** For each client, by address: until when an API server counts as slow, on the clock of `performance.now`. */
+const slowServers = new WeakMap<Agent, Map<string, number>>();
 
 interface ProbeInput {
   address: string;
@@ -44,17 +47,19 @@ type ProbeResult = { state: 'answered'; status: number; body: string } | { state
  * later probes wait for it.
  */
 async function probePath(probe: ProbeInput, path: string): Promise<ProbeResult> {
-  const { address } = probe;
-  let isLate = false;
+  const { address, agent } = probe;
+  const slowUntil = slowServers.get(agent) ?? new Map<string, number>();
+  slowServers.set(agent, slowUntil);
+  const began = performance.now();
   const result = requestPath(probe, path).then((answer) => {
-    if (answer.state === 'unanswered') slowAddresses.delete(address);
-    else if (isLate) slowAddresses.add(address);
+    const now = performance.now();
+    if (answer.state === 'unanswered') slowUntil.delete(address);
+    else if (now - began > deadlineMilliseconds) slowUntil.set(address, now + slowForMilliseconds);
     return answer;
   });
-  if (slowAddresses.has(address)) return result;
+  if (began < (slowUntil.get(address) ?? 0)) return result;
   return awaitWithTimeout(deadlineMilliseconds, result).catch((error: unknown): ProbeResult => {
     if (!(error instanceof DeadlineExceeded)) throw error;
-    isLate = true;
     return { state: 'unanswered', health: timedOut };
   });
 }

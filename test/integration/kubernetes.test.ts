@@ -70,13 +70,14 @@ describe('the readiness probe of an API server', () => {
   });
 
   test('a server that always answers late counts as healthy from its second probe on', async () => {
+    const client = createKubernetes();
     const probeDuringStall = () => {
       first.signal('SIGSTOP');
       const resumed = sleep(2_500).then(() => first.signal('SIGCONT'));
-      return Promise.all([kubernetes.probe({ ...servers(), address: first.address }), resumed]);
+      return Promise.all([client.probe({ ...servers(), address: first.address }), resumed]);
     };
     expect((await probeDuringStall())[0].state).toBe('unknown');
-    await kubernetes.probe({ ...servers(), address: first.address });
+    await client.probe({ ...servers(), address: first.address });
     await sleep(500);
     expect((await probeDuringStall())[0].state).toBe('healthy');
   });
