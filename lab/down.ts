@@ -25,7 +25,7 @@ export async function tearDown(paths: LabPaths, progress: Progress): Promise<voi
     await progress.phase('stopping the servers and the Temporal workers', async () => {
       await endWorkers(paths, 'kill');
       await Promise.all(
-        [...serverNames, 'packages', 'registry'].map((name) =>
+        [...serverNames, 'packages', 'registry', 'time'].map((name) =>
           stopProcess(paths.record(name), { graceMilliseconds: 3000 }),
         ),
       );

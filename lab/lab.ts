@@ -23,6 +23,7 @@ import type { LabPaths, LabRecord } from './state.ts';
 import { resolveTools } from './toolchain.ts';
 import { bringUp, servers, withNode } from './up.ts';
 import type { NodeKindOptions, UpOptions } from './up.ts';
+import { powerOnVirtualMachine } from './virtual-machine/power.ts';
 import { endWorkers, startWorkers } from './workers.ts';
 import type { WorkerOptions } from './workers.ts';
 
@@ -152,9 +153,10 @@ async function addNode({ name, kind, lab, paths, progress }: AddNodeOptions): Pr
   const updatedLab = lab.nodes.some((node) => node.name === name) ? lab : withNode(lab, name, kind);
   writeRecord(paths.directory, updatedLab);
   const node = updatedLab.nodes.find((candidate) => candidate.name === name) ?? throwNoSuchNode(name, updatedLab);
+  await ensurePackageProxy(updatedLab, paths);
+  if (node.machine) return powerOnVirtualMachine({ lab: updatedLab, paths, node }, progress);
   const store = await ensureImageStore(await ensureRootFileSystems(progress), progress, updatedLab.images);
   const lower = await ensureNodeRoot(machineKindOf(node), progress);
-  await ensurePackageProxy(updatedLab, paths);
   await progress.phase(`starting ${name} at ${node.address}`, async () => {
     await prepareDisk({ lab: updatedLab, paths, node }, { rootFileSystem: lower, imageStore: store });
     await powerOn({ lab: updatedLab, paths, node }, lower);

@@ -5,7 +5,6 @@ import { explain, LabError } from './errors.ts';
 import { moreImages } from './images.ts';
 import { openLab } from './lab.ts';
 import type { Lab } from './lab.ts';
-import { nsenterCommand } from './node/machine.ts';
 import { Progress } from './progress.ts';
 import { serverNames } from './servers/server.ts';
 import type { ServerName } from './servers/server.ts';
@@ -85,6 +84,7 @@ node
   .command('add <node>')
   .addOption(new Option('--system <release>', 'its Debian release').choices(systems))
   .addOption(setupOption())
+  .option('--machine', 'a virtual machine with Debian 13 as an installer leaves it, without Docker; slow')
   .action(async (name: string, kind: NodeKindOptions) => void (await lab().addNode(name, kind)));
 node.command('remove <node>').action((name: string) => lab().removeNode(name));
 node.command('power-off <node>').action((name: string) => lab().node(name).powerOff());
@@ -102,11 +102,8 @@ node.command('heal <node>').action((name: string) => lab().node(name).heal());
 node
   .command('exec <node> <command...>')
   .description('run a command as root in the node: exec cp-1 -- docker ps')
-  .action((name: string, argv: string[]) => {
-    const pid = lab().node(name).pid();
-    if (pid === undefined)
-      throw new LabError({ what: `${name} is off`, why: 'no power', fix: `node power-on ${name}` });
-    const [command = 'nsenter', ...rest] = nsenterCommand(pid, argv);
+  .action(async (name: string, argv: string[]) => {
+    const [command, ...rest] = await lab().node(name).commandLine(argv);
     process.exitCode = spawnSync(command, rest, { stdio: 'inherit' }).status ?? 1;
   });
 

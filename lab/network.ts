@@ -19,7 +19,7 @@ export async function networkInUse(network: string, except: string): Promise<boo
  * Derives a fixed MAC address from an IPv4 address. Otherwise a node would get a new MAC address at each boot, and the bridge would adopt
  * the lowest MAC address of its ports. After such a change, peers use the old MAC address until their ARP entry expires, for up to 50 s.
  */
-function macAddressOf(address: string): string {
+export function macAddressOf(address: string): string {
   return ['02', '00', ...address.split('.').map((octet) => Number(octet).toString(16).padStart(2, '0'))].join(':');
 }
 
@@ -36,6 +36,12 @@ export async function connectNode({ bridge }: LabRecord, { link, address }: Node
   await deleteLink(link);
   const eth0 = ['name', 'eth0', 'address', macAddressOf(address), 'netns', String(pid)];
   await run('ip', ['link', 'add', link, 'type', 'veth', 'peer', ...eth0]);
+  await run('ip', ['link', 'set', link, 'master', bridge, 'up']);
+}
+
+/** Creates the tap device on the bridge through which QEMU connects a virtual machine. */
+export async function connectVirtualMachine({ bridge }: LabRecord, { link }: NodeRecord): Promise<void> {
+  await run('ip', ['tuntap', 'add', link, 'mode', 'tap']);
   await run('ip', ['link', 'set', link, 'master', bridge, 'up']);
 }
 

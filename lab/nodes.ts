@@ -13,6 +13,7 @@ import { runtimeForNodes } from './node/runtime.ts';
 import { applyNodeRoutes, readRoutes } from './routes.ts';
 import { machineKindOf, writeAtomically } from './state.ts';
 import type { NodeContext } from './state.ts';
+import { powerOffVirtualMachine } from './virtual-machine/power.ts';
 
 /** Name of the host's network interface that connects to a node: at most 15 characters, and different in each lab. */
 export function linkName(labId: string, nodeName: string): string {
@@ -93,7 +94,7 @@ export async function powerOff(context: NodeContext): Promise<void> {
 /** Removes a node completely: processes, link, cgroups and disk. Returns the paths that could not be removed. */
 export async function destroyNode(context: NodeContext): Promise<string[]> {
   const machine = machineOf(context, '');
-  await killMachine(machine);
+  await (context.node.machine ? powerOffVirtualMachine(context) : killMachine(machine));
   await deleteLink(context.node.link);
   const busyCgroups = await removeMachineCgroups(machine);
   for (let attempts = 0; ; attempts++) {

@@ -23,8 +23,10 @@ async function hostAptArchives(): Promise<Record<string, string>> {
   return Object.fromEntries(pairs.map(([, label = '', uri = '']) => [label.toLowerCase(), uri]));
 }
 
+/** Serves a path, as a mirror does, or a URL of Debian's own mirror, as a proxy does. */
 async function serve(path: string, response: ServerResponse): Promise<void> {
-  const [, archive, rest] = /^\/(debian|debian-security)(\/[^?]*)$/.exec(path) ?? [];
+  const [, archive, rest] =
+    /^\/(debian|debian-security)(\/[^?]*)$/.exec(path.replace(/^http:\/\/deb\.debian\.org/, '')) ?? [];
   if (archive === undefined || rest === undefined) return void response.writeHead(404).end();
   const upstream = await fetch(`${archives[archive as keyof typeof archives]}${rest}`);
   const length = upstream.headers.get('content-length');

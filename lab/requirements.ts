@@ -39,11 +39,9 @@ export function requireRootUser(): void {
 }
 
 /** Installs the missing packages that the host needs to run a lab. If that fails, throws a LabError that names the packages. */
-export async function ensureProgramsInstalled(progress: Progress): Promise<void> {
+export async function ensureProgramsInstalled(progress: Progress, requirements = packageByRequirement): Promise<void> {
   const isInstalled = (name: string) => (name.startsWith('/') ? existsSync(name) : findProgram(name) !== undefined);
-  const missing = [
-    ...new Set(Object.entries(packageByRequirement).flatMap(([name, pkg]) => (isInstalled(name) ? [] : [pkg]))),
-  ];
+  const missing = [...new Set(Object.entries(requirements).flatMap(([name, pkg]) => (isInstalled(name) ? [] : [pkg])))];
   if (missing.length > 0)
     await progress.phase(`installing Debian packages ${missing.join(' ')}`, () => install(missing));
 }

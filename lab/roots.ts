@@ -90,6 +90,31 @@ export async function ensureNodeRoot({ system, setup }: MachineKind, progress: P
   return root;
 }
 
+/** What Debian's installer adds to the important packages of a server. */
+const machinePackages = (
+  'linux-image-amd64 initramfs-tools zstd systemd systemd-sysv udev dbus libpam-systemd openssh-server sudo apparmor ' +
+  'systemd-timesyncd systemd-resolved ca-certificates e2fsprogs curl'
+).split(' ');
+
+/** Returns the root file system from which the disk of virtual machines is made. It is built when a lab first needs it. */
+export async function ensureMachineRoot(progress: Progress): Promise<string> {
+  const key = createHash('sha256').update(JSON.stringify(machinePackages)).digest('hex').slice(0, 12);
+  const root = join(cacheDirectory(), 'roots', `trixie-machine-${key}`);
+  await withLock(join(cacheDirectory(), 'roots', 'trixie-machine.lock'), progress, async () => {
+    if (existsSync(root)) return;
+    await progress.phase('making the Debian root of virtual machines', async (detail) => {
+      const directory = freshPartialPath(root);
+      // The default initramfs holds every disk driver, and takes long to unpack under emulation.
+      const smallInitramfs =
+        'cd "$1" && mkdir -p etc/initramfs-tools/conf.d && echo MODULES=list >etc/initramfs-tools/conf.d/lab';
+      const variant = ['--variant=important', '--architectures=amd64', `--essential-hook=${smallInitramfs}`];
+      await debootstrap({ system: 'trixie', packages: machinePackages, directory, detail, variant });
+      renameSync(directory, root);
+    });
+  });
+  return root;
+}
+
 function packagesOf({ system, setup }: MachineKind): readonly string[] {
   if (setup === 'prepared') return postBookwormNodePackages;
   return system === 'bookworm' ? asInstalledPackages : [...asInstalledPackages, 'docker-cli'];
@@ -125,17 +150,28 @@ interface DebootstrapOptions {
   readonly packages: readonly string[];
   readonly directory: string;
   readonly detail: (text: string) => void;
+  /** Flags of mmdebstrap that choose the kind of system. The default is the smallest one. */
+  readonly variant?: readonly string[];
 }
 
-async function debootstrap({ system, packages, directory, detail }: DebootstrapOptions): Promise<void> {
-  const excluded = ['doc', 'man', 'locale', 'info'].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`);
+const smallestVariant = [
+  '--variant=minbase',
+  ...['doc', 'man', 'locale', 'info'].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
+];
+
+async function debootstrap({
+  system,
+  packages,
+  directory,
+  detail,
+  variant = smallestVariant,
+}: DebootstrapOptions): Promise<void> {
   const options = [
-    '--variant=minbase',
+    ...variant,
     '--format=directory',
     '--mode=root',
     '--dpkgopt=force-unsafe-io',
     `--keyring=${debianKeyring}`,
-    ...excluded,
     ...aptOptionsOf(system),
   ];
   await run('mmdebstrap', [...options, `--include=${packages.join(',')}`, system, directory, ...sourcesOf(system)], {
@@ -176,6 +212,10 @@ async function buildNodeRoot({ base, node }: Roots, detail: (text: string) => vo
  * Runs commands in a chroot, with TMPDIR unset. The caller's TMPDIR may not exist inside the chroot, and installing openssh-server fails
  * if TMPDIR names a missing directory.
  */
-async function runInRoot(root: string, commands: readonly string[], detail: (text: string) => void): Promise<void> {
+export async function runInRoot(
+  root: string,
+  commands: readonly string[],
+  detail: (text: string) => void,
+): Promise<void> {
   await run('chroot', [root, '/bin/sh', '-ec', ['unset TMPDIR', ...commands].join('\n')], { onErrorLine: detail });
 }

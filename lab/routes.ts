@@ -4,9 +4,12 @@ import { z } from 'zod';
 import { run } from './command.ts';
 import type { RunResult } from './command.ts';
 import { LabError } from './errors.ts';
+import { linkState } from './network.ts';
 import { nodePid, runInside } from './node/machine.ts';
+import { runningProcess } from './processes.ts';
 import { writeAtomically } from './state.ts';
 import type { LabPaths, LabRecord, NodeContext } from './state.ts';
+import { sshCommand } from './virtual-machine/ssh.ts';
 
 const podCidrsSchema = z.record(z.string(), z.string());
 
@@ -49,13 +52,19 @@ export async function applyHostRoutes(lab: LabRecord, podCidrs: PodCidrs): Promi
   }
 }
 
-/** Sets one node's routes to the pods of the other nodes. Does nothing if the node is off. */
-export async function applyNodeRoutes({ lab, paths, node }: NodeContext, podCidrs: PodCidrs): Promise<void> {
-  const pid = nodePid({ paths, node });
+/** Sets one node's routes to the pods of the other nodes. Does nothing if the node is off, or is a partitioned virtual machine. */
+export async function applyNodeRoutes(context: NodeContext, podCidrs: PodCidrs): Promise<void> {
+  const { lab, paths, node } = context;
   const lines = lab.nodes
     .filter(({ name }) => name !== node.name && podCidrs[name] !== undefined)
     .map(({ name, address }) => `route replace ${podCidrs[name]} via ${address}\n`);
-  if (pid !== undefined && lines.length > 0) await runInside(pid, ['ip', '-batch', '-'], lines.join(''));
+  if (lines.length === 0) return;
+  const [pid, argv, input] = [nodePid(context), ['ip', '-batch', '-'], lines.join('')];
+  if (pid !== undefined) await runInside(pid, argv, input);
+  if (node.machine && runningProcess(paths.record(`node-${node.name}`)) && (await linkState(node.link)) === 'up') {
+    const [command, ...args] = sshCommand(context, argv);
+    await run(command, args, { input });
+  }
 }
 
 /** Returns the routes that `setRoutes` last saved. */

@@ -11,12 +11,14 @@ import type { MachineKind } from './systems.ts';
 const nodeRecord = z.object({
   name: z.string(),
   address: z.string(),
-  /** Name of the host's end of the node's veth pair. */
+  /** Name of the host's end of the node's veth pair, or of a virtual machine's tap device. */
   link: z.string(),
   /** The default is `bookworm`. */
   system: z.enum(systems).optional(),
   /** The default is `prepared`. */
   setup: z.enum(setups).optional(),
+  /** Set if the node is a virtual machine instead of a set of namespaces. It then has neither `system` nor `setup`. */
+  machine: z.literal(true).optional(),
 });
 
 const labRecord = z.object({
@@ -49,7 +51,7 @@ const labRecord = z.object({
 /** One node's entry in the lab record. */
 export type NodeRecord = Readonly<z.infer<typeof nodeRecord>>;
 
-/** A node's Debian release and setup, with the defaults applied. */
+/** A namespace node's Debian release and setup, with the defaults applied. */
 export function machineKindOf({ system = 'bookworm', setup = 'prepared' }: NodeRecord): MachineKind {
   return { system, setup };
 }

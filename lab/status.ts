@@ -16,7 +16,7 @@ export async function statusText(lab: Lab): Promise<string> {
   for (const name of serverNames) table.push([name, ...stateOf(lab, name), where[name]]);
   table.push(['registry', ...stateOf(lab, 'registry'), `https://${gateway}`]);
   for (const node of lab.nodes()) {
-    const pid = node.pid();
+    const pid = node.pid() ?? runningProcess(lab.paths.record(`node-${node.name}`))?.pid;
     table.push([node.name, await node.state(), pid === undefined ? '' : String(pid), node.address]);
   }
   for (const name of workerNames(lab.paths))

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { addressesOf } from './addresses.ts';
+import { LabError } from './errors.ts';
 import { pathsOf } from './state.ts';
 import { linkPrograms, withNode } from './up.ts';
 
@@ -14,6 +15,12 @@ test('an added node is recorded with the requested operating system and setup', 
     { name: 'cp-1', address: expect.any(String), link: expect.any(String) },
     { name: 'cp-2', address: expect.any(String), link: expect.any(String), system: 'forky', setup: 'as-installed' },
   ]);
+});
+
+test('a virtual machine is recorded as one, and can’t be given another system', () => {
+  const lab = { ...addressesOf({ slot: 7 }), name: 'vm', slot: 7, bridge: 'ckbabc', cgroup: 'cke-lab-abc', nodes: [] };
+  expect(withNode(lab, 'vm-1', { machine: true }).nodes).toMatchObject([{ name: 'vm-1', machine: true }]);
+  expect(() => withNode(lab, 'vm-1', { machine: true, system: 'forky' })).toThrow(LabError);
 });
 
 test('the lab’s program links stay valid when `lab up` runs again with those links on PATH', () => {

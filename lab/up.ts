@@ -28,6 +28,7 @@ import { machineKindOf, makeDirectories, readRecord, repository, writeAtomically
 import type { LabPaths, LabRecord } from './state.ts';
 import type { Setup, System } from './systems.ts';
 import { resolveTools } from './toolchain.ts';
+import { powerOnVirtualMachine } from './virtual-machine/power.ts';
 
 export interface UpOptions {
   readonly controlPlanes?: number;
@@ -84,7 +85,8 @@ export async function bringUp(
 async function ensureRootsOf(lab: LabRecord, progress: Progress) {
   const roots = await ensureRootFileSystems(progress);
   const nodeRoots = new Map<string, string>();
-  for (const node of lab.nodes) nodeRoots.set(node.name, await ensureNodeRoot(machineKindOf(node), progress));
+  for (const node of lab.nodes.filter(({ machine }) => !machine))
+    nodeRoots.set(node.name, await ensureNodeRoot(machineKindOf(node), progress));
   return { roots, nodeRoots };
 }
 
@@ -142,17 +144,30 @@ export interface NodeKindOptions {
   readonly system?: System | undefined;
   /** The default is `prepared`. */
   readonly setup?: Setup | undefined;
+  /** A virtual machine with Debian 13 as an installer leaves it. Excludes `system` and `setup`. */
+  readonly machine?: boolean | undefined;
 }
 
 /** Returns the lab record with one more node, which gets the next free address. */
-export function withNode(lab: LabRecord, name: string, { system, setup }: NodeKindOptions = {}): LabRecord {
+export function withNode(
+  lab: LabRecord,
+  name: string,
+  { system, setup, machine = false }: NodeKindOptions = {},
+): LabRecord {
+  if (machine && (system ?? setup) !== undefined) {
+    throw new LabError({
+      what: 'a virtual machine has no choice of system or setup',
+      why: 'it is always Debian 13, as an installer leaves it',
+      fix: 'leave out --system and --setup, or --machine',
+    });
+  }
   const address = nextNodeAddress(
     lab.subnet,
     lab.nodes.map((node) => node.address),
   );
   const link = linkName(lab.bridge.slice(3), name);
   const kind = { ...(system !== undefined && { system }), ...(setup !== undefined && { setup }) };
-  return { ...lab, nodes: [...lab.nodes, { name, address, link, ...kind }] };
+  return { ...lab, nodes: [...lab.nodes, { name, address, link, ...kind, ...(machine && { machine }) }] };
 }
 
 async function ensureSshKey({ sshKey }: LabPaths): Promise<void> {
@@ -192,6 +207,7 @@ async function startNodes({ lab, paths, store, nodeRoots, progress }: StartNodes
   await applyHostRoutes(lab, readRoutes(paths));
   await Promise.all(
     lab.nodes.map(async (node) => {
+      if (node.machine) return powerOnVirtualMachine({ lab, paths, node }, progress);
       const nodeRoot = nodeRoots.get(node.name) ?? '';
       await prepareDisk({ lab, paths, node }, { rootFileSystem: nodeRoot, imageStore: store });
       await powerOn({ lab, paths, node }, nodeRoot);

@@ -30,16 +30,28 @@ const runcWrapperPath = '/usr/local/sbin/runc-lab';
 export const runcPath = (runtime: NodeFilesOptions['runtime']): string =>
   runtime === 'runc' ? '/usr/sbin/runc' : runcWrapperPath;
 
-/** Returns all files that are specific to one node. */
-export function nodeFiles(options: NodeFilesOptions): NodeFile[] {
-  const { lab, node, machineId } = options;
-  const { system, setup } = machineKindOf(node);
-  const authorizedKey = `${options.authorizedKey.trim()}\n`;
+/** The files that both namespace nodes and virtual machines get. */
+export function commonNodeFiles({
+  lab,
+  node,
+  machineId,
+  caCertificate,
+}: Omit<NodeFilesOptions, 'authorizedKey' | 'runtime'>): NodeFile[] {
   return [
     nodeFile('etc/hostname', `${node.name}\n`),
     nodeFile('etc/hosts', etcHostsText(lab, node)),
-    nodeFile('usr/local/share/ca-certificates/cke-lab.crt', options.caCertificate),
     nodeFile('etc/machine-id', `${machineId}\n`),
+    nodeFile('usr/local/share/ca-certificates/cke-lab.crt', caCertificate),
+  ];
+}
+
+/** Returns all files that are specific to one namespace node. */
+export function nodeFiles(options: NodeFilesOptions): NodeFile[] {
+  const { lab, node } = options;
+  const { system, setup } = machineKindOf(node);
+  const authorizedKey = `${options.authorizedKey.trim()}\n`;
+  return [
+    ...commonNodeFiles(options),
     nodeFile(
       'etc/lab-node.env',
       `NODE_ADDRESS=${node.address}\nNODE_PREFIX=${lab.prefixLength}\nNODE_GATEWAY=${lab.gateway}\nNODE_SETUP=${setup}\n`,

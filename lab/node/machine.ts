@@ -3,8 +3,8 @@ import { request } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { tryRun, run } from '../command.ts';
-import type { RunOptions, RunResult } from '../command.ts';
+import { run } from '../command.ts';
+import type { RunOptions } from '../command.ts';
 import { exitsWithin, runningProcess, signalIfRunning, startProcess, stopProcess, waitUntil } from '../processes.ts';
 import type { NodeContext } from '../state.ts';
 import { makeCgroup, moveInitParentOut, removeCgroup } from './cgroups.ts';
@@ -120,24 +120,19 @@ const environment = {
 };
 
 /** The command line that runs `argv` inside the machine whose init is `pid`. */
-export function nsenterCommand(pid: number, argv: readonly string[]): string[] {
+export function nsenterCommand(pid: number, argv: readonly string[]): [string, ...string[]] {
   const namespaces = ['--net', '--mount', '--uts', '--ipc', '--pid', '--cgroup'];
   return ['nsenter', '--target', String(pid), ...namespaces, '--', ...argv];
 }
 
 /** Runs a command as root inside the machine and returns its output. Throws LabError if the command fails. */
 export function runInside(pid: number, argv: readonly string[], input?: string | Readable): Promise<string> {
-  const [command = 'nsenter', ...rest] = nsenterCommand(pid, argv);
+  const [command, ...rest] = nsenterCommand(pid, argv);
   return run(command, rest, runOptionsFor(input));
 }
 
-/** Like runInside, but returns the exit code instead of throwing when the command fails. */
-export function tryRunInside(pid: number, argv: readonly string[], input?: string | Readable): Promise<RunResult> {
-  const [command = 'nsenter', ...rest] = nsenterCommand(pid, argv);
-  return tryRun(command, rest, runOptionsFor(input));
-}
-
-function runOptionsFor(input: string | Readable | undefined): RunOptions {
+/** How the lab starts a command that runs in a node: with a node's environment instead of the host's. */
+export function runOptionsFor(input: string | Readable | undefined): RunOptions {
   return input === undefined ? { env: environment } : { env: environment, input };
 }
 
