@@ -40,10 +40,10 @@ export async function powerOnVirtualMachine(context: NodeContext, progress: Prog
     await connectVirtualMachine(lab, node);
     const argv = [
       ...qemuCommand({ base: at('base'), disk: { file: at('disk.qcow2'), format: 'qcow2' } }),
-      ...['-fw_cfg', `name=${ownFilesName},file=${optionValue(at('files.tar'))}`],
-      ...['-netdev', `tap,id=lab,ifname=${node.link},script=no,downscript=no`],
-      ...['-device', `virtio-net-pci,netdev=lab,addr=8,romfile=,mac=${macAddressOf(node.address)}`],
-    ];
+      ['-fw_cfg', `name=${ownFilesName},file=${optionValue(at('files.tar'))}`],
+      ['-netdev', `tap,id=lab,ifname=${node.link},script=no,downscript=no`],
+      ['-device', `virtio-net-pci,netdev=lab,addr=8,romfile=,mac=${macAddressOf(node.address)}`],
+    ].flat();
     await startProcess(argv, qemuProcess(context));
   }
   await setLink(node.link, 'up');

@@ -24,15 +24,15 @@ export function qemuCommand({ base, disk, kernelArguments = [] }: QemuOptions): 
   const kernel = 'root=/dev/vda ro console=ttyS0 quiet systemd.show_status=yes';
   // Hardening and self-tests cost time under emulation. With random addresses, a program takes 40 % longer to start.
   const forSpeed = 'mitigations=off norandmaps init_on_alloc=0 cryptomgr.notests 8250.nr_uarts=1';
-  return [
-    'qemu-system-x86_64',
+  const flags = [
     // Software emulation works on every host. Nehalem has no AES or AVX instructions, which are slower to emulate than plain code.
-    ...'-accel tcg,tb-size=512 -machine q35,sata=off,smbus=off -cpu Nehalem -smp 1 -m 3072'.split(' '),
-    ...'-nodefaults -display none -serial stdio -device virtio-rng-pci'.split(' '),
-    ...['-kernel', join(base, 'vmlinuz'), '-initrd', join(base, 'initrd.img')],
-    ...['-append', [kernel, forSpeed, ...kernelArguments].join(' ')],
-    ...['-drive', `file=${optionValue(disk.file)},format=${disk.format},if=virtio,cache=unsafe`],
+    '-accel tcg,tb-size=512 -machine q35,sata=off,smbus=off -cpu Nehalem -smp 1 -m 3072'.split(' '),
+    '-nodefaults -display none -serial stdio -device virtio-rng-pci'.split(' '),
+    ['-kernel', join(base, 'vmlinuz'), '-initrd', join(base, 'initrd.img')],
+    ['-append', [kernel, forSpeed, ...kernelArguments].join(' ')],
+    ['-drive', `file=${optionValue(disk.file)},format=${disk.format},if=virtio,cache=unsafe`],
   ];
+  return ['qemu-system-x86_64', ...flags.flat()];
 }
 
 /** Escapes a value in one of QEMU's comma-separated options. */
