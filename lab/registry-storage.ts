@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, realpathSync, renameSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { mirrored, parseImageReference } from '../cluster/declaration/image-reference.ts';
 import { pauseImage } from './node/files.ts';
 import { writeAtomically } from './state.ts';
 
@@ -19,9 +18,11 @@ const imageConfigSchema = z.object({ rootfs: z.object({ diff_ids: z.array(z.stri
  * name, and the names that examples/production.yaml uses: below `mirror/`, and a short name of Docker Hub as it is.
  */
 export function namesInRegistry(image: string): { repository: string; tag: string }[] {
-  const names = [image, mirrored(image, 'registry.example.com'), mirrored(image, 'registry.example.com/mirror')];
-  const repositories = new Set(names.flatMap((name) => parseImageReference(name)?.repository ?? []));
-  const tags = image === pauseImage ? pauseTags : [parseImageReference(image)?.tag ?? 'latest'];
+  const [name = '', ownTag = 'latest'] = image.split(':');
+  const path = name.replace(/^[^/]*\.[^/]*\//, '');
+  const published = name.includes('/') ? path : `library/${path}`;
+  const repositories = new Set([path, published, `mirror/${published}`]);
+  const tags = image === pauseImage ? pauseTags : [ownTag];
   return [...repositories].flatMap((repository) => tags.map((tag) => ({ repository, tag })));
 }
 
