@@ -32,7 +32,7 @@ test('1,000 nodes are summarised in a few lines: similar nodes are grouped, and 
   ]);
 });
 
-const dnf = 'dnf upgrade --assumeyes docker-ce docker-ce-cli containerd.io';
+const dnf = 'dnf upgrade --refresh --assumeyes docker-ce docker-ce-cli containerd.io';
 
 test.each([
   [trixie, /download\.docker\.com\/linux\/debian .*apt-get install .* docker-ce docker-ce-cli containerd\.io$/s],
