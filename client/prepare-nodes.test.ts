@@ -99,3 +99,12 @@ test('nodes with the same problems are listed together', () => {
 b: has all it needs`,
   );
 });
+
+test('a failed upgrade of a new node’s runtime is a failure, however good the node looks afterwards', async () => {
+  const old: UnmetRequirement = {
+    what: 'old',
+    cure: { by: 'commands', commands: ['dry run', 'upgrade'], harmless: 1 },
+  };
+  const result = await runScenario({ inspections: { a: [[old, noPlugin], []] }, failingCommand: 'upgrade' });
+  expect(result).toMatchObject({ states: ['unknown'], ran: ['a dry run', 'a upgrade'] });
+});

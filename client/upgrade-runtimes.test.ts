@@ -5,18 +5,18 @@ import { upgradeRuntimes } from './upgrade-runtimes.ts';
 
 const oldContainerd: UnmetRequirement = {
   what: 'its containerd is 1.7.24, want 2 or newer',
-  cure: { by: 'commands on a drained node', commands: ['upgrade'] },
+  cure: { by: 'commands on a drained node', commands: ['dry run', 'upgrade'], harmless: 1 },
 };
 const criDisabled: UnmetRequirement = { what: 'containerd runs without its CRI plugin', cure: commands('enable CRI') };
 const outdatedNode = (node: string): PreparedNode => ({ node, ran: [], state: 'lacking', lacks: [oldContainerd] });
 
 interface Scenario {
   answer?: 'yes' | 'no';
-  /** Node whose package manager fails. */
-  failingNode?: string;
+  /** The command that fails on w-1. */
+  failing?: string;
 }
 
-async function runScenario({ answer = 'yes', failingNode }: Scenario) {
+async function runScenario({ answer = 'yes', failing }: Scenario) {
   const actions: string[] = [];
   const questions: string[] = [];
   const lacks = new Map([
@@ -33,9 +33,10 @@ async function runScenario({ answer = 'yes', failingNode }: Scenario) {
       },
       run: async (node, command) => {
         actions.push(`${node} ${command}`);
-        if (node === failingNode) return 'exit code 100: no network';
         // Docker's package comes with the CRI plugin switched off.
-        lacks.set(node, command === 'upgrade' ? [criDisabled] : []);
+        if (command !== 'dry run') lacks.set(node, command === 'upgrade' ? [criDisabled] : []);
+        // A failed upgrade may leave a runtime that looks new.
+        return node === 'w-1' && command === failing ? 'exit code 100' : undefined;
       },
       confirm: async (question) => (questions.push(question), answer === 'yes'),
       print: () => undefined,
@@ -45,7 +46,7 @@ async function runScenario({ answer = 'yes', failingNode }: Scenario) {
       evict: async () => [],
       observe: async () => ({ ready: 'true', runtime: 'containerd://2.1.5', pods: [] }),
       uncordon: recordAction('uncordoned'),
-      isDrained: async () => false,
+      isDrained: async (node) => actions.push(`${node} still drained?`) < 9,
       drainSeconds: 0,
       pauseMilliseconds: 0,
     },
@@ -54,7 +55,9 @@ async function runScenario({ answer = 'yes', failingNode }: Scenario) {
 }
 
 const upgradeActions = (node: string) =>
-  ['paused', 'upgrade', 'enable CRI', 'docker start kubelet', 'uncordoned', 'resumed'].map((one) => `${node} ${one}`);
+  ['dry run', 'paused', 'dry run', 'upgrade', 'enable CRI', 'docker start kubelet', 'uncordoned', 'resumed'].map(
+    (one) => `${node} ${one}`,
+  );
 
 test('after one confirmation, nodes are upgraded one at a time, and CRI is re-enabled before each node is uncordoned', async () => {
   const { actions, questions, states } = await runScenario({});
@@ -72,8 +75,18 @@ test('no node is drained without confirmation', async () => {
   });
 });
 
-test('after the first failure, the remaining nodes are left untouched', async () => {
-  const { actions, states } = await runScenario({ failingNode: 'w-1' });
-  expect(actions).toEqual(['w-1 paused', 'w-1 upgrade']);
-  expect(states).toEqual(['w-1 unknown', 'w-0 ready', 'w-2 lacking']);
+test.each([
+  ['dry run', ['w-1 dry run']],
+  ['upgrade', ['w-1 dry run', 'w-1 paused', 'w-1 dry run', 'w-1 upgrade']],
+])('nothing follows a failed %s, on this node or the next', async (failing, actions) => {
+  expect(await runScenario({ failing })).toMatchObject({
+    actions,
+    states: ['w-1 unknown', 'w-0 ready', 'w-2 lacking'],
+  });
+});
+
+test('a node without a kubelet is resumed, and the next node waits until reconcile has uncordoned it', async () => {
+  const { actions, states } = await runScenario({ failing: 'docker start kubelet' });
+  expect(actions.slice(6, 10)).toEqual(['w-1 resumed', 'w-1 still drained?', 'w-1 still drained?', 'w-2 dry run']);
+  expect(states).toEqual(['w-1 ready', 'w-0 ready', 'w-2 ready']);
 });

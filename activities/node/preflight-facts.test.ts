@@ -128,3 +128,26 @@ test.each<[string, Record<string, string>, ScriptFacts['firewalld']]>([
   };
   expect(factsWith(files).firewalld).toEqual(firewalld);
 });
+
+test('the rules by which ufw admits packets are read', () => {
+  const tuples = [
+    'allow tcp 22 0.0.0.0/0 any 0.0.0.0/0 SSH - in comment=6f7574',
+    'allow any 6443 0.0.0.0/0 any 0.0.0.0/0 out',
+    'deny any any 0.0.0.0/0 any 10.0.0.11 in',
+    'route:allow any any 10.244.0.0/16 any 0.0.0.0/0 in',
+  ];
+  const files = {
+    'usr/sbin/ufw': '',
+    'etc/ufw/ufw.conf': 'ENABLED=yes\n',
+    'etc/default/ufw': 'DEFAULT_INPUT_POLICY="DROP"\nDEFAULT_FORWARD_POLICY="ACCEPT"\n',
+    'etc/ufw/user.rules': tuples.map((tuple) => `### tuple ### ${tuple}\n`).join(''),
+  };
+  expect(factsWith(files).ufw).toEqual({
+    admitsByDefault: { incoming: false, routed: true },
+    rules: [
+      { traffic: 'incoming', protocol: 'tcp', ports: '22', from: '0.0.0.0/0', to: '0.0.0.0/0' },
+      { traffic: 'routed', protocol: 'any', ports: 'any', from: '0.0.0.0/0', to: '10.244.0.0/16' },
+    ],
+  });
+  expect(factsWith({ ...files, 'etc/ufw/ufw.conf': 'ENABLED=no\n' }).ufw).toBe('off');
+});

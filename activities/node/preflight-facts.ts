@@ -53,7 +53,7 @@ if [ "\${processes#*:firewalld}" != "$processes" ] &&
   sed -n 's/.*<source address="\\([^"]*\\)".*/firewalld-trusted \\1/p' $host/etc/firewalld/zones/trusted.xml 2>/dev/null
   grep -h '<port ' $host/etc/firewalld/zones/*.xml 2>/dev/null | sed 's/.* port="\\([0-9]*\\)".*/firewalld-open \\1/'
 fi
-if grep -qs '^ENABLED=yes' $host/etc/ufw/ufw.conf && [ -x $host/usr/sbin/ufw ]; then
+if grep -qs '^ENABLED=yes' $host/etc/ufw/ufw.conf && [ -e $host/usr/sbin/ufw ]; then
   echo 'ufw on'
   sed -n 's/^DEFAULT_\\(INPUT\\|FORWARD\\)_POLICY=.\\?ACCEPT.*/ufw-admits \\1/p' $host/etc/default/ufw
   sed -n 's/^### tuple ### /ufw-rule /p' $host/etc/ufw/user.rules $host/etc/ufw/user6.rules

@@ -1,4 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import { declare } from '../../cluster/decide/testing/fleet.ts';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
 import { offerHostKeys } from '../host-keys-in-file.ts';
 import { validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
@@ -6,7 +7,7 @@ import type { PrerequisiteCheck, PreparedNode } from '../prepare-nodes.ts';
 import { program } from '../program.ts';
 import { sshPrepareDeps } from '../ssh-prepare-deps.ts';
 import { inSession, type Session } from '../session.ts';
-import { preparedText } from './nodes-prepare.ts';
+import { preparedText, requireAppliedDriver } from './nodes-prepare.ts';
 
 vi.mock('../host-keys-in-file.ts');
 vi.mock('../validated-file.ts');
@@ -92,4 +93,11 @@ test('the stored host key is not offered for a server that presents a different 
   expect(printed).toContain('0 of 1 node ready');
   expect(printed).not.toContain(fingerprint);
   expect(vi.mocked(offerHostKeys).mock.lastCall?.[1]).toEqual(new Map());
+});
+
+test('no node is drained for a cgroup driver that the accepted declaration contradicts', () => {
+  const declaring = (driver: string) => declare({ options: `  kubelet: {extra_args: [--cgroup-driver=${driver}]}` });
+  const given = declaring('systemd');
+  expect(() => requireAppliedDriver({ given, accepted: declaring('cgroupfs') }, 'cp-1')).toThrow('cp-1');
+  for (const accepted of [given, declare()]) requireAppliedDriver({ given, accepted }, 'cp-1');
 });

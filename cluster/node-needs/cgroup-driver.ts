@@ -55,12 +55,17 @@ export function unmetCgroupDriverRequirements(
   const wanted = declared ?? (hasSystemd ? (prefersSystemd ? 'systemd' : found) : 'cgroupfs');
   if (found === wanted) return [];
   const { draft, activate } = setCgroupDriver(config, wanted);
+  const harmless = [...draft, 'docker --version && ctr --version'];
   return [
     {
       what: `containerd’s cgroup driver is ${found}, want ${wanted}${declared === undefined ? '' : ' as declared'}`,
       cure: isNew
         ? commands(...draft, ...activate)
-        : { by: 'commands on a drained node', commands: [...draft, ...endPods, ...activate], harmless: draft.length },
+        : {
+            by: 'commands on a drained node',
+            commands: [...harmless, ...endPods, ...activate],
+            harmless: harmless.length,
+          },
     },
   ];
 }
@@ -75,7 +80,7 @@ const signalTasks = (signal: string) =>
 
 /** Ends the pods that a drain leaves. The kubelet is removed, so that reconcile creates it again with the runtime's new driver. */
 const endPods = [
-  'docker ps --all --quiet --filter name=^kubelet$ | xargs -r docker rm --force',
+  'docker rm --force kubelet',
   signalTasks('SIGTERM'),
   signalTasks('SIGKILL'),
   `tasks=$(${ctr} list) && ! echo "$tasks" | grep RUNNING`,

@@ -58,32 +58,44 @@ function dnfDockerCommands({ id }: OsRelease): string[] {
  * conflicts with the distribution's Docker package, so docker-ce replaces that package. Images and containers are kept.
  */
 export function upgradeContainerd(system: OsRelease): RequirementFix {
-  const family = system.id === 'amzn' ? 'unknown' : packageManagerOf(system);
-  switch (family) {
+  const upgrade = containerdUpgradeOf(system);
+  return upgrade === undefined
+    ? advice('install containerd 2, or a release of the system that has it')
+    : commands(...upgrade.sources, upgrade.install);
+}
+
+/** `upgradeContainerd` as this program runs it: with a dry run, since nobody watches what the package manager is about to do. */
+export function upgradeContainerdAfterDryRun(system: OsRelease): RequirementFix {
+  const upgrade = containerdUpgradeOf(system);
+  if (upgrade === undefined) return upgradeContainerd(system);
+  const harmless = [...upgrade.sources, ...upgrade.dryRun];
+  return { by: 'commands', commands: [...harmless, upgrade.install], harmless: harmless.length };
+}
+
+function containerdUpgradeOf(system: OsRelease): { sources: string[]; dryRun: string[]; install: string } | undefined {
+  switch (system.id === 'amzn' ? 'unknown' : packageManagerOf(system)) {
     case 'apt':
-      return afterDryRun(
-        [
-          `apt-get update && ${aptInstall} ca-certificates`,
-          dockerRepositoryForApt(system),
-          `apt-get update && apt-cache policy containerd.io && ${aptOffersContainerd2}`,
+      return {
+        sources: [`apt-get update && ${aptInstall} ca-certificates`, dockerRepositoryForApt(system), 'apt-get update'],
+        dryRun: [
+          `${aptOffersContainerd2} || { echo 'no repository offers version 2 of containerd.io'; false; }`,
           `${aptInstall} --download-only ${aptDockerPackages}`,
           aptFileConflictCheck,
         ],
         // Without --force-confold, dpkg would prompt about the modified /etc/containerd/config.toml.
-        `${aptInstall} --option Dpkg::Options::=--force-confold ${aptDockerPackages}`,
-      );
-    case 'dnf':
-      return afterDryRun(
-        [`dnf upgrade --refresh --assumeyes --setopt=tsflags=test ${dockerPackages}`],
-        `dnf upgrade --assumeyes ${dockerPackages}`,
-      );
+        install: `${aptInstall} --option Dpkg::Options::=--force-confold ${aptDockerPackages}`,
+      };
+    case 'dnf': {
+      const upgrade = 'dnf upgrade --refresh --assumeyes';
+      return {
+        sources: [],
+        dryRun: [`${upgrade} --setopt=tsflags=test ${dockerPackages}`],
+        install: `${upgrade} ${dockerPackages}`,
+      };
+    }
     case 'unknown':
-      return advice('install containerd 2, or a release of the system that has it');
+      return undefined;
   }
-}
-
-function afterDryRun(dryRun: string[], command: string): RequirementFix {
-  return { by: 'commands', commands: [...dryRun, command], harmless: dryRun.length };
 }
 
 const dockerPackages = 'docker-ce docker-ce-cli containerd.io';
@@ -96,7 +108,7 @@ const aptOffersContainerd2 = "apt-cache policy containerd.io | grep -q 'Candidat
 /**
  * Fails, and prints the owners, if a package that stays has a file of the new packages. apt does not know the packages' files, and dpkg
  * would notice only after it has removed Docker. `apt-get download` fetches only what is not in apt's cache yet, which is the packages of
- * a `file:` repository.
+ * a `file:` repository. /etc is left out, because a removed package still lists its files there.
  */
 const aptFileConflictCheck = [
   'cd /var/cache/apt/archives',
@@ -106,7 +118,7 @@ const aptFileConflictCheck = [
   'echo $new | xargs -r apt-get download',
   [
     '! for name in $new; do for deb in "$name"_*.deb; do dpkg-deb --fsys-tarfile "$deb" | tar -t; done; done',
-    String.raw`sed -n 's/^\.\(.*[^/]\)$/\1/p'`,
+    String.raw`sed -n '/^..etc\//d; s/^\.\(.*[^/]\)$/\1/p'`,
     String.raw`xargs -r -d '\n' dpkg-query --search 2>/dev/null`,
     'grep -Ev "^(${changing}diversion|local diversion)[:, ]"',
     "sed 's/^/file conflict with the package /'",

@@ -59,3 +59,23 @@ test('a firewall need not open health ports that listen on the loopback interfac
   const healthPorts = withDefaults2.nodes.map((node) => requirementsOf(withDefaults2, node).healthPorts);
   expect(healthPorts).toEqual([[], []]);
 });
+
+test.each([
+  ['the default', {}, ['unbound']],
+  ['with the exporter', { exporter: 'dns_exporter: true' }, ['unbound', 'unbound-exporter']],
+  ['from a mirror', { images: 'images: {registry_mirror: mirror.example.com/k8s}' }, ['unbound']],
+  ['the user’s own', { images: "images: {unbound: 'example.com/unbound:1.25'}" }, []],
+])('which images exist only for amd64? %s', (_which, fields, names) => {
+  const one = accepted(document(fields));
+  expect(requirementsOf(one, one.nodes[0]!).amd64Images).toEqual(names);
+});
+
+test('"nodes prepare" wants the mirror’s pause image and an open packet filter; "apply" does not', () => {
+  const one = accepted(document({ images: 'images: {registry_mirror: mirror.example.com}' }));
+  const [toApply, toPrepare] = [requirementsOf, requirementsToPrepareFor].map((of) => of(one, one.nodes[0]!));
+  expect([toApply?.pauseImage, toApply?.packetFilter]).toEqual([undefined, undefined]);
+  expect(toPrepare).toMatchObject({
+    pauseImage: { image: one.images.pause, needsLogin: false },
+    packetFilter: { forwarding: 'must be open' },
+  });
+});

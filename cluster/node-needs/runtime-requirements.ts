@@ -4,7 +4,7 @@ import { advice, commands, shellWord, type UnmetRequirement } from './unmet-requ
 import { containerdConfigOf, runtimeOf, unmetCgroupDriverRequirements } from './cgroup-driver.ts';
 import { pauseImageOf, restartContainerd, setPauseImage } from './containerd-config.ts';
 import { isOldRuntime } from './old-runtimes.ts';
-import { upgradeContainerd } from './packages.ts';
+import { upgradeContainerdAfterDryRun } from './packages.ts';
 
 const containerdConfigPath = '/etc/containerd/config.toml';
 
@@ -64,7 +64,7 @@ function unmetVersionRequirements(
 ): UnmetRequirement[] {
   const version = docker.state === 'answers' ? docker.containerd : undefined;
   if (oldRuntimeSupport !== 'refused' || version === undefined || !isOldRuntime(`containerd://${version}`)) return [];
-  const cure = upgradeContainerd(system);
+  const cure = upgradeContainerdAfterDryRun(system);
   const needsDrain = running.length > 0 && cure.by === 'commands';
   const what = `its containerd is ${version}, want 2 or newer`;
   return [{ what, cure: needsDrain ? { ...cure, by: 'commands on a drained node' } : cure }];

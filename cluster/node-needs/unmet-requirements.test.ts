@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { NodeRequirements } from './requirements.ts';
 import type { NodeFacts } from './facts.ts';
-import { unmetRequirementText } from './unmet-requirement.ts';
+import { fixText, unmetRequirementText } from './unmet-requirement.ts';
 import { unmetRequirementsOf } from './unmet-requirements.ts';
 import { ordinaryRequirements, readyNode } from './testing/ready-node.ts';
 
@@ -137,7 +137,7 @@ test.each<Case>([
     docker: { containerd: 'v1.7.24' },
     requirements: { oldRuntimeSupport: 'refused' },
     lacks: [
-      'its containerd is v1.7.24, want 2 or newer: dnf upgrade --refresh --assumeyes --setopt=tsflags=test docker-ce docker-ce-cli containerd.io && dnf upgrade --assumeyes docker-ce docker-ce-cli containerd.io',
+      'its containerd is v1.7.24, want 2 or newer: dnf upgrade --refresh --assumeyes --setopt=tsflags=test docker-ce docker-ce-cli containerd.io && dnf upgrade --refresh --assumeyes docker-ce docker-ce-cli containerd.io',
     ],
   },
   {
@@ -331,4 +331,75 @@ test.each([
     { ...ordinaryRequirements, oldRuntimeSupport: 'refused' },
   );
   expect(lacks.map(({ cure }) => cure.by)).toEqual([by]);
+});
+
+/** The fixes, each on one line. */
+const fixesFor = (facts: Partial<NodeFacts>, requirements: Partial<NodeRequirements> = {}) =>
+  unmetRequirementsOf({ ...readyNode, ...facts }, { ...ordinaryRequirements, ...requirements }).map(({ cure }) =>
+    fixText(cure),
+  );
+const having = (text: string) => expect.stringContaining(text);
+
+test('ip_forward is set before Docker is installed, which would otherwise drop forwarded packets', () => {
+  const bare = { docker: { state: 'silent' as const }, programs: [], sockets: [] };
+  expect(fixesFor({ ...bare, settings: { 'net/ipv4/ip_forward': '0' } })).toEqual([
+    having('sysctl -w'),
+    having('docker.io'),
+  ]);
+});
+
+test('an arm64 node is told which image to set', () => {
+  expect(fixesFor({ processor: 'aarch64' })).toEqual([having('images.unbound ')]);
+  expect(fixesFor({ processor: 'aarch64' }, { amd64Images: [] })).toEqual([]);
+});
+
+test('the pause image is set for containerd, and advised for CRI-O', () => {
+  const pauseImage = { image: 'mirror/pause:1', needsLogin: false };
+  const criSocket = '/run/crio/crio.sock';
+  expect(fixesFor({}, { pauseImage })).toEqual([having('sandbox_image = "mirror/pause:1"')]);
+  expect(fixesFor({ sockets: [criSocket] }, { pauseImage, criSocket })).toEqual([
+    having('pause_image = "mirror/pause:1"'),
+  ]);
+  expect(fixesFor({ sockets: [criSocket], crioPauseImage: 'mirror/pause:1' }, { pauseImage, criSocket })).toEqual([]);
+});
+
+const podSubnet = '10.244.0.0/16';
+const dropping = '-P FORWARD DROP';
+const accepting = ['-s', '-d'].map((side) => `-A FORWARD ${side} 10.0.0.0/8 -j ACCEPT`);
+
+test.each([
+  ['the policy is DROP', [dropping], 'must be open', true],
+  ['only one direction is accepted', [dropping, ...accepting.slice(1)], 'must be open', true],
+  ['both directions are accepted', [dropping, ...accepting], 'must be open', false],
+  ['the policy is ACCEPT', ['-P FORWARD ACCEPT'], 'must be open', false],
+  ['the network adds its own rules', [dropping], 'opened by the network', false],
+] as const)('is FORWARD opened for the pods if %s?', (_when, rules, forwarding, isOpened) => {
+  expect(fixesFor({ forwardRules: [...rules] }, { packetFilter: { podSubnet, forwarding } })).toEqual(
+    isOpened ? [expect.stringMatching(/docker\.service\.d.* iptables -w -A FORWARD -d 10\.244/)] : [],
+  );
+});
+
+const anywhere = '0.0.0.0/0';
+const allow = { traffic: 'incoming', protocol: 'any', ports: 'any', from: anywhere, to: anywhere } as const;
+const incoming = [
+  { ...allow, from: '10.0.0.0/8', ports: 'any' },
+  { ...allow, protocol: 'tcp', ports: '2379,6000:7000' },
+];
+const routes = `ufw route allow from ${podSubnet} && ufw route allow to ${podSubnet}`;
+
+test.each([
+  [
+    'only SSH',
+    [{ ...allow, protocol: 'tcp', ports: '22' }],
+    [
+      `echo 10.0.0.11 10.0.0.12 ${podSubnet} | xargs -n 1 ufw allow from && ` +
+        `echo 6443/tcp 2379/tcp 10248/tcp | xargs -n 1 ufw allow && ${routes}`,
+    ],
+  ],
+  ['no routed packets', incoming, [routes]],
+  ['all that is needed', [...incoming, { ...allow, traffic: 'routed' as const }], []],
+])('ufw admits %s', (_what, rules, fixes) => {
+  const ufw = { admitsByDefault: { incoming: false, routed: false }, rules };
+  const packetFilter = { podSubnet, forwarding: 'must be open' } as const;
+  expect(fixesFor({ ufw, forwardRules: [dropping] }, { packetFilter })).toEqual(fixes);
 });

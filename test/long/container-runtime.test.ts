@@ -1,4 +1,5 @@
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { PreparedNode } from '../../client/prepare-nodes.ts';
 import { nodeEntry, spare, writeDeclaration } from '../e2e/declaration.ts';
@@ -37,7 +38,7 @@ describe('a node with a running pod has containerd 1.x', () => {
     await untilReady(node, 'True');
     await run('kubectl', 'run', pod, '--image=cke.lab/echo:1', `--overrides=${JSON.stringify(overrides)}`);
     await kubectl('wait', `pod/${pod}`, '--for=condition=Ready', '--timeout=60s');
-    fakeContainerd2Repository();
+    await addDockerRepository();
   });
   afterAll(async () => {
     await kubectl('delete', 'pod', pod, '--ignore-not-found', '--force', '--grace-period=0');
@@ -51,6 +52,17 @@ describe('a node with a running pod has containerd 1.x', () => {
       runtime: expect.stringMatching(/^containerd 1\.7/),
       cure: { by: 'commands' },
     });
+  });
+
+  test('a file conflict stops the upgrade before the node is drained', async () => {
+    await shell(`cd /root && mkdir -p other/DEBIAN other/usr/share && touch other/usr/share/containerd.io
+printf 'Package: other\\nVersion: 1\\nArchitecture: all\\nMaintainer: nobody\\nDescription: other\\n' >other/DEBIAN/control
+dpkg-deb --build other && dpkg --install other.deb`);
+    const [result] = await prepare('--upgrade-runtime');
+    await shell('dpkg --purge other');
+    expect(result).toMatchObject({ state: 'unknown', error: { got: expect.stringContaining('other: /usr/share/') } });
+    expect(await nodeField('.spec.unschedulable')).toBe('');
+    expect(await run('kubectl', 'get', 'pod', pod, '--output=jsonpath={.status.phase}')).toBe('Running');
   });
 
   test('one command drains the node, upgrades containerd, and makes the node schedulable again', async () => {
@@ -75,24 +87,37 @@ describe('a node with a running pod has containerd 1.x', () => {
     expect(await prepare('--upgrade-runtime')).toEqual([{ node, state: 'ready', ran: [] }]);
     expect(await apply(declarationWithOldNode())).toMatchObject({ outcome: 'converged', done: [] });
   });
+
+  // A lab node has no systemd, so only the switch back to cgroupfs can be shown here.
+  test('--drain switches the cgroup driver: all pods end, and the node gets a new kubelet', async () => {
+    const kubeletId = () => shell('docker inspect --format {{.Id}} kubelet');
+    const tasks = async () => (await shell('ctr --namespace k8s.io tasks list --quiet')).split('\n').filter(Boolean);
+    await shell(switchToSystemdByHand);
+    const [kubeletBefore, tasksBefore] = [await kubeletId(), await tasks()];
+    expect(await prepare()).toMatchObject([{ lacks: [{ cure: { by: 'commands on a drained node' } }], ran: [] }]);
+    expect(await prepare('--drain')).toMatchObject([{ node, state: 'ready' }]);
+    expect(await kubeletId()).not.toBe(kubeletBefore);
+    expect((await tasks()).filter((task) => tasksBefore.includes(task))).toEqual([]);
+    expect(await nodeField('.spec.unschedulable')).toBe('');
+    await run('kubectl', 'run', pod, '--image=cke.lab/echo:1', `--overrides=${JSON.stringify(overrides)}`);
+    await kubectl('wait', `pod/${pod}`, '--for=condition=Ready', '--timeout=60s');
+  });
 });
+
+const switchToSystemdByHand = `config=/etc/containerd/config.toml
+grep -q '^version = 2' $config && plugin=io.containerd.grpc.v1.cri || plugin=io.containerd.cri.v1.runtime
+printf '[plugins."%s".containerd.runtimes.runc.options]\\nSystemdCgroup = true\\n' $plugin >>$config
+systemctl restart containerd`;
 
 const overrides = { spec: { nodeName: node, terminationGracePeriodSeconds: 0 } };
 
-/** Stands in for Docker's package repository, which the lab cannot reach: a fake `apt-get` installs containerd from a newer Debian. */
-function fakeContainerd2Repository(): void {
+const shell = (command: string) => lab.node(node).exec(['sh', '-c', command]);
+
+/** Gives the node a repository like Docker's, which the lab cannot reach. Its containerd comes from a node with a newer Debian. */
+async function addDockerRepository(): Promise<void> {
   const rootOf = (name: string) => `/proc/${lab.node(name).pid()}/root`;
   for (const program of ['containerd', 'containerd-shim-runc-v2'])
-    cpSync(`${rootOf(spare)}/usr/bin/${program}`, `${rootOf(node)}/root/${program}`);
-  const writeScript = (name: string, text: string) =>
-    writeFileSync(`${rootOf(node)}/usr/local/sbin/${name}`, `#!/bin/sh\n${text}\n`, { mode: 0o755 });
-  writeScript('apt-cache', "echo '  Candidate: 2.1'");
-  writeScript(
-    'apt-get',
-    `case "$*" in *containerd.io) ;; *) exit 0 ;; esac
-ctr --namespace k8s.io tasks list >/root/tasks-at-upgrade
-systemctl stop docker && systemctl stop containerd
-mv /root/containerd /root/containerd-shim-runc-v2 /usr/bin/
-systemctl start containerd && systemctl start docker`,
-  );
+    cpSync(`${rootOf(spare)}/usr/bin/${program}`, `${rootOf(node)}/root/containerd2/${program}`);
+  const script = readFileSync(join(import.meta.dirname, 'docker-repository.sh'), 'utf8');
+  await lab.node(node).exec(['sh', '-c', script, 'docker-repository.sh', '/root/containerd2']);
 }

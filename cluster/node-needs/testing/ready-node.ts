@@ -1,5 +1,5 @@
 import type { NodeRequirements } from '../requirements.ts';
-import type { NodeFacts } from '../facts.ts';
+import type { CgroupDriver, NodeFacts } from '../facts.ts';
 
 export const containerdSocket = '/run/containerd/containerd.sock';
 
@@ -10,6 +10,13 @@ const docker: Extract<NodeFacts['docker'], { state: 'answers' }> = {
   rootDirectory: '/var/lib/docker',
   securityOptions: ['seccomp'],
 };
+
+/** A node under systemd whose containerd has this cgroup driver. */
+export function runtimeWith(driver: CgroupDriver): NodeFacts['runtime'] {
+  const runc = { options: { SystemdCgroup: driver === 'systemd' } };
+  const content = { version: 2, plugins: { 'io.containerd.grpc.v1.cri': { containerd: { runtimes: { runc } } } } };
+  return { init: 'systemd', files: [{ path: '/etc/containerd/config.toml', content, headers: [] }] };
+}
 
 /** A node that meets all requirements. */
 export const readyNode: NodeFacts & { docker: typeof docker } = {
@@ -30,7 +37,7 @@ export const readyNode: NodeFacts & { docker: typeof docker } = {
   sockets: [containerdSocket],
   cniFiles: [],
   containerd: { disabledPlugins: '[]', cniDirectory: undefined, cniPrograms: [], configuration: 'in force' },
-  runtime: { init: 'systemd', files: [{ path: '/etc/containerd/config.toml', content: {}, headers: [] }] },
+  runtime: runtimeWith('cgroupfs'),
   crioPauseImage: undefined,
   firewalld: 'off',
   ufw: 'off',
