@@ -99,5 +99,5 @@ test('no node is drained for a cgroup driver that the accepted declaration contr
   const declaring = (driver: string) => declare({ options: `  kubelet: {extra_args: [--cgroup-driver=${driver}]}` });
   const given = declaring('systemd');
   expect(() => requireAppliedDriver({ given, accepted: declaring('cgroupfs') }, 'cp-1')).toThrow('cp-1');
-  for (const accepted of [given, declare()]) requireAppliedDriver({ given, accepted }, 'cp-1');
+  for (const one of [given, declare()]) requireAppliedDriver({ given, accepted: one }, 'cp-1');
 });

@@ -67,7 +67,6 @@ const readIndirectly = [
   '.pools[].labels',
   '.pools[].taints',
   '.pools[].kubelet',
-  '.private_registries[].host',
   '.ssh',
   '.ssh.bastion.port',
   '.ssh.bastion.user',
