@@ -23,7 +23,7 @@ export function dockerfile(options: DockerfileOptions): string {
 }
 
 function rootFilesystemLines({
-  facts: { root, iptables },
+  facts: { root, base, iptables },
   debian,
   busybox,
   arrange = [],
@@ -31,7 +31,7 @@ function rootFilesystemLines({
   if (root === 'debian' || root === 'busybox') {
     const commands = [...arrange, ...(iptables === 'wrapper' ? [updateAlternativesCommand] : [])];
     return [
-      `FROM ${{ debian, busybox }[root]}`,
+      `FROM ${base ?? { debian, busybox }[root]}`,
       `ADD ${rootArchiveName} /`,
       ...commands.map((command) => `RUN ${command}`),
     ];

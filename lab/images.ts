@@ -1,3 +1,4 @@
+import { conformanceImages } from './conformance-images.ts';
 import { pauseImage } from './node/files.ts';
 import { publishedImages, type ImageFacts } from './published-images.ts';
 import { olderKubernetes, currentVersions, previousVersions } from './versions.ts';
@@ -138,6 +139,8 @@ export const moreImages = {
   'metrics-server too': [metricsServer],
   /** The KMS plugin, which encrypts Secrets through Vault. */
   'kms too': [vaultKms],
+  /** The images of Kubernetes' conformance tests. */
+  'conformance too': conformanceImages,
 } as const satisfies Record<string, readonly ImageRecipe[]>;
 
 /** The programs that are needed to build these images. */

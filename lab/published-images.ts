@@ -6,6 +6,8 @@ export interface ImageFacts {
    * and tools.
    */
   readonly root: 'empty' | 'distroless' | 'iptables' | 'busybox' | 'debian';
+  /** An image that the lab has built on `root` before, and on which this image is built. */
+  readonly base?: string;
   /** Absolute path of the main program. */
   readonly program: string;
   /** File capabilities of the main program. The kernel refuses to execute the program in a container that is denied these capabilities. */

@@ -1,40 +1,75 @@
+import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { withLock } from './lock.ts';
 import { tryRun, run } from './command.ts';
 import { LabError } from './errors.ts';
-import { findProgram } from './requirements.ts';
+import { debianKeyring, findProgram } from './requirements.ts';
 import type { Progress } from './progress.ts';
+import { mirror } from './roots.ts';
 import { cacheDirectory, freshPartialPath, repository, writeAtomically } from './state.ts';
-import { showsPinnedVersion, modules, tools } from './versions.ts';
-import type { ModuleName, ToolName } from './versions.ts';
+import { showsPinnedVersion, modules, packageArchives, tools } from './versions.ts';
+import type { ArchiveName, ModuleName, ProgramName, ToolName } from './versions.ts';
 
-/** Returns the absolute path of one of the requested programs. */
+/** Returns the absolute path of one of the requested programs or archives. */
 export type Toolchain<T extends ToolName> = (name: T) => string;
 
 /**
- * Looks for the pinned version of each program on PATH, then in the cache. Builds missing programs from their Go modules into the cache.
- * Throws LabError when Go is missing or a build fails.
+ * Looks for the pinned version of each program on PATH, then in the cache. Builds missing programs from their Go modules into the cache,
+ * and missing archives from Debian's packages. Throws LabError when Go is missing or a build fails.
  */
 export async function resolveTools<T extends ToolName>(names: readonly T[], progress: Progress): Promise<Toolchain<T>> {
+  const unique = [...new Set<ToolName>(names)];
+  for (const name of unique.filter(isArchive)) await ensureArchive(name, progress);
+  const programs = await ensurePrograms(
+    unique.filter((name) => !isArchive(name)),
+    progress,
+  );
+  return (name: ToolName) => (isArchive(name) ? archivePath(name) : (programs.get(name) ?? throwVersionMismatch(name)));
+}
+
+const isArchive = (name: ToolName): name is ArchiveName => name in packageArchives;
+
+function archivePath(name: ArchiveName): string {
+  const key = createHash('sha256').update(packageArchives[name].join()).digest('hex').slice(0, 12);
+  return join(cacheDirectory(), 'roots', `${name}-${key}.tar`);
+}
+
+async function ensureArchive(name: ArchiveName, progress: Progress): Promise<void> {
+  const path = archivePath(name);
+  if (existsSync(path)) return;
+  mkdirSync(dirname(path), { recursive: true });
+  await progress.phase(`unpacking Debian packages for ${name}`, async (detail) => {
+    const partial = freshPartialPath(path);
+    const contents = ['--variant=extract', `--include=${packageArchives[name].join()}`, '--skip=output/dev'];
+    const options = [...contents, '--mode=root', '--format=tar', `--keyring=${debianKeyring}`];
+    await run('mmdebstrap', [...options, 'bookworm', partial, `deb ${mirror}/debian bookworm main`], {
+      onErrorLine: detail,
+    });
+    // These are copies of this machine's files, and Docker mounts its own over them.
+    await run('tar', ['--delete', '-f', partial, './etc/hostname', './etc/resolv.conf']);
+    renameSync(partial, path);
+  });
+}
+
+async function ensurePrograms(names: readonly ProgramName[], progress: Progress) {
   const found = await findTools(names);
-  const missing = [...new Set(names)].filter((name) => !found.has(name));
-  if (missing.length === 0) return (name) => found.get(name) ?? throwVersionMismatch(name);
+  const missing = names.filter((name) => !found.has(name));
+  if (missing.length === 0) return found;
   await withLock(join(cacheDirectory(), 'build.lock'), progress, async () => {
     const builtMeanwhile = await findTools(missing);
     const stillMissing = missing.filter((name) => !builtMeanwhile.has(name));
     if (stillMissing.length > 0) await build(stillMissing, progress);
   });
-  const all = await findTools(names);
-  return (name) => all.get(name) ?? throwVersionMismatch(name);
+  return findTools(names);
 }
 
-async function findTools(names: readonly ToolName[]): Promise<ReadonlyMap<ToolName, string>> {
+async function findTools(names: readonly ProgramName[]): Promise<ReadonlyMap<ProgramName, string>> {
   const found = await Promise.all(names.map(async (name) => [name, await findTool(name)] as const));
   return new Map(found.flatMap(([name, path]) => (path === undefined ? [] : [[name, path] as const])));
 }
 
-function throwVersionMismatch(name: ToolName): never {
+function throwVersionMismatch(name: ProgramName): never {
   throw new LabError({
     what: `${name} is not available at version ${modules[tools[name].module].version}`,
     why: `lab/toolchain/${tools[name].module}/go.mod pins another version`,
@@ -42,7 +77,7 @@ function throwVersionMismatch(name: ToolName): never {
   });
 }
 
-async function findTool(name: ToolName): Promise<string | undefined> {
+async function findTool(name: ProgramName): Promise<string | undefined> {
   const cached = join(cacheDirectory(), 'bin', name);
   for (const path of [findProgram(name), cached]) {
     if (path !== undefined && existsSync(path) && (await hasVersion(name, path))) return path;
@@ -51,7 +86,7 @@ async function findTool(name: ToolName): Promise<string | undefined> {
 }
 
 /** Running a 100 MB program to get its version is slow, so the output is cached, keyed by the file's size and modification time. */
-async function hasVersion(name: ToolName, path: string): Promise<boolean> {
+async function hasVersion(name: ProgramName, path: string): Promise<boolean> {
   const { size, mtimeMs } = statSync(path);
   const cacheFile = join(cacheDirectory(), 'versions', `${path.replaceAll('/', '_')}.txt`);
   const key = `${size} ${mtimeMs} `;
@@ -61,7 +96,7 @@ async function hasVersion(name: ToolName, path: string): Promise<boolean> {
   return showsPinnedVersion(name, versionOutput);
 }
 
-async function askVersion(name: ToolName, path: string): Promise<string> {
+async function askVersion(name: ProgramName, path: string): Promise<string> {
   try {
     const { stdout, stderr } = await tryRun(path, tools[name].askVersion);
     return (stdout + stderr).slice(0, 400);
@@ -77,7 +112,7 @@ export function findGo(what: string): string {
   throw new LabError({ what, why: 'Go is not installed', fix: 'install Go 1.26 (https://go.dev/dl) and try again' });
 }
 
-async function build(names: readonly ToolName[], progress: Progress): Promise<void> {
+async function build(names: readonly ProgramName[], progress: Progress): Promise<void> {
   const go = findGo(`cannot build ${names.join(', ')} (not found on PATH or in the cache)`);
   const batches = batchesOf(names);
   progress.log(`${names.length} programs are built from Go modules, once: ${names.join(', ')}`);
@@ -95,17 +130,21 @@ async function build(names: readonly ToolName[], progress: Progress): Promise<vo
 /** The programs of one module that a single `go build` produces, keyed by the file name that Go gives them. */
 interface Batch {
   readonly module: ModuleName;
-  readonly programs: ReadonlyMap<string, ToolName>;
+  /** Whether the programs are tests, which `go test` builds. */
+  readonly tests: boolean;
+  readonly programs: ReadonlyMap<string, ProgramName>;
 }
 
 /** Groups the programs by module. Programs that Go would give the same file name go into separate batches. */
-function batchesOf(names: readonly ToolName[]): Batch[] {
-  const batches: { module: ModuleName; programs: Map<string, ToolName> }[] = [];
+function batchesOf(names: readonly ProgramName[]): Batch[] {
+  const batches: (Batch & { programs: Map<string, ProgramName> })[] = [];
   for (const name of names) {
-    const { module, package: path } = tools[name];
-    const program = basename(path.replace(/\/v\d+$/u, ''));
-    const existing = batches.find((batch) => batch.module === module && !batch.programs.has(program));
-    if (existing === undefined) batches.push({ module, programs: new Map([[program, name]]) });
+    const { module, package: path, tests = false } = tools[name];
+    const program = basename(path.replace(/\/v\d+$/u, '')) + (tests ? '.test' : '');
+    const existing = batches.find(
+      (batch) => batch.module === module && batch.tests === tests && !batch.programs.has(program),
+    );
+    if (existing === undefined) batches.push({ module, tests, programs: new Map([[program, name]]) });
     else existing.programs.set(program, name);
   }
   return batches;
@@ -127,7 +166,7 @@ async function goInvocationOf(go: string, { module, programs }: Batch) {
     cwd: join(repository, 'lab', 'toolchain', module),
     env: { ...goGcEnvironment, ...process.env, CGO_ENABLED: '0', GOFLAGS: '-mod=readonly', GOWORK: 'off' },
   };
-  const sourceOf = async ([program, name]: [string, ToolName]) => {
+  const sourceOf = async ([program, name]: [string, ProgramName]) => {
     const { package: path, leftOut } = tools[name];
     if (leftOut === undefined) return path;
     // Go's `-overlay` refuses to replace a file of a downloaded module, so a copy of main.go is built.
@@ -151,7 +190,11 @@ async function goInvocationOf(go: string, { module, programs }: Batch) {
 async function stalePackages(go: string, batch: Batch): Promise<string[]> {
   const { flags, packages, options } = await goInvocationOf(go, batch);
   const format = '{{if .Stale}}{{.ImportPath}} {{with .Module}}{{.Version}}{{end}}{{end}}';
-  const listed = await run(go, ['list', '-deps', '-f', format, ...flags, ...packages], options);
+  const listed = await run(
+    go,
+    ['list', '-deps', '-f', format, ...(batch.tests ? ['-test'] : []), ...flags, ...packages],
+    options,
+  );
   return listed.split('\n').filter((line) => line !== '');
 }
 
@@ -161,7 +204,11 @@ async function buildBatch(go: string, batch: Batch, onPackage: () => void): Prom
   mkdirSync(bin, { recursive: true });
   const staging = freshPartialPath(join(bin, `.${batch.module}`));
   mkdirSync(staging);
-  await run(go, ['build', '-v', ...flags, '-o', `${staging}/`, ...packages], { ...options, onErrorLine: onPackage });
+  await run(
+    go,
+    [...(batch.tests ? ['test', '-c', '-vet=off'] : ['build', '-v']), ...flags, '-o', `${staging}/`, ...packages],
+    { ...options, onErrorLine: onPackage },
+  );
   for (const [program, name] of batch.programs) {
     chmodSync(join(staging, program), 0o755);
     renameSync(join(staging, program), join(bin, name));

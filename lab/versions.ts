@@ -29,7 +29,8 @@ function kubernetesModule(version: string): Module {
     `-X ${goPackage}.gitMajor=${major}`,
     `-X ${goPackage}.gitMinor=${minor}`,
   ]);
-  return { version, tags: '', stamp };
+  // `main.Version` is agnhost's.
+  return { version, tags: '', stamp: [...stamp, `-X main.Version=v${version}`] };
 }
 
 const currentModules = {
@@ -79,6 +80,8 @@ export const modules = Object.fromEntries<Module>([
 interface Tool {
   readonly module: ModuleName;
   readonly package: string;
+  /** If set, the program is the package's tests. */
+  readonly tests?: true;
   /** Packages that the program's main.go, its only file, imports for their side effects, and that the lab builds it without. */
   readonly leftOut?: readonly string[];
   /** Arguments that make the program print its version. */
@@ -110,6 +113,31 @@ const etcdPrograms = {
   etcdutl: { module: 'etcd', package: 'go.etcd.io/etcd/etcdutl/v3', askVersion: ['version'] },
 } as const satisfies Record<string, Tool>;
 
+/** Kubernetes' conformance tests, their runner, and the programs of their images. */
+const conformancePrograms = {
+  'e2e.test': { module: 'kubernetes', package: 'k8s.io/kubernetes/test/e2e', tests: true, askVersion: ['--version'] },
+  ginkgo: {
+    module: 'kubernetes',
+    package: 'github.com/onsi/ginkgo/v2/ginkgo',
+    askVersion: ['version'],
+    versionText: '2.32.0',
+  },
+  agnhost: { module: 'kubernetes', package: 'k8s.io/kubernetes/test/images/agnhost', askVersion: ['--version'] },
+  // These two can't print a version.
+  nonewprivs: {
+    module: 'kubernetes',
+    package: 'k8s.io/kubernetes/test/images/nonewprivs',
+    askVersion: [],
+    versionText: 'Effective uid',
+  },
+  'sample-apiserver': {
+    module: 'kubernetes',
+    package: 'k8s.io/sample-apiserver',
+    askVersion: ['--help'],
+    versionText: 'wardle',
+  },
+} as const satisfies Record<string, Tool>;
+
 const currentTools = {
   temporal: {
     module: 'temporal',
@@ -138,6 +166,7 @@ const currentTools = {
   ...etcdPrograms,
   kubectl: kubernetesTool('kubectl', ['version', '--client']),
   ...kubernetesPrograms,
+  ...conformancePrograms,
   coredns: { module: 'coredns', package: 'cke.lab/toolchain/coredns', askVersion: ['-version'] },
   flanneld: {
     module: 'flannel',
@@ -173,7 +202,17 @@ const currentTools = {
 /** An older version of a program is named `<program>-<version>`, both in `tools` and in the lab's cache. */
 type OlderToolName = `${KubernetesProgram}-${OlderKubernetes}` | `${keyof typeof etcdPrograms}-${OlderEtcd}`;
 
-export type ToolName = keyof typeof currentTools | OlderToolName;
+export type ProgramName = keyof typeof currentTools | OlderToolName;
+
+/** Archives for images that need more of Debian than the lab's base root has. Each holds these packages and their dependencies. */
+export const packageArchives = {
+  'conformance-packages':
+    'bash bind9-dnsutils busybox curl iproute2 libc-bin netbase netcat-openbsd nginx openssl socat'.split(' '),
+} as const;
+
+export type ArchiveName = keyof typeof packageArchives;
+
+export type ToolName = ProgramName | ArchiveName;
 
 const atVersion = (version: string, programs: Readonly<Record<string, Tool>>) =>
   Object.entries(programs).map(([name, tool]): [string, Tool] => [
@@ -186,10 +225,10 @@ export const tools = Object.fromEntries<Tool>([
   ...Object.entries(currentTools),
   ...olderKubernetes.flatMap((version) => atVersion(version, kubernetesPrograms)),
   ...atVersion(previousVersions.etcd, etcdPrograms),
-]) as Readonly<Record<ToolName, Tool>>;
+]) as Readonly<Record<ProgramName, Tool>>;
 
 /** Whether `versionOutput`, the program's output when run with `askVersion`, shows the pinned version. */
-export function showsPinnedVersion(name: ToolName, versionOutput: string): boolean {
+export function showsPinnedVersion(name: ProgramName, versionOutput: string): boolean {
   const { module, versionText = modules[module].version } = tools[name];
   return versionOutput.includes(versionText);
 }

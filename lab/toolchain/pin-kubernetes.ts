@@ -13,6 +13,15 @@ const [version = '', directory = `kubernetes-${version}`] = process.argv.slice(2
 
 const programs = ['kube-apiserver', 'kube-controller-manager', 'kube-proxy', 'kube-scheduler', 'kubectl', 'kubelet'];
 
+/** The conformance tests and the programs of their images, which are built only for the current version. */
+const conformance = [
+  'github.com/onsi/ginkgo/v2/ginkgo',
+  'k8s.io/kubernetes/test/e2e',
+  'k8s.io/kubernetes/test/images/agnhost',
+  'k8s.io/kubernetes/test/images/nonewprivs',
+  'k8s.io/sample-apiserver',
+];
+
 async function pin(): Promise<void> {
   const downloaded = await run('go', ['mod', 'download', '-json', `k8s.io/kubernetes@v${version}`]);
   const { GoMod: file } = z.object({ GoMod: z.string() }).parse(JSON.parse(downloaded));
@@ -29,7 +38,8 @@ async function pin(): Promise<void> {
     `require k8s.io/kubernetes v${version}`,
     `replace (\n${stagingReplacements.join('')})`,
   ];
-  const imports = programs.map((program) => `\t_ "k8s.io/kubernetes/cmd/${program}"\n`);
+  const packages = [...programs.map((program) => `k8s.io/kubernetes/cmd/${program}`), ...(directory === 'kubernetes' ? conformance : [])];
+  const imports = packages.toSorted().map((path) => `\t_ "${path}"\n`);
   const folder = join(import.meta.dirname, directory);
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'go.mod'), `${goModSections.join('\n\n')}\n`);
