@@ -68,9 +68,12 @@ const restoreProxy = proxyActivities<RestoreActivities>({
   retry: { ...retry, maximumAttempts: 3 },
 });
 
-/** The timeout allows for one attempt on a slow node. An activity that waits for a component to be healthy gives up after 45 seconds. */
+/**
+ * The timeout allows for one attempt on a slow node, where a helper container may run for six minutes. An activity that waits for a
+ * component to be healthy gives up after 45 seconds.
+ */
 const stepProxy = proxyActivities<StepActivities & DismantlingActivities>({
-  startToCloseTimeout: '2 minutes',
+  startToCloseTimeout: '7 minutes',
   heartbeatTimeout,
   retry,
 });
@@ -85,7 +88,13 @@ const commandProxy = proxyActivities<Pick<StepActivities, (typeof commandActivit
 });
 
 /** These activities may have to pull an image first. */
-const pullingActivityNames = ['pullImages', 'replaceContainer', 'restartMember', 'restoreDirectory'] as const;
+const pullingActivityNames = [
+  'pullImages',
+  'installCniConfiguration',
+  'replaceContainer',
+  'restartMember',
+  'restoreDirectory',
+] as const;
 
 /** The timeout allows for pulling images over a slow network. */
 const imagePullProxy = proxyActivities<Pick<StepActivities, (typeof pullingActivityNames)[number]> & ImageActivities>({

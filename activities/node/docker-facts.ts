@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import { z } from 'zod';
+import { readAnswer } from '../answer.ts';
 import type { Engine } from './engine.ts';
 
 export interface DockerFacts {
@@ -53,13 +54,12 @@ export async function dockerFacts(engine: Engine): Promise<DockerFacts> {
     use: (docker: Abortable, abortSignal) => docker.version({ abortSignal }),
   });
   const before = Date.now();
-  const answer = await engine.call({
+  const info = await engine.call({
     ...retryOption,
     doing: 'report its system information',
-    use: (docker: Abortable, abortSignal) => docker.info({ abortSignal }),
+    use: async (docker: Abortable, abortSignal) => readAnswer(dockerInfoSchema, await docker.info({ abortSignal })),
   });
   const after = Date.now();
-  const info = dockerInfoSchema.parse(answer);
   const containerd = version.Components?.find(({ Name }) => Name === 'containerd')?.Version;
   return {
     version: version.Version,

@@ -265,8 +265,8 @@ describe('the preflight check before a node is first changed', () => {
     await expect.poll(() => inNode('ss -Hltn sport = :6443'), longTimeout).not.toBe('');
     try {
       expect(await preflightProblems()).toEqual([
-        'there is no CRI socket at /run/containerd/containerd.sock: systemctl enable --now containerd',
         'net/ipv4/ip_forward is 0, want 1: sysctl -w net.ipv4.ip_forward=1 && echo net.ipv4.ip_forward=1 >/etc/sysctl.d/99-cke-ip_forward.conf',
+        'there is no CRI socket at /run/containerd/containerd.sock: systemctl enable --now containerd',
         "port 6443 is in use, and kube-apiserver needs it: find the program that uses it, and stop that program: ss -ltnp 'sport = :6443'",
       ]);
     } finally {
