@@ -14,6 +14,7 @@ const label = {
   spec: 'cke.spec',
   certificates: 'cke.certificates',
   previousImage: 'cke.previous-image',
+  cniPrograms: 'cke.cni-programs',
 } as const;
 
 interface LabelInput {
@@ -22,9 +23,17 @@ interface LabelInput {
   certificates: IssuedCertificate[];
   /** The image that the component ran before. That image is kept on the node for a rollback. */
   previousImage?: string | undefined;
+  /** Set for a kubelet whose node lacked the CNI programs when the kubelet was created. */
+  cniPrograms?: 'missing' | undefined;
 }
 
-export function containerLabels({ mandate, spec, certificates, previousImage }: LabelInput): Record<string, string> {
+export function containerLabels({
+  mandate,
+  spec,
+  certificates,
+  previousImage,
+  cniPrograms,
+}: LabelInput): Record<string, string> {
   const text = specText(spec);
   return {
     [label.cluster]: mandate.cluster,
@@ -35,6 +44,7 @@ export function containerLabels({ mandate, spec, certificates, previousImage }: 
     [label.spec]: text,
     [label.certificates]: JSON.stringify(certificates),
     ...(previousImage !== undefined && { [label.previousImage]: previousImage }),
+    ...(cniPrograms !== undefined && { [label.cniPrograms]: cniPrograms }),
   };
 }
 
@@ -48,6 +58,7 @@ export interface ParsedLabels {
   spec: string | undefined;
   certificates: IssuedCertificate[];
   previousImage: string | undefined;
+  cniPrograms: string | undefined;
 }
 
 /** Parses the labels of a container. A container that we did not create has no spec label, and a missing spec counts as drift. */
@@ -57,6 +68,7 @@ export const readLabels = memoByIdentity((labels: Record<string, string>): Parse
   spec: labels[label.spec],
   certificates: certificatesOf(labels[label.certificates]),
   previousImage: labels[label.previousImage],
+  cniPrograms: labels[label.cniPrograms],
 }));
 
 function certificatesOf(text: string | undefined): IssuedCertificate[] {

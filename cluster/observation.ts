@@ -63,6 +63,8 @@ export interface ObservedNode {
   etcdDirectory: 'unknown' | 'absent' | 'empty' | 'intact';
   /** For each component with damaged files at the last check, a sentence that describes the damage; absent when no files are damaged. */
   damage?: Partial<Record<Component, string>>;
+  /** Set while the node lacks the CNI programs that could not be installed before its kubelet started. */
+  cniPrograms?: 'missing';
   /** Cgroup version, `1` or `2`; only read if an upgrade may depend on it. */
   cgroupVersion?: string;
 }

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { cniProgramDirectory } from '../../cluster/components/cni.ts';
 import { etcdDataDirectory, etcdDataRoot } from '../../cluster/components/etcd.ts';
 import { components, type Component } from '../../cluster/components/component.ts';
 import type { Declaration, NodeDeclaration } from '../../cluster/declaration/declaration.ts';
@@ -66,6 +67,7 @@ export async function observeNode(input: NodeToObserve): Promise<NodeObservation
       preflight: hasOwnFileContainer(input.declaration, listed) ? 'passed' : 'unknown',
       etcdDirectory: await observeDirectory(input, listed),
       ...(await observeFiles(input, listed)),
+      ...(await observeCniPrograms(input, listed)),
       ...(input.cgroups === 'asked for' && (await observeCgroups(docker))),
     };
   } catch (error) {
@@ -88,6 +90,16 @@ function unreachable({ name }: NodeDeclaration, error: unknown): NodeObservation
   const isNodeDown = code === 'NodeUnreachable' && node === name && slow === undefined;
   const fixes = [fix, isNodeDown && `if ${name} is gone for good, take it out of the declaration`].filter(Boolean);
   return { state: 'unreachable', code, because: message, ...(fixes.length > 0 && { fix: fixes.join('; ') }) };
+}
+
+/** Costs a request only on a node whose kubelet was started without the CNI programs. */
+async function observeCniPrograms(
+  { files }: NodeToObserve,
+  listed: ListedContainer[],
+): Promise<Pick<ObservedNode, 'cniPrograms'>> {
+  if (listed.every(({ labels }) => readLabels(labels).cniPrograms === undefined)) return {};
+  const { state } = await files().stat(`${cniProgramDirectory}/loopback`);
+  return state === 'absent' ? { cniPrograms: 'missing' } : {};
 }
 
 /** `docker info` can hang even though the containers are healthy. In that case the cgroup version stays unknown. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { declare } from '../../cluster/decide/testing/fleet.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { ensureCniPrograms } from './cni-programs.ts';
+import { tryCniPrograms } from './cni-programs.ts';
 
 const bridge = `  kubelet:
     cni_conf_file: {name: 10-a.conf, content: '{"name": "a", "type": "bridge", "ipam": {"type": "host-local"}}'}`;
@@ -37,8 +37,8 @@ async function actionsOn({ options = '', programs, registry }: NodeSetup): Promi
   };
   const fence = { mayAct: async () => undefined };
   const mandate = { cluster: 'test', revision: 1, epoch: 1, node: 'cp-1' };
-  await ensureCniPrograms({ nodeAccess, fence, mandate } as never);
-  return actions;
+  const outcome = await tryCniPrograms({ nodeAccess, fence, mandate } as never);
+  return outcome === undefined ? actions : [...actions, outcome];
 }
 
 const pullAndInstall = ['pull', declare().images['cni-plugins']];
@@ -60,9 +60,9 @@ describe('installing CNI programs on a node', () => {
       [],
     ],
     [
-      'an unreachable registry is ignored if no program is declared, because a network plug-in brings its own',
+      'an unreachable registry does not hold back the kubelet if no program is declared, because a network plug-in may bring its own',
       { programs: [], registry: 'unreachable' },
-      [],
+      ['missing'],
     ],
     [
       'an unreachable registry is no error if all programs exist',

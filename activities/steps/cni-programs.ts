@@ -1,4 +1,7 @@
 import { cniProgramDirectory, declaredCniPrograms } from '../../cluster/components/cni.ts';
+import { criSocketOf } from '../../cluster/components/kubelet-config.ts';
+import { optionsOf } from '../../cluster/declaration/pools.ts';
+import { runtimeOf } from '../../cluster/node-needs/cgroup-driver.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
 import type { Fence } from '../fence.ts';
@@ -11,9 +14,24 @@ interface CniInstallInput {
 }
 
 /**
- * Installs the CNI programs if the node lacks a required program. `loopback` is always required, because every pod needs it. The programs
- * named in the node's declared CNI configuration are required too. If the configuration names no program, a failed image pull is ignored,
- * because network add-ons install their own programs.
+ * Like `ensureCniPrograms`, for a node that is not Ready yet. A network add-on may bring the programs itself, but only once the kubelet
+ * runs. So if the node's CNI configuration names no program, a failed pull returns `missing` instead of throwing.
+ */
+export async function tryCniPrograms(input: CniInstallInput): Promise<'missing' | undefined> {
+  try {
+    await ensureCniPrograms(input);
+    return undefined;
+  } catch (error) {
+    const { declaration, node } = input.nodeAccess;
+    if (!isImageUnavailable(error) || declaredCniPrograms({ declaration, node }).length > 0) throw error;
+    // CRI-O sets up the loopback interface itself.
+    return runtimeOf(criSocketOf(optionsOf(declaration, node).kubelet)) === 'containerd' ? 'missing' : undefined;
+  }
+}
+
+/**
+ * Installs the CNI programs if the node lacks `loopback`, which every pod needs, or a program that its CNI configuration names.
+ * @throws CkeError ImageMissing or RegistryRefused, with the missing programs, if their image can't be pulled
  */
 export async function ensureCniPrograms({ nodeAccess, fence, mandate }: CniInstallInput): Promise<void> {
   const { declaration, node, docker, files } = nodeAccess;
@@ -33,7 +51,6 @@ export async function ensureCniPrograms({ nodeAccess, fence, mandate }: CniInsta
     if (!(await docker.hasImage(image))) await nodeAccess.pull(image);
   } catch (error) {
     if (!isImageUnavailable(error)) throw error;
-    if (declared.length === 0) return;
     throw missingProgramsError({ node: node.name, missing, error });
   }
   await fence.mayAct(mandate);

@@ -7,7 +7,7 @@ import type { Fence } from '../fence.ts';
 import { containerLabels, readLabels } from '../container-labels.ts';
 import { filesDigest } from '../render-files.ts';
 import type { InspectedContainer } from '../node/docker.ts';
-import { ensureCniPrograms } from './cni-programs.ts';
+import { tryCniPrograms } from './cni-programs.ts';
 import { removeObsoleteImage, previousImage } from './old-images.ts';
 import type { NodeAccess, NodeLookup } from './node-lookup.ts';
 import { stopAndRemove } from './stop-and-remove.ts';
@@ -66,7 +66,8 @@ export async function replaceContainer({ nodeAccess, fence, mandate }: Replaceme
     return;
   }
   await pullImageIfMissing({ nodeAccess, fence, mandate });
-  if (mandate.component === 'kubelet') await ensureCniPrograms({ nodeAccess, fence, mandate });
+  const cniPrograms =
+    mandate.component === 'kubelet' ? await tryCniPrograms({ nodeAccess, fence, mandate }) : undefined;
   // The manifest lists the digest and the certificates of the component's files on the node.
   const readAndCheckManifest = async () => {
     const manifest = await nodeAccess.files.readManifest(spec);
@@ -86,6 +87,7 @@ export async function replaceContainer({ nodeAccess, fence, mandate }: Replaceme
     spec,
     certificates: manifest?.certificates ?? [],
     previousImage: previousImage(existing, spec.container.image),
+    cniPrograms,
   });
   const { id, outcome } = await docker.create({ name: spec.component, spec: spec.container, labels });
   if (outcome === 'exists') throw newerOperationError(mandate);

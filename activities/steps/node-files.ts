@@ -23,6 +23,7 @@ import type { Manifest } from '../node/file-set.ts';
 import { digestOf, filesDigest, renderFiles } from '../render-files.ts';
 import type { Store } from '../store/store.ts';
 import type { Vault } from '../vault/vault.ts';
+import { ensureCniPrograms, tryCniPrograms } from './cni-programs.ts';
 import type { NodeAccess, NodeLookup } from './node-lookup.ts';
 
 interface FileDeps {
@@ -81,6 +82,8 @@ export function nodeFileActivities({ nodeLookup, fence, vault, store }: FileDeps
       const { files, wanted, declaration } = nodeAccess;
       const spec = await wanted(mandate.component);
       const isKubelet = mandate.component === 'kubelet';
+      // Reading the driver runs a container.
+      if (isKubelet) await fence.mayAct(mandate);
       const driver = isKubelet ? await detectCgroupDriver(nodeAccess) : undefined;
       // The digest covers the driver, so that files that were installed for another driver are replaced.
       const digest = filesDigest({ ...spec, files: withCgroupDriver(spec.files, driver) });
@@ -112,9 +115,11 @@ export function nodeFileActivities({ nodeLookup, fence, vault, store }: FileDeps
     },
 
     async installCniConfiguration(mandate) {
-      const { files, declaration, node } = await nodeLookup.declared(mandate);
+      const nodeAccess = await nodeLookup.declared(mandate);
+      const { files, declaration, node } = nodeAccess;
       const configuration = cniConfiguration({ declaration, node, podCidr: mandate.podCidr });
-      if (configuration === undefined) return;
+      if (configuration === undefined) return ensureCniPrograms({ nodeAccess, fence, mandate });
+      await tryCniPrograms({ nodeAccess, fence, mandate });
       await fence.mayAct(mandate);
       const file = { path: configuration.path, mode: '0644' as const, bytes: Buffer.from(configuration.text) };
       const manifest = { digest: digestOf(configuration.text), certificates: [] };

@@ -25,16 +25,21 @@ export const nodeAttributes: PlanningRule = ({ declaration, observation }) => {
 
 /**
  * Installs the CNI configuration as soon as a node has its pod CIDR. Flannel's waits for flanneld too: until that has run, a node that was
- * in a cluster before would give its pods addresses from its former pod CIDR.
+ * in a cluster before would give its pods addresses from its former pod CIDR. The step also installs missing CNI programs, so it
+ * runs for a node that an add-on has made Ready without them.
  */
 export const cniConfigurations: PlanningRule = (facts) => {
   const { declaration, observation } = facts;
   const targets = declaration.nodes.flatMap((node) => {
-    const { podCidr, annotations = {} } = kubernetesNode(observation, node.name) ?? {};
+    const { podCidr, annotations = {}, ready } = kubernetesNode(observation, node.name) ?? {};
     if (declaration.network === 'flannel' && !(flannelAnnotation in annotations)) return [];
     const wanted = cniConfiguration({ declaration, node, podCidr });
     const seen = usableNode(facts, node.name);
-    if (wanted === undefined || seen === undefined || !isPrepared(seen)) return [];
+    if (seen === undefined || !isPrepared(seen)) return [];
+    if (wanted === undefined)
+      return seen.cniPrograms === 'missing' && ready === 'true'
+        ? [{ node: node.name, because: 'its CNI programs are missing' }]
+        : [];
     if (observation.records.cniConfigurations[node.name] === wanted.text) return [];
     const because = podCidr === undefined ? 'it is declared' : `its pod CIDR is ${podCidr}`;
     return [{ node: node.name, because, ...(podCidr !== undefined && { podCidr }) }];

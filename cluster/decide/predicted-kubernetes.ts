@@ -8,7 +8,7 @@ import { attributeChanges } from '../node-attributes/attribute-changes.ts';
 import type { DrainPurpose, KubernetesNode, Observation } from '../observation.ts';
 import { machineAddress } from '../repair.ts';
 import type { Draft } from './predict.ts';
-import { predictContainerRunning } from './predicted-nodes.ts';
+import { predictCniPrograms, predictContainerRunning } from './predicted-nodes.ts';
 
 /** Predicts that all built-in objects are up to date. Also clears any failure of DNS or the pod network, because new pods may fix it. */
 export function predictObjectsApplied(draft: Draft): void {
@@ -77,13 +77,12 @@ function applyMergePatch(live: Record<string, string>, changes: Record<string, s
   return Object.fromEntries(entries.flatMap(([key, value]) => (value === null ? [] : [[key, value] as const])));
 }
 
-export function predictCniConfigured(
-  { declaration, observation: { records }, nodeObjects }: Draft,
-  name: string,
-): void {
+export function predictCniConfigured(draft: Draft, name: string): void {
+  const { declaration, observation, nodeObjects } = draft;
+  predictCniPrograms(draft, name);
   const node = nodeNamed(declaration, name);
   const wanted = node && cniConfiguration({ declaration, node, podCidr: nodeObjects.get(name)?.podCidr });
-  if (wanted !== undefined) records.cniConfigurations[name] = wanted.text;
+  if (wanted !== undefined) observation.records.cniConfigurations[name] = wanted.text;
 }
 
 /** Assumes that all pods are evicted at the first attempt, because a refused eviction can't be predicted. */

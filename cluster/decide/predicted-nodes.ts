@@ -19,6 +19,9 @@ function changeNode({ observation }: Draft, name: string, change: (node: Observe
 export const predictPrepared = (draft: Draft, name: string): void =>
   changeNode(draft, name, (node) => ({ ...node, preflight: 'passed' }));
 
+export const predictCniPrograms = (draft: Draft, name: string): void =>
+  changeNode(draft, name, ({ cniPrograms: _, ...node }) => node);
+
 /** Predicts that the component runs with the wanted spec. */
 export function predictContainerRunning(draft: Draft, name: string, component: Component): void {
   const { declaration, observation } = draft;

@@ -35,7 +35,7 @@ export interface UpdateNodeAttributes extends StepBase {
   targets: Target[];
 }
 
-/** Writes the CNI configuration once the Node has its pod CIDR. */
+/** Installs missing CNI programs, and writes the CNI configuration once the Node has its pod CIDR. */
 export interface InstallCniConfiguration extends StepBase {
   kind: 'install-cni-configuration';
   targets: (Target & { podCidr?: string })[];
