@@ -6,7 +6,7 @@ import { parseDocument, type Document } from 'yaml';
 import { exampleDeclaration } from '../../lab/demo-declaration.ts';
 import { repository, writeAtomically } from '../../lab/state.ts';
 import { prepareKubectl } from '../e2e/cluster-setup.ts';
-import { cke, cluster, formatSeconds, kubectl, lab, printMeasurement, run } from '../e2e/harness.ts';
+import { apply, cke, cluster, formatSeconds, kubectl, lab, printMeasurement, run } from '../e2e/harness.ts';
 import { fromJson } from '../e2e/json.ts';
 import { startUpstreamDns } from '../e2e/upstream-dns.ts';
 
@@ -105,6 +105,8 @@ describe('examples/production.yaml with a stock Debian 13 machine', { retry: 0, 
   });
 
   test('a pod stays up for five minutes with its limits, resolves names, and reaches another node’s pod and a Service', async () => {
+    // As on any Kubernetes, a hostPath without a type must exist before a subPath of it is mounted.
+    await onMachine('mkdir /srv/shop');
     await kubectl('apply', '--filename', join(import.meta.dirname, 'stock-machine.yaml'));
     await expectPodWorks('kubepods.slice');
   });
@@ -120,5 +122,17 @@ describe('examples/production.yaml with a stock Debian 13 machine', { retry: 0, 
     await expectSuccess('reboot', machine, '--wait', '--cluster', cluster);
     expect(await bootId()).not.toBe(before);
     await expectPodWorks('kubepods.slice');
+  });
+
+  test('another cgroup driver is refused while containerd has the old one, and nodes prepare --drain changes both', async () => {
+    const file = await writeProductionExample((document) =>
+      document.setIn(['options', 'kubelet', 'config', 'cgroupDriver'], 'cgroupfs'),
+    );
+    const kubeletId = () => onMachine('docker ps --quiet --filter name=kubelet');
+    const before = await kubeletId();
+    expect(await apply(file)).toMatchObject({ failed: [{ code: 'PreflightFailed' }] });
+    expect(await kubeletId()).toBe(before);
+    await expectSuccess('nodes', 'prepare', file, machine, '--drain', '--yes');
+    await expectPodWorks('kubepods', 60_000);
   });
 });

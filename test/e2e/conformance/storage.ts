@@ -191,6 +191,7 @@ export const storageChecks: Check[] = [
     what: 'what a pod writes to a subPath of a hostPath is at that path on the node',
     run: async (ns) => {
       const path = `/srv/${ns.namespace}`;
+      await lab.node(node).exec(['mkdir', path]);
       const volumeMounts = [{ name: 'host', mountPath: '/data', subPath: 'db' }];
       const volumes = [{ name: 'host', hostPath: { path } }];
       const writer = shellContainer('echo kept >/data/out.txt', { volumeMounts });
