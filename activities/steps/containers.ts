@@ -50,13 +50,15 @@ interface Replacement {
   nodeAccess: NodeAccess;
   fence: Fence;
   mandate: ComponentMandate & { containerId?: string };
+  /** Called right before the old container is stopped; throws if it must keep running. */
+  beforeStop?: (container: InspectedContainer) => Promise<void>;
 }
 
 /**
  * Stops and removes the container that the plan observed, then starts a new container with the wanted spec. If an earlier attempt has
  * already created the new container, a retry only starts it.
  */
-export async function replaceContainer({ nodeAccess, fence, mandate }: Replacement): Promise<void> {
+export async function replaceContainer({ nodeAccess, fence, mandate, beforeStop }: Replacement): Promise<void> {
   const { docker } = nodeAccess;
   const spec = await nodeAccess.wanted(mandate.component);
   const existing = await docker.inspect(mandate.component);
@@ -78,6 +80,7 @@ export async function replaceContainer({ nodeAccess, fence, mandate }: Replaceme
     requireOwnedAndNotNewer(mandate, existing);
     // Check the files before the old container is stopped, too, so that stale files don't leave the node without an API server.
     if (spec.component === 'kube-apiserver') await readAndCheckManifest();
+    await beforeStop?.(existing);
     await stopAndRemove({ docker, fence, mandate, containerId: existing.id, seconds: spec.container.stop_seconds });
   }
   await fence.mayAct(mandate);
@@ -100,7 +103,7 @@ export async function replaceContainer({ nodeAccess, fence, mandate }: Replaceme
  * Pulls the component's image if the node lacks it. Called before the old container is stopped, so the component keeps running during the
  * pull.
  */
-export async function pullImageIfMissing({ nodeAccess, fence, mandate }: Replacement): Promise<void> {
+async function pullImageIfMissing({ nodeAccess, fence, mandate }: Replacement): Promise<void> {
   const { image } = (await nodeAccess.wanted(mandate.component)).container;
   if (await nodeAccess.docker.hasImage(image)) return;
   await fence.mayAct(mandate);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { etcdWith } from '../../cluster/etcd/test-members.ts';
-import { startMember } from './etcd-restart.ts';
+import { restartMember, startMember } from './etcd-restart.ts';
 import { mandate, fakeEtcdDeps, type FakeEtcdState } from './membership/testing/fake-etcd-deps.ts';
 
 const settledSpec = '--initial-cluster=settled=https://127.0.0.1:2380';
@@ -37,4 +37,28 @@ describe('a member that has stopped', () => {
     await expect(done).rejects.toThrow(expectedError);
     expect(happened).toEqual([]);
   });
+});
+
+test('the quorum is checked after the last call to the member’s node before the stop, since such a call may take minutes (I-03)', async () => {
+  const etcd = etcdWith({ synced: 3 });
+  const { deps, happened } = fakeEtcdDeps({
+    etcd,
+    memberships: { 'cp-2': memberships['cp-1'] },
+    spec: settledSpec,
+    container: 'running',
+  });
+  const input = { ...mandate, node: 'cp-2', containerId: 'etcd-id' };
+  const nodeAccess = await deps.nodeLookup.ofMember(input);
+  const observe = deps.etcd.observe.bind(deps.etcd);
+  let isCheckFresh = false;
+  deps.etcd.observe = (access) => ((isCheckFresh = true), observe(access));
+  const docker = {
+    ...nodeAccess.docker,
+    hasImage: async () => ((isCheckFresh = false), true),
+    stop: () => Promise.reject(new Error(isCheckFresh ? 'stopped after a fresh check' : 'stopped after a stale check')),
+  };
+  const wanted = async () => ({ component: 'etcd', container: { image: 'etcd:v3.7.4' } });
+  deps.nodeLookup.ofMember = async () => ({ ...nodeAccess, docker, wanted }) as never;
+  await expect(restartMember(deps, input)).rejects.toThrow('stopped after a fresh check');
+  expect(happened).toEqual([]);
 });

@@ -9,8 +9,9 @@ import { leaderOf, type ObservedEtcd } from '../../cluster/etcd/quorum.ts';
 import { nextLeader } from '../../cluster/etcd/restart.ts';
 import type { EtcdObservation, Membership } from '../../cluster/observation.ts';
 import type { NodeMandate } from '../contracts/mandates.ts';
+import type { InspectedContainer } from '../node/docker.ts';
 import { readLabels } from '../container-labels.ts';
-import { pullImageIfMissing, containerGoneError, matchesSpec, replaceContainer } from './containers.ts';
+import { containerGoneError, replaceContainer } from './containers.ts';
 import { etcdAccessOf, observeEtcdUntilAllowed, type EtcdDeps } from './etcd-access.ts';
 import { staleMembershipError } from './etcd-bootstrap.ts';
 import { requireReadableData } from './etcd-data.ts';
@@ -61,22 +62,17 @@ async function moveLeaderTo(
  */
 export async function restartMember(deps: EtcdDeps, mandate: NodeMandate & { containerId?: string }): Promise<void> {
   const nodeAccess = await deps.nodeLookup.ofMember(mandate);
-  const container = await nodeAccess.docker.inspect('etcd');
   const membership = await activeMembership(deps, mandate);
   const spec = membership.state === 'settled' ? 'settled' : 'first';
   await requireStartable(mandate, { nodeAccess, membership, spec });
-  // Pull the image before the quorum check. A pull may take minutes, and the result of the check must be fresh when the member stops.
-  await pullImageIfMissing({ nodeAccess, fence: deps.fence, mandate: { ...mandate, component: 'etcd' } });
-  const isAlreadyReplaced =
-    container !== undefined &&
-    container.id !== mandate.containerId &&
-    matchesSpec(await nodeAccess.wanted('etcd'), container);
-  if (container?.state === 'running' && !isAlreadyReplaced) {
-    const image = imageFromSpecLabel(readLabels(container.labels).spec);
+  // The checks run after the pull and the other calls to the node, which may take minutes: their result must be fresh when the member stops.
+  const beforeStop = async ({ state, labels }: InspectedContainer) => {
+    if (state !== 'running') return;
+    const image = imageFromSpecLabel(readLabels(labels).spec);
     await requireReadableData(deps, nodeAccess.declaration, { node: mandate.node, image });
     await requireRestartable(deps, mandate, nodeAccess.declaration);
-  }
-  await replaceContainer({ nodeAccess, fence: deps.fence, mandate: { ...mandate, component: 'etcd' } });
+  };
+  await replaceContainer({ nodeAccess, fence: deps.fence, mandate: { ...mandate, component: 'etcd' }, beforeStop });
 }
 
 /** Starts a stopped member (W-05, W-06). Works without a quorum, since starting members can restore the quorum. */
