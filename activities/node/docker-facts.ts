@@ -45,14 +45,25 @@ type Abortable = Docker & {
   info(options: { abortSignal: AbortSignal }): Promise<unknown>;
 };
 
-/** Returns what Docker reports about itself and its machine. Throws the same CkeErrors as the methods of `NodeDocker`. */
-export async function dockerFacts(engine: Engine): Promise<DockerFacts> {
-  const retryOption = { repeat: 'when the channel broke' } as const;
-  const version = await engine.call({
+const retryOption = { repeat: 'when the channel broke' } as const;
+
+const dockerVersion = (engine: Engine): Promise<Docker.DockerVersion> =>
+  engine.call({
     ...retryOption,
     doing: 'report its version',
     use: (docker: Abortable, abortSignal) => docker.version({ abortSignal }),
   });
+
+const containerdIn = ({ Components }: Docker.DockerVersion) =>
+  Components?.find(({ Name }) => Name === 'containerd')?.Version;
+
+/** `DockerFacts.containerd` alone. Needs no `docker info`, which can hang on a node whose containers are healthy. */
+export const containerdVersion = async (engine: Engine): Promise<string | undefined> =>
+  containerdIn(await dockerVersion(engine));
+
+/** Returns what Docker reports about itself and its machine. Throws the same CkeErrors as the methods of `NodeDocker`. */
+export async function dockerFacts(engine: Engine): Promise<DockerFacts> {
+  const version = await dockerVersion(engine);
   const before = Date.now();
   const info = await engine.call({
     ...retryOption,
@@ -60,7 +71,7 @@ export async function dockerFacts(engine: Engine): Promise<DockerFacts> {
     use: async (docker: Abortable, abortSignal) => readAnswer(dockerInfoSchema, await docker.info({ abortSignal })),
   });
   const after = Date.now();
-  const containerd = version.Components?.find(({ Name }) => Name === 'containerd')?.Version;
+  const containerd = containerdIn(version);
   return {
     version: version.Version,
     engine: version.Components?.some(({ Name }) => Name.startsWith('Podman')) ? 'Podman' : 'Docker',

@@ -12,7 +12,7 @@ import {
   startContainer,
 } from './container-calls.ts';
 import type { NodeDocker } from './docker.ts';
-import { dockerFacts } from './docker-facts.ts';
+import { containerdVersion } from './docker-facts.ts';
 import type { Engine } from './engine.ts';
 import { factScript, parseFacts } from './preflight-facts.ts';
 import { parseRuntimeFacts, runtimeScript } from './runtime-facts.ts';
@@ -49,7 +49,7 @@ export async function runningComponents(docker: NodeDocker, cluster: string): Pr
 /** Reads the facts that decide the cgroup driver. Runs one short-lived container from `image`, which needs a shell. */
 export async function readRuntimeFacts(engine: Engine, image: string): Promise<RuntimeFacts> {
   const facts = parseRuntimeFacts(await runScript(engine, image, `host=/host\n${runtimeScript}`));
-  const { containerd: version } = await dockerFacts(engine);
+  const version = await containerdVersion(engine);
   return { ...facts, ...(version !== undefined && { version }) };
 }
 
