@@ -10,13 +10,11 @@ import type { ClusterRecords } from '../cluster/observation.ts';
 import type { ClusterView, NodeView } from '../cluster/view.ts';
 import { notifyEntity } from './commands/pause.ts';
 import { requireDeclaredNode } from './declared-node.ts';
-import type { DrainDeps } from './drained-node.ts';
+import { drainLeaseReason, type DrainDeps } from './drained-node.ts';
 import { waitForStepsBeforePause } from './earlier-steps.ts';
 import { askView } from './ask-worker.ts';
 import { operatorName } from './operator.ts';
 import type { Session } from './session.ts';
-
-const leaseReason = 'a new container runtime';
 
 /**
  * Returns the functions that take a node of a running cluster out of service and put it back. They pause the node with the same lease as
@@ -35,8 +33,8 @@ export function createDrainDeps(session: Session, declaration: Declaration): Omi
   const currentEpoch = () => epochs.current(cluster);
   return {
     async pauseNode(node) {
-      const lease = await leases.grant(cluster, node, { holder: operatorName(session), because: leaseReason });
-      if (lease.because !== leaseReason) throw alreadyPausedError(node, lease.because);
+      const lease = await leases.grant(cluster, node, { holder: operatorName(session), because: drainLeaseReason });
+      if (lease.because !== drainLeaseReason) throw alreadyPausedError(node, lease.because);
       await waitForStepsBeforePause(() => session.temporal(), cluster);
     },
     async resumeNode(node) {

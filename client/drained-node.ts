@@ -3,6 +3,9 @@ import { isOldRuntime } from '../cluster/node-needs/old-runtimes.ts';
 import { podsLeft } from '../cluster/drain.ts';
 import { CkeError } from '../cluster/errors.ts';
 
+/** The reason with which a node is paused while its container runtime is changed. */
+export const drainLeaseReason = 'a new container runtime';
+
 /** A pod that may not be evicted yet, and why. */
 interface EvictionRefusal {
   pod: string;

@@ -1,3 +1,4 @@
+import { drainLeaseReason } from '../drained-node.ts';
 import { afterEach, expect, test, vi } from 'vitest';
 import { declare } from '../../cluster/decide/testing/fleet.ts';
 import { accepted, document } from '../../cluster/declaration/testing/minimal.ts';
@@ -7,7 +8,7 @@ import type { PrerequisiteCheck, PreparedNode } from '../prepare-nodes.ts';
 import { program } from '../program.ts';
 import { sshPrepareDeps } from '../ssh-prepare-deps.ts';
 import { inSession, type Session } from '../session.ts';
-import { preparedText, requireAppliedDriver } from './nodes-prepare.ts';
+import { preparedText, requireAppliedDriver, withUnfinishedDrains } from './nodes-prepare.ts';
 
 vi.mock('../host-keys-in-file.ts');
 vi.mock('../validated-file.ts');
@@ -64,7 +65,9 @@ const fingerprint = `SHA256:${'A'.repeat(43)}`;
 
 /** Runs `nodes prepare` for cp-1, whose host key is stored but not declared. Returns the printed text. */
 async function runPrepare(check: PrerequisiteCheck, flags: string[] = []): Promise<string> {
-  const session = { store: () => ({ hostKeys: { get: async () => fingerprint } }) } as unknown as Session;
+  const session = {
+    store: () => ({ hostKeys: { get: async () => fingerprint }, records: { all: async () => ({}) } }),
+  } as unknown as Session;
   vi.mocked(inSession).mockImplementation(async (_options, command) => command(session));
   vi.mocked(readGivenDeclaration).mockResolvedValue({ file: 'cluster.yaml', text: document() });
   vi.mocked(validateDeclarationFile).mockResolvedValue({ declaration: accepted(document()), latest: undefined });
@@ -100,4 +103,11 @@ test('no node is drained for a cgroup driver that the accepted declaration contr
   const given = declaring('systemd');
   expect(() => requireAppliedDriver({ given, accepted: declaring('cgroupfs') }, 'cp-1')).toThrow('cp-1');
   for (const one of [given, declare()]) requireAppliedDriver({ given, accepted: one }, 'cp-1');
+});
+
+test('a node that an interrupted drain has left paused is not ready; one that a person has paused is', () => {
+  const nodes = ['a', 'b'].map((node) => ({ node, ran: [], state: 'ready' as const }));
+  const lease = (because: string) => ({ holder: 'alice', at: '', because });
+  const leases = { a: lease(drainLeaseReason), b: lease('a new disk') };
+  expect(withUnfinishedDrains(nodes, { leases }, 'prod').map(({ state }) => state)).toEqual(['lacking', 'ready']);
 });

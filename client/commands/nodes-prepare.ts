@@ -5,19 +5,21 @@ import type { Declaration } from '../../cluster/declaration/declaration.ts';
 import { nodeNamed } from '../../cluster/declaration/nodes.ts';
 import { optionsOf } from '../../cluster/declaration/pools.ts';
 import { CkeError } from '../../cluster/errors.ts';
-import { shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
+import type { ClusterRecords } from '../../cluster/observation.ts';
+import { advice, shellWord } from '../../cluster/node-needs/unmet-requirement.ts';
 import { requireDeclaredNode } from '../declared-node.ts';
-import type { DrainDeps } from '../drained-node.ts';
+import { drainLeaseReason, type DrainDeps } from '../drained-node.ts';
 import { exitCodes, type ExitCode } from '../exit-codes.ts';
 import { hostKeyLines, pinnedHostKeys } from '../confirm-host-keys.ts';
 import { type FileOptions, throwMissingFile } from '../given-file.ts';
 import { offerHostKeys } from '../host-keys-in-file.ts';
 import type { ConnectionOptions, OutputOptions, YesOptions } from '../options.ts';
 import { count, print } from '../output.ts';
-import { needsDrain, type PreparedNode, type PrepareDeps, prepareNodes } from '../prepare-nodes.ts';
+import { needsDrain, type PreparedNode, type PrepareDeps, prepareNodes, prerequisitesText } from '../prepare-nodes.ts';
 import { type GivenDeclaration, validateDeclarationFile, readGivenDeclaration } from '../validated-file.ts';
 import { inSession, type Session } from '../session.ts';
 import { isYes } from '../is-yes.ts';
+import { requireWorker } from '../temporal.ts';
 import { askPerson, stderr, stdout } from '../terminal.ts';
 import { upgradeRuntimes } from '../upgrade-runtimes.ts';
 import { readPrivateKeyFile } from './init.ts';
@@ -66,7 +68,7 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   // Loaded here, because the SSH and Docker libraries would delay every other command by a third of a second.
   const { sshPrepareDeps } = await import('../ssh-prepare-deps.ts');
   const upgradeRuntime = options.upgradeRuntime === true;
-  const drain = upgradeRuntime || options.drain === true;
+  const drain = options.drain === true;
   const sshDeps = sshPrepareDeps(declaration, {
     privateKey,
     hostKeys: session.store().hostKeys,
@@ -79,10 +81,14 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
   };
   const firstPass = await prepareNodes(chosen, deps);
   const toDrain = firstPass.filter(needsDrain).map(({ node }) => node);
-  const prepared =
-    drain && toDrain.length > 0
+  if (drain && toDrain.length > 0) await requireReconciles(session, declaration.name);
+  const changed =
+    (drain || upgradeRuntime) && toDrain.length > 0
       ? await upgradeRuntimes(firstPass, { ...deps, ...(await drainDeps(session, declaration, toDrain)) })
       : firstPass;
+  const prepared = withUnfinishedDrains(changed, await session.store().records.all(declaration.name), declaration.name);
+  const unfinished = prepared.filter((one) => !changed.includes(one));
+  if (unfinished.length > 0) deps.print(prerequisitesText(unfinished));
   // Offer to declare host keys only for nodes that were reached. An unreachable node may be a replaced machine with a new host key, and
   // declaring the stored key would lock that machine out.
   const reached = prepared.filter(({ state }) => state !== 'unknown').map(({ node }) => node);
@@ -99,6 +105,33 @@ async function prepare(session: Session, { given, names, options }: PrepareInput
     asText: (data) => preparedText(data, { ...options, file: given.file, cluster: declaration.name }),
   });
   return prepared.every(({ state }) => state === 'ready') ? exitCodes.ok : exitCodes.attention;
+}
+
+/** A change of the cgroup driver removes the node's kubelet, and only a reconcile creates the new one. */
+async function requireReconciles(session: Session, cluster: string): Promise<void> {
+  await requireWorker(await session.temporal());
+  const pause = await session.store().pauses.get(cluster);
+  if (pause === undefined) return;
+  throw new CkeError({
+    code: 'InvalidRequest',
+    message: `no node is drained: ${cluster} is paused, so a drained node would get no new kubelet`,
+    got: `paused by ${pause.by}: ${pause.because}`,
+    fix: `cke-client resume --cluster ${cluster}, then repeat this command`,
+    remedy: 'never',
+  });
+}
+
+/** A node that an interrupted run has left drained and paused is not ready, even if its runtime is as wanted. Pure. */
+export function withUnfinishedDrains(
+  nodes: PreparedNode[],
+  { leases = {} }: Pick<ClusterRecords, 'leases'>,
+  cluster: string,
+): PreparedNode[] {
+  return nodes.map((one) => {
+    if (one.state !== 'ready' || leases[one.node]?.because !== drainLeaseReason) return one;
+    const cure = advice(`if that command has ended: cke-client resume --node ${one.node} --cluster ${cluster}`);
+    return { ...one, state: 'lacking', lacks: [{ what: 'an earlier nodes prepare keeps it out of service', cure }] };
+  });
 }
 
 /** Imports `drain-deps.ts` on demand, because only a drain needs the Kubernetes client. */
@@ -174,8 +207,8 @@ export function preparedText(
   ].join('\n');
   const keyFlag = sshKey === undefined ? '' : ` --ssh-key ${shellWord(sshKey)}`;
   const applyCommand = `cke-client apply ${shellWord(file)}`;
-  const drainFlag = drain || nodes.some(needsDrain) ? ' --drain' : '';
-  const rerun = `cke-client nodes prepare ${shellWord(file)}${keyFlag}${upgradeRuntime ? ' --upgrade-runtime' : drainFlag}`;
+  const drainFlag = drain || (!upgradeRuntime && nodes.some(needsDrain)) ? ' --drain' : '';
+  const rerun = `cke-client nodes prepare ${shellWord(file)}${keyFlag}${upgradeRuntime ? ' --upgrade-runtime' : ''}${drainFlag}`;
   if (ready < nodes.length) return `${summary}\nNext: fix the remaining problems, then rerun: ${rerun}`;
   return `${summary}\nNext: ${keyFlag === '' ? applyCommand : `cke-client init ${cluster}${keyFlag} (if not yet run), then ${applyCommand}`}`;
 }

@@ -31,7 +31,7 @@ Finally, it shows the SSH host keys that are missing from cluster.yaml, and adds
     .argument('[nodes...]', 'names of nodes (default: all declared nodes)')
     .option('--ssh-key <file>', 'private key to log in with, if init has not stored a key in Vault yet')
     .option('--drain', 'also apply fixes that need a drained node, such as another cgroup driver, one node at a time')
-    .option('--upgrade-runtime', 'also upgrade containerd 1.x; implies --drain')
+    .option('--upgrade-runtime', 'also upgrade containerd 1.x, on one drained node at a time')
     .action(lazyAction(async () => (await import('../commands/nodes-prepare.ts')).prepareServers));
   withYes(command, 'apply the fixes without asking');
   return withExamples(withOutput(withConfig(withFileOption(command))), [

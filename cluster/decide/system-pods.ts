@@ -90,7 +90,7 @@ function fixFor(
   if (state === 'missing')
     return `${admissionFix(because)}, then: kubectl --namespace kube-system rollout restart ${kind} ${name}`;
   if (because.includes('failed to get sandbox image'))
-    return `declare images.registry_mirror or images.pause that ${node} can reach, then: cke-client nodes prepare cluster.yaml ${node}`;
+    return `declare an images.pause that ${node} can pull, then: cke-client nodes prepare cluster.yaml ${node}`;
   if (state === 'pulling' || state === 'downloading')
     return `make the registry reachable from ${node}, or correct ${imageField} in cluster.yaml`;
   if (state === 'running') return `kubectl --namespace kube-system logs ${name} --all-containers`;

@@ -20,6 +20,8 @@ export interface Defaults {
   kubeletSees: 'its container' | 'its host';
   /** The cgroup driver that `nodes prepare` gives the container runtime of a new node, unless the declaration names one. */
   cgroupDriver: 'as the runtime has it' | 'systemd under systemd';
+  /** The pause image if `images.pause` is not declared. Earlier generations did not ask a mirror to hold one. */
+  pauseImage: 'as the runtime has it' | 'from the mirror';
 }
 
 /** This group is bound to cluster-admin, by a ClusterRoleBinding with the same name as the group. */
@@ -69,6 +71,7 @@ const first: Defaults = {
   administrators: 'system:masters',
   kubeletSees: 'its container',
   cgroupDriver: 'as the runtime has it',
+  pauseImage: 'as the runtime has it',
 };
 
 const second: Defaults = {
@@ -122,7 +125,12 @@ const second: Defaults = {
   administrators: administratorsGroup,
 };
 
-const third: Defaults = { ...second, kubeletSees: 'its host', cgroupDriver: 'systemd under systemd' };
+const third: Defaults = {
+  ...second,
+  kubeletSees: 'its host',
+  cgroupDriver: 'systemd under systemd',
+  pauseImage: 'from the mirror',
+};
 
 const generations: readonly [Defaults, ...Defaults[]] = [first, second, third];
 

@@ -9,7 +9,7 @@ export function imageProblems({
   fields: { kubernetes_version, images, secrets_encryption, network = 'none' },
 }: DeclarationParts): Problem[] {
   if (kubernetes_version === undefined || images === undefined) return [];
-  const resolved = resolveImages(kubernetes_version, images, network);
+  const resolved = resolveImages(kubernetes_version, images, { network });
   const context = { kubernetesVersion: kubernetes_version, requireDigests: images.require_digests };
   const used = imageNames.filter((name) => name !== 'vault-kms' || secrets_encryption?.provider === 'kms');
   return used.flatMap((name) => {

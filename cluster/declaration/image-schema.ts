@@ -58,7 +58,7 @@ export const imagesSchema = strict({
   flannel: image.describe('flanneld, used with `network: flannel`.'),
   pause: image.describe(
     'The sandbox image of pods. `nodes prepare` writes it into containerd’s configuration. ' +
-      'Without this field and without `registry_mirror`, the container runtime keeps its own.',
+      'The default is used only with `registry_mirror` and `defaults: 3`; otherwise the container runtime keeps its own.',
   ),
 });
 

@@ -13,15 +13,14 @@ const RENEW_BEFORE_HOURS = 720;
 /** Completes a valid document with the fields that are derived from other fields. */
 export function normalise(input: DeclarationInput): Declaration {
   const { certificates, constraints, images, kubernetes_version, node_cidr_mask_size, nodes, pod_subnet } = input;
-  const { network } = input;
   const addons = input.addons.map((addon) => ({ ...addon, source: addonSource(addon) ?? '' }));
   return {
     ...input,
     nodes: nodes.map((node) => normalisedNode(input, node)),
     node_cidr_mask_size: nodeCidrMaskSize(pod_subnet, node_cidr_mask_size),
     cluster_dns_address: input.cluster_dns_address ?? nthAddress(input.service_subnet, DNS_ADDRESS_OFFSET),
-    images: resolveImages(kubernetes_version, images, network),
-    addons: network === 'calico' ? withCalico(addons, images.registry_mirror) : addons,
+    images: resolveImages(kubernetes_version, images, input),
+    addons: input.network === 'calico' ? withCalico(addons, images.registry_mirror) : addons,
     certificates: {
       ...certificates,
       renew_before_hours:

@@ -59,6 +59,7 @@ test.each([
 });
 
 test.each([
+  [text('calico', 'defaults: 2'), 'needs-defaults /network'],
   [text('flannel', '', ''), 'required /pod_subnet'],
   [text('calico', `options: {kubelet: {${cniFile}}}`), 'second-network /options/kubelet/cni_conf_file'],
   [text('flannel', `pools: [{name: a, kubelet: {${cniFile}}}]`), 'second-network /pools/0/kubelet/cni_conf_file'],
@@ -91,6 +92,7 @@ test.each([
 test.each([
   ['', undefined],
   ['images: {registry_mirror: mirror.example.com}', 'mirror.example.com/pause:3.10'],
+  ['images: {registry_mirror: mirror.example.com}\ndefaults: 2', undefined],
   ['images: {pause: own.example.com/pause:1}', 'own.example.com/pause:1'],
 ])('the pause image with "%s"', (images, pause) => {
   expect(accepted(text('none', images)).images.pause).toBe(pause);

@@ -1,6 +1,7 @@
 import type { Addon } from './addons.ts';
 import type { DeclarationParts } from './cross-rules.ts';
 import type { Declaration } from './declaration.ts';
+import { defaultsOf } from './defaults.ts';
 import { mirrored } from './image-reference.ts';
 import { problemAt, type PathStep, type Problem } from './problem.ts';
 import type { CniConfFile } from './service-options.ts';
@@ -70,7 +71,7 @@ export function addonsToInstall({ addons, network, pod_subnet }: Declaration): A
 
 /** A declared network needs an IPv4 pod subnet, and must be the only pod network. */
 export function podNetworkProblems({ fields, declaredFields }: DeclarationParts): Problem[] {
-  const { network = 'none', pod_subnet, options, pools = [], addons = [], images } = fields;
+  const { network = 'none', pod_subnet, options, pools = [], addons = [], images, defaults } = fields;
   if (network === 'none') return [];
   const problems: Problem[] = [];
   const refuse = (path: PathStep[], value: unknown, code: string, want: string, hint: string) =>
@@ -82,6 +83,14 @@ export function podNetworkProblems({ fields, declaredFields }: DeclarationParts)
     refuse(['pod_subnet'], undefined, 'required', `a pod_subnet for ${network}`, 'for example 10.244.0.0/16');
   if (pod_subnet?.includes(':'))
     refuse(['network'], network, 'address-family', 'none', `${network} is set up only for an IPv4 pod_subnet`);
+  if (network === 'calico' && defaults !== undefined && defaultsOf(defaults).kubeletSees !== 'its host')
+    refuse(
+      ['network'],
+      network,
+      'needs-defaults',
+      'defaults: 3 too',
+      'Calico’s volumes need a kubelet that sees its host (docs/defaults.md)',
+    );
   if (options?.kubelet.cni_conf_file) second(['options', 'kubelet', 'cni_conf_file'], options.kubelet.cni_conf_file);
   for (const [index, { kubelet }] of pools.entries())
     if (kubelet.cni_conf_file) second(['pools', index, 'kubelet', 'cni_conf_file'], kubelet.cni_conf_file);

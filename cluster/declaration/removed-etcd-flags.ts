@@ -10,10 +10,7 @@ import { minorsUpTo } from './versions.ts';
 /** Reports flags that the declared etcd version no longer has. With such a flag, the members would crash one after another (D-11). */
 export function removedEtcdFlags({ fields: { kubernetes_version, images, options } }: DeclarationParts): Problem[] {
   if (kubernetes_version === undefined || images === undefined || options === undefined) return [];
-  const minorsUpToDeclared = minorsUpTo(
-    etcdMinors,
-    versionOfImage(resolveImages(kubernetes_version, images, 'none').etcd),
-  );
+  const minorsUpToDeclared = minorsUpTo(etcdMinors, versionOfImage(resolveImages(kubernetes_version, images).etcd));
   return options.etcd.extra_args.flatMap((entry, index) => {
     const flag = flagOf(entry)?.name ?? '';
     return minorsUpToDeclared.flatMap(([minor, { removedFlags }]) => {

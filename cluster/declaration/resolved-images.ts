@@ -1,3 +1,4 @@
+import { defaultsOf, newestDefaultsGeneration } from './defaults.ts';
 import { parseImageReference, mirrored } from './image-reference.ts';
 import { defaultImages, imageNames } from './images.ts';
 import type { ImageName, Images } from './images.ts';
@@ -10,9 +11,13 @@ export type ImageSettings = { registry_mirror?: string; require_digests: boolean
 /**
  * Resolves every image of a cluster. A declared image takes precedence. Otherwise the default image is used, with its registry replaced
  * by the mirror if a mirror is declared. `flannel` is present only for that network. Without an override, `pause` is present only with a
- * mirror, since the container runtime has a default of its own.
+ * mirror and from generation 3 on, since the container runtime has a default of its own.
  */
-export function resolveImages(kubernetesVersion: string, settings: ImageSettings, network: PodNetwork): Images {
+export function resolveImages(
+  kubernetesVersion: string,
+  settings: ImageSettings,
+  { network = 'none', defaults = newestDefaultsGeneration }: { network?: PodNetwork; defaults?: number } = {},
+): Images {
   const { registry_mirror } = settings;
   const images = defaultImages(kubernetesVersion);
   for (const name of imageNames) {
@@ -23,11 +28,12 @@ export function resolveImages(kubernetesVersion: string, settings: ImageSettings
   const { 'cni-plugins': cniPlugins, flannel, pause, ...required } = images;
   // The defaults of `cni-plugins` and `pause` have no digest, so they are left out if digests are required.
   const mayUseDefaults = !settings.require_digests;
+  const mirrorsPause = registry_mirror !== undefined && defaultsOf(defaults).pauseImage === 'from the mirror';
   return {
     ...required,
     ...((settings['cni-plugins'] !== undefined || mayUseDefaults) && { 'cni-plugins': cniPlugins }),
     ...(network === 'flannel' && { flannel }),
-    ...((settings.pause !== undefined || (mayUseDefaults && registry_mirror !== undefined)) && { pause }),
+    ...((settings.pause !== undefined || (mayUseDefaults && mirrorsPause)) && { pause }),
   };
 }
 

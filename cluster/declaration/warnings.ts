@@ -117,8 +117,8 @@ function kubeletBindWarnings(declaration: Declaration): Problem[] {
     kubelet.extra_binds.map(({ source, destination }, index) => {
       const hint =
         source === destination
-          ? 'a kubelet that sees all files of its host does not need this mount'
-          : `this mount confines the kubelet to its container, where hostPath volumes with a type or a subPath don't work: let the kubelet use ${source} directly`;
+          ? 'with defaults: 3 the kubelet sees its host, and does not need this mount; a cluster of an earlier generation still does'
+          : `even with defaults: 3, this mount confines the kubelet to its container, where hostPath volumes with a type or a subPath don't work: let the kubelet use ${source} directly`;
       return problemAt([...steps, 'extra_binds', index], destination, {
         code: 'kubelet-bind',
         want: 'nothing here',

@@ -108,7 +108,7 @@ export function requirementsOf(declaration: Declaration, node: NodeDeclaration):
 
 /** What the flags of `cke-client nodes prepare` ask for. */
 export interface PrepareWishes {
-  /** Nodes in service may be drained. */
+  /** Nodes in service may be drained for their cgroup driver. */
   drain?: boolean;
   upgradeRuntime?: boolean;
 }
@@ -132,7 +132,7 @@ export function requirementsToPrepareFor(
     ...(upgradeRuntime && { oldRuntimeSupport: 'refused' }),
     cgroupDriver: {
       ...requirements.cgroupDriver,
-      overridden: 'refused',
+      ...(drain && { overridden: 'refused' }),
       ...(prefersSystemd(declaration) && { systemdOn: drain ? 'all nodes' : 'new nodes' }),
     },
     ...(images.pause !== undefined && {

@@ -54,7 +54,11 @@ function unmetPauseImageRequirements(
   const config = runtimeOf(criSocket) === 'containerd' ? containerdConfigOf(runtime) : undefined;
   if (config === undefined || pauseImageOf(config) === image) return [];
   const { draft, activate } = setPauseImage(config, image);
-  return [{ what: what('containerd', pauseImageOf(config)), cure: commands(...draft, ...activate) }];
+  // An image that containerd can't pull would stop all new pods of the node. Whether it has the registry's login, only a person knows.
+  const cure = needsLogin
+    ? advice(`give containerd the login, then: ${[...draft, ...activate].join(' && ')}`)
+    : commands(`docker pull --quiet ${shellWord(image)}`, ...draft, ...activate);
+  return [{ what: what('containerd', pauseImageOf(config)), cure }];
 }
 
 /** Reports an outdated containerd. The upgrade restarts all containers, even etcd, so a node that is in use must be drained first. */

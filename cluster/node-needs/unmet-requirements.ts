@@ -59,7 +59,7 @@ function unmetProcessorRequirements({ processor }: NodeFacts, { amd64Images }: N
   return amd64Images.map((name) => ({
     what: `its processor is ${processor}, but the default ${name} image exists only for amd64`,
     cure: advice(
-      `set images.${name} in the YAML to an image for the processors of all nodes, with ` +
+      `set images.${name} in the YAML to an image for the processors of all nodes, under another path or tag than the default, with ` +
         (name === 'unbound'
           ? 'sh, unbound, unbound-control and unbound-checkconf in its PATH'
           : 'an unbound_exporter that has the flag -web.reuse-port; or turn dns_exporter off'),
