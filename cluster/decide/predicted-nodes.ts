@@ -20,7 +20,10 @@ export const predictPrepared = (draft: Draft, name: string): void =>
   changeNode(draft, name, (node) => ({ ...node, preflight: 'passed' }));
 
 export const predictCniPrograms = (draft: Draft, name: string): void =>
-  changeNode(draft, name, ({ cniPrograms: _, ...node }) => node);
+  changeNode(draft, name, (seen) => {
+    const { cniPrograms: _, ...node } = seen;
+    return node;
+  });
 
 /** Predicts that the component runs with the wanted spec. */
 export function predictContainerRunning(draft: Draft, name: string, component: Component): void {

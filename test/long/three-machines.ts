@@ -48,7 +48,7 @@ export async function addMachine(name: string, imageSource: LabNode, files = [co
   const machine = await lab.addNode(name, asInstalled);
   const fileContents = files.map((file) => readFileSync(join(repository, file), 'utf8')).join('');
   const images = Object.keys(managerImages).filter((image) => fileContents.includes(image));
-  const [command = '', ...saveArgs] = nsenterCommand(imageSource.pid() ?? 0, ['docker', 'save', ...images]);
+  const [command, ...saveArgs] = nsenterCommand(imageSource.pid() ?? 0, ['docker', 'save', ...images]);
   await runInside(machine.pid() ?? 0, ['docker', 'load', '--quiet'], spawnOutputStream(command, saveArgs));
   await installCheckout(machine);
   return machine;
