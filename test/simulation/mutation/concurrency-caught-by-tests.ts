@@ -137,7 +137,7 @@ export const concurrencyGuardMutants: Mutant[] = [
     [
       'E-04',
       'an attempt that was cancelled does nothing',
-      { file: fence, find: '!cancellationSignal.aborted && ', put: '' },
+      { file: fence, find: 'cancellationSignal.aborted || ', put: '' },
     ],
   ]),
   ...caughtByTest({ ...freezeDetectorTest, name: 'but not after the worker was frozen' }, [
