@@ -39,7 +39,13 @@ const recipe = (name: string, { programs = {}, arrange = [], ...facts }: Details
  * of the lab's Kubernetes version. An image comes after the one on which it is built.
  */
 export const conformanceImages: readonly ImageRecipe[] = [
-  recipe(testImage('busybox:1.37.0-2'), { arrange: [basics] }),
+  recipe(testImage('busybox:1.37.0-2'), {
+    programs: { '/packages.tar': 'bash-static' },
+    // The published shell passes on environment variables with names such as `data-1`. The shell of Debian's BusyBox drops them.
+    arrange: [
+      `tar -xf /packages.tar -C / ./bin/bash-static && rm /packages.tar && ln -sf bash-static /bin/sh && ${basics}`,
+    ],
+  }),
   recipe(toolbox, {
     programs: { '/packages.tar': 'conformance-packages' },
     // The archive's BusyBox replaces the static one, whose shell would run its own nc and not the one on PATH.

@@ -206,6 +206,7 @@ export type ProgramName = keyof typeof currentTools | OlderToolName;
 
 /** Archives for images that need more of Debian than the lab's base root has. Each holds these packages and their dependencies. */
 export const packageArchives = {
+  'bash-static': ['bash-static'],
   'conformance-packages':
     'bash bind9-dnsutils busybox curl iproute2 libc-bin netbase netcat-openbsd nginx openssl socat'.split(' '),
 } as const;

@@ -113,3 +113,5 @@ try {
   console.error(explain(error));
   process.exitCode = 1;
 }
+// The idle cke-client processes that the harness reuses would keep this process alive.
+process.exit();
