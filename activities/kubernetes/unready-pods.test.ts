@@ -4,7 +4,7 @@ import type { UnreadyPod } from '../../cluster/resources/built-in/pod-health.ts'
 import type { AsJson, Event, Pod } from './core.ts';
 import {
   unreadyDaemonPods,
-  explainCreation,
+  explainStart,
   explainUnreadyPod,
   mostRelevantPod,
   missingPodFromEvents,
@@ -150,11 +150,22 @@ describe('a pod that is being created', () => {
 
   test('is downloading if the pull is its last event, whatever failed before', () => {
     const events = [event('Normal', 'Pulling', unreadySince), event('Warning', 'FailedCreatePodSandBox', created)];
-    expect(explainCreation(pod, events)).toMatchObject({ state: 'downloading' });
+    expect(explainStart(pod, events)).toMatchObject({ state: 'downloading' });
+  });
+
+  test('counts its time from its last progress, and forgets the warnings before that', () => {
+    const pulled = '2026-01-01T01:04:00.000Z';
+    const events = [event('Warning', 'FailedMount', unreadySince), event('Normal', 'Pulled', pulled)];
+    expect(explainStart(pod, events)).toEqual({ ...pod, since: pulled });
+  });
+
+  test('makes no progress by starting its container again and again', () => {
+    const again = { ...event('Normal', 'Started', '2026-01-01T02:00:00Z'), firstTimestamp: created };
+    expect(explainStart({ ...pod, state: 'running' }, [again])).toMatchObject({ since: pod.since });
   });
 
   test('is otherwise explained by its last warning', () => {
     const events = [event('Normal', 'SandboxChanged', unreadySince), event('Warning', 'FailedMount', created)];
-    expect(explainCreation(pod, events)).toMatchObject({ state: 'creating', because: 'FailedMount' });
+    expect(explainStart(pod, events)).toMatchObject({ state: 'creating', because: 'FailedMount' });
   });
 });

@@ -81,9 +81,9 @@ async function findUnreadyPod(
   if (candidates === undefined) return undefined;
   const mostRelevant = mostRelevantPod(candidates.map(explainUnreadyPod));
   if (mostRelevant === undefined) return missingPod(server, name);
-  if (mostRelevant.state !== 'creating') return mostRelevant;
+  if (mostRelevant.state !== 'creating' && mostRelevant.state !== 'running') return mostRelevant;
   const fieldSelector = `involvedObject.name=${mostRelevant.name}`;
-  return explainCreation(mostRelevant, (await listCore(server, 'events', { namespace, fieldSelector })).items);
+  return explainStart(mostRelevant, (await listCore(server, 'events', { namespace, fieldSelector })).items);
 }
 
 /**
@@ -126,16 +126,28 @@ export function mostRelevantPod(pods: readonly UnreadyPod[]): UnreadyPod | undef
   return (scheduled.length > 0 ? scheduled : pods).toSorted((a, b) => b.since.localeCompare(a.since))[0];
 }
 
-/** Adds what only a pod's events show: that its image is being downloaded, or why its container was not created. */
-export function explainCreation(pod: UnreadyPod, events: readonly Event[]): UnreadyPod {
+/** The events of a pod's start. Only the first of each counts as progress, since a failing container repeats them. */
+const progressReasons = new Set(['Pulling', 'Pulled', 'Created', 'Started']);
+
+/**
+ * Adds what only the events of a starting pod show: when it last made progress, that its image is being downloaded, or what has kept its
+ * container from being created since.
+ */
+export function explainStart(pod: UnreadyPod, events: readonly Event[]): UnreadyPod {
+  const progress = events.filter(({ reason = '' }) => progressReasons.has(reason));
+  const progressedAt = Math.max(0, ...progress.map((event) => Date.parse(event.firstTimestamp ?? timeOf(event))));
+  const since = new Date(Math.max(Date.parse(pod.since), progressedAt)).toISOString();
+  if (pod.state !== 'creating') return { ...pod, since };
   const last = latest(events);
-  if (last?.reason === 'Pulling') return { ...pod, state: 'downloading', because: last.message ?? pod.because };
-  return { ...pod, because: latest(events.filter(({ type }) => type === 'Warning'))?.message ?? pod.because };
+  if (last?.reason === 'Pulling') return { ...pod, since, state: 'downloading', because: last.message ?? pod.because };
+  const warnings = events.filter((event) => event.type === 'Warning' && Date.parse(timeOf(event)) >= progressedAt);
+  return { ...pod, since, because: latest(warnings)?.message ?? pod.because };
 }
 
+const timeOf = ({ lastTimestamp, metadata }: Event): string => lastTimestamp ?? metadata.creationTimestamp ?? '';
+
 function latest(events: readonly Event[]): Event | undefined {
-  const timestampOf = ({ lastTimestamp, metadata }: Event) => lastTimestamp ?? metadata.creationTimestamp ?? '';
-  return events.toSorted((a, b) => timestampOf(a).localeCompare(timestampOf(b))).at(-1);
+  return events.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b))).at(-1);
 }
 
 /** Reads from a pod's status why the pod is not ready. */

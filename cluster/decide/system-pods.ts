@@ -5,7 +5,7 @@ import { kubernetesNode } from '../view.ts';
 import { combine, nothing, type Contribution, type Facts, type PlanningRule } from './facts.ts';
 import { secondsBetween } from './seconds-between.ts';
 
-/** Seconds that a workload may be without a ready pod before a blocker is reported. An image that is on its way gets longer. */
+/** Seconds that a workload may be without a ready pod, and without progress, before a blocker is reported. An image that is on its way gets longer. */
 const graceSeconds = ({ state }: UnreadyPod): number => (state === 'downloading' ? 540 : 180);
 
 /** A workload in kube-system that the cluster can't do without. */

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { env } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseDocument, type Document } from 'yaml';
@@ -51,7 +52,13 @@ async function writeProductionExample(change?: (document: Document) => void): Pr
 async function expectSuccess(...args: string[]): Promise<void> {
   const begun = performance.now();
   const { code, stdout, stderr } = await cke(...args);
-  printMeasurement(`cke-client ${args.slice(0, 2).join(' ')}`, formatSeconds(performance.now() - begun));
+  printMeasurement(
+    `cke-client ${args
+      .filter((word) => !/^[-/]/u.test(word))
+      .slice(0, 2)
+      .join(' ')}`,
+    formatSeconds(performance.now() - begun),
+  );
   expect(code, stdout + stderr).toBe(0);
 }
 
@@ -81,7 +88,8 @@ describe('examples/production.yaml with a stock Debian 13 machine', { retry: 0, 
   let stopDns: (() => Promise<void>) | undefined;
 
   beforeAll(async () => {
-    await lab.down();
+    // The whole scenario takes most of an hour. With a kept lab, single tests can be repeated.
+    if (env['CKE_E2E_KEEP'] !== '1') await lab.down();
     await lab.up({ controlPlanes: 3, workers: 0, spares: 1 });
     for (const name of ['worker-2', 'worker-3']) await lab.addNode(name);
     await lab.addNode(machine, { machine: true });

@@ -35,7 +35,7 @@ export interface UnreadyPod {
   name: string;
   /** Absent until the pod is scheduled. */
   node?: string;
-  /** Since when the pod has been missing or not ready, RFC 3339. */
+  /** Since when the pod has been missing, or not ready without making progress, RFC 3339. */
   since: string;
   /**
    * `missing`: the pod was not created. `downloading`: its image is on the way. `pulling`: its image can't be pulled. `running`: the pod
