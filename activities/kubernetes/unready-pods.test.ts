@@ -29,6 +29,7 @@ const startError = { exitCode: 128, reason: 'StartError', message: 'exec: "/core
 
 test.each<[string, AsJson<V1ContainerState>, AsJson<V1ContainerState>, string, string]>([
   ['is being created', { waiting: { reason: 'ContainerCreating' } }, {}, 'creating', 'its container is being created'],
+  ['has ended with a long log', { terminated: { exitCode: 1, message: 'first\nlast\n' } }, {}, 'crashing', 'last'],
   ['has no image', { waiting: { reason: 'ErrImagePull', message: 'not found' } }, {}, 'pulling', 'not found'],
   [
     'can’t be executed',

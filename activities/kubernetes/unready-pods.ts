@@ -1,4 +1,5 @@
 import type { V1ContainerStatus } from '@kubernetes/client-node';
+import { shorten } from '../../cluster/components/drift-text.ts';
 import type { PodNetwork } from '../../cluster/declaration/pod-network.ts';
 import type { KubernetesNode } from '../../cluster/observation.ts';
 import {
@@ -172,8 +173,14 @@ function containerTrouble(container: AsJson<V1ContainerStatus> | undefined): Pic
   const reason = waiting?.reason ?? '';
   if (pullFailures.has(reason)) return { state: 'pulling', because: waiting?.message ?? reason };
   const ended = terminated ?? container?.lastState?.terminated;
-  if (ended !== undefined)
-    return { state: 'crashing', because: ended.message ?? `its container ended with exit code ${ended.exitCode}` };
+  if (ended !== undefined) {
+    // The message may be the last 80 lines of the container's log.
+    const lastLine = ended.message?.trim().split('\n').at(-1);
+    return {
+      state: 'crashing',
+      because: lastLine ? shorten(lastLine, 300) : `its container ended with exit code ${ended.exitCode}`,
+    };
+  }
   if (reason === '' || reason === 'ContainerCreating' || reason === 'PodInitializing')
     return { state: 'creating', because: 'its container is being created' };
   return { state: 'crashing', because: waiting?.message ?? reason };
