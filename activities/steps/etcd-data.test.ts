@@ -29,7 +29,7 @@ test.each<[question: string, runningTag: string, dataVersion: string | undefined
 });
 
 test('the data version of a running member is checked before the member is stopped', async () => {
-  const labels = { 'cke.spec': JSON.stringify({ container: { image: etcdImage('v3.7.4') } }) };
+  const labels = { 'cke.cluster': 'demo', 'cke.spec': JSON.stringify({ container: { image: etcdImage('v3.7.4') } }) };
   const memberNode = {
     declaration,
     docker: { inspect: async () => ({ id: 'etcd-id', state: 'running', labels }), hasImage: async () => true },
