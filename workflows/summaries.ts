@@ -110,6 +110,7 @@ const phrases: Readonly<Record<string, Phrase>> = {
   updateApiEndpoints: () => 'set the endpoints of the Service default/kubernetes',
   updateEtcdEndpoints: () => 'set the endpoints of the Service kube-system/cke-etcd',
   updateNodeAttributes: ({ node }) => `set labels, annotations and taints of Node ${node}`,
+  restartFlannel: ({ node }) => `restart flanneld on ${node}`,
 
   taintBootedNode: ({ node }) => `restore the boot taints of Node ${node}, if it has rebooted`,
   askForReboot: ({ node }) => `record that ${node} is to be rebooted`,

@@ -133,6 +133,7 @@ export interface KubernetesActivities {
   updateApiEndpoints(input: Mandate & Endpoints): Promise<void>;
   updateEtcdEndpoints(input: Mandate & Endpoints): Promise<void>;
   updateNodeAttributes(input: NodeMandate): Promise<void>;
+  restartFlannel(input: NodeMandate): Promise<void>;
 }
 
 /**

@@ -26,7 +26,7 @@ import { createKeepAliveAgent } from './keep-alive.ts';
 import { fetchKmsKeyId, type KmsKeyId } from './kms-key-id.ts';
 import { patchNodeAttributes, type NodeUpdate } from './node-attributes.ts';
 import { listAllNodes } from './nodes.ts';
-import { explainDnsHealth, observeNetwork } from './unready-pods.ts';
+import { explainDnsHealth, observeNetwork, restartFlannelAt } from './unready-pods.ts';
 import { applyLiveObject, listLabelledObjects, findOutdatedObjects } from './objects.ts';
 import { probeApiServer } from './probe.ts';
 import { listResourcesAt, type ListedResources } from './listed-resources.ts';
@@ -96,6 +96,8 @@ export interface Kubernetes {
   evictPods(input: ApiServers & { node: string; protection?: Protection }): Promise<RefusedEviction[]>;
   /** Deletes the pods on a node that belong to DaemonSets with the update strategy OnDelete. */
   deleteOnDeletePods(input: ApiServers & { node: string }): Promise<void>;
+  /** Restarts flanneld on a node if it has not announced itself on the Node object. */
+  restartFlannel(input: ApiServers & { node: string }): Promise<void>;
   /** Returns the namespaces in which the CA bundle published for pods does not match `bundle` (PEM) yet. */
   namespacesWithOutdatedCa(input: ApiServers & { bundle: string }): Promise<string[]>;
   /** Returns the pods that may still trust only an older CA. */
@@ -189,6 +191,8 @@ export function createKubernetes(): Kubernetes {
       pool.call(servers, `deleting pods of OnDelete DaemonSets on ${node}`, (server) =>
         deletePodsOfOnDeleteDaemonSets(server, node),
       ),
+    restartFlannel: ({ node, ...servers }) =>
+      pool.call(servers, `restarting flanneld on ${node}`, (server) => restartFlannelAt(server, node)),
     namespacesWithOutdatedCa: ({ bundle, ...servers }) =>
       pool.call(servers, 'looking at published CAs', (server) => namespacesWithOutdatedCa(server, bundle)),
     stalePods: (servers) => pool.call(servers, 'looking for pods with an older CA', stalePods),

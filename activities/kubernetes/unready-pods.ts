@@ -10,8 +10,9 @@ import {
   type NetworkHealth,
   type UnreadyPod,
 } from '../../cluster/resources/built-in/pod-health.ts';
-import { dnsNames } from '../../cluster/resources/built-in/labels.ts';
-import { listCore, type AsJson, type Event, type Pod } from './core.ts';
+import { dnsNames, flannelAnnotation, flannelName } from '../../cluster/resources/built-in/labels.ts';
+import { listCore, readCore, type AsJson, type Event, type Pod } from './core.ts';
+import { deletePod, podKey } from './drain.ts';
 import { readLiveObject } from './objects.ts';
 import type { ApiServer } from './servers.ts';
 
@@ -57,7 +58,32 @@ export async function observeNetwork(
       : await findUnreadyPod(server, { name, labelSelector: `k8s-app=${name}` }, (pods) =>
           unreadyDaemonPods(pods, inNeed),
         );
-  return { network, ...counts, ...(idle && { idle }) };
+  const unannounced = network === 'flannel' ? await findUnannounced(server, nodes) : [];
+  return { network, ...counts, ...(idle && { idle }), ...(unannounced.length > 0 && { unannounced }) };
+}
+
+async function findUnannounced(server: ApiServer, nodes: readonly KubernetesNode[]): Promise<string[]> {
+  const candidates = nodes.filter(
+    ({ ready, annotations }) => ready !== 'unknown' && !(flannelAnnotation in annotations),
+  );
+  if (candidates.length === 0) return [];
+  const withPod = new Set((await readyFlannelPods(server)).map(({ spec }) => spec?.nodeName));
+  return candidates.map(({ name }) => name).filter((name) => withPod.has(name));
+}
+
+async function readyFlannelPods(server: ApiServer, selection: { fieldSelector?: string } = {}): Promise<Pod[]> {
+  const { labelSelector } = builtIn(flannelName);
+  const { items } = await listCore(server, 'pods', { namespace, labelSelector, ...selection });
+  return items.filter((pod) => isReady(pod) && pod.metadata?.deletionTimestamp === undefined);
+}
+
+/** Deletes the flannel pod of a node that is `unannounced`, so that its DaemonSet starts a new one. Does nothing for any other node. */
+export async function restartFlannelAt(server: ApiServer, node: string): Promise<void> {
+  const pods = await readyFlannelPods(server, { fieldSelector: `spec.nodeName=${node}` });
+  // Read after the pods: a new flanneld announces itself before it is ready.
+  const { metadata } = await readCore(server, 'nodes', { name: node });
+  if (flannelAnnotation in (metadata?.annotations ?? {})) return;
+  for (const pod of pods) await deletePod(server, podKey(pod));
 }
 
 /** A workload in kube-system. */

@@ -59,6 +59,13 @@ export function kubernetesActivities(deps: KubernetesDeps): KubernetesActivities
       await endRecordedDrain({ servers, node, epoch, records: store.records, kubernetes, mayAct });
     },
 
+    async restartFlannel({ node, ...mandate }) {
+      const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
+      const servers = await serversOf(deps.credentials, declaration);
+      await fence.mayAct(mandate);
+      await kubernetes.restartFlannel({ ...servers, node });
+    },
+
     async updateNodeAttributes({ node: name, ...mandate }: Mandate & { node: string }) {
       const { declaration } = await declarations.get(mandate.cluster, mandate.revision);
       const node = nodeNamed(declaration, name);

@@ -12,7 +12,7 @@ import {
 } from './api-servers.ts';
 import type { Blocks } from './blocks.ts';
 import { departures } from './departing.ts';
-import { reportSystemPods } from './system-pods.ts';
+import { announceFlannel, reportSystemPods } from './system-pods.ts';
 import { withoutStepsOnPausedNodes } from './leases.ts';
 import { pendingExclusionApprovals, reportEncryptionMismatch } from './encryption.ts';
 import { decideEtcd } from './etcd.ts';
@@ -121,8 +121,9 @@ const afterEtcdIsAvailable: Rules<Exclude<Component, BeforeEtcd | 'etcd'>> = {
   etcdEndpoints,
   userResources,
   signingRequests,
-  // 16. Label and taint Node objects, and install the CNI configuration, which needs the node's pod CIDR.
+  // 16. Label and taint Node objects, and install the CNI configuration, which needs the node's pod CIDR, and with Flannel its flanneld.
   nodeAttributes,
+  announceFlannel,
   cniConfigurations,
   // 17. Report nodes that are not Ready, and report when the pod network or cluster DNS is not working.
   readiness,

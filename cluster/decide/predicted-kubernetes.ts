@@ -12,10 +12,19 @@ import { predictCniPrograms, predictContainerRunning } from './predicted-nodes.t
 
 /** Predicts that all built-in objects are up to date. Also clears any failure of DNS or the pod network, because new pods may fix it. */
 export function predictObjectsApplied(draft: Draft): void {
+  const { observation } = draft;
+  if (observation.kubernetes.state !== 'observed') return;
+  const { dns: _, ...kubernetes } = observation.kubernetes;
+  observation.kubernetes = { ...kubernetes, outdatedObjects: [] };
+  predictFlannelRunning(draft);
+}
+
+/** Predicts that the pod network works, and that flanneld, if it is declared, has announced itself on every node. */
+export function predictFlannelRunning(draft: Draft): void {
   const { observation, nodeObjects } = draft;
   if (observation.kubernetes.state !== 'observed') return;
-  const { dns: _dns, network: _network, ...kubernetes } = observation.kubernetes;
-  observation.kubernetes = { ...kubernetes, outdatedObjects: [] };
+  const { network: _, ...kubernetes } = observation.kubernetes;
+  observation.kubernetes = kubernetes;
   for (const [name, node] of nodeObjects) nodeObjects.set(name, withPodNetwork(draft, node));
 }
 

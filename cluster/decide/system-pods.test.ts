@@ -167,3 +167,9 @@ test('Flannel’s CNI configuration is installed only on nodes where flanneld ha
   const forecastText = JSON.stringify(forecast(facts));
   expect(forecastText).toContain('install the CNI configuration on cp-2, cp-3, worker-1');
 });
+
+test('flanneld is restarted on a node that has registered again', () => {
+  const { facts, kubernetes } = factsWith({});
+  kubernetes.network = { network: 'flannel', ready: 5, wanted: 5, unannounced: ['worker-1'] };
+  expect(decide(facts).steps).toMatchObject([{ kind: 'restart-flannel', targets: [{ node: 'worker-1' }] }]);
+});

@@ -61,6 +61,15 @@ export const reportSystemPods: PlanningRule = (facts) => {
   return combine([report(facts, clusterDns, dns?.cluster.idle), report(facts, dnsCache, dns?.nodes.idle)]);
 };
 
+/** Restarts flanneld where it has outlived its node's Node object. A node that leaves the cluster keeps the pods of its DaemonSets. */
+export const announceFlannel: PlanningRule = ({ observation: { kubernetes } }) => {
+  const nodes = (kubernetes.state === 'observed' && kubernetes.network?.unannounced) || [];
+  const targets = nodes.map((node) => ({ node, because: 'the node has registered again' }));
+  return targets.length === 0
+    ? nothing
+    : { ...nothing, steps: [{ kind: 'restart-flannel', targets, disruption: 'none' }] };
+};
+
 function report({ declaration, observation }: Facts, workload: Workload, pod: UnreadyPod | undefined): Contribution {
   if (pod === undefined) return nothing;
   const because = describeUnreadyPod(pod);

@@ -35,6 +35,12 @@ export interface UpdateNodeAttributes extends StepBase {
   targets: Target[];
 }
 
+/** Restarts flanneld on a node that has registered again, so that the other nodes learn how to reach its pods. */
+export interface RestartFlannel extends StepBase {
+  kind: 'restart-flannel';
+  targets: Target[];
+}
+
 /** Installs missing CNI programs, and writes the CNI configuration once the Node has its pod CIDR. */
 export interface InstallCniConfiguration extends StepBase {
   kind: 'install-cni-configuration';
@@ -98,6 +104,13 @@ export const nodeSteps = {
     title: (step) => `update attributes of ${nodesAndReasons(step)}`,
     run: ({ nodeMandate, activities }) => activities.updateNodeAttributes(nodeMandate),
     after: (draft, { node }, { predictNodeAttributes }) => predictNodeAttributes(draft, node),
+  }),
+
+  'restart-flannel': onEachNode<RestartFlannel>({
+    phase: 'node-attributes',
+    title: (step) => `restart flanneld on ${nodesAndReasons(step)}`,
+    run: ({ nodeMandate, activities }) => activities.restartFlannel(nodeMandate),
+    after: (draft, _target, { predictFlannelRunning }) => predictFlannelRunning(draft),
   }),
 
   'install-cni-configuration': onEachNode<InstallCniConfiguration>({

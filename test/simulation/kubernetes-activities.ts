@@ -24,6 +24,7 @@ type KubernetesStepActivities = Pick<
   | 'updateEtcdEndpoints'
   | 'uncordonNode'
   | 'updateNodeAttributes'
+  | 'restartFlannel'
   | 'installCniConfiguration'
 >;
 
@@ -65,6 +66,7 @@ export function kubernetesActivities(
         delete world.records.drains?.[node];
       });
     },
+    restartFlannel: () => Promise.reject(new Error('the model has no pods')),
     updateNodeAttributes: async ({ node, ...mandate }) => {
       await fence.mayAct(mandate);
       await write(`update attributes of ${node}`, () =>

@@ -150,6 +150,7 @@ const activities: Record<keyof FencedActivities, FenceClassification> = {
   updateApiEndpoints: { input: { ready: [], notReady: [] } },
   updateEtcdEndpoints: { input: { ready: [], notReady: [] } },
   updateNodeAttributes: {},
+  restartFlannel: {},
   beginRestore: 'epoch',
   lookAtSurvivors: 'no effect',
   beginRecovery: 'epoch',

@@ -13,6 +13,11 @@ export interface DnsHealth {
 /** How many pods of the declared pod network are ready. */
 export interface NetworkHealth extends PodCounts {
   network: Exclude<PodNetwork, 'none'>;
+  /**
+   * Nodes whose flanneld is ready but has not announced itself on the Node object, because it is older than that object: the node has
+   * registered again. flanneld announces itself only when it starts. Absent when there are none.
+   */
+  unannounced?: string[];
 }
 
 /** The DaemonSet of each pod network, in kube-system. Its name is also the label `k8s-app` of its pods. */
