@@ -4,7 +4,7 @@ import { commands } from '../../cluster/node-needs/unmet-requirement.ts';
 import type { NodeView } from '../../cluster/view.ts';
 import { checkLine, type CheckResult } from '../checks.ts';
 import { plain } from '../paint.ts';
-import { kubeletChecks, runtimeChecks, supportCheck, doctorSummary } from './doctor.ts';
+import { kubeletChecks, networkChecks, runtimeChecks, supportCheck, doctorSummary } from './doctor.ts';
 
 const now = Date.parse('2026-12-18T17:00:00Z');
 const nodesRunning = (version: string): NodeView[] => [
@@ -76,4 +76,11 @@ test.each([
   expect(kubeletChecks(accepted(document(fields)))).toMatchObject(
     cure === undefined ? [] : [{ state: 'ok', warning: { fix: expect.stringContaining(cure) as string } }],
   );
+});
+
+test('a pod network whose pod can’t start is a bad check', () => {
+  const health = { network: 'calico', ready: 5, wanted: 5 } as const;
+  const idle = { name: 'calico-node-1', since: '', state: 'pulling', because: 'not found' } as const;
+  expect(networkChecks(health, 'prod')).toMatchObject([{ state: 'ok' }]);
+  expect(networkChecks({ ...health, ready: 4, idle }, 'prod')).toMatchObject([{ state: 'bad' }]);
 });

@@ -5,6 +5,7 @@ import { defaultsOf } from '../../cluster/declaration/defaults.ts';
 import { minorRefusingOldRuntimes } from '../../cluster/declaration/minors.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { type OldRuntime, upgradeCommand } from '../../cluster/node-needs/old-runtimes.ts';
+import type { NetworkHealth } from '../../cluster/resources/built-in/pod-health.ts';
 import { endOfSupportText, runningVersion, supportOf } from '../../cluster/support.ts';
 import type { NodeView } from '../../cluster/view.ts';
 import { type CheckResult, runCheck, checkLine } from '../checks.ts';
@@ -153,10 +154,12 @@ export function kubeletChecks(declaration: Declaration): CheckResult[] {
 export async function checkNodes(session: Session, cluster: string): Promise<CheckResult[]> {
   const observedNodes: NodeView[] = [];
   let oldRuntimes: OldRuntime[] = [];
+  let network: NetworkHealth | undefined;
   const overall = await runCheck('nodes', async () => {
     const view = await askView(await session.temporal(), cluster);
     observedNodes.push(...view.nodes);
     oldRuntimes = view.oldRuntimes ?? [];
+    network = view.network;
     return `${count(observedNodes.length, 'node')} observed`;
   });
   const nodeResults = await Promise.all(
@@ -165,9 +168,27 @@ export async function checkNodes(session: Session, cluster: string): Promise<Che
   return [
     overall,
     ...nodeResults,
+    ...networkChecks(network, cluster),
     supportCheck(observedNodes, Date.now()),
     ...runtimeChecks(oldRuntimes),
     ...(await kmsPluginChecks(observedNodes)),
+  ];
+}
+
+/** Checks the pods of the declared pod network. Returns an empty list with `network: none`. Pure. */
+export function networkChecks(health: NetworkHealth | undefined, cluster: string): CheckResult[] {
+  if (health === undefined) return [];
+  const { network, ready, wanted, idle } = health;
+  const detail = `${network} on ${ready} of ${count(wanted, 'node')}`;
+  if (idle === undefined) return [{ check: 'pod network', state: 'ok', detail }];
+  const got = `pod ${idle.name}: ${idle.because}`;
+  const fix = `cke-client status --cluster ${cluster}`;
+  return [
+    {
+      check: 'pod network',
+      state: 'bad',
+      complaint: { code: 'NotHealthy', message: detail, got, fix, remedy: 'retry' },
+    },
   ];
 }
 

@@ -60,11 +60,23 @@ function comparable(spec: ComponentSpec): string {
 function containerDrift(current: ContainerSpec, wanted: ContainerSpec): string[] {
   return [
     ...scalarDrift('image', current.image, wanted.image),
-    ...scalarDrift('mount_namespace', current.mount_namespace ?? 'container', wanted.mount_namespace ?? 'container'),
     ...scalarDrift('privilege', current.privilege, wanted.privilege),
     ...scalarDrift('capabilities', capabilityText(current), capabilityText(wanted)),
     ...listDrift('args', current.command, wanted.command, argumentName),
     ...envDrift(current.env ?? {}, wanted.env),
+    ...mountDrift(current, wanted),
+    ...scalarDrift('root_filesystem', current.root_filesystem ?? 'read-only', wanted.root_filesystem ?? 'read-only'),
+    ...scalarDrift('pid', current.pid, wanted.pid),
+    ...scalarDrift('restart', current.restart, wanted.restart),
+    ...scalarDrift('stop_seconds', current.stop_seconds, wanted.stop_seconds),
+  ];
+}
+
+/** A change of the mount namespace changes every mount, so the single mounts are not listed then. */
+function mountDrift(current: ContainerSpec, wanted: ContainerSpec): string[] {
+  if (current.mount_namespace !== wanted.mount_namespace)
+    return [`it is to see the files of its ${wanted.mount_namespace ?? 'container'}`];
+  return [
     ...listDrift(
       'mounts',
       current.mounts.map(mountText),
@@ -72,10 +84,6 @@ function containerDrift(current: ContainerSpec, wanted: ContainerSpec): string[]
       (text) => text.split(' ')[0] ?? '',
     ),
     ...listDrift('tmpfs', current.tmpfs, wanted.tmpfs, (text) => text),
-    ...scalarDrift('root_filesystem', current.root_filesystem ?? 'read-only', wanted.root_filesystem ?? 'read-only'),
-    ...scalarDrift('pid', current.pid, wanted.pid),
-    ...scalarDrift('restart', current.restart, wanted.restart),
-    ...scalarDrift('stop_seconds', current.stop_seconds, wanted.stop_seconds),
   ];
 }
 

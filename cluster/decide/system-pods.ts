@@ -36,10 +36,10 @@ const dnsCache: Workload = {
   kind: 'daemonset',
 };
 
-const podNetwork = ({ network }: NetworkHealth): Workload => ({
+const podNetwork = ({ network, ready, wanted }: NetworkHealth): Workload => ({
   name: 'the pod network',
   gate: 'network-not-serving',
-  trouble: `the pod network ${network} is not working on some nodes`,
+  trouble: `the pod network ${network} is ready on only ${ready} of ${wanted} nodes`,
   imageField: network === 'flannel' ? 'images.flannel' : 'images.registry_mirror',
   kind: 'daemonset',
 });
