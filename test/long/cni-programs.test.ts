@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Document } from 'yaml';
 import { nodeEntry, writeDeclaration } from '../e2e/declaration.ts';
-import { apply, cluster, lab, reconcile, run, until } from '../e2e/harness.ts';
+import { apply, cluster, lab, reconcile, run, until, untilConverged } from '../e2e/harness.ts';
 
 const node = 'cp-1';
 
@@ -40,7 +40,9 @@ describe('a node without CNI programs, whose network is an add-on', { retry: 0 }
   });
 
   test('gets the programs when the image can be pulled, and its pods start', async () => {
-    expect(await apply(declare({}))).toMatchObject({ outcome: 'converged', failed: [] });
+    expect(await apply(declare({}))).toMatchObject({ failed: [] });
+    // CoreDNS is overdue by now, and stays a blocker until the kubelet has tried its sandbox again.
+    await untilConverged(120);
     expect(await reconcile()).toMatchObject({ outcome: 'converged', done: [] });
   });
 });
