@@ -69,7 +69,7 @@ export default defineConfig({
           // Takes hours. Run by `npm run test:crash`, not by `npm test`.
           name: 'crash',
           include: ['test/crash/**/*.test.ts'],
-          globalSetup: ['test/e2e/global-setup.ts'],
+          globalSetup: ['test/scenarios/support/global-setup.ts'],
           testTimeout: 3_600_000,
           hookTimeout: 1_200_000,
           fileParallelism: false,
@@ -80,7 +80,7 @@ export default defineConfig({
           // Takes `CKE_SOAK_MINUTES` minutes (default 20). Run by `npm run test:soak`, not by `npm test`.
           name: 'soak',
           include: ['test/soak/**/*.test.ts'],
-          globalSetup: ['test/e2e/global-setup.ts'],
+          globalSetup: ['test/scenarios/support/global-setup.ts'],
           testTimeout: 7_200_000,
           hookTimeout: 1_800_000,
           fileParallelism: false,
@@ -91,7 +91,7 @@ export default defineConfig({
           // End-to-end tests that are slow or need an idle machine. Run by `npm run test:long`, not by `npm test`.
           name: 'long',
           include: ['test/long/**/*.test.ts'],
-          globalSetup: ['test/e2e/global-setup.ts'],
+          globalSetup: ['test/scenarios/support/global-setup.ts'],
           testTimeout: 900_000,
           hookTimeout: 1_800_000,
           retry: 1,
@@ -102,7 +102,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['test/e2e/**/*.test.ts'],
-          globalSetup: ['test/e2e/global-setup.ts'],
+          globalSetup: ['test/scenarios/support/global-setup.ts'],
           testTimeout: 600_000,
           hookTimeout: 1_200_000,
           retry: 1,

@@ -8,7 +8,7 @@ type Level = (typeof levels)[number];
 
 /**
  * Returns the worker's log level from `CKE_LOG_LEVEL`, in upper or lower case. The default is `WARN`. Secrets are not logged at any level,
- * which `test/long/canaries.test.ts` checks.
+ * which `test/scenarios/encryption/canaries.test.ts` checks.
  * @throws CkeError SettingsInvalid if the value is not a log level
  */
 export function logLevel(text: string = env['CKE_LOG_LEVEL'] || 'WARN'): Level {

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { LabError } from '../../lab/errors.ts';
 import { writeAtomically } from '../../lab/state.ts';
-import { manyObjects } from '../e2e/manifests.ts';
+import { manyObjects } from '../scenarios/resources/manifests.ts';
 import { secondsText, p50AndP95Text, roundedText, type Figure } from './figures.ts';
 import type { BenchLab } from './bench-lab.ts';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { fillPlaceholders } from '../../client/testing/fill-placeholders.ts';
 import { parsedLine } from '../../client/testing/parsed-line.ts';
 import { argumentsOfCalls } from '../../client/testing/typed-commands.ts';
-import { type Block, codeBlocksOfPage, pages, inlineCommands, chaptersByTestFile } from '../long/guide.ts';
+import { type Block, codeBlocksOfPage, pages, inlineCommands, chaptersByTestFile } from '../scenarios/docs/guide.ts';
 
 const root = new URL('../../', import.meta.url);
 const read = (file: string) => readFileSync(new URL(file, root), 'utf8');
@@ -66,7 +66,7 @@ describe('documented commands are run by a test, or the page says why not', () =
   test('each block of commands is assigned to a test or marked as not run', () => {
     const forgotten = commandBlocks.filter((block) => block.notRun === undefined && !isRunByTest(block));
     const help =
-      'run this block from test/long and list its chapter in chaptersByTestFile (test/long/guide.ts); or put above it: <!-- not run: needs … -->';
+      'run this block from test/long and list its chapter in chaptersByTestFile (test/scenarios/docs/guide.ts); or put above it: <!-- not run: needs … -->';
     expect(forgotten.map(({ page, line }) => `${page}:${line}: ${help}`)).toEqual([]);
   });
 

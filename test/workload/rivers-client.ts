@@ -3,7 +3,7 @@ import { argv, stdin, stdout } from 'node:process';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientCredentials } from '../../activities/credentials.ts';
-import { fromJson } from '../e2e/json.ts';
+import { fromJson } from '../scenarios/support/json.ts';
 import type { RiversRequest } from './rivers-clients.ts';
 
 /**
