@@ -1,5 +1,5 @@
 # The manager: Temporal with PostgreSQL and its Web UI, Vault, the management etcd, and the worker. One worker manages any number of
-# clusters. All ports are published only on this machine's loopback address. To start the manager, see docs/install-manager.md.
+# clusters. All ports are published only on this machine's loopback address. To start the manager, see docs/start/install-manager.md.
 name: cke
 
 x-restart: &restart
@@ -160,7 +160,7 @@ services:
     depends_on:
       temporal: { condition: service_healthy }
 
-  # Vault starts sealed, and an operator must unseal it. See docs/install-manager.md, "Initialise Vault", and docs/manager-care.md,
+  # Vault starts sealed, and an operator must unseal it. See docs/start/install-manager.md, "Initialise Vault", and docs/manager/manager-care.md,
   # "Unseal Vault".
   vault:
     <<: *restart
@@ -234,7 +234,7 @@ services:
       prepare: { condition: service_completed_successfully }
 
   # Creates the roles and users of the management etcd, and limits each person's Temporal requests to that person's role. After an
-  # upgrade from release 0.1.0, the login files of that release keep working until they expire: see docs/manager-care.md, "From
+  # upgrade from release 0.1.0, the login files of that release keep working until they expire: see docs/manager/manager-care.md, "From
   # release 0.1.0".
   logins:
     <<: [*restart, *hardened]

@@ -61,7 +61,7 @@ function notSettingsFileError(path: string): CkeError {
 
 /** The fix to suggest when neither --config nor CKE_CONFIG names a settings file. */
 const missingSettingsFix =
-  'cke-client login FILE, with a login file from the manager; on the manager itself, set CKE_CONFIG to the settings file, or write /etc/cke/cke.yaml (docs/settings.md shows one)';
+  'cke-client login FILE, with a login file from the manager; on the manager itself, set CKE_CONFIG to the settings file, or write /etc/cke/cke.yaml (docs/manager/settings.md shows one)';
 
 function textOf(path: string): string {
   try {
@@ -200,7 +200,7 @@ function invalidSettingsError(path: string, problems: string[]): CkeError {
     code: 'SettingsInvalid',
     message: `${path}: the settings file has ${problems.length} ${problems.length === 1 ? 'problem' : 'problems'}`,
     got: problems.join('\n         '),
-    fix: `correct ${path} (docs/settings.md explains each key), then run the command again`,
+    fix: `correct ${path} (docs/manager/settings.md explains each key), then run the command again`,
     remedy: 'never',
   });
 }

@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { declarationReference } from './declaration-reference.ts';
 
-test('docs/declaration.md matches the schema (to update it: node client/generate-declaration-reference.ts)', () => {
-  expect(readFileSync(new URL('../docs/declaration.md', import.meta.url), 'utf8')).toBe(declarationReference());
+test('docs/reference/declaration.md matches the schema (to update it: node client/generate-declaration-reference.ts)', () => {
+  expect(readFileSync(new URL('../docs/reference/declaration.md', import.meta.url), 'utf8')).toBe(
+    declarationReference(),
+  );
 });
 
 test('every field has a description', () => {

@@ -16,7 +16,7 @@ interface Section {
 const tableHead = ['| Field | Type | Default | Meaning |', '| --- | --- | --- | --- |'];
 const commonFields = ['extra_args', 'extra_binds', 'extra_env'];
 
-/** docs/declaration.md, generated from the schema. */
+/** docs/reference/declaration.md, generated from the schema. */
 export function declarationReference(): string {
   const root = z.toJSONSchema(declarationSchema, { io: 'input', unrepresentable: 'any' });
   const sections = sectionsOf({ path: '', about: '', schema: root });

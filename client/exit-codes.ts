@@ -1,4 +1,4 @@
-/** Exit codes of cke-client. Users' scripts depend on these values, which are documented in docs/client.md. */
+/** Exit codes of cke-client. Users' scripts depend on these values, which are documented in docs/manager/client.md. */
 export const exitCodes = {
   ok: 0,
   /** The command could not do what was asked: wrong usage, unreachable server, refused declaration. */

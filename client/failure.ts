@@ -122,7 +122,7 @@ const grpcComplaints: Record<number, (details: string) => Complaint> = {
     code: 'TemporalUnavailable',
     message: 'Temporal refused this request',
     got: details,
-    fix: 'ask for a login with a role that allows it (docs/client.md, "Roles")',
+    fix: 'ask for a login with a role that allows it (docs/manager/client.md, "Roles")',
     remedy: 'never',
   }),
   /** 9 is FAILED_PRECONDITION, which Temporal returns for a query while no worker polls the task queue. */

@@ -13,7 +13,7 @@ test.each([
   'the check warns about a certificate of the manager only if it expires soon or has expired: %i days left',
   (days, because) => {
     const result = certificateExpiryCheck([vault, { owner: 'etcd', notAfter: inDays(days) }], now);
-    const fix = expect.stringContaining('docs/manager-care.md') as string;
+    const fix = expect.stringContaining('docs/manager/manager-care.md') as string;
     expect(result).toMatchObject({ state: 'ok', ...(because !== undefined && { warning: { because, fix } }) });
     expect('warning' in result).toBe(because !== undefined);
   },

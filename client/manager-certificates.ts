@@ -37,6 +37,6 @@ export function certificateExpiryCheck(certificates: readonly ManagerCertificate
   const detail = `the manager's own certificates are valid; the earliest ${expiry}`;
   if (remainingMs > renewalWindowMs) return { check, state: 'ok', detail };
   const because = `the certificate of ${withManagerAddresses(earliest.owner)} ${expiry}`;
-  const fix = 'renew it on the manager: docs/manager-care.md, "Certificates of the manager"';
+  const fix = 'renew it on the manager: docs/manager/manager-care.md, "Certificates of the manager"';
   return { check, state: 'ok', detail: because, warning: { because, fix } };
 }

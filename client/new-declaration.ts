@@ -61,7 +61,7 @@ function declarationText(
 #   cke-client validate FILE    checks this file offline; --output yaml shows every default
 #   cke-client apply FILE       makes the cluster match this file; run it again after each edit
 #
-# docs/declaration.md describes every field.
+# docs/reference/declaration.md describes every field.
 
 # The name becomes part of paths and certificates, so it cannot be changed later.
 ${yaml({ name })}

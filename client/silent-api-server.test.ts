@@ -7,7 +7,7 @@ import { startSilentServer } from '../test/fixtures/silent-server.ts';
 import { explainFailure } from './failure.ts';
 import { createDrainDeps } from './drain-deps.ts';
 
-/** Time limit of one request. docs/client.md promises two minutes for a whole command. */
+/** Time limit of one request. docs/manager/client.md promises two minutes for a whole command. */
 const limitMs = 30_000;
 
 const credentials = { ca: '', certificate: '', privateKey: '' };

@@ -30,6 +30,6 @@ export async function validateTemplateFile(session: Session, file: string): Prom
   throw fileRefusedError(
     `${file}: the template is refused`,
     parsing.problems.map((problem) => problemText(problem, file)),
-    'correct the file; nothing was changed. docs/inventory.md describes templates',
+    'correct the file; nothing was changed. docs/operate/inventory.md describes templates',
   );
 }

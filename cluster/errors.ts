@@ -1,4 +1,4 @@
-/** All error codes. Temporal failures carry the code as their type, and docs/errors.md explains each code and its fix. */
+/** All error codes. Temporal failures carry the code as their type, and docs/reference/errors.md explains each code and its fix. */
 export type ErrorCode =
   | 'NodeUnreachable'
   | 'NodeAuthentication'
@@ -74,7 +74,7 @@ export class CkeError extends Error {
   }
 }
 
-/** Formats an error for a terminal: the message with its code (see docs/errors.md), followed by the lines `got`, `want` and `fix`. */
+/** Formats an error for a terminal: the message with its code (see docs/reference/errors.md), followed by the lines `got`, `want` and `fix`. */
 export function describeComplaint({ code, message, got, want, fix }: Complaint): string {
   const [title = '', ...rest] = message.split('\n');
   const lines = [`${title} (${code})`, ...rest];

@@ -6,7 +6,7 @@ import type { Step } from './steps/step.ts';
 
 /** Why a needed change is not being made. A plan with blockers is never `converged`. */
 export interface Blocker {
-  /** Stable name of the rule or condition, e.g. `node-unreachable`, `crash-loop`, or an id from docs/rules.md such as `I-01`. */
+  /** Stable name of the rule or condition, e.g. `node-unreachable`, `crash-loop`, or an id from docs/reference/rules.md such as `I-01`. */
   gate: string;
   code: ErrorCode;
   node?: string;

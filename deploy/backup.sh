@@ -1,5 +1,5 @@
 #!/bin/sh
-# Writes an encrypted backup of the manager to standard output: see docs/manager-care.md, "Backups".
+# Writes an encrypted backup of the manager to standard output: see docs/manager/manager-care.md, "Backups".
 # For a manager on three machines, run: backup.sh deploy/three
 set -eu
 umask 077

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Restores a manager from a backup, on a machine that has no manager: see docs/manager-care.md, "Restore the manager".
+# Restores a manager from a backup, on a machine that has no manager: see docs/manager/manager-care.md, "Restore the manager".
 # With --check, restores a temporary copy next to the running manager, and then deletes the copy. The running manager is not affected.
 set -eu
 umask 077

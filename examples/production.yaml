@@ -1,4 +1,4 @@
-# A typical cluster on your own servers: three control planes and three workers. docs/declaration.md describes every field.
+# A typical cluster on your own servers: three control planes and three workers. docs/reference/declaration.md describes every field.
 # `cke-client validate FILE` checks a file without contacting any server. Add `--output yaml` to see every default.
 
 # The name must be lower case. It becomes part of paths, certificates and ids, and cannot be changed later.

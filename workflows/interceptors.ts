@@ -50,7 +50,7 @@ function refusal(what: string): ApplicationFailure {
   const complaint: Complaint = {
     code: 'InvalidRequest',
     message: `${what} is not encrypted with a key of this manager: nothing was done`,
-    fix: 'use cke-client; for the Web UI and the temporal CLI, open the link that cke-client web-ui prints (docs/manager-care.md)',
+    fix: 'use cke-client; for the Web UI and the temporal CLI, open the link that cke-client web-ui prints (docs/manager/manager-care.md)',
     remedy: 'never',
   };
   const { code: type, message, ...details } = complaint;

@@ -17,7 +17,7 @@ export interface Round {
   cluster: string;
   /**
    * The fencing epoch. Absent in an operation's first round. That round acquires the next epoch, which locks out earlier operations
-   * (rule E-03 in docs/rules.md).
+   * (rule E-03 in docs/reference/rules.md).
    */
   epoch?: number;
   /** Steps that have failed in this operation. The rest of the operation skips them. */

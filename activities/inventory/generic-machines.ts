@@ -10,7 +10,7 @@ const dateOrDateTime = z.union(
   'want a date, such as 2027-03-31 or 2027-03-31T00:00:00Z',
 );
 
-/** One machine in the JSON that `inventory.url` or `inventory.command` returns. docs/inventory.md describes the fields. */
+/** One machine in the JSON that `inventory.url` or `inventory.command` returns. docs/operate/inventory.md describes the fields. */
 const machineSchema = z.strictObject({
   serial: nonEmptyString,
   address: z.union([z.ipv4(), z.ipv6()], 'want an IP address, such as 10.20.1.11'),

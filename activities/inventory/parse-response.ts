@@ -40,7 +40,7 @@ export function invalidInventoryError(got: string): CkeError {
     code: 'InventoryFailed',
     message: 'the answer of the inventory can’t be used',
     got: got.slice(0, 300),
-    want: 'a list of machines as docs/inventory.md describes it',
+    want: 'a list of machines as docs/operate/inventory.md describes it',
     fix: 'correct the inventory, or the inventory section of the template',
     remedy: 'retry',
   });

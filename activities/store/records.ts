@@ -37,7 +37,7 @@ export interface NodeRecords {
   drain: DrainRecord | undefined;
 }
 
-/** Stores facts about a cluster that can't be observed. Every write checks the epoch, a fencing token (rule E-03 in docs/rules.md). */
+/** Stores facts about a cluster that can't be observed. Every write checks the epoch, a fencing token (rule E-03 in docs/reference/rules.md). */
 export interface Records {
   /**
    * Reads all records of a cluster in one call. A large cluster has megabytes of records, so steps that run on many nodes call `ofNode`

@@ -146,7 +146,7 @@ export function kubeletChecks(declaration: Declaration): CheckResult[] {
   const edit =
     defaultsOf(declaration.defaults).kubeletSees === 'its host'
       ? 'remove the kubelet’s extra_binds from cluster.yaml'
-      : 'read docs/defaults.md, and declare defaults: 3';
+      : 'read docs/reference/defaults.md, and declare defaults: 3';
   const fix = `${edit}, then: cke-client apply cluster.yaml (pods keep running)`;
   return [{ check: 'kubelet', state: 'ok', detail: because, warning: { because, fix } }];
 }

@@ -39,7 +39,7 @@ function missingSettingError(setting: string): CkeError {
     code: 'SettingsInvalid',
     message: `the settings do not say where the Web UI is: ${setting} is missing`,
     want: 'temporal.ui and temporal.codec_server',
-    fix: `add ${setting} to the settings of the manager (docs/settings.md); on another machine, get a new login file from the manager`,
+    fix: `add ${setting} to the settings of the manager (docs/manager/settings.md); on another machine, get a new login file from the manager`,
     remedy: 'never',
   });
 }

@@ -21,7 +21,7 @@ type TargetApproval =
   | { answer: 'no'; blocker: Blocker };
 
 /**
- * Removes from each step the targets that still need approval; all other targets stay in the plan (D-17 in docs/rules.md). Each remaining
+ * Removes from each step the targets that still need approval; all other targets stay in the plan (D-17 in docs/reference/rules.md). Each remaining
  * step is annotated with its risk and with the approvals that allow it.
  */
 export function applyApprovalPolicy(facts: Facts, steps: Step[]): ApprovalCheck {

@@ -80,7 +80,7 @@ function restartOrder(etcd: ObservedEtcd, one: Placement): number {
 
 /**
  * Why the next member must not be restarted now. A member is restarted only while all others are in sync, and only if no restart has
- * failed. Otherwise a bad flag would break one member after the other. Table T1 in docs/rules.md allows a restart while one of five
+ * failed. Otherwise a bad flag would break one member after the other. Table T1 in docs/reference/rules.md allows a restart while one of five
  * members is down. This function does not: two members would then be stopped, and one more machine failure would stop writes.
  *
  * There is one exception. The restart of a learner, or of a member that is known to be out of sync, waits only while the new spec is

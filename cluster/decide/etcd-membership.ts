@@ -15,7 +15,7 @@ type StartedEtcdRecord = Exclude<EtcdRecord, { state: 'never' }>;
 /**
  * Returns how a node's etcd member has to be started, or undefined if the node has no member. `start` is `first` during the cluster's
  * bootstrap, or while the member is a learner without data. Afterwards `start` is `settled`: the member must use its existing data, and
- * can't start if its directory was emptied (rule W-06 in docs/rules.md).
+ * can't start if its directory was emptied (rule W-06 in docs/reference/rules.md).
  */
 export function etcdMembershipOf({ declaration, observation, node }: MembershipInput): EtcdMembershipSpec | undefined {
   const { etcd } = observation.records;

@@ -6,7 +6,7 @@ import type { RemovalManner } from '../steps/membership-steps.ts';
 import type { Step } from '../steps/step.ts';
 import { nothing, type Contribution, type Facts, type Placement } from './facts.ts';
 
-/** Ids of the safety rules (docs/rules.md) that refuse a change only temporarily, usually for a few seconds. */
+/** Ids of the safety rules (docs/reference/rules.md) that refuse a change only temporarily, usually for a few seconds. */
 const rulesWithTemporaryRefusals = ['I-04', 'I-07', 'I-09'];
 
 /** The input of every decision about etcd membership. */

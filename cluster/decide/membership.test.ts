@@ -232,7 +232,7 @@ describe('which member is added or removed next', () => {
       },
     ],
     [
-      '4 → 3 is refused while a declared member is down (table T1 in docs/rules.md: no voter may be down)',
+      '4 → 3 is refused while a declared member is down (table T1 in docs/reference/rules.md: no voter may be down)',
       { from: 4, to: 3, change: unsynced('cp-1'), steps: [], reason: /for 0 s|2 of 3/ },
     ],
     [

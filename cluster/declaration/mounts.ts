@@ -3,7 +3,7 @@ import type { ServiceName } from './service-flags.ts';
 
 /**
  * Host paths that would give a container control of the machine. Mounting such a path, a parent of it, or anything inside it is refused
- * (rule D-12 in docs/rules.md).
+ * (rule D-12 in docs/reference/rules.md).
  */
 const forbiddenHostPaths = [
   '/run/docker.sock',

@@ -89,7 +89,7 @@ export function podNetworkProblems({ fields, declaredFields }: DeclarationParts)
       network,
       'needs-defaults',
       'defaults: 3 too',
-      'Calico’s volumes need a kubelet that sees its host (docs/defaults.md)',
+      'Calico’s volumes need a kubelet that sees its host (docs/reference/defaults.md)',
     );
   if (options?.kubelet.cni_conf_file) second(['options', 'kubelet', 'cni_conf_file'], options.kubelet.cni_conf_file);
   for (const [index, { kubelet }] of pools.entries())
@@ -122,6 +122,6 @@ export function networkAddonWarnings({ network, pod_subnet, addons }: Declaratio
 /** Refuses a direct change from one network to another: both would run, and running pods keep their old addresses. */
 export function networkChangeProblems({ network: from }: Declaration, { network: to }: Declaration): Problem[] {
   if (from === to || from === 'none' || to === 'none') return [];
-  const hint = `${from} and ${to} can't run together: apply network: none, remove ${from} from the nodes, then declare ${to} (docs/network.md)`;
+  const hint = `${from} and ${to} can't run together: apply network: none, remove ${from} from the nodes, then declare ${to} (docs/start/network.md)`;
   return [problemAt(['network'], to, { code: 'second-network', want: `${from} or none`, hint })];
 }

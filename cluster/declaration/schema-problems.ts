@@ -48,7 +48,7 @@ function findingOf(issue: Issue, steps: readonly PathStep[], value: unknown): Fi
   return {
     code: 'invalid-value',
     want: 'plain text, number, boolean, list or mapping',
-    hint: 'see docs/declaration.md',
+    hint: 'see docs/reference/declaration.md',
   };
 }
 

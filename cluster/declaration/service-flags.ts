@@ -5,7 +5,7 @@ import { ownEntry } from './mapping.ts';
  */
 export type ServiceName = keyof typeof managed;
 
-/** Flags that this program sets itself, by component. A user's value would contradict ours (rule D-11 in docs/rules.md). */
+/** Flags that this program sets itself, by component. A user's value would contradict ours (rule D-11 in docs/reference/rules.md). */
 const managed = {
   etcd: [
     'name',

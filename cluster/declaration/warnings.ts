@@ -199,7 +199,7 @@ function inventoryOnlyWarnings({ control_plane_tolerations, sabakan, constraints
       isSet: constraints[field] !== defaultConstraints[field],
     })),
   ];
-  const want = 'an inventory that chooses the machines (docs/inventory.md)';
+  const want = 'an inventory that chooses the machines (docs/operate/inventory.md)';
   const hint = 'without an inventory, this field has no effect';
   return settings.flatMap(({ at, value, isSet }) =>
     isSet ? [problemAt(at, value, { code: needsInventoryCode, want, hint })] : [],

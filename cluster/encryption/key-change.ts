@@ -1,7 +1,7 @@
 import { kmsServerCipher, kmsVersion, type Cipher } from './cipher.ts';
 
 /**
- * The stages of changing the key or provider that encrypts Secrets (rule C-05 in docs/rules.md). A stage begins only when the previous
+ * The stages of changing the key or provider that encrypts Secrets (rule C-05 in docs/reference/rules.md). A stage begins only when the previous
  * stage is complete on all API servers.
  * - `adding`: all API servers get the new key for reading.
  * - `leading`: the new key comes first in the list, so the API servers write with it.

@@ -29,7 +29,7 @@ export interface HealthyVoterRemoval {
 /**
  * Whether an in-sync voter may be removed. The remaining voters must be a quorum (I-02, I-08). They must also tolerate one more failure
  * (I-03), unless the cluster shrinks to fewer than three members. The voter must be neither the leader (I-08) nor the last voter (I-10).
- * No other change may be under way (I-04, I-15). docs/rules.md explains the rule numbers.
+ * No other change may be under way (I-04, I-15). docs/reference/rules.md explains the rule numbers.
  */
 export function mayRemoveHealthyVoter(removal: HealthyVoterRemoval): Verdict {
   const { etcd, memberId, wantedSize, staying, stableSeconds } = removal;

@@ -14,7 +14,7 @@ export interface RestartVoterInput {
 
 /**
  * Whether a voter may be restarted. The other voters must form a quorum during the restart. This is rule I-03 with the restarting member
- * counted as down; see table T1 in docs/rules.md. A voter that is already out of sync may also be restarted, as long as the other voters
+ * counted as down; see table T1 in docs/reference/rules.md. A voter that is already out of sync may also be restarted, as long as the other voters
  * form a quorum.
  */
 export function mayRestartVoter({ etcd, memberId, outage }: RestartVoterInput): Verdict {

@@ -6,7 +6,7 @@ import { mayRestartVoter } from './restart.ts';
 import { etcdWith } from './test-members.ts';
 import type { Verdict } from './verdict.ts';
 
-/** The most voters that may be down for an action to be allowed. `never` stands for a dash in table T1 of docs/rules.md. */
+/** The most voters that may be down for an action to be allowed. `never` stands for a dash in table T1 of docs/reference/rules.md. */
 type DownLimit = number | 'never';
 interface Row {
   /** Number of voters. */

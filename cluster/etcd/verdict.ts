@@ -1,6 +1,6 @@
 /**
  * Result of checking a safety rule. `unknown` blocks the action just as `refused` does, and is reported as "cannot observe". `because`
- * explains the result to an operator, with the relevant numbers. `rule` is the rule's id in docs/rules.md. `cure: 'time'` marks a refusal
+ * explains the result to an operator, with the relevant numbers. `rule` is the rule's id in docs/reference/rules.md. `cure: 'time'` marks a refusal
  * that is expected to clear after a few seconds, without intervention.
  */
 export type Verdict =

@@ -153,7 +153,7 @@ function quorumLossRefusal(before: number, staying: number): InventoryRefusal {
     message: 'too many control planes would be replaced at once',
     got: `${staying} of ${before} control planes would stay`,
     want: `at least ${quorum(before)}, the quorum of etcd`,
-    fix: 'change constraints.control_plane_count by 2 at a time; if machines are lost, bring one back or restore etcd: docs/backups.md',
+    fix: 'change constraints.control_plane_count by 2 at a time; if machines are lost, bring one back or restore etcd: docs/operate/backups.md',
   };
 }
 

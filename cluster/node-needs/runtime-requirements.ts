@@ -44,7 +44,9 @@ function unmetPauseImageRequirements(
 ): UnmetRequirement[] {
   if (pauseImage === undefined) return [];
   const { image, needsLogin } = pauseImage;
-  const login = needsLogin ? ', which it pulls without the login of private_registries (see docs/images.md)' : '';
+  const login = needsLogin
+    ? ', which it pulls without the login of private_registries (see docs/operate/images.md)'
+    : '';
   const what = (name: string, found = 'its default') => `${name}’s pause image is ${found}, want ${image}${login}`;
   if (runtimeOf(criSocket) === 'crio' && crioPauseImage !== image) {
     const text = shellWord(`pause_image = ${JSON.stringify(image)}`);

@@ -1,5 +1,5 @@
 # The manager on three machines. This file is the same on every machine; set-up.sh writes the machine's name and address to .env. To
-# start the manager, see docs/three-managers.md.
+# start the manager, see docs/manager/three-managers.md.
 #
 # The services use the host network. Ports that other machines can reach require a client certificate from the manager's CA, except
 # the optional port in vault-for-nodes.hcl. All other ports listen on the loopback address.
@@ -79,7 +79,7 @@ services:
       - etcd-tls:/tls:ro
       - etcd:/var/lib/etcd
 
-  # Vault starts sealed, and an operator must unseal it. See docs/three-managers.md, "Open Vault".
+  # Vault starts sealed, and an operator must unseal it. See docs/manager/three-managers.md, "Open Vault".
   vault:
     <<: *common
     image: hashicorp/vault:1.21.4
@@ -231,7 +231,7 @@ services:
       - '127.0.0.1:8080:8080'
 
   # Gateways to Temporal and the management etcd. They forward only the requests that a person's role allows: see
-  # docs/three-managers.md, "People".
+  # docs/manager/three-managers.md, "People".
   logins:
     <<: [*common, *hardened]
     image: cke-temporal:0.2.0

@@ -1,9 +1,9 @@
 #!/bin/sh
 # set-up.sh USER@ADDRESS USER@ADDRESS USER@ADDRESS: builds and starts the manager on three machines. Each machine must have this
 # checkout at the same path. Run the script again after changing .env, after upgrading the checkouts, or to renew the certificates.
-# To replace a lost machine, run it with the new address in place of the old address. See docs/three-managers.md.
+# To replace a lost machine, run it with the new address in place of the old address. See docs/manager/three-managers.md.
 set -eu
-[ $# = 3 ] || { echo 'set-up.sh USER@ADDRESS USER@ADDRESS USER@ADDRESS: see docs/three-managers.md' >&2; exit 1; }
+[ $# = 3 ] || { echo 'set-up.sh USER@ADDRESS USER@ADDRESS USER@ADDRESS: see docs/manager/three-managers.md' >&2; exit 1; }
 cd "$(dirname "$0")"
 exec < /dev/null
 

@@ -5,7 +5,7 @@ export interface Limit {
   readonly why: string;
 }
 
-/** The tests that are not run. A fault of the cluster never belongs here. docs/conformance.md repeats the list. */
+/** The tests that are not run. A fault of the cluster never belongs here. docs/reference/conformance.md repeats the list. */
 export const limits: readonly Limit[] = [
   {
     test: 'ImageVolume should succeed with pod and pull policy of Always',

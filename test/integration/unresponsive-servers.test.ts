@@ -15,7 +15,7 @@ import { startTestEtcd, type TestEtcd } from '../fixtures/etcd-cluster.ts';
 import { startHangingTemporal } from '../fixtures/hanging-temporal.ts';
 import { startSilentServer } from '../fixtures/silent-server.ts';
 
-/** docs/client.md promises that a command exits within this time when a server does not respond. */
+/** docs/manager/client.md promises that a command exits within this time when a server does not respond. */
 const limitMs = 120_000;
 
 const declarationFile = new URL('../../examples/production.yaml', import.meta.url).pathname;

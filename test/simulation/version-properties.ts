@@ -21,7 +21,7 @@ interface RunningComponent {
 }
 
 /**
- * Property P7 (docs/rules.md): the version of a container that is about to start must be compatible with every container that is running
+ * Property P7 (docs/reference/rules.md): the version of a container that is about to start must be compatible with every container that is running
  * or restarting. Ignores machines that were off when the plan was made, and undeclared machines that are unreachable or have no record.
  */
 export function checkVersionSkew({ world, host, container, decision }: ContainerStart): void {

@@ -68,8 +68,8 @@ function rowOf(kind: CertificateKind): string[] {
   ];
 }
 
-test('the table in docs/certificates.md matches the catalogue', () => {
-  const text = readFileSync(new URL('../../docs/certificates.md', import.meta.url), 'utf8');
+test('the table in docs/operate/certificates.md matches the catalogue', () => {
+  const text = readFileSync(new URL('../../docs/operate/certificates.md', import.meta.url), 'utf8');
   const rows = text
     .split('\n')
     .filter((line) => line.startsWith('| `'))

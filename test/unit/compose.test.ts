@@ -110,8 +110,8 @@ describe.each([
     },
   );
 
-  test("Vault's audit log has the capacity that docs/manager-care.md promises", () => {
-    expect(readText('docs/manager-care.md')).toContain('Docker keeps the latest 500 MB, in ten files');
+  test("Vault's audit log has the capacity that docs/manager/manager-care.md promises", () => {
+    expect(readText('docs/manager/manager-care.md')).toContain('Docker keeps the latest 500 MB, in ten files');
     expect(all['vault']?.logging).toMatchObject({ options: { 'max-size': '50m', 'max-file': '10' } });
   });
 });

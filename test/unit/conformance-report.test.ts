@@ -44,5 +44,5 @@ test('a run in which no test ran fails', () => {
 });
 
 test.each(limits)('the manual lists "$test" among the tests that the lab can’t run', (limit) => {
-  expect(readFileSync(new URL('../../docs/conformance.md', import.meta.url), 'utf8')).toContain(limit.test);
+  expect(readFileSync(new URL('../../docs/reference/conformance.md', import.meta.url), 'utf8')).toContain(limit.test);
 });

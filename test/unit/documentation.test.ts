@@ -16,7 +16,7 @@ describe('an operator looks up an error code at 3 a.m.', () => {
   const codes = [
     ...(/export type ErrorCode =([^;]+);/u.exec(read('cluster/errors.ts'))?.[1] ?? '').matchAll(/'(\w+)'/gu),
   ].map(([, code]) => code ?? '');
-  const guide = read('docs/errors.md');
+  const guide = read('docs/reference/errors.md');
 
   test('the list of codes is found in the source', () => {
     expect(codes.length).toBeGreaterThan(20);
@@ -52,12 +52,12 @@ describe('the content of the documentation', () => {
   });
 
   test('the example settings are valid YAML with the expected sections', () => {
-    const [settings = ''] = yamlBlocksOf('docs/settings.md');
+    const [settings = ''] = yamlBlocksOf('docs/manager/settings.md');
     expect(Object.keys(parse(settings))).toEqual(['temporal', 'etcd', 'vault', 'credentials_directory', 'metrics']);
   });
 
   const declarations = docs
-    .filter((file) => file !== 'docs/settings.md')
+    .filter((file) => file !== 'docs/manager/settings.md')
     .flatMap((file) => yamlBlocksOf(file).map((yaml): [string, string] => [file, yaml]));
 
   test.each(declarations)('%s: this part of a cluster.yaml is accepted\n%s', (_, yaml) => {
@@ -66,7 +66,7 @@ describe('the content of the documentation', () => {
     expect(parseDeclaration(stringify(merged))).toHaveProperty('outcome', 'accepted');
   });
 
-  test.each(['README.md', 'docs/operations.md'])('%s links to every page', (file) => {
+  test.each(['README.md', 'docs/operate/operations.md'])('%s links to every page', (file) => {
     const targets = linksOf(file).map(({ path }) => path);
     expect(docs.filter((page) => page !== file && !targets.includes(page))).toEqual([]);
   });

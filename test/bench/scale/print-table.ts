@@ -1,6 +1,6 @@
 import { stdout } from 'node:process';
 
-/** Prints a Markdown table in the format of docs/performance.md. */
+/** Prints a Markdown table in the format of docs/reference/performance.md. */
 export function printTable(title: string, columns: string[], rows: string[][]): void {
   const widthOf = (index: number) => Math.max(...[columns, ...rows].map((row) => (row[index] ?? '').length));
   const widths = columns.map((_, index) => widthOf(index));

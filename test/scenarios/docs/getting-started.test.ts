@@ -82,7 +82,7 @@ chown -R cke: .`;
 
 // No retry: on a second run, each command would find the results of the first run.
 test(
-  'following docs/getting-started.md word for word turns three servers into a cluster that serves a page',
+  'following docs/start/getting-started.md word for word turns three servers into a cluster that serves a page',
   { retry: 0 },
   async () => {
     const [installOnDebian = '', , joinDockerGroup = ''] = shellBlocksOfChapter(page, '1.');

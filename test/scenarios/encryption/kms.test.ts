@@ -92,7 +92,7 @@ describe('the data keys of Secrets are wrapped by Vault', { retry: 0 }, () => {
     expect(JSON.stringify(await storedPrefixes())).toMatch(/^{"k8s:enc:secretbox:v1:key-1:":\d+}$/);
   });
 
-  test('the plugin’s port is open to every host, until the commands in docs/security.md restrict it to its own node', async () => {
+  test('the plugin’s port is open to every host, until the commands in docs/manager/security.md restrict it to its own node', async () => {
     const [closePort = ''] = shellBlocksOfChapter('security.md', 'Close the port of', 1);
     for (const name of controlPlanes) {
       const node = lab.node(name);

@@ -73,7 +73,7 @@ export function managerMachine(name: string, checkout = 'cke'): ManagerMachine {
 
 export const writeEnvFileCommand = `printf '%s\\n' POSTGRES_PASSWORD=one BACKUP_PASSWORD=two "CKE_UID=$(id -u)" >.env`;
 
-/** Installs a manager without clusters, as docs/install-manager.md says. */
+/** Installs a manager without clusters, as docs/start/install-manager.md says. */
 export async function installManager(manager: ManagerMachine): Promise<VaultKeys> {
   await manager.run(`${writeEnvFileCommand}; docker compose build --quiet; docker compose up --detach`);
   await manager.run(

@@ -22,7 +22,7 @@ import { cluster, kubectl, lab, until } from '../support/harness.ts';
 /** Every later release must be able to take over a manager that was installed from this commit or a newer one. */
 const oldestSupportedCommit = 'd74172c';
 
-/** The containers that the newer manager recreates. See docs/manager-care.md, "From release 0.1.0". */
+/** The containers that the newer manager recreates. See docs/manager/manager-care.md, "From release 0.1.0". */
 const expectedRecreated = ['etcd-rivers', 'kube-proxy', 'rivers'];
 
 /** Adapts the older checkout to the lab: its docker-compose.yml gets the current server images, and its build needs no Internet. */
@@ -106,7 +106,7 @@ cke-client kubeconfig >admin.kubeconfig`);
   });
   afterAll(async () => stopDns?.());
 
-  test('keeps working after its own upgrade, and recreates the node containers that docs/manager-care.md lists', async () => {
+  test('keeps working after its own upgrade, and recreates the node containers that docs/manager/manager-care.md lists', async () => {
     const before = await containerIds();
     await manager.run(`
 cp ../older/.env ../older/cluster.yaml ../older/admin.kubeconfig .

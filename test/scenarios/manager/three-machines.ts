@@ -19,7 +19,7 @@ const page = 'three-managers.md';
 const composeFile = 'deploy/three/docker-compose.yml';
 const asInstalled = { system: 'trixie', setup: 'as-installed' } as const;
 
-/** The three manager machines, in the order in which docs/three-managers.md numbers them. */
+/** The three manager machines, in the order in which docs/manager/three-managers.md numbers them. */
 export function managers(): [LabNode, LabNode, LabNode] {
   const [first, second, third] = lab.nodes().filter(({ name }) => name.startsWith('manager-'));
   if (first === undefined || second === undefined || third === undefined)

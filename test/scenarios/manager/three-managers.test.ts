@@ -36,7 +36,11 @@ beforeAll(async () => {
 });
 afterAll(async () => stopDns?.());
 
-test('following docs/three-managers.md word for word sets up a manager on three machines', testOptions, startManager);
+test(
+  'following docs/manager/three-managers.md word for word sets up a manager on three machines',
+  testOptions,
+  startManager,
+);
 
 test('the manager builds a cluster', testOptions, async () => {
   expect(await buildCluster()).toContain('converged');
@@ -236,7 +240,7 @@ test(
       (await last.tryExec(['docker', 'image', 'inspect', `cke-temporal:${next}`])).code === 0 || undefined;
     const waitOptions = { seconds: 900, everyMilliseconds: 1000 };
     await Promise.race([upgrading, until('the images of the next release', hasImage, waitOptions)]);
-    // As docs/three-managers.md warns, cke-client may stop following the operation during the upgrade.
+    // As docs/manager/three-managers.md warns, cke-client may stop following the operation during the upgrade.
     const output = await replaceWorkerDuring(second, () => upgrading).catch((error: unknown) => {
       expect(String(error)).toContain('ended with 4');
       return runWithCkeClient(second, 'cke-client reconcile --wait');

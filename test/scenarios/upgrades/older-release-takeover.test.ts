@@ -16,7 +16,7 @@ import { expectEtcdVersion, expectNoDrift, expectKubeletVersion, podSummaries } 
 /** The oldest commit whose clusters every later release must be able to take over, and that commit's default versions. */
 const oldestSupported = { commit: 'd74172c', kubernetes: '1.34.4', etcd: '3.6.16' };
 
-/** The containers that this release recreates because their specs had bugs in the older release. See docs/manager-care.md. */
+/** The containers that this release recreates because their specs had bugs in the older release. See docs/manager/manager-care.md. */
 const expectedRecreated = ['etcd-rivers', 'kube-proxy', 'rivers'];
 
 const olderCheckout = mkdtempSync(join(tmpdir(), 'cke-older-'));

@@ -8,7 +8,7 @@ import type { NamedTest } from './named-test.ts';
  * would still prevent the harm, the mutant lacks both guards, and `removes` names both.
  */
 export interface Mutant {
-  /** The id of the rule or property in docs/rules.md, or a plain name if the guard has no id there. */
+  /** The id of the rule or property in docs/reference/rules.md, or a plain name if the guard has no id there. */
   rule: string;
   /** The guard that the mutant lacks, in words. */
   removes: string;

@@ -43,7 +43,7 @@ function runningCredentials(world: World): RunningCredentials[] {
 }
 
 /**
- * P9 in docs/rules.md: every certificate that a process presents is trusted by all processes that verify certificates of that CA.
+ * P9 in docs/reference/rules.md: every certificate that a process presents is trusted by all processes that verify certificates of that CA.
  * Every service account token in use is accepted by every API server.
  */
 export function checkTrust(world: World, { tokens, vault }: RotationState): void {

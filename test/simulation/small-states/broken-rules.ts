@@ -3,7 +3,7 @@ import type { EtcdState } from './etcd-states.ts';
 import type { MembershipCall } from './membership-calls.ts';
 
 /**
- * An independent implementation of the etcd membership rules (docs/rules.md: I-01 to I-18, table T1), for checking the real code.
+ * An independent implementation of the etcd membership rules (docs/reference/rules.md: I-01 to I-18, table T1), for checking the real code.
  * Returns the id of the first rule that is broken by sending `call` to the member with the id `receiver`, or undefined if the call is safe.
  */
 export function ruleBrokenBy(call: MembershipCall, state: EtcdState, receiver: string): string | undefined {

@@ -4,7 +4,7 @@ import { etcdStates, peerUrlOf, type EtcdState } from './etcd-states.ts';
 
 /**
  * For every enumerated etcd state, asks whether a data directory may be wiped and whether etcd may start without data. Returns how
- * many cases were checked (`states`) and allowed, and the ids of the rules in docs/rules.md that the allowed actions would break.
+ * many cases were checked (`states`) and allowed, and the ids of the rules in docs/reference/rules.md that the allowed actions would break.
  */
 export function brokenDirectoryRules(): { states: number; allowed: number; broken: string[] } {
   const broken = new Set<string>();
