@@ -66,49 +66,14 @@ export default defineConfig({
       },
       {
         test: {
-          // Takes hours. Run by `npm run test:crash`, not by `npm test`.
-          name: 'crash',
-          include: ['test/crash/**/*.test.ts'],
-          globalSetup: ['test/scenarios/support/global-setup.ts'],
-          testTimeout: 3_600_000,
-          hookTimeout: 1_200_000,
-          fileParallelism: false,
-        },
-      },
-      {
-        test: {
-          // Takes `CKE_SOAK_MINUTES` minutes (default 20). Run by `npm run test:soak`, not by `npm test`.
-          name: 'soak',
-          include: ['test/soak/**/*.test.ts'],
-          globalSetup: ['test/scenarios/support/global-setup.ts'],
-          testTimeout: 7_200_000,
-          hookTimeout: 1_800_000,
-          fileParallelism: false,
-        },
-      },
-      {
-        test: {
-          // End-to-end tests that are slow or need an idle machine. Run by `npm run test:long`, not by `npm test`.
-          name: 'long',
-          include: ['test/long/**/*.test.ts'],
+          // Run in suites: see test/scenarios/suites.ts.
+          name: 'scenarios',
+          include: ['test/scenarios/**/*.test.ts'],
           globalSetup: ['test/scenarios/support/global-setup.ts'],
           testTimeout: 900_000,
           hookTimeout: 1_800_000,
           retry: 1,
           fileParallelism: false,
-        },
-      },
-      {
-        test: {
-          name: 'e2e',
-          include: ['test/e2e/**/*.test.ts'],
-          globalSetup: ['test/scenarios/support/global-setup.ts'],
-          testTimeout: 600_000,
-          hookTimeout: 1_200_000,
-          retry: 1,
-          fileParallelism: false,
-          // All test files share the loaded modules, and the cke-client processes that reused-client.ts keeps running.
-          isolate: false,
           // The tests in conformance.test.ts spend most of their time waiting for pods.
           maxConcurrency: 12,
         },

@@ -1,25 +1,29 @@
 import { BaseSequencer } from 'vitest/node';
 import type { TestSpecification } from 'vitest/node';
+import { fileOf, suites } from '../scenarios/suites.ts';
 
-const filesToRunFirst = [
-  // The slowest files start first, so that none of them is still running alone at the end.
-  'integration/kms-rotation',
+/** These start first, so that none of them is still running alone at the end. */
+const slowestFiles = [
   'integration/vault-people',
+  'integration/whole-fleet',
+  'integration/kms-rotation',
   'integration/unresponsive-servers',
   'integration/vault-revoke-access',
-  'workflow/packages',
   'workflow/operation',
-  // This file builds the cluster that the other end-to-end tests use.
-  'e2e/bootstrap',
-];
+  'workflow/rotation',
+  'workflow/packages',
+].map((name) => `test/${name}.test.ts`);
 
-const isFirst = ({ moduleId }: TestSpecification): boolean =>
-  filesToRunFirst.some((name) => moduleId.endsWith(`/${name}.test.ts`));
+const order = [...slowestFiles, ...Object.values(suites).flatMap(({ scenarios }) => scenarios.map(fileOf))];
 
-/** Runs the files listed in `filesToRunFirst` before all other test files. */
+function placeOf({ moduleId }: TestSpecification): number {
+  const place = order.findIndex((file) => moduleId.endsWith(`/${file}`));
+  return place === -1 ? order.length : place;
+}
+
+/** Runs the slowest files before all others, and scenarios in the order of their suite. */
 export class Order extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    return [...sorted.filter(isFirst), ...sorted.filter((file) => !isFirst(file))];
+    return (await super.sort(files)).toSorted((a, b) => placeOf(a) - placeOf(b));
   }
 }
