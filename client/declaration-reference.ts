@@ -132,7 +132,7 @@ const introduction = `# The declaration: cluster.yaml
 One YAML 1.2 (or JSON) document per cluster, at most 2 MiB. \`cke-client validate FILE\` checks it without any server and names all problems
 at once; \`--output yaml\` shows it with every default filled in. Cybozu CKE's \`cluster.yml\` is accepted as it is; the syntax of older
 releases is accepted with a warning that shows the new syntax. Unknown fields, duplicate keys, YAML tags and anything that looks like a secret are
-refused. Complete files: [examples/demo.yaml](../examples/demo.yaml), [examples/production.yaml](../examples/production.yaml).`;
+refused. Complete files: [examples/demo.yaml](../../examples/demo.yaml), [examples/production.yaml](../../examples/production.yaml).`;
 
 const imagesSection = `## Images
 
@@ -152,6 +152,6 @@ const changeRestrictions = `## What cannot be changed later
 These fields are immutable: \`name\`, \`service_subnet\`, \`pod_subnet\` and \`node_cidr_mask_size\` (once there is a pod subnet),
 \`cluster_dns_address\`, the kubelet's \`clusterDomain\` and
 etcd's \`volume_name\`. Some fields of a KubeletConfiguration cannot be changed while the kubelet runs on the node
-([which fields, and how to change them](nodes.md#fields-that-need-a-stopped-kubelet)).
+([which fields, and how to change them](../operate/nodes.md#fields-that-need-a-stopped-kubelet)).
 \`kubernetes_version\` goes up by at most one minor at a time and never down.
 Each change must keep a majority of the current control planes, unless \`update_strategy.rolling_replace\` is set.`;

@@ -8,8 +8,8 @@ import { parseDeclaration } from '../../cluster/declaration/parse.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (file: string) => readFileSync(posix.join(root, file), 'utf8');
-const docs = globSync('docs/*.md', { cwd: root }).toSorted();
-const pages = new Map(['README.md', ...docs].map((file) => [file, read(file)]));
+const docs = globSync('docs/**/*.md', { cwd: root }).toSorted();
+const pages = new Map([...globSync('*.md', { cwd: root }), ...docs].map((file) => [file, read(file)]));
 const allPagesText = [...pages.values()].join('\n');
 
 describe('an operator looks up an error code at 3 a.m.', () => {
@@ -56,7 +56,7 @@ describe('the content of the documentation', () => {
     expect(Object.keys(parse(settings))).toEqual(['temporal', 'etcd', 'vault', 'credentials_directory', 'metrics']);
   });
 
-  const declarations = docs
+  const declarations = [...pages.keys()]
     .filter((file) => file !== 'docs/manager/settings.md')
     .flatMap((file) => yamlBlocksOf(file).map((yaml): [string, string] => [file, yaml]));
 
@@ -66,9 +66,11 @@ describe('the content of the documentation', () => {
     expect(parseDeclaration(stringify(merged))).toHaveProperty('outcome', 'accepted');
   });
 
-  test.each(['README.md', 'docs/operate/operations.md'])('%s links to every page', (file) => {
-    const targets = linksOf(file).map(({ path }) => path);
-    expect(docs.filter((page) => page !== file && !targets.includes(page))).toEqual([]);
+  test('the index links to every page, and the README to the index', () => {
+    const index = 'docs/README.md';
+    const targets = linksOf(index).map(({ path }) => path);
+    expect([...pages.keys()].filter((page) => !page.endsWith('README.md') && !targets.includes(page))).toEqual([]);
+    expect(linksOf('README.md').map(({ path }) => path)).toContain(index);
   });
 });
 
@@ -86,7 +88,7 @@ describe('links lead to a file, and to a heading in it', () => {
       cwd: root,
     });
     const missing = code.flatMap((file) =>
-      [...read(file).matchAll(/docs\/[\w-]+\.md/gu)]
+      [...read(file).matchAll(/docs\/[\w/-]+\.md/gu)]
         .filter(([page]) => !pages.has(page))
         .map(([page]) => `${file}: ${page}`),
     );

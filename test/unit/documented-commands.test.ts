@@ -1,14 +1,22 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { fillPlaceholders } from '../../client/testing/fill-placeholders.ts';
 import { parsedLine } from '../../client/testing/parsed-line.ts';
 import { argumentsOfCalls } from '../../client/testing/typed-commands.ts';
-import { type Block, codeBlocksOfPage, pages, inlineCommands, chaptersByTestFile } from '../scenarios/docs/guide.ts';
+import {
+  type Block,
+  codeBlocksOfPage,
+  pages,
+  inlineCommands,
+  chaptersByTestFile,
+  textOfPage,
+} from '../scenarios/docs/guide.ts';
 
 const root = new URL('../../', import.meta.url);
 const read = (file: string) => readFileSync(new URL(file, root), 'utf8');
 const { scripts } = JSON.parse(read('package.json'));
-const guides = pages.map((page) => read(page === 'README.md' ? page : `docs/${page}`));
+const guides = pages.map(textOfPage);
 
 /** `blocks` holds the lines of all code blocks; `mentions` holds the inline code in sentences. */
 const blocks = guides
@@ -60,22 +68,27 @@ describe('documented commands are run by a test, or the page says why not', () =
 
   const isRunByTest = ({ page, chapter }: Block) =>
     Object.values(chaptersByTestFile).some((chapters) =>
-      chapters[page]?.some((titlePrefix) => chapter.startsWith(titlePrefix)),
+      chapters[basename(page)]?.some((titlePrefix) => chapter.startsWith(titlePrefix)),
     );
+
+  test('a file name is enough to name a page', () => {
+    const names = pages.filter((page) => page !== 'docs/README.md').map((page) => basename(page));
+    expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
+  });
 
   test('each block of commands is assigned to a test or marked as not run', () => {
     const forgotten = commandBlocks.filter((block) => block.notRun === undefined && !isRunByTest(block));
     const help =
-      'run this block from test/long and list its chapter in chaptersByTestFile (test/scenarios/docs/guide.ts); or put above it: <!-- not run: needs … -->';
+      'run this block from a scenario and list its chapter in chaptersByTestFile (test/scenarios/docs/guide.ts); or put above it: <!-- not run: needs … -->';
     expect(forgotten.map(({ page, line }) => `${page}:${line}: ${help}`)).toEqual([]);
   });
 
   test.each(Object.entries(chaptersByTestFile))('%s runs the chapters assigned to it', (name, chapters) => {
-    const source = read(`test/long/${name}`);
+    const source = globSync(`test/scenarios/*/${name}`, { cwd: root }).map(read).join('\n');
     for (const [page, titlePrefixes] of Object.entries(chapters))
       for (const titlePrefix of titlePrefixes) {
         expect(
-          commandBlocks.some((block) => block.page === page && block.chapter.startsWith(titlePrefix)),
+          commandBlocks.some((block) => basename(block.page) === page && block.chapter.startsWith(titlePrefix)),
           `${page}: ${titlePrefix}`,
         ).toBe(true);
         expect(source).toContain(`'${page}'`);
@@ -84,6 +97,6 @@ describe('documented commands are run by a test, or the page says why not', () =
   });
 
   test('each command listed in inlineCommands appears inline on its page', () => {
-    for (const { page, command } of inlineCommands) expect(read(`docs/${page}`)).toContain(`\`${command}\``);
+    for (const { page, command } of inlineCommands) expect(textOfPage(page)).toContain(`\`${command}\``);
   });
 });

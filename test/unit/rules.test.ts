@@ -9,7 +9,7 @@ const page = read('docs/reference/rules.md');
 const rules = [...page.matchAll(/^\| ([A-Z]-?\d+) +\|/gm)].flatMap(([, id]) => id ?? []);
 
 const folders = 'cluster,workflows,activities,worker,client,lab,packages,test';
-const sources = globSync(['README.md', 'docs/*.md', `{${folders}}/**/*.ts`], { cwd: root });
+const sources = globSync(['*.md', 'docs/**/*.md', `{${folders}}/**/*.ts`], { cwd: root });
 
 test('every cited rule is listed in docs/reference/rules.md', () => {
   const unknown = sources.flatMap((file) => {
@@ -27,5 +27,5 @@ test('docs/reference/rules.md lists each rule only once', () => {
 test('every file linked from docs/reference/rules.md exists', () => {
   const links = [...page.matchAll(/\]\(([^)#]+)[^)]*\)/g)].flatMap(([, link]) => link ?? []);
   expect(links.length).toBeGreaterThan(60);
-  expect(links.filter((link) => !existsSync(new URL(link, new URL('docs/', root))))).toEqual([]);
+  expect(links.filter((link) => !existsSync(new URL(link, new URL('docs/reference/', root))))).toEqual([]);
 });

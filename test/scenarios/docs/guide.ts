@@ -1,5 +1,5 @@
 import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect } from 'vitest';
 import { repository } from '../../../lab/state.ts';
 
@@ -97,14 +97,21 @@ export interface Block {
   readonly notRun: string | undefined;
 }
 
-/** README.md and the pages in docs/. */
-export const pages: readonly string[] = ['README.md', ...globSync('*.md', { cwd: join(repository, 'docs') }).sort()];
+/** The pages at the root and in docs/, as paths from the root. */
+export const pages: readonly string[] = ['*.md', 'docs/**/*.md'].flatMap((pattern) =>
+  globSync(pattern, { cwd: repository }).toSorted(),
+);
 
-const textOf = (page: string) => readFileSync(join(repository, page === 'README.md' ? '' : 'docs', page), 'utf8');
+/** Returns the text of a page, named by its path or by its file name alone. `README.md` is the one at the root. */
+export function textOfPage(page: string): string {
+  const path = pages.find((one) => one === page || basename(one) === page);
+  if (path === undefined) throw new Error(`no page is named ${page}`);
+  return readFileSync(join(repository, path), 'utf8');
+}
 
 /** Returns every code block of a page. */
 export function codeBlocksOfPage(page: string): Block[] {
-  const lines = textOf(page).split('\n');
+  const lines = textOfPage(page).split('\n');
   const blocks: Block[] = [];
   let chapter = '';
   for (let at = 0; at < lines.length; at++) {
