@@ -53,7 +53,7 @@ describe('a new cluster', () => {
     const sources = await moduleSources('kube-bench', 'github.com/aquasecurity/kube-bench');
     cpSync(join(sources, 'cfg'), join(directory, 'cfg'), { recursive: true });
     copyFileSync((await resolveTools(['kube-bench'], new Progress()))('kube-bench'), join(directory, 'kube-bench'));
-    copyFileSync(join(repository, 'docs', 'kube-bench.yaml'), join(directory, 'kube-bench.yaml'));
+    copyFileSync(join(repository, 'docs', 'reference', 'kube-bench.yaml'), join(directory, 'kube-bench.yaml'));
     const nodeCommand = name.startsWith('cp-') ? command : command.replace(/--targets \S+/, '--targets node');
     const output = await node.exec([
       'sh',

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { run } from '../../../lab/command.ts';
 import { repository, writeAtomically } from '../../../lab/state.ts';
 import { containerIds, changedContainers } from '../support/containers.ts';
+import { forFirstRelease } from '../support/declaration.ts';
 import {
   addManagerMachine,
   startBareControlPlanes,
@@ -39,12 +40,10 @@ chown -R cke: older`;
 /** The file in which sshd on the lab's nodes looks for authorized keys. */
 const authorizedKeys = '/etc/ssh/authorized_keys/cke';
 
-/** Writes a declaration for the older release. It has no Kubernetes version, and uses the lab's image of Unbound, the DNS cache. */
 const declareForOlderRelease = (manager: ManagerMachine) =>
   declare(manager, (document) => {
-    document.delete('kubernetes_version');
+    forFirstRelease(document);
     document.setIn(['ssh', 'authorized_keys_file'], authorizedKeys);
-    document.setIn(['images', 'unbound'], 'ghcr.io/cybozu/unbound:1.25.2.1');
   });
 
 /** The commands whose JSON output an operator's scripts may read. */

@@ -106,7 +106,7 @@ async function proxyImagesOn(name: string): Promise<string[]> {
   const images = await dockerOf(lab.node(name)).listImages();
   return images
     .flatMap(({ RepoTags }) => RepoTags ?? [])
-    .filter((tag) => /\/kube-proxy:v1\.34/.test(tag))
+    .filter((tag) => tag.endsWith(`/${proxyNameAndTag}`))
     .sort();
 }
 

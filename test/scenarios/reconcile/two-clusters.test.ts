@@ -3,21 +3,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { OperationReport } from '../../../cluster/plan.ts';
 import { allContainers } from '../support/containers.ts';
-import { nodeEntry, spare, writeDeclaration } from '../support/declaration.ts';
+import { nodeEntry, spare, withOwnNetwork, writeDeclaration } from '../support/declaration.ts';
 import { fromJson } from '../support/json.ts';
 import { freshSpare, ensureCluster } from '../support/cluster-setup.ts';
 import { cke, cluster, lab, reconcile, run } from '../support/harness.ts';
 
 const other = 'neighbour';
-
-/** The second cluster brings its own CNI configuration. It converges only if CoreDNS gets an address from it. */
-const ownNetwork = {
-  cniVersion: '0.4.0',
-  name: 'ptp',
-  type: 'ptp',
-  ipMasq: true,
-  ipam: { type: 'host-local', subnet: '$POD_CIDR', routes: [{ dst: '0.0.0.0/0' }] },
-};
 
 describe('two clusters managed by one Temporal worker', () => {
   beforeAll(async () => {
@@ -34,9 +25,8 @@ describe('two clusters managed by one Temporal worker', () => {
     const file = writeDeclaration((document) => {
       document.set('name', other);
       document.set('nodes', document.createNode([{ ...nodeEntry(spare), control_plane: true }]));
-      document.set('network', 'none');
-      const cniFile = { name: '10-ptp.conf', content: JSON.stringify(ownNetwork) };
-      document.setIn(['options', 'kubelet', 'cni_conf_file'], document.createNode(cniFile));
+      // The second cluster converges only if CoreDNS gets an address from its own CNI configuration.
+      withOwnNetwork(document);
     });
     const { stdout, stderr } = await cke('apply', file, '--output', 'json');
     const report = fromJson<OperationReport>(stdout === '' ? JSON.stringify({ stderr }) : stdout);

@@ -44,3 +44,20 @@ export function writeDeclaration(
   writeAtomically(file, document.toString());
   return file;
 }
+
+/** Replaces Flannel with a CNI configuration of the cluster's own. Pods reach other nodes' pods only after `lab.setPodRoutes`. */
+export function withOwnNetwork(document: Document): void {
+  const ipam = { type: 'host-local', subnet: '$POD_CIDR', routes: [{ dst: '0.0.0.0/0' }] };
+  const content = JSON.stringify({ cniVersion: '0.4.0', name: 'ptp', type: 'ptp', ipMasq: true, ipam });
+  document.set('network', 'none');
+  document.setIn(['options', 'kubelet', 'cni_conf_file'], document.createNode({ name: '10-ptp.conf', content }));
+}
+
+/** Adapts the declaration to release 0.1.0, which has no `network`: it gets no Kubernetes version, and the lab's image of Unbound. */
+export function forFirstRelease(document: Document): void {
+  withOwnNetwork(document);
+  document.delete('network');
+  document.delete('kubernetes_version');
+  document.setIn(['options', 'kubelet', 'config', 'cgroupDriver'], 'cgroupfs');
+  document.setIn(['images', 'unbound'], 'ghcr.io/cybozu/unbound:1.25.2.1');
+}

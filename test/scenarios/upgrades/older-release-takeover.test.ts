@@ -7,7 +7,7 @@ import type { OperationReport } from '../../../cluster/plan.ts';
 import { run } from '../../../lab/command.ts';
 import { repository } from '../../../lab/state.ts';
 import { allContainers, containerIds, changedContainers } from '../support/containers.ts';
-import { declaredNames, writeDeclaration } from '../support/declaration.ts';
+import { declaredNames, forFirstRelease, writeDeclaration } from '../support/declaration.ts';
 import { fromJson } from '../support/json.ts';
 import { prepareKubectl } from '../support/cluster-setup.ts';
 import { cke, cluster, printMeasurement, kubectl, lab, planOf, reconcile, status } from '../support/harness.ts';
@@ -28,12 +28,7 @@ async function olderClient(...args: string[]): Promise<string> {
   return stdout;
 }
 
-/** Writes a declaration that has no Kubernetes version and uses the lab's image of the DNS server Unbound. */
-const declaration = () =>
-  writeDeclaration((document) => {
-    document.delete('kubernetes_version');
-    document.setIn(['images', 'unbound'], 'ghcr.io/cybozu/unbound:1.25.2.1');
-  });
+const declaration = () => writeDeclaration(forFirstRelease);
 
 const imagesOfKubernetes = async (): Promise<string[]> =>
   (await allContainers())
@@ -51,7 +46,7 @@ describe('a cluster that an older release built from a declaration without a ver
     });
     await run('npm', ['ci', '--no-audit', '--no-fund', '--ignore-scripts'], { cwd: olderCheckout, env: process.env });
     await lab.down();
-    await lab.up({ controlPlanes: 3, workers: 2, images: 'all older too' });
+    await lab.up({ controlPlanes: 3, workers: 2, images: 'first release too' });
     // The older release defaults to haproxy:3.0.10, and the lab has no such image.
     for (const name of declaredNames) await lab.node(name).exec(['docker', 'tag', 'haproxy:3.0.25', 'haproxy:3.0.10']);
     await olderClient('init', cluster, '--ssh-key', lab.paths.sshKey);
@@ -66,6 +61,7 @@ describe('a cluster that an older release built from a declaration without a ver
 
   test('keeps its versions and its pods when this release’s worker takes over', { retry: 0 }, async () => {
     await prepareKubectl();
+    await lab.setPodRoutes();
     await kubectl('apply', '--filename', join(repository, 'lab', 'demo-workload.yaml'));
     await kubectl('rollout', 'status', 'deployment/echo', '--timeout=120s');
     const [pods, containers, images] = [
