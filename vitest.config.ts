@@ -1,7 +1,7 @@
 import { env } from 'node:process';
 import { defineConfig } from 'vitest/config';
-import { ImmediateFailureReporter } from './test/run-all/immediate-failure-reporter.ts';
 import { Order } from './test/run-all/order.ts';
+import { RunReporter } from './test/run-all/reporter.ts';
 
 /** The file to write the JSON report to. `npm test` sets this for each project. */
 const report = env['CKE_TEST_REPORT'];
@@ -14,10 +14,7 @@ export default defineConfig({
   test: {
     pool: 'forks',
     sequence: { sequencer: Order },
-    reporters:
-      report === undefined
-        ? ['default']
-        : ['default', new ImmediateFailureReporter(), ['json', { outputFile: report }]],
+    reporters: report === undefined ? ['default'] : ['default', new RunReporter(report)],
     projects: [
       {
         test: {

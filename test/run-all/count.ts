@@ -9,6 +9,9 @@ export interface SuiteOutcome {
   readonly milliseconds: number;
   /** The names of the failed tests, or the reason why the suite failed as a whole. */
   readonly failures: readonly string[];
+  /** The tests that passed only on a retry. */
+  readonly retried?: readonly string[];
+  readonly files?: readonly Pick<FileResult, 'name' | 'milliseconds'>[];
 }
 
 /** How the test runner's process ended. */
@@ -18,19 +21,17 @@ export interface RunnerExit {
   readonly milliseconds: number;
 }
 
-/** The part of vitest's JSON report that is counted. */
-const report = z.object({
-  testResults: z.array(
-    z.object({
-      name: z.string(),
-      status: z.string(),
-      message: z.string().optional(),
-      assertionResults: z.array(z.object({ status: z.string(), fullName: z.string() })),
-    }),
-  ),
+const fileResult = z.object({
+  name: z.string(),
+  state: z.string(),
+  /** Why the file failed as a whole; otherwise empty. */
+  message: z.string(),
+  milliseconds: z.number(),
+  tests: z.array(z.object({ name: z.string(), state: z.string(), retried: z.boolean() })),
 });
 
-type FileResult = z.infer<typeof report>['testResults'][number];
+/** What reporter.ts writes about each test file. */
+export type FileResult = z.infer<typeof fileResult>;
 
 export interface CountInput {
   readonly suite: string;
@@ -45,36 +46,38 @@ export interface CountInput {
  */
 export function countTestResults({ suite, ending, json }: CountInput): SuiteOutcome {
   const files = json === undefined ? [] : filesIn(json);
-  const tests = files.flatMap(({ assertionResults }) => assertionResults);
-  const withStatus = (status: string) => tests.filter((test) => test.status === status);
+  const tests = files.flatMap((file) => file.tests);
+  const withState = (state: string) => tests.filter((test) => test.state === state);
   const failures = [
-    ...withStatus('failed').map(({ fullName }) => fullName),
+    ...withState('failed').map(({ name }) => name),
     ...files.filter(isBrokenFile).map(({ name, message }) => `${name}: ${firstLine(message)}`),
   ];
-  const passed = withStatus('passed').length;
+  const passed = withState('passed').length;
   const runnerFailure = whyRunnerFailed({ ending, json, tests: tests.length, failures: failures.length });
   return {
     suite,
     passed,
     failed: failures.length + (runnerFailure === undefined ? 0 : 1),
-    skipped: tests.length - passed - withStatus('failed').length,
+    skipped: tests.length - passed - withState('failed').length,
     milliseconds: ending.milliseconds,
     failures: runnerFailure === undefined ? failures : [...failures, runnerFailure],
+    retried: tests.filter(({ retried }) => retried).map(({ name }) => name),
+    files,
   };
 }
 
 function filesIn(json: string): FileResult[] {
   try {
-    return report.parse(JSON.parse(json)).testResults;
+    return z.array(fileResult).parse(JSON.parse(json));
   } catch {
     return [];
   }
 }
 
-const isBrokenFile = ({ status, assertionResults }: FileResult): boolean =>
-  status === 'failed' && !assertionResults.some((test) => test.status === 'failed');
+const isBrokenFile = ({ state, tests }: FileResult): boolean =>
+  state === 'failed' && !tests.some((test) => test.state === 'failed');
 
-const firstLine = (text = ''): string => text.split('\n')[0] || 'the file failed while loading or in a hook';
+const firstLine = (text: string): string => text.split('\n')[0] || 'the file failed while loading or in a hook';
 
 interface RunnerTotals {
   ending: RunnerExit;

@@ -13,7 +13,7 @@ export function totalsOf(outcomes: readonly SuiteOutcome[]): { passed: number; f
   return { passed: sum('passed'), failed: sum('failed') };
 }
 
-/** The summary: a table of suites, the name of each failure, and `N passed, N failed` as the very last line. */
+/** The summary: the ten slowest files, a table of suites, each retry and failure by name, and `N passed, N failed` as the very last line. */
 export function verdictText(outcomes: readonly SuiteOutcome[]): string {
   const table = new Table({
     head: ['', 'passed', 'failed', 'skipped', 'time'],
@@ -25,6 +25,14 @@ export function verdictText(outcomes: readonly SuiteOutcome[]): string {
   const failureLines = outcomes.flatMap(({ suite, failures }) =>
     failures.map((failure) => `failed  ${suite}: ${failure}`),
   );
+  const retryLines = outcomes.flatMap(({ suite, retried = [] }) =>
+    retried.map((test) => `passed only on a retry  ${suite}: ${test}`),
+  );
+  const slowLines = outcomes
+    .flatMap(({ files = [] }) => files)
+    .toSorted((a, b) => b.milliseconds - a.milliseconds)
+    .slice(0, 10)
+    .map(({ name, milliseconds }) => `slow  ${minutesAndSeconds(milliseconds).padStart(11)}  ${name}`);
   const { passed, failed } = totalsOf(outcomes);
-  return `\n${[table.toString(), ...failureLines, `${passed} passed, ${failed} failed`].join('\n')}\n`;
+  return `\n${[...slowLines, table.toString(), ...retryLines, ...failureLines, `${passed} passed, ${failed} failed`].join('\n')}\n`;
 }

@@ -1,18 +1,23 @@
+import { globSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { repository } from '../../lab/state.ts';
 import { countTestResults } from '../run-all/count.ts';
 import type { RunnerExit } from '../run-all/count.ts';
+import { selectionOf } from '../run-all/selection.ts';
 import { totalsOf, verdictText } from '../run-all/verdict.ts';
+import { fileOf, suiteInTurn, suites, suitesThatRun } from '../scenarios/suites.ts';
 
 const exitedWith = (code: number): RunnerExit => ({ kind: 'exited', code, milliseconds: 1000 });
 
 const fileResult = (status: string, tests: readonly string[], message = '') => ({
   name: 'a.test.ts',
-  status,
+  state: status,
   message,
-  assertionResults: tests.map((state, index) => ({ status: state, fullName: `test ${index}` })),
+  milliseconds: 1000,
+  tests: tests.map((state, index) => ({ state, name: `test ${index}`, retried: false })),
 });
 
-const jsonReport = (...testResults: object[]): string => JSON.stringify({ testResults });
+const jsonReport = (...files: object[]): string => JSON.stringify(files);
 
 describe('counting passed and failed tests', () => {
   test.each([
@@ -41,7 +46,7 @@ describe('counting passed and failed tests', () => {
     ],
     ['there are no tests', exitedWith(0), jsonReport(), 0, 1],
     ['the runner crashes before it writes its report', exitedWith(134), undefined, 0, 1],
-    ['the report is cut off', exitedWith(1), '{"testResults": [', 0, 1],
+    ['the report is cut off', exitedWith(1), '[{"name":', 0, 1],
     [
       'the runner exits with an error after its tests have passed',
       exitedWith(1),
@@ -72,12 +77,51 @@ test('the last line shows the totals of all suites', () => {
       json: jsonReport(fileResult('passed', ['passed', 'passed'])),
     }),
     countTestResults({
-      suite: 'e2e',
+      suite: 'story',
       ending: exitedWith(1),
       json: jsonReport(fileResult('failed', ['passed', 'failed'])),
     }),
   ];
   expect(totalsOf(suiteResults)).toEqual({ passed: 3, failed: 1 });
   expect(verdictText(suiteResults).split('\n').at(-2)).toBe('3 passed, 1 failed');
-  expect(verdictText(suiteResults)).toContain('failed  e2e: test 1');
+  expect(verdictText(suiteResults)).toContain('failed  story: test 1');
+});
+
+test('the summary names the tests that passed only on a retry, and the ten slowest files', () => {
+  const files = Array.from({ length: 12 }, (_, index) => ({
+    ...fileResult('passed', []),
+    name: `file-${index}`,
+    milliseconds: index * 1000,
+    tests: [{ name: `test of file-${index}`, state: 'passed', retried: index === 1 }],
+  }));
+  const text = verdictText([countTestResults({ suite: 'unit', ending: exitedWith(0), json: jsonReport(...files) })]);
+  expect(text.match(/(?<=^slow.*file-)\d+/gm)).toEqual(['11', '10', '9', '8', '7', '6', '5', '4', '3', '2']);
+  expect(text.match(/test of .*/g)).toEqual(['test of file-1']);
+});
+
+describe('suites', () => {
+  test('every scenario is in exactly one suite', () => {
+    const listed = Object.values(suites).flatMap(({ scenarios }) => scenarios.map(fileOf));
+    expect(listed.toSorted()).toEqual(globSync('test/scenarios/**/*.test.ts', { cwd: repository }).toSorted());
+  });
+
+  test('consecutive commits give every suite its turn', () => {
+    const names = suitesThatRun('in turn');
+    expect(new Set(names.map((_, index) => suiteInTurn(1000 + index)))).toEqual(new Set(names));
+  });
+
+  test.each([
+    [[], { basics: true, suites: ['story'] }],
+    [['--and-suite-in-turn'], { basics: true, suites: ['story', suiteInTurn(7)] }],
+    [['--suites', 'backups', 'etcd'], { basics: false, suites: ['backups', 'etcd'] }],
+    [['--all'], { basics: true, suites: suitesThatRun('always', 'in turn') }],
+    [['--all', '--release'], { basics: true, suites: Object.keys(suites) }],
+  ])('the arguments %j', (args, selection) => {
+    expect(selectionOf(args, () => 7)).toMatchObject(selection);
+  });
+
+  test.each([[['--suites']], [['--suites', 'backup']], [['--suites', 'constructor']], [['backups']], [['--release']]])(
+    'the arguments %j select nothing',
+    (args) => expect(selectionOf(args, () => 7)).toBeUndefined(),
+  );
 });

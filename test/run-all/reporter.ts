@@ -1,10 +1,18 @@
+import { writeFileSync } from 'node:fs';
 import { stdout } from 'node:process';
 import type { Reporter, TestCase, TestModule, TestSuite } from 'vitest/node';
+import type { FileResult } from './count.ts';
 
 type TestErrors = readonly { readonly message?: string; readonly stack?: string }[];
 
-/** Prints each failure immediately, so that failures are visible even if the run is cut short. */
-export class ImmediateFailureReporter implements Reporter {
+/** Prints each failure immediately, so that failures are visible even if the run is cut short. At the end, writes the report to be counted. */
+export class RunReporter implements Reporter {
+  readonly #reportPath: string;
+
+  constructor(reportPath: string) {
+    this.#reportPath = reportPath;
+  }
+
   onTestCaseResult(test: TestCase): void {
     const { state, errors } = test.result();
     if (state === 'failed') printFailures(test.fullName, errors ?? []);
@@ -17,6 +25,24 @@ export class ImmediateFailureReporter implements Reporter {
   onTestModuleEnd(module: TestModule): void {
     printFailures(module.relativeModuleId, module.errors());
   }
+
+  onTestRunEnd(modules: readonly TestModule[]): void {
+    writeFileSync(this.#reportPath, JSON.stringify(modules.map(resultOf)));
+  }
+}
+
+function resultOf(module: TestModule): FileResult {
+  return {
+    name: module.relativeModuleId,
+    state: module.state(),
+    message: module.errors()[0]?.message ?? '',
+    milliseconds: module.diagnostic().duration,
+    tests: [...module.children.allTests()].map((test) => ({
+      name: test.fullName,
+      state: test.result().state,
+      retried: test.diagnostic()?.flaky ?? false,
+    })),
+  };
 }
 
 function printFailures(what: string, errors: TestErrors): void {
