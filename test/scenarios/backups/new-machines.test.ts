@@ -6,7 +6,7 @@ import type { BackupOutcome } from '../../../activities/contracts/operations.ts'
 import { spare, writeDeclaration } from '../support/declaration.ts';
 import { fromJson } from '../support/json.ts';
 import { secondSpare, withControlPlanes } from '../etcd/control-plane-sets.ts';
-import { freshLab, kubernetesNodes, prepareKubectl, ensureCluster } from '../support/cluster-setup.ts';
+import { kubernetesNodes, prepareKubectl, ensureCluster } from '../support/cluster-setup.ts';
 import {
   apply,
   cke,
@@ -58,7 +58,7 @@ describe(
     afterAll(async () => {
       await bucket?.stop();
       // The original machines no longer exist, so the next test file needs a fresh lab.
-      await freshLab();
+      await lab.down();
     });
 
     const applyNewDeclaration = (...options: string[]) => cke('apply', newDeclaration, '--yes', ...options);

@@ -2,17 +2,16 @@ import { cpSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { run } from '../../../lab/command.ts';
-import { openLab } from '../../../lab/lab.ts';
 import { makeManagerImages } from '../../../lab/manager/images.ts';
 import { Progress } from '../../../lab/progress.ts';
 import { repository } from '../../../lab/state.ts';
+import { lab } from '../support/harness.ts';
 import { startUpstreamDns } from '../support/upstream-dns.ts';
 import { runAsCkeUser } from '../../fixtures/person.ts';
 import { shellBlocksOfChapter, applySubstitutions, type GuideSubstitution } from './guide.ts';
 
 const page = 'getting-started.md';
 const progress = new Progress();
-const lab = openLab({ name: 'guide', progress });
 const servers = ['server-1', 'server-2', 'server-3'];
 const freshDebian = { system: 'trixie', setup: 'as-installed' } as const;
 let stopDns: (() => Promise<void>) | undefined;

@@ -30,10 +30,11 @@ export interface VaultKeys {
 }
 
 /**
- * Brings up a lab with only control planes, and stops the lab's own Temporal, Vault and etcd. Also starts a DNS server, and returns a
+ * Brings up a new lab with only control planes, and stops the lab's own Temporal, Vault and etcd. Also starts a DNS server, and returns a
  * function that stops it.
  */
 export async function startBareControlPlanes(count: number, images?: ImageChoice): Promise<() => Promise<void>> {
+  await lab.down();
   await lab.up({ controlPlanes: count, workers: 0, ...(images && { images }) });
   for (const server of serverNames) await lab.stopServer(server);
   const { gateway } = lab.record();
@@ -79,15 +80,10 @@ export async function installManager(manager: ManagerMachine): Promise<VaultKeys
   await manager.run(
     'docker compose exec -T vault vault operator init -key-shares=1 -key-threshold=1 -format=json >~/vault.json',
   );
-  const keys = await vaultKeys(manager);
+  const initOutput = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(await manager.run('cat ~/vault.json'));
+  const keys = { unsealKey: initOutput.unseal_keys_b64[0] ?? '', rootToken: initOutput.root_token };
   await unseal(manager, keys);
   return keys;
-}
-
-/** Reads the Vault keys that `installManager` saved, possibly in an earlier test run whose lab was not deleted. */
-export async function vaultKeys(manager: ManagerMachine): Promise<VaultKeys> {
-  const initOutput = fromJson<{ unseal_keys_b64: string[]; root_token: string }>(await manager.run('cat ~/vault.json'));
-  return { unsealKey: initOutput.unseal_keys_b64[0] ?? '', rootToken: initOutput.root_token };
 }
 
 export async function unseal(manager: ManagerMachine, { unsealKey }: VaultKeys): Promise<void> {

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { env } from 'node:process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -12,9 +11,7 @@ import {
   declare,
   installManager,
   addManagerMachine,
-  managerMachine,
   unseal,
-  vaultKeys,
   type ManagerMachine,
   type VaultKeys,
 } from './manager-machine.ts';
@@ -32,13 +29,7 @@ let manager: ManagerMachine;
 let keys: VaultKeys;
 
 beforeAll(async () => {
-  const labExists = existsSync(lab.paths.directory);
   stopDns = await startBareControlPlanes(controlPlanes.length);
-  if (labExists) {
-    manager = managerMachine('manager');
-    keys = await vaultKeys(manager);
-    return;
-  }
   manager = await addManagerMachine('manager');
   keys = await installManager(manager);
   await buildCluster(manager, keys);

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { run, spawnOutputStream } from '../../../lab/command.ts';
@@ -32,9 +32,7 @@ export function managers(): [LabNode, LabNode, LabNode] {
  * Returns a function that stops the lab's DNS server.
  */
 export async function startMachines(images?: ImageChoice): Promise<() => Promise<void>> {
-  const labExists = existsSync(lab.paths.directory);
   const stopDns = await startBareControlPlanes(1, images);
-  if (labExists) return stopDns;
   for (const name of ['worker-1', 'worker-2']) await lab.addNode(name);
   const first = await lab.addNode('manager-1', asInstalled);
   await makeManagerImages(first, new Progress(), [composeFile, 'deploy/three/postgres/Dockerfile', 'Dockerfile']);
