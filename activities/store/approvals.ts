@@ -3,8 +3,9 @@ import type { PendingApproval } from '../../cluster/approval.ts';
 import type { ApprovalReason, ApprovalPolicy } from '../../cluster/declaration/maintenance.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
-import { fencedError, type Epochs } from './epoch.ts';
+import { underEpoch } from './epoch.ts';
 import { clusterKeys } from './keys.ts';
+import { updateRecord } from './transaction.ts';
 import { readValue, readValues } from './value.ts';
 
 export interface ApprovalAnswer {
@@ -101,32 +102,12 @@ const policySchema: z.ZodType<ApprovalPolicy> = z.object({
   by_another_person: z.boolean().exactOptional(),
 });
 
-interface FencedWrite {
-  cluster: string;
-  epoch: number | undefined;
-  key: string;
-  record: ApprovalRecord | ApprovalPolicy;
-  version: string;
-}
-
-export function storeApprovals(connection: StoreConnection, epochs: Epochs, now: () => Date): ApprovalRecords {
-  const readPolicy = (cluster: string) => readValue(connection, clusterKeys(cluster).approvalPolicy, policySchema);
-  const read = (cluster: string, fingerprint: string) =>
-    readValue(connection, clusterKeys(cluster).approval(fingerprint), recordSchema);
-  const writeRecord = (cluster: string, epoch: number | undefined, record: ApprovalRecord, version: string) =>
-    fencedWrite({ cluster, epoch, key: clusterKeys(cluster).approval(record.fingerprint), record, version });
-  const fencedWrite = async ({ cluster, epoch, key, record, version }: FencedWrite) => {
-    const keys = clusterKeys(cluster);
-    const done = await connection.commit((client) => {
-      const unchanged = client.if(key, 'Mod', '==', version);
-      const guarded = epoch === undefined ? unchanged : unchanged.and(keys.epoch, 'Value', '==', String(epoch));
-      return guarded.then(client.put(key).value(JSON.stringify(record)));
-    });
-    if (epoch === undefined) return;
-    const current = await epochs.current(cluster);
-    if (!done && current !== epoch) throw fencedError(cluster, epoch, current);
-  };
-
+export function storeApprovals(connection: StoreConnection, now: () => Date): ApprovalRecords {
+  const questionOf = (cluster: string, fingerprint: string, epoch?: number) => ({
+    key: clusterKeys(cluster).approval(fingerprint),
+    schema: recordSchema,
+    guard: epoch === undefined ? undefined : underEpoch(connection, cluster, epoch),
+  });
   return {
     async list(cluster) {
       const found = await readValues(connection, clusterKeys(cluster).approvals, recordSchema);
@@ -139,37 +120,38 @@ export function storeApprovals(connection: StoreConnection, epochs: Epochs, now:
     async request(cluster, questions, { by, expireAfterHours, epoch }) {
       const records: ApprovalRecord[] = [];
       for (const question of questions) {
-        const found = await read(cluster, question.fingerprint);
-        const record = approvalRecordOf(question, found?.value, { by, expireAfterHours, now: now() });
-        if (record !== found?.value) await writeRecord(cluster, epoch, record, found?.version ?? '0');
-        records.push(record);
+        const { after } = await updateRecord(connection, questionOf(cluster, question.fingerprint, epoch), (stored) =>
+          approvalRecordOf(question, stored, { by, expireAfterHours, now: now() }),
+        );
+        records.push(after);
       }
       return records;
     },
     async answer(cluster, input) {
-      const found = await read(cluster, input.fingerprint);
-      const refusalReason = whyNotAnswerable(found, input, now());
-      if (found === undefined || refusalReason !== undefined)
-        throw refused(input, refusalReason ?? 'no approval was requested');
-      const record = withAnswer(found.value, input, now());
-      const key = clusterKeys(cluster).approval(input.fingerprint);
-      const done = await connection.commit((client) =>
-        client.if(key, 'Mod', '==', found.version).then(client.put(key).value(JSON.stringify(record))),
-      );
-      if (!done) throw refused(input, 'somebody else answered at the same moment');
-      return record;
+      const { after } = await updateRecord(connection, questionOf(cluster, input.fingerprint), (stored) => {
+        const refusalReason = whyNotAnswerable(stored && { value: stored }, input, now());
+        if (stored === undefined || refusalReason !== undefined)
+          throw refused(input, refusalReason ?? 'no approval was requested');
+        return withAnswer(stored, input, now());
+      });
+      return after;
     },
-    policy: async (cluster) => (await readPolicy(cluster))?.value,
-    async putPolicy(cluster, record, { epoch }) {
-      const version = (await readPolicy(cluster))?.version ?? '0';
-      await fencedWrite({ cluster, epoch, key: clusterKeys(cluster).approvalPolicy, record, version });
+    policy: async (cluster) => (await readValue(connection, clusterKeys(cluster).approvalPolicy, policySchema))?.value,
+    async putPolicy(cluster, policy, { epoch }) {
+      const guard = underEpoch(connection, cluster, epoch);
+      await updateRecord(
+        connection,
+        { key: clusterKeys(cluster).approvalPolicy, schema: policySchema, guard },
+        () => policy,
+      );
     },
     async spend(cluster, fingerprints, { epoch }) {
-      for (const fingerprint of fingerprints) {
-        const found = await read(cluster, fingerprint);
-        const spent = found && asSpent(found.value, now());
-        if (spent !== undefined) await writeRecord(cluster, epoch, spent, found?.version ?? '0');
-      }
+      for (const fingerprint of fingerprints)
+        await updateRecord(
+          connection,
+          questionOf(cluster, fingerprint, epoch),
+          (stored) => stored && (asSpent(stored, now()) ?? stored),
+        );
     },
   };
 }

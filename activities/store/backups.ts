@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { BackupRecord } from '../../cluster/etcd/backup.ts';
-import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
+import { updateRecord } from './transaction.ts';
 import { readValue } from './value.ts';
 
 /** Records of a cluster's etcd snapshots, and of the latest backup attempt. */
@@ -28,29 +28,13 @@ const backupsSchema: z.ZodType<BackupRecord> = z.object({
     .exactOptional(),
 });
 
-/** Maximum number of attempts. A change is retried on conflicts, since several backups may end at the same time. */
-const maxAttempts = 5;
-
 export function storeBackups(connection: StoreConnection): BackupRecords {
-  const read = (cluster: string) => readValue(connection, clusterKeys(cluster).backups, backupsSchema);
   return {
-    get: async (cluster) => (await read(cluster))?.value ?? { kept: [] },
+    get: async (cluster) =>
+      (await readValue(connection, clusterKeys(cluster).backups, backupsSchema))?.value ?? { kept: [] },
     async change(cluster, change) {
-      const key = clusterKeys(cluster).backups;
-      for (let attempt = 0; attempt < maxAttempts; attempt += 1) {
-        const { value = { kept: [] }, version = '0' } = (await read(cluster)) ?? {};
-        const changed = JSON.stringify(change(value));
-        const committed = await connection.commit((client) =>
-          client.if(key, 'Mod', '==', version).then(client.put(key).value(changed)),
-        );
-        if (committed) return;
-      }
-      throw new CkeError({
-        code: 'StoreConflict',
-        message: `${cluster}: updating the list of backups conflicted with another update ${maxAttempts} times in a row`,
-        want: 'one change at a time; the next attempt reads the record again',
-        remedy: 'retry',
-      });
+      const record = { key: clusterKeys(cluster).backups, schema: backupsSchema };
+      await updateRecord(connection, record, (stored) => change(stored ?? { kept: [] }));
     },
   };
 }

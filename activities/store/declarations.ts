@@ -7,6 +7,7 @@ import type { StoreConnection } from './connection.ts';
 import { clusterDestroyedError, readDestruction } from './destructions.ts';
 import { clusterKeys, clusterOfKey, rootPrefix } from './keys.ts';
 import { trustSchema } from './trust-schema.ts';
+import { commit, deleteKey, deletePrefix, putJson, putText, unchanged } from './transaction.ts';
 import { readValue } from './value.ts';
 import type { Stored } from './value.ts';
 
@@ -174,23 +175,16 @@ async function commitRevision(
   const value = serializeRevision(next);
   if (Buffer.byteLength(value) > maxValueBytes) throw tooLong(cluster, Buffer.byteLength(value));
   const keys = clusterKeys(cluster);
-  const done = await connection.commit((client) =>
-    client
-      .if(keys.latestDeclaration, 'Mod', '==', pointerModRevision)
-      .and(keys.destruction, 'Mod', '==', destructionModRevision)
-      .then(
-        client.put(keys.declaration(revision)).value(value),
-        client.put(keys.latestDeclaration).value(JSON.stringify({ revision })),
-        client
-          .delete()
-          .range(
-            client.range({ start: keys.declarations, end: keys.declaration(Math.max(0, revision + 1 - maxRevisions)) }),
-          ),
-        // Records of the destroyed cluster don't apply to the new one.
-        ...(destructionModRevision === '0'
-          ? []
-          : [client.delete().key(keys.destruction), client.delete().prefix(keys.records)]),
-      ),
+  const done = await commit(
+    connection,
+    [unchanged(keys.latestDeclaration, pointerModRevision), unchanged(keys.destruction, destructionModRevision)],
+    [
+      putText(keys.declaration(revision), value),
+      putJson(keys.latestDeclaration, { revision }),
+      { kind: 'delete range', key: keys.declarations, end: keys.declaration(Math.max(0, revision + 1 - maxRevisions)) },
+      // Records of the destroyed cluster don't apply to the new one.
+      ...(destructionModRevision === '0' ? [] : [deleteKey(keys.destruction), deletePrefix(keys.records)]),
+    ],
   );
   if (!done) throw conflict(cluster, revision, revision - 1);
   return revision;

@@ -4,6 +4,7 @@ import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
 import { nextEpoch } from './next-epoch.ts';
+import { commit, deleteKey, deletePrefix, putJson, retryOnConflict, unchanged, type Guard } from './transaction.ts';
 import { readValue, type Stored } from './value.ts';
 
 /** Stores requests to destroy a cluster. While a cluster is being destroyed, no operation can start and no declaration is accepted. */
@@ -36,7 +37,6 @@ const schema = z.object({
 const latestDeclarationSchema = z.object({ revision: z.int().positive() });
 const approvalAnswerSchema = z.object({ answer: z.unknown().optional() });
 
-const maxAttempts = 5;
 /** etcd allows at most 128 operations in a transaction. */
 const maxApprovalDeletes = 100;
 
@@ -47,13 +47,25 @@ export function readDestruction(
   return readValue(connection, clusterKeys(cluster).destruction, schema);
 }
 
+/** Allows a write only while the cluster is neither being destroyed nor destroyed. Its error is CkeError ClusterDestroyed. */
+export function notDestroyed(connection: StoreConnection, cluster: string): Guard {
+  return {
+    condition: unchanged(clusterKeys(cluster).destruction),
+    async assert() {
+      const destruction = await readDestruction(connection, cluster);
+      if (destruction !== undefined) throw clusterDestroyedError(cluster, destruction.value);
+    },
+  };
+}
+
 export function storeDestructions(connection: StoreConnection, now: () => Date): Destructions {
   return {
     get: async (cluster) => (await readDestruction(connection, cluster))?.value,
 
     async begin(cluster, { by, data }) {
       const keys = clusterKeys(cluster);
-      for (let attempt = 0; attempt < maxAttempts; attempt++) {
+      // The request and its epoch are two keys, so `updateRecord` can't write them.
+      return retryOnConflict(keys.destruction, async () => {
         const existing = await readDestruction(connection, cluster);
         if (existing !== undefined && existing.value.finishedAt === undefined) return existing.value;
         const latestDeclaration = await readValue(connection, keys.latestDeclaration, latestDeclarationSchema);
@@ -64,22 +76,16 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
         const at = now();
         const next = nextEpoch(epoch?.value, at);
         const request: Destruction = { by, at: at.toISOString(), data, revision, epoch: next, ...(left && { left }) };
-        const done = await connection.commit((client) =>
-          client
-            .if(keys.epoch, 'Mod', '==', epoch?.version ?? 0)
-            .and(keys.destruction, 'Mod', '==', existing?.version ?? 0)
-            .and(keys.latestDeclaration, 'Mod', '==', latestDeclaration.version)
-            .then(
-              client.put(keys.destruction).value(JSON.stringify(request)),
-              client.put(keys.epoch).value(String(request.epoch)),
-            ),
+        const done = await commit(
+          connection,
+          [
+            unchanged(keys.epoch, epoch?.version),
+            unchanged(keys.destruction, existing?.version),
+            unchanged(keys.latestDeclaration, latestDeclaration.version),
+          ],
+          [putJson(keys.destruction, request), putJson(keys.epoch, request.epoch)],
         );
-        if (done) return request;
-      }
-      throw new CkeError({
-        code: 'StoreConflict',
-        message: `${cluster}: every attempt to start the destruction conflicted with a concurrent change to the cluster`,
-        remedy: 'retry',
+        return done ? request : 'conflict';
       });
     },
 
@@ -90,20 +96,17 @@ export function storeDestructions(connection: StoreConnection, now: () => Date):
       if (existing.value.finishedAt !== undefined) return existing.value;
       const ended = { ...existing.value, finishedAt: now().toISOString(), left };
       const unansweredKeys = await unansweredApprovalKeys(connection, cluster);
-      const done = await connection.commit((client) =>
-        client
-          .if(keys.destruction, 'Mod', '==', existing.version)
-          .then(
-            client.put(keys.destruction).value(JSON.stringify(ended)),
-            client.put(keys.latestDeclaration).value(JSON.stringify({ revision: ended.revision, destroyed: true })),
-            client.delete().key(keys.pause),
-            client.delete().key(keys.approvalPolicy),
-            client.delete().prefix(keys.resources),
-            client.delete().prefix(keys.applied),
-            client.delete().prefix(keys.deletions),
-            ...unansweredKeys.map((key) => client.delete().key(key)),
-            ...(left.length === 0 ? [client.delete().prefix(keys.records)] : []),
-          ),
+      const done = await commit(
+        connection,
+        [unchanged(keys.destruction, existing.version)],
+        [
+          putJson(keys.destruction, ended),
+          putJson(keys.latestDeclaration, { revision: ended.revision, destroyed: true }),
+          ...[keys.pause, keys.approvalPolicy].map(deleteKey),
+          ...[keys.resources, keys.applied, keys.deletions].map(deletePrefix),
+          ...unansweredKeys.map(deleteKey),
+          ...(left.length === 0 ? [deletePrefix(keys.records)] : []),
+        ],
       );
       if (!done) throw supersededError(cluster, epoch);
       return ended;

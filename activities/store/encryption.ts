@@ -4,6 +4,7 @@ import { keyChangeStages, type EncryptionRecord } from '../../cluster/encryption
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
+import { commit, putText, unchanged } from './transaction.ts';
 import { readValue, type Stored } from './value.ts';
 
 /** Records how each cluster's Secrets are encrypted, and how far a key change has progressed. Stores key names, never key material. */
@@ -40,9 +41,7 @@ export function storeEncryption(connection: StoreConnection): EncryptionRecords 
     async put(cluster, record, { version }) {
       const key = clusterKeys(cluster).encryption;
       const text = JSON.stringify(record);
-      const committed = await connection.commit((client) =>
-        client.if(key, 'Mod', '==', version).then(client.put(key).value(text)),
-      );
+      const committed = await commit(connection, [unchanged(key, version)], [putText(key, text)]);
       const found = await get(cluster);
       if (found !== undefined && (committed || JSON.stringify(found.value) === text)) return found;
       throw new CkeError({

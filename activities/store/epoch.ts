@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import type { StoreConnection } from './connection.ts';
-import { clusterDestroyedError, readDestruction } from './destructions.ts';
+import { notDestroyed } from './destructions.ts';
 import { clusterKeys } from './keys.ts';
 import { nextEpoch } from './next-epoch.ts';
+import { commit, updateRecord, type Guard, type Write } from './transaction.ts';
 import { readValue } from './value.ts';
 
 /** The fencing epoch of a cluster. Only the operation with the highest epoch may act on the cluster's nodes (E-02, E-03). */
@@ -20,33 +21,16 @@ export interface Epochs {
 }
 
 const epochSchema = z.int().nonnegative();
-const maxAttempts = 5;
+
+const readEpoch = async (connection: StoreConnection, cluster: string): Promise<number | undefined> =>
+  (await readValue(connection, clusterKeys(cluster).epoch, epochSchema))?.value;
 
 export function storeEpochs(connection: StoreConnection, now: () => Date): Epochs {
-  const read = (cluster: string) => readValue(connection, clusterKeys(cluster).epoch, epochSchema);
-  const current = async (cluster: string) => (await read(cluster))?.value ?? 0;
+  const current = async (cluster: string) => (await readEpoch(connection, cluster)) ?? 0;
   return {
     async acquire(cluster) {
-      const key = clusterKeys(cluster).epoch;
-      for (let attempt = 0; attempt < maxAttempts; attempt++) {
-        const found = await read(cluster);
-        const next = nextEpoch(found?.value, now());
-        const done = await connection.commit((client) =>
-          client
-            .if(key, 'Mod', '==', found?.version ?? 0)
-            .and(clusterKeys(cluster).destruction, 'Create', '==', 0)
-            .then(client.put(key).value(String(next))),
-        );
-        if (done) return next;
-        const destruction = await readDestruction(connection, cluster);
-        if (destruction !== undefined) throw clusterDestroyedError(cluster, destruction.value);
-      }
-      throw new CkeError({
-        code: 'StoreConflict',
-        message: `${cluster}: other operations keep taking over this cluster concurrently`,
-        got: `${maxAttempts} attempts, all of which conflicted with another operation`,
-        remedy: 'retry',
-      });
+      const record = { key: clusterKeys(cluster).epoch, schema: epochSchema, guard: notDestroyed(connection, cluster) };
+      return (await updateRecord(connection, record, (last) => nextEpoch(last, now()))).after;
     },
     current,
     async assertCurrent(cluster, epoch) {
@@ -54,6 +38,27 @@ export function storeEpochs(connection: StoreConnection, now: () => Date): Epoch
       if (found !== epoch) throw fencedError(cluster, epoch, found);
     },
   };
+}
+
+/** Allows a write only while `epoch` is the current one (E-03). Its error is CkeError Fenced. */
+export function underEpoch(connection: StoreConnection, cluster: string, epoch: number): Guard {
+  return {
+    condition: [clusterKeys(cluster).epoch, 'Value', '==', String(epoch)],
+    async assert() {
+      const found = await readEpoch(connection, cluster);
+      if (found !== epoch) throw fencedError(cluster, epoch, found ?? 0);
+    },
+  };
+}
+
+/** Makes all the writes or none, whatever the keys held before. @throws CkeError Fenced when the epoch is not the current one */
+export async function fencedWrite(
+  connection: StoreConnection,
+  { cluster, epoch }: { cluster: string; epoch: number },
+  writes: Write[],
+): Promise<void> {
+  const done = await commit(connection, [underEpoch(connection, cluster, epoch).condition], writes);
+  if (!done) throw fencedError(cluster, epoch, (await readEpoch(connection, cluster)) ?? 0);
 }
 
 export function fencedError(cluster: string, epoch: number, found: number): CkeError {

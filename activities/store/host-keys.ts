@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
+import { createRecord } from './transaction.ts';
 import { readValue } from './value.ts';
 
 /** Stores the SSH host key of each node address. A key is either pinned on first contact or accepted by a person. */
@@ -21,12 +22,8 @@ export function storeHostKeys(connection: StoreConnection, now: () => Date): Hos
   return {
     get,
     async pin(cluster, address, key) {
-      const etcdKey = clusterKeys(cluster).hostKey(address);
-      const pinned = JSON.stringify({ key, at: now().toISOString() });
-      await connection.commit((client) =>
-        client.if(etcdKey, 'Create', '==', 0).then(client.put(etcdKey).value(pinned)),
-      );
-      return (await get(cluster, address)) ?? key;
+      const record = { key: clusterKeys(cluster).hostKey(address), schema: pinnedSchema };
+      return (await createRecord(connection, record, { key, at: now().toISOString() }))?.key ?? key;
     },
     async accept(cluster, address, accepted) {
       const previousKey = await get(cluster, address);

@@ -1,10 +1,11 @@
 import { z } from 'zod';
 import type { RebootRecord } from '../../cluster/observation.ts';
 import type { StoreConnection } from './connection.ts';
-import { fencedError, type Epochs } from './epoch.ts';
+import { underEpoch } from './epoch.ts';
 import { clusterKeys } from './keys.ts';
 import { storePauses, type Pause } from './pause.ts';
 import { postponementSchema, withPostponementEnded } from './postponement.ts';
+import { deleteRecord, updateRecord } from './transaction.ts';
 import { readValue } from './value.ts';
 
 /** The reboot queue. Steps only update existing entries, so that a cancelled reboot stays cancelled. */
@@ -40,7 +41,11 @@ export const storedRebootSchema = z.object({
   postponed: postponementSchema.extend({ told: timeAndBootIdSchema.exactOptional() }).exactOptional(),
 });
 
-export function storeReboots(connection: StoreConnection, epochs: Epochs, now: () => Date): Reboots {
+export function storeReboots(connection: StoreConnection, now: () => Date): Reboots {
+  const entryOf = (cluster: string, node: string) => ({
+    key: clusterKeys(cluster).reboot(node),
+    schema: storedRebootSchema,
+  });
   const get = async (cluster: string, node: string) =>
     (await readValue(connection, clusterKeys(cluster).reboot(node), storedRebootSchema))?.value;
   /** Writes the node's entry, or deletes the entry if `record` is undefined. Returns `taken back` if the reboot was cancelled. */
@@ -50,38 +55,22 @@ export function storeReboots(connection: StoreConnection, epochs: Epochs, now: (
     epoch: number,
     record: RebootRecord | undefined,
   ): Promise<'written' | 'taken back'> => {
-    const keys = clusterKeys(cluster);
-    const key = keys.reboot(node);
-    const done = await connection.commit((client) =>
-      client
-        .if(keys.epoch, 'Value', '==', String(epoch))
-        .and(key, 'Create', '!=', 0)
-        .then(record === undefined ? client.delete().key(key) : client.put(key).value(JSON.stringify(record))),
-    );
-    if (done) return 'written';
-    if ((await get(cluster, node)) === undefined) return 'taken back';
-    throw fencedError(cluster, epoch, await epochs.current(cluster));
+    const entry = { ...entryOf(cluster, node), guard: underEpoch(connection, cluster, epoch) };
+    const { before } = await updateRecord(connection, entry, (stored) => stored && record);
+    return before === undefined ? 'taken back' : 'written';
   };
   const pauses = storePauses(connection, now, (cluster) => clusterKeys(cluster).rebootPause);
   return {
     get,
     async enqueue(cluster, node, by) {
-      const key = clusterKeys(cluster).reboot(node);
-      for (;;) {
-        const found = await readValue(connection, key, storedRebootSchema);
-        const wanted =
-          found === undefined ? { by, at: now().toISOString() } : withPostponementEnded(found.value, now());
-        if (wanted === found?.value) return wanted;
-        const done = await connection.commit((client) =>
-          client.if(key, 'Mod', '==', found?.version ?? 0).then(client.put(key).value(JSON.stringify(wanted))),
-        );
-        if (done) return wanted;
-      }
+      const { after } = await updateRecord(connection, entryOf(cluster, node), (stored) =>
+        stored === undefined ? { by, at: now().toISOString() } : withPostponementEnded(stored, now()),
+      );
+      return after;
     },
     async cancel(cluster, node) {
       const existing = await get(cluster, node);
-      const key = clusterKeys(cluster).reboot(node);
-      await connection.commit((client) => client.if(key, 'Create', '!=', 0).then(client.delete().key(key)));
+      await deleteRecord(connection, clusterKeys(cluster).reboot(node));
       return existing;
     },
     update: (cluster, node, record, { epoch }) => write(cluster, node, epoch, record),

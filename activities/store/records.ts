@@ -1,4 +1,3 @@
-import type { DeleteBuilder, Etcd3, PutBuilder } from 'etcd3';
 import { z } from 'zod';
 import { canonicalJson } from '../../cluster/canonical.ts';
 import { issuedCertificateSchema, reissueOrderSchema } from '../certificate-schemas.ts';
@@ -13,13 +12,14 @@ import type {
   ReloadedCertificates,
 } from '../../cluster/observation.ts';
 import type { StoreConnection } from './connection.ts';
-import { fencedError, type Epochs } from './epoch.ts';
+import { fencedWrite, underEpoch } from './epoch.ts';
 import { encryptionSchema } from './encryption.ts';
 import { clusterKeys } from './keys.ts';
 import { leaseSchema } from './leases.ts';
 import { pauseSchema } from './pause.ts';
 import { storedRebootSchema } from './reboots.ts';
 import { storedRepairSchema } from './repairs.ts';
+import { commit, deleteKey, putJson, unchanged } from './transaction.ts';
 import { parseValue, readValue } from './value.ts';
 
 /** The record of a cluster's etcd members, and its version. The next write must supply this version, for compare-and-swap. */
@@ -125,24 +125,11 @@ const reloadedCertificatesSchema = z.object({
   certificates: z.array(issuedCertificateSchema),
 });
 
-type TransactionOperations = (client: Etcd3) => (PutBuilder | DeleteBuilder)[];
-
-export function storeRecords(connection: StoreConnection, epochs: Epochs): Records {
+export function storeRecords(connection: StoreConnection): Records {
   const getEtcdRecord = async (cluster: string): Promise<VersionedEtcdRecord> => {
     const found = await readValue(connection, clusterKeys(cluster).etcdRecord, etcdRecordSchema);
     return found ? { record: found.value, version: found.version } : { record: { state: 'never' }, version: '0' };
   };
-  const fencedWrite = async (
-    cluster: string,
-    { epoch }: { epoch: number },
-    operations: TransactionOperations,
-  ): Promise<void> => {
-    const done = await connection.commit((client) =>
-      client.if(clusterKeys(cluster).epoch, 'Value', '==', String(epoch)).then(...operations(client)),
-    );
-    if (!done) throw fencedError(cluster, epoch, await epochs.current(cluster));
-  };
-
   return {
     all: (cluster) => readAll(connection, cluster),
     async ofNode(cluster, node) {
@@ -156,48 +143,45 @@ export function storeRecords(connection: StoreConnection, epochs: Epochs): Recor
     },
     getEtcdRecord,
     async putEtcdRecord(cluster, record, { version, epoch }) {
-      const keys = clusterKeys(cluster);
-      const done = await connection.commit((client) =>
-        client
-          .if(keys.etcdRecord, 'Mod', '==', version)
-          .and(keys.epoch, 'Value', '==', String(epoch))
-          .then(client.put(keys.etcdRecord).value(JSON.stringify(record))),
-      );
+      const key = clusterKeys(cluster).etcdRecord;
+      const guard = underEpoch(connection, cluster, epoch);
+      const done = await commit(connection, [unchanged(key, version), guard.condition], [putJson(key, record)]);
       const found = await getEtcdRecord(cluster);
       if (canonicalJson(found.record) === canonicalJson(record)) return found.version;
-      if (!done) await epochs.assertCurrent(cluster, epoch);
+      if (!done) await guard.assert();
       throw recordConflict(cluster);
     },
-    putOwnedAttributes: (cluster, node, owned, guard) =>
-      fencedWrite(cluster, guard, (client) => [put(client, clusterKeys(cluster).ownedAttributes(node), owned)]),
-    putCniConfiguration: (cluster, node, text, guard) =>
-      fencedWrite(cluster, guard, (client) => [put(client, clusterKeys(cluster).cniConfiguration(node), text)]),
-    enrolNode: (cluster, node, enrolled, guard) =>
-      fencedWrite(cluster, guard, (client) => [put(client, clusterKeys(cluster).enrolledNode(node), enrolled)]),
-    putDrain: (cluster, node, drain, guard) =>
-      fencedWrite(cluster, guard, (client) => [put(client, clusterKeys(cluster).drain(node), drain)]),
-    putReloadedCertificates: (cluster, { node, component }, reloaded, guard) =>
-      fencedWrite(cluster, guard, (client) => [
-        put(client, clusterKeys(cluster).reloadedCertificates(component, node), reloaded),
+    putOwnedAttributes: async (cluster, node, owned, { epoch }) =>
+      fencedWrite(connection, { cluster, epoch }, [putJson(clusterKeys(cluster).ownedAttributes(node), owned)]),
+    putCniConfiguration: async (cluster, node, text, { epoch }) =>
+      fencedWrite(connection, { cluster, epoch }, [putJson(clusterKeys(cluster).cniConfiguration(node), text)]),
+    enrolNode: async (cluster, node, enrolled, { epoch }) =>
+      fencedWrite(connection, { cluster, epoch }, [putJson(clusterKeys(cluster).enrolledNode(node), enrolled)]),
+    putDrain: async (cluster, node, drain, { epoch }) =>
+      fencedWrite(connection, { cluster, epoch }, [putJson(clusterKeys(cluster).drain(node), drain)]),
+    putReloadedCertificates: async (cluster, { node, component }, reloaded, { epoch }) =>
+      fencedWrite(connection, { cluster, epoch }, [
+        putJson(clusterKeys(cluster).reloadedCertificates(component, node), reloaded),
       ]),
-    removeDrain: (cluster, node, guard) =>
-      fencedWrite(cluster, guard, (client) => [client.delete().key(clusterKeys(cluster).drain(node))]),
-    removeNode: (cluster, node, guard) =>
-      fencedWrite(cluster, guard, (client) => [
-        ...components.map((component) =>
-          client.delete().key(clusterKeys(cluster).reloadedCertificates(component, node)),
-        ),
-        client.delete().key(clusterKeys(cluster).enrolledNode(node)),
-        client.delete().key(clusterKeys(cluster).drain(node)),
-        client.delete().key(clusterKeys(cluster).reboot(node)),
-        client.delete().key(clusterKeys(cluster).lease(node)),
-        client.delete().key(clusterKeys(cluster).ownedAttributes(node)),
-        client.delete().key(clusterKeys(cluster).cniConfiguration(node)),
-      ]),
+    removeDrain: async (cluster, node, { epoch }) =>
+      fencedWrite(connection, { cluster, epoch }, [deleteKey(clusterKeys(cluster).drain(node))]),
+    async removeNode(cluster, node, { epoch }) {
+      const keys = clusterKeys(cluster);
+      const ofNode = [
+        keys.enrolledNode,
+        keys.drain,
+        keys.reboot,
+        keys.lease,
+        keys.ownedAttributes,
+        keys.cniConfiguration,
+      ];
+      await fencedWrite(connection, { cluster, epoch }, [
+        ...components.map((component) => deleteKey(keys.reloadedCertificates(component, node))),
+        ...ofNode.map((keyOf) => deleteKey(keyOf(node))),
+      ]);
+    },
   };
 }
-
-const put = (client: Etcd3, key: string, value: unknown): PutBuilder => client.put(key).value(JSON.stringify(value));
 
 async function readAll(connection: StoreConnection, cluster: string): Promise<ClusterRecords> {
   const keys = clusterKeys(cluster);

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import type { ReissueOrder } from '../../cluster/certificates/expiry.ts';
-import { CkeError } from '../../cluster/errors.ts';
 import { reissueOrderSchema } from '../certificate-schemas.ts';
 import type { StoreConnection } from './connection.ts';
 import { clusterKeys } from './keys.ts';
+import { updateRecord } from './transaction.ts';
 import { readValue } from './value.ts';
 
 /** Stores people's requests ("orders") to renew certificates. A completed order stays recorded, but has no further effect. */
@@ -17,34 +17,26 @@ export interface ReissueOrderStore {
   add(cluster: string, order: Omit<ReissueOrder, 'generation'>): Promise<number>;
 }
 
-const maxAttempts = 10;
+const schema = z.array(reissueOrderSchema);
 
 export function storeReissueOrders(connection: StoreConnection): ReissueOrderStore {
-  const read = (cluster: string) => readValue(connection, clusterKeys(cluster).rotations, z.array(reissueOrderSchema));
   return {
-    list: async (cluster) => (await read(cluster))?.value ?? [],
+    list: async (cluster) => (await readValue(connection, clusterKeys(cluster).rotations, schema))?.value ?? [],
     async add(cluster, order) {
-      const key = clusterKeys(cluster).rotations;
-      for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
-        const found = await read(cluster);
-        const orders = found?.value ?? [];
-        const sameOrder = orders.find(({ id }) => id === order.id);
-        if (sameOrder) return sameOrder.generation;
-        const generation = Math.max(1, ...orders.map((one) => one.generation)) + 1;
-        const next = [...orders.filter((one) => !covers(order, one)), { ...order, generation }];
-        const done = await connection.commit((client) =>
-          client.if(key, 'Mod', '==', found?.version ?? '0').then(client.put(key).value(JSON.stringify(next))),
-        );
-        if (done) return generation;
-      }
-      throw new CkeError({
-        code: 'StoreConflict',
-        message: `${cluster}: too many concurrent requests to rotate certificates`,
-        remedy: 'retry',
-      });
+      const sameIn = (orders: readonly ReissueOrder[]) => orders.find(({ id }) => id === order.id);
+      const record = { key: clusterKeys(cluster).rotations, schema };
+      const { before = [] } = await updateRecord(connection, record, (orders = []) =>
+        sameIn(orders)
+          ? orders
+          : [...orders.filter((one) => !covers(order, one)), { ...order, generation: nextGeneration(orders) }],
+      );
+      return sameIn(before)?.generation ?? nextGeneration(before);
     },
   };
 }
+
+const nextGeneration = (orders: readonly ReissueOrder[]): number =>
+  Math.max(1, ...orders.map((one) => one.generation)) + 1;
 
 type Scope = Pick<ReissueOrder, 'kind' | 'node'>;
 

@@ -2,10 +2,11 @@ import { z } from 'zod';
 import type { RepairRecord, RepairRequest } from '../../cluster/observation.ts';
 import { isSameRepair } from '../../cluster/repair.ts';
 import type { StoreConnection } from './connection.ts';
-import type { Epochs } from './epoch.ts';
+import { underEpoch } from './epoch.ts';
 import { clusterKeys } from './keys.ts';
 import { storePauses, type Pause } from './pause.ts';
 import { postponementSchema, withPostponementEnded } from './postponement.ts';
+import { updateRecord, type RecordKey } from './transaction.ts';
 import { readValue, readValues } from './value.ts';
 
 /** The repair queue, with one entry per machine address. Entries of finished repairs stay until a person deletes them. */
@@ -66,45 +67,34 @@ export const storedRepairSchema = z.object({
     .exactOptional(),
 });
 
-export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: () => Date): Repairs {
-  const read = (cluster: string, address: string) =>
-    readValue(connection, clusterKeys(cluster).repair(address), storedRepairSchema);
-  const get = async (cluster: string, address: string) => (await read(cluster, address))?.value;
-
-  /** Updates an entry by compare-and-swap, and retries on conflicts. `epoch` is absent if a person or an inventory makes the change. */
-  const compareAndSwap = async (
-    { cluster, address, epoch }: { cluster: string; address: string; epoch?: number },
-    next: (existing: RepairRecord | undefined) => RepairRecord | 'delete' | undefined,
+export function storeRepairs(connection: StoreConnection, now: () => Date): Repairs {
+  const entryOf = (cluster: string, address: string) => ({
+    key: clusterKeys(cluster).repair(address),
+    schema: storedRepairSchema,
+  });
+  /** Returns the written entry; undefined if there is no unfinished repair, or if `change` returns undefined. */
+  const changeUnfinished = async (
+    entry: RecordKey<RepairRecord>,
+    change: (record: RepairRecord) => RepairRecord | undefined,
   ): Promise<RepairRecord | undefined> => {
-    const keys = clusterKeys(cluster);
-    const key = keys.repair(address);
-    for (;;) {
-      const found = await read(cluster, address);
-      const wanted = next(found?.value);
-      if (wanted === undefined) return undefined;
-      const committed = await connection.commit((client) => {
-        const unchanged = client.if(key, 'Mod', '==', found?.version ?? 0);
-        const guarded = epoch === undefined ? unchanged : unchanged.and(keys.epoch, 'Value', '==', String(epoch));
-        return guarded.then(
-          wanted === 'delete' ? client.delete().key(key) : client.put(key).value(JSON.stringify(wanted)),
-        );
-      });
-      if (committed) return wanted === 'delete' ? found?.value : wanted;
-      if (epoch !== undefined) await epochs.assertCurrent(cluster, epoch);
-    }
+    const { before, after } = await updateRecord(connection, entry, (stored) => {
+      const next = stored === undefined || stored.over ? undefined : change(stored);
+      // A copy is written even if `change` returns its argument, so that the epoch is checked.
+      return next === undefined ? stored : { ...next };
+    });
+    return after === before ? undefined : after;
   };
-
   const newEntry = (request: RepairRequest): RepairRecord => ({ ...request, at: now().toISOString(), step: 0 });
   const pauses = storePauses(connection, now, (cluster) => clusterKeys(cluster).repairPause);
   return {
-    get,
+    get: async (cluster, address) =>
+      (await readValue(connection, clusterKeys(cluster).repair(address), storedRepairSchema))?.value,
     async enqueue(cluster, request) {
-      const target = { cluster, address: request.address };
-      const written = await compareAndSwap(target, (existing) => {
-        if (existing === undefined || existing.over) return newEntry(request);
-        return isSameRepair(existing, request) ? withPostponementEnded(existing, now()) : undefined;
+      const { after } = await updateRecord(connection, entryOf(cluster, request.address), (stored) => {
+        if (stored === undefined || stored.over) return newEntry(request);
+        return isSameRepair(stored, request) ? withPostponementEnded(stored, now()) : stored;
       });
-      return written ?? (await get(cluster, request.address)) ?? newEntry(request);
+      return after;
     },
     async enqueueFromInventory(cluster, requests, { most }) {
       const existing = await readValues(connection, clusterKeys(cluster).repair('-').slice(0, -1), storedRepairSchema);
@@ -113,23 +103,25 @@ export function storeRepairs(connection: StoreConnection, epochs: Epochs, now: (
       if (missing.length === 0 || tooMany > 0) return { added: [], tooMany: missing.length === 0 ? 0 : tooMany };
       const added: string[] = [];
       for (const request of missing) {
-        const target = { cluster, address: request.address };
-        const written = await compareAndSwap(target, (known) => (known === undefined ? newEntry(request) : undefined));
-        if (written) added.push(request.address);
+        const entry = entryOf(cluster, request.address);
+        const { before } = await updateRecord(connection, entry, (stored) => stored ?? newEntry(request));
+        if (before === undefined) added.push(request.address);
       }
       return { added, tooMany: 0 };
     },
     cancel: (cluster, address, by) =>
-      compareAndSwap({ cluster, address }, (existing) => {
-        if (existing === undefined || existing.over) return undefined;
-        return { ...existing, over: { result: 'cancelled', at: now().toISOString(), because: `${by} cancelled it` } };
-      }),
-    delete: (cluster, address) =>
-      compareAndSwap({ cluster, address }, (existing) => (existing?.over === undefined ? undefined : 'delete')),
+      changeUnfinished(entryOf(cluster, address), (stored) => ({
+        ...stored,
+        over: { result: 'cancelled', at: now().toISOString(), because: `${by} cancelled it` },
+      })),
+    async delete(cluster, address) {
+      const { before } = await updateRecord(connection, entryOf(cluster, address), (stored) =>
+        stored?.over ? undefined : stored,
+      );
+      return before?.over && before;
+    },
     change: (cluster, address, change, { epoch }) =>
-      compareAndSwap({ cluster, address, epoch }, (existing) =>
-        existing === undefined || existing.over ? undefined : change(existing),
-      ),
+      changeUnfinished({ ...entryOf(cluster, address), guard: underEpoch(connection, cluster, epoch) }, change),
     pause: (cluster, pause) => pauses.set(cluster, pause),
     resume: (cluster) => pauses.clear(cluster),
   };

@@ -1,4 +1,3 @@
-import type { Etcd3 } from 'etcd3';
 import { z } from 'zod';
 import { CkeError } from '../../cluster/errors.ts';
 import type { AppliedResource } from '../../cluster/resources/user/applied.ts';
@@ -6,9 +5,10 @@ import type { KubernetesObject } from '../../cluster/resources/kubernetes-object
 import type { ResourceKey } from '../../cluster/resources/user/resource-key.ts';
 import { issuedCertificateSchema } from '../certificate-schemas.ts';
 import type { StoreConnection } from './connection.ts';
-import { clusterDestroyedError, readDestruction } from './destructions.ts';
-import { fencedError, type Epochs } from './epoch.ts';
+import { notDestroyed } from './destructions.ts';
+import { fencedWrite } from './epoch.ts';
 import { clusterKeys } from './keys.ts';
+import { commit, deleteKey, putJson, putText, type Write } from './transaction.ts';
 import { parseValue, readValues } from './value.ts';
 
 /** A user's definition of a Kubernetes object. The data of a Secret is stored in Vault, not here. */
@@ -82,7 +82,7 @@ const appliedSchema: z.ZodType<AppliedResource> = z.object({
 
 const deletionSchema = z.object({ by: text });
 
-export function storeResources(connection: StoreConnection, epochs: Epochs): Resources {
+export function storeResources(connection: StoreConnection): Resources {
   return {
     async revisions(cluster) {
       const prefix = clusterKeys(cluster).resources;
@@ -111,21 +111,15 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
     },
     async change(cluster, { put, remove, by }) {
       const keys = clusterKeys(cluster);
-      const puts = [...put].map(([key, resource]) => ({ key: keys.resources + key, value: JSON.stringify(resource) }));
-      const removals = remove.map((key) => ({ key: keys.resources + key, value: undefined }));
-      const deletionRecords =
-        by === undefined ? [] : remove.map((key) => ({ key: keys.deletions + key, value: JSON.stringify({ by }) }));
+      const puts = [...put].map(([key, resource]) => putJson(keys.resources + key, resource));
+      const removals = remove.map((key) => deleteKey(keys.resources + key));
+      const deletionRecords = by === undefined ? [] : remove.map((key) => putJson(keys.deletions + key, { by }));
+      const guard = notDestroyed(connection, cluster);
       for (const batch of inBatches([...puts, ...deletionRecords, ...removals])) {
-        const done = await connection.commit((client) =>
-          client
-            .if(keys.destruction, 'Create', '==', 0)
-            .then(...batch.map(toEtcdOperation(client)), client.put(keys.resourcesChanged).value('changed')),
-        );
-        if (done) continue;
-        const destruction = await readDestruction(connection, cluster);
-        throw destruction === undefined
-          ? recreatedConflict(cluster)
-          : clusterDestroyedError(cluster, destruction.value);
+        if (await commit(connection, [guard.condition], [...batch, putText(keys.resourcesChanged, 'changed')]))
+          continue;
+        await guard.assert();
+        throw recreatedConflict(cluster);
       }
     },
     async applied(cluster) {
@@ -144,15 +138,10 @@ export function storeResources(connection: StoreConnection, epochs: Epochs): Res
     async putApplied(cluster, records, { epoch }) {
       const keys = clusterKeys(cluster);
       const writes = [...records].flatMap(([key, record]): Write[] => {
-        if (record !== 'forget') return [{ key: keys.applied + key, value: JSON.stringify(record) }];
-        return [keys.applied, keys.deletions].map((prefix) => ({ key: prefix + key, value: undefined }));
+        if (record !== 'forget') return [putJson(keys.applied + key, record)];
+        return [keys.applied, keys.deletions].map((prefix) => deleteKey(prefix + key));
       });
-      for (const batch of inBatches(writes)) {
-        const done = await connection.commit((client) =>
-          client.if(keys.epoch, 'Value', '==', String(epoch)).then(...batch.map(toEtcdOperation(client))),
-        );
-        if (!done) throw fencedError(cluster, epoch, await epochs.current(cluster));
-      }
+      for (const batch of inBatches(writes)) await fencedWrite(connection, { cluster, epoch }, batch);
     },
   };
 }
@@ -169,22 +158,11 @@ function toDefinitions(found: Awaited<ReturnType<typeof readValues<StoredResourc
   return new Map([...found].map(([key, { value: resource, version: revision }]) => [key, { resource, revision }]));
 }
 
-/** A value to put, or a key to delete. */
-interface Write {
-  key: string;
-  value: string | undefined;
-}
-
-const toEtcdOperation =
-  (client: Etcd3) =>
-  ({ key, value }: Write) =>
-    value === undefined ? client.delete().key(key) : client.put(key).value(value);
-
 function inBatches(writes: readonly Write[]): Write[][] {
   const batches: Write[][] = [];
   let batchBytes = Infinity;
   for (const write of writes) {
-    const bytes = Buffer.byteLength(write.value ?? '') + write.key.length;
+    const bytes = Buffer.byteLength(write.kind === 'put' ? write.text : '') + write.key.length;
     const last = batches.at(-1);
     if (last === undefined || last.length === maxBatchWrites || batchBytes + bytes > maxBatchBytes) {
       batches.push([write]);

@@ -73,18 +73,17 @@ export interface Store {
 export function createStore(options: StoreOptions & { now?: () => Date }): Store {
   const { now = () => new Date() } = options;
   const connection = connectStore(options);
-  const epochs = storeEpochs(connection, now);
   return {
     access: storeAccess(connection),
     declarations: storeDeclarations(connection, now),
     destructions: storeDestructions(connection, now),
-    epochs,
+    epochs: storeEpochs(connection, now),
     pauses: storePauses(connection, now, (cluster) => clusterKeys(cluster).pause),
     leases: storeLeases(connection, now),
-    records: storeRecords(connection, epochs),
-    reboots: storeReboots(connection, epochs, now),
-    repairs: storeRepairs(connection, epochs, now),
-    resources: storeResources(connection, epochs),
+    records: storeRecords(connection),
+    reboots: storeReboots(connection, now),
+    repairs: storeRepairs(connection, now),
+    resources: storeResources(connection),
     rotations: storeReissueOrders(connection),
     encryption: storeEncryption(connection),
     backups: storeBackups(connection),
@@ -92,7 +91,7 @@ export function createStore(options: StoreOptions & { now?: () => Date }): Store
     history: createHistoryStore(connection),
     issued: storeIssued(connection),
     loginKeys: storeLoginKeys(connection),
-    approvals: storeApprovals(connection, epochs, now),
+    approvals: storeApprovals(connection, now),
     hostKeys: storeHostKeys(connection, now),
     watch: (watch) => watchIntent(connection, watch),
     close: () => connection.close(),

@@ -2,6 +2,7 @@ import { deletionEdit, caughtByTest, type Mutant } from './mutant.ts';
 
 const fence = 'activities/fence.ts';
 const records = 'activities/store/records.ts';
+const transaction = 'activities/store/transaction.ts';
 const requestsTest = { project: 'unit', file: 'client/requests.test.ts' } as const;
 const fenceTest = { project: 'unit', file: 'activities/fence.test.ts' } as const;
 const freezeDetectorTest = { project: 'unit', file: 'activities/freeze-detector.test.ts' } as const;
@@ -85,9 +86,9 @@ export const concurrencyGuardMutants: Mutant[] = [
       'E-02',
       'no two operations get the same epoch',
       {
-        file: 'activities/store/epoch.ts',
-        find: ".if(key, 'Mod', '==', found?.version ?? 0)",
-        put: ".if(key, 'Mod', '>=', 0)",
+        file: transaction,
+        find: 'unchanged(key, found?.version)',
+        put: "[key, 'Mod', '>', -1]",
       },
     ],
   ]),
@@ -102,8 +103,8 @@ export const concurrencyGuardMutants: Mutant[] = [
         'the member record is written only if it is unchanged since it was read',
         {
           file: records,
-          find: ".if(keys.etcdRecord, 'Mod', '==', version)",
-          put: ".if(keys.epoch, 'Value', '==', String(epoch))",
+          find: '[unchanged(key, version), guard.condition]',
+          put: '[guard.condition]',
         },
       ],
       [
@@ -111,18 +112,28 @@ export const concurrencyGuardMutants: Mutant[] = [
         'the member record is written under the current epoch only',
         {
           file: records,
-          find: ".and(keys.epoch, 'Value', '==', String(epoch))",
-          put: ".and(keys.etcdRecord, 'Mod', '==', version)",
+          find: '[unchanged(key, version), guard.condition]',
+          put: '[unchanged(key, version)]',
         },
       ],
       [
         'E-03',
         'records of nodes are written under the current epoch only',
         {
-          file: records,
-          find: "client.if(clusterKeys(cluster).epoch, 'Value', '==', String(epoch))",
-          put: "client.if(clusterKeys(cluster).epoch, 'Value', '!=', '')",
+          file: 'activities/store/epoch.ts',
+          find: 'underEpoch(connection, cluster, epoch).condition',
+          put: "[clusterKeys(cluster).epoch, 'Value', '!=', '']",
         },
+      ],
+    ],
+  ),
+  ...caughtByTest(
+    { ...storeTest, name: 'the first reboot request for a node is kept, and a cancelled request is no longer updated' },
+    [
+      [
+        'E-03',
+        'a record is updated under the current epoch only',
+        deletionEdit({ file: transaction, find: ', ...guarded' }),
       ],
     ],
   ),
