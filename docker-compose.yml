@@ -234,8 +234,8 @@ services:
       prepare: { condition: service_completed_successfully }
 
   # Creates the roles and users of the management etcd, and limits each person's Temporal requests to that person's role. After an
-  # upgrade from release 0.1.0, the login files of that release keep working until they expire: see docs/manager/manager-care.md, "From
-  # release 0.1.0".
+  # upgrade from release 0.1.0, the login files of that release keep working until they expire: see CHANGELOG.md,
+  # "Upgrade from 0.1.0".
   logins:
     <<: [*restart, *hardened]
     image: cke-temporal:0.2.0

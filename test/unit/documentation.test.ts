@@ -95,6 +95,11 @@ describe('links lead to a file, and to a heading in it', () => {
     expect(missing).toEqual([]);
   });
 
+  test.each([...pages.keys()])('%s names source files by their paths from the root', (file) => {
+    const named = [...read(file).matchAll(/`([\w/.-]+\.ts)`/gu)].map(([, path = '']) => path);
+    expect(named.filter((path) => !existsSync(posix.join(root, path)))).toEqual([]);
+  });
+
   test('anchors are derived from headings as on GitHub, ignoring code blocks', () => {
     expect(anchorsOf('# A\n## The `b` of c\n## A\n```sh\n# d\n```\n')).toEqual(new Set(['a', 'the-b-of-c', 'a-1']));
   });

@@ -5,8 +5,8 @@ const root = new URL('../../', import.meta.url);
 const read = (file: string) => readFileSync(new URL(file, root), 'utf8');
 const page = read('docs/reference/rules.md');
 
-/** Ids in the first column of the page's tables. */
-const rules = [...page.matchAll(/^\| ([A-Z]-?\d+) +\|/gm)].flatMap(([, id]) => id ?? []);
+/** Each rule's heading is its id, so that `rules.md#e-01` leads to rule E-01. */
+const rules = [...page.matchAll(/^### ([A-Z]-?\d+)$/gm)].flatMap(([, id]) => id ?? []);
 
 const folders = 'cluster,workflows,activities,worker,client,lab,packages,test';
 const sources = globSync(['*.md', 'docs/**/*.md', `{${folders}}/**/*.ts`], { cwd: root });
