@@ -8,6 +8,10 @@ test('docs/reference/declaration.md matches the schema (to update it: node clien
   );
 });
 
+test('a default that a generation sets is shown as a new cluster gets it', () => {
+  expect(declarationReference()).toContain('| `audit_log_enabled` | boolean | `true`; `false` with [`defaults: 1`]');
+});
+
 test('every field has a description', () => {
   const rows = declarationReference().match(/^\| `.*$/gm) ?? [];
   expect(rows.length).toBeGreaterThan(100);

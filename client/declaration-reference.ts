@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { defaultsOf, firstDefaultsGeneration, newestDefaultsGeneration } from '../cluster/declaration/defaults.ts';
 import { defaultImages, imageNames } from '../cluster/declaration/images.ts';
 import { declarationSchema } from '../cluster/declaration/schema.ts';
 import { defaultKubernetesVersion, supportedMinors } from '../cluster/declaration/minors.ts';
@@ -52,16 +53,33 @@ function sectionText(section: Section): string {
   const heading = section.path === '' ? '## Top level' : `## \`${section.path}\``;
   const note = isComponentPath(section.path) ? 'Also accepts the fields of `options.<component>`, below.' : '';
   const fields = fieldsOf(section);
-  const rows = fields.map(([name, field]) => row({ name, field, required: section.schema.required ?? [] }));
+  const rows = fields.map(([name, field]) => row({ name, field, section }));
   const table = fields.length === 0 ? [] : [[...tableHead, ...rows].join('\n')];
   return [heading, [section.about, note].filter((text) => text !== '').join(' '), ...table]
     .filter((text) => text !== '')
     .join('\n\n');
 }
 
-function row({ name, field, required }: { name: string; field: Schema; required: string[] }): string {
-  const defaultCell = required.includes(name) ? '**required**' : defaultText(field.default);
+function row({ name, field, section }: { name: string; field: Schema; section: Section }): string {
+  const isRequired = section.schema.required?.includes(name) === true;
+  const defaultCell = isRequired
+    ? '**required**'
+    : (generationText(section.path, name, field) ?? defaultText(field.default));
   return `| \`${name}\` | ${typeText(field)} | ${defaultCell} | ${cell(field.description ?? '')} |`;
+}
+
+/** The default of a field that the newest generation of defaults sets. The schema knows only the first generation's value. */
+function generationText(path: string, name: string, field: Schema): string | undefined {
+  const [, settings = {}] =
+    Object.entries(defaultsOf(newestDefaultsGeneration).options).find(
+      ([component]) => path === `options.${component}`,
+    ) ?? [];
+  const value: unknown = new Map(Object.entries(settings)).get(name);
+  if (value === undefined) return undefined;
+  const isShort = typeof value !== 'object' && !JSON.stringify(value).includes('\\n');
+  const newest = isShort ? defaultText(value) : 'see [defaults](defaults.md)';
+  const first = defaultText(field.default);
+  return first === '' ? newest : `${newest}; ${first} with [\`defaults: ${firstDefaultsGeneration}\`](defaults.md)`;
 }
 
 function typeText(field: Schema): string {
@@ -106,7 +124,8 @@ function commonFieldsSection(root: Schema): string {
   const rivers = schemaAtPath(root, ['options', 'rivers']);
   const { items: mount } = schemaAtPath(rivers, ['extra_binds']);
   if (!isSchema(mount)) throw new TypeError('extra_binds is not a list');
-  const rows = commonFields.map((name) => row({ name, field: schemaAtPath(rivers, [name]), required: [] }));
+  const section = { path: 'options.<component>', about: '', schema: rivers };
+  const rows = commonFields.map((name) => row({ name, field: schemaAtPath(rivers, [name]), section }));
   const about =
     'Every component has these fields. Flags that the program sets itself, and flags that put data or safety at risk, are refused.';
   return [
