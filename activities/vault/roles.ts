@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { canonicalJson } from '../../cluster/canonical.ts';
-import { adminDefaults, frontProxyUser, kmsUser, kubeletClientUser } from '../../cluster/certificates/catalogue.ts';
+import { frontProxyUser, kmsUser, kubeletClientUser } from '../../cluster/certificates/catalogue.ts';
+import { adminDefaults } from '../../cluster/certificates/certificate.ts';
 import {
   kmsPluginAuthority,
   type Authority,

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import { adminDefaults } from '../../cluster/certificates/catalogue.ts';
+import { adminDefaults } from '../../cluster/certificates/certificate.ts';
 import { administratorsGroup } from '../../cluster/declaration/defaults.ts';
 import { apiAddressArgument } from '../arguments.ts';
 import { kubeconfigLifetimeHours, withCluster, withExamples } from '../options.ts';

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { CkeError } from '../errors.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { accepted, document } from '../declaration/testing/minimal.ts';
-import { adminDefaults, certificateRequest } from './catalogue.ts';
+import { certificateRequest } from './catalogue.ts';
+import { adminDefaults } from './certificate.ts';
 import { certificateKinds } from './certificate.ts';
 import type { CertificateKind } from './certificate.ts';
 

@@ -2,7 +2,13 @@ import { CkeError } from '../errors.ts';
 import { apiServiceAddress, clusterDomain } from '../declaration/cluster-addresses.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { addressNumber } from '../declaration/subnet.ts';
-import { kmsPluginAuthority, type Authority, type CertificateKind, type CertificateRequest } from './certificate.ts';
+import {
+  adminDefaults,
+  kmsPluginAuthority,
+  type Authority,
+  type CertificateKind,
+  type CertificateRequest,
+} from './certificate.ts';
 import { signingIssuerFields } from './trust.ts';
 
 /**
@@ -16,9 +22,6 @@ export const frontProxyUser = 'front-proxy-client';
 
 /** The only common name that Vault accepts when vault-kms logs in. */
 export const kmsUser = 'vault-kms';
-
-/** The default user and groups of an admin kubeconfig, and the default and maximum lifetime of its certificate in hours. */
-export const adminDefaults = { user: 'cke:user:admin', groups: ['system:masters'], ttlHours: 2, maximumTtlHours: 48 };
 
 /** Kinds of certificates that identify a node. Each node has its own certificate of these kinds. */
 export type NodeCertificateKind =

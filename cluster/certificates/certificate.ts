@@ -68,3 +68,6 @@ export interface IssuedCertificate {
    */
   generation?: number;
 }
+
+/** The default user and groups of an admin kubeconfig, and the default and maximum lifetime of its certificate in hours. */
+export const adminDefaults = { user: 'cke:user:admin', groups: ['system:masters'], ttlHours: 2, maximumTtlHours: 48 };

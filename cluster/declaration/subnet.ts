@@ -1,3 +1,5 @@
+import ipaddr from 'ipaddr.js';
+
 /** An address range: IP version, base address as a number, and prefix length. */
 export interface Subnet {
   family: 4 | 6;
@@ -7,41 +9,18 @@ export interface Subnet {
 
 /** Converts an IP address in canonical form (without an IPv6 zone) to a number. Returns undefined for any other text. */
 export function addressNumber(address: string): { family: 4 | 6; value: bigint } | undefined {
-  if (address.includes(':')) return ipv6Number(address);
-  const octets = address.split('.');
-  if (octets.length !== 4 || octets.some((octet) => !/^(0|[1-9]\d{0,2})$/.test(octet) || Number(octet) > 255))
-    return undefined;
-  return { family: 4, value: octets.reduce((value, octet) => (value << 8n) | BigInt(octet), 0n) };
-}
-
-function ipv6Number(address: string): { family: 6; value: bigint } | undefined {
-  const halves = address.split('::');
-  if (halves.length > 2) return undefined;
-  const [head = [], tail = []] = halves.map((half) => (half === '' ? [] : half.split(':')));
-  const missing = 8 - head.length - tail.length;
-  if (halves.length === 2 ? missing < 1 : missing !== 0) return undefined;
-  const groups = [...head, ...Array.from({ length: missing }, () => '0'), ...tail];
-  if (groups.some((group) => !/^[0-9a-f]{1,4}$/i.test(group))) return undefined;
-  return { family: 6, value: groups.reduce((value, group) => (value << 16n) | BigInt(`0x${group}`), 0n) };
+  // ipaddr.js also reads zones, octal and hexadecimal IPv4, IPv4 inside IPv6, and groups of more than four digits.
+  const isPlainIpv6 = /^[\da-f:]+$/i.test(address) && !/[^:]{5}/.test(address) && ipaddr.IPv6.isValid(address);
+  if (!isPlainIpv6 && !ipaddr.IPv4.isValidFourPartDecimal(address)) return undefined;
+  const bytes = ipaddr.parse(address).toByteArray();
+  return { family: isPlainIpv6 ? 6 : 4, value: bytes.reduce((value, byte) => (value << 8n) | BigInt(byte), 0n) };
 }
 
 /** Formats a number as an IP address. IPv6 addresses are formatted according to RFC 5952. */
 export function addressText(family: 4 | 6, value: bigint): string {
-  if (family === 4) return [24n, 16n, 8n, 0n].map((shift) => String((value >> shift) & 255n)).join('.');
-  const groups = Array.from({ length: 8 }, (_, index) => ((value >> BigInt(112 - index * 16)) & 0xffffn).toString(16));
-  const zeros = longestZeroRun(groups);
-  if (zeros.length < 2) return groups.join(':');
-  return `${groups.slice(0, zeros.start).join(':')}::${groups.slice(zeros.start + zeros.length).join(':')}`;
-}
-
-function longestZeroRun(groups: string[]): { start: number; length: number } {
-  let best = { start: 0, length: 0 };
-  for (let start = 0; start < groups.length; start++) {
-    let end = start;
-    while (groups[end] === '0') end++;
-    if (end - start > best.length) best = { start, length: end - start };
-  }
-  return best;
+  const length = family === 4 ? 4 : 16;
+  const bytes = Array.from({ length }, (_, index) => Number((value >> BigInt(8 * (length - 1 - index))) & 255n));
+  return ipaddr.fromByteArray(bytes).toString();
 }
 
 /** Parses a CIDR and clears its host bits. Returns undefined if the text is not a CIDR. */
