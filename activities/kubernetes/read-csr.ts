@@ -1,6 +1,16 @@
+// @peculiar/x509 needs this polyfill to be loaded first.
+import 'reflect-metadata';
 import { createPublicKey, type KeyObject } from 'node:crypto';
+import {
+  ExtensionsAttribute,
+  Pkcs10CertificateRequest,
+  SubjectAlternativeNameExtension,
+  type GeneralNameType,
+  type Name,
+} from '@peculiar/x509';
+import { fromBER } from 'asn1js';
+import ipaddr from 'ipaddr.js';
 import type { SigningRequest, SubjectDetail } from '../../cluster/certificates/signing-request.ts';
-import { addressText } from '../../cluster/declaration/subnet.ts';
 
 type Subject = Pick<SigningRequest, 'commonName' | 'organizations' | 'details'>;
 type Names = Pick<SigningRequest, 'dnsNames' | 'ipAddresses' | 'emailAddresses' | 'uris'>;
@@ -13,73 +23,52 @@ export interface CsrContents extends Subject, Names {
 /** Parses the first CERTIFICATE REQUEST block of a PEM text, and throws if there is no valid block. Node.js has no parser for CSRs. */
 export function readCsr(pem: string): CsrContents {
   const block = /-----BEGIN CERTIFICATE REQUEST-----([\s\S]+?)-----END CERTIFICATE REQUEST-----/.exec(pem);
-  const [request] = elementsIn(Buffer.from(block?.[1] ?? '', 'base64'));
-  const [info] = elementsIn(contentOf(request));
-  const [, subject, publicKey, attributes] = elementsIn(contentOf(info));
-  const key = required(publicKey).whole;
-  return {
-    ...subjectIn(contentOf(subject)),
-    ...namesIn(attributes?.content ?? Buffer.alloc(0)),
-    publicKey: createPublicKey({ key, format: 'der', type: 'spki' }),
-  };
-}
-
-/** A DER element: its tag, its content, and its whole encoding. */
-interface Element {
-  tag: number;
-  content: Buffer;
-  whole: Buffer;
-}
-
-function elementsIn(der: Buffer): Element[] {
-  const found: Element[] = [];
-  for (let offset = 0; offset < der.length;) {
-    const firstLengthByte = der.readUInt8(offset + 1);
-    const lengthBytes = firstLengthByte < 0x80 ? 0 : firstLengthByte - 0x80;
-    const start = offset + 2 + lengthBytes;
-    const end = start + (lengthBytes === 0 ? firstLengthByte : der.readUIntBE(offset + 2, lengthBytes));
-    if (end > der.length) throw new Error('the request is cut off');
-    found.push({ tag: der.readUInt8(offset), content: der.subarray(start, end), whole: der.subarray(offset, end) });
-    offset = end;
+  if (block?.[1] === undefined) throw new Error('it is not a PEM block of type CERTIFICATE REQUEST');
+  try {
+    const der = requireExactLengths(Buffer.from(block[1], 'base64'));
+    const request = new Pkcs10CertificateRequest(der);
+    // The library encodes the key anew, and so repairs wrong tags.
+    const key = Buffer.from(request.publicKey.rawData);
+    if (!der.includes(key)) throw new Error('the public key is not DER');
+    return {
+      ...subjectIn(request.subjectName),
+      ...namesIn(request),
+      publicKey: createPublicKey({ key, format: 'der', type: 'spki' }),
+    };
+  } catch (cause) {
+    throw new Error('the request is cut off or malformed', { cause });
   }
-  return found;
 }
 
-function required(element: Element | undefined): Element {
-  if (element === undefined) throw new Error('it is not a PEM block of type CERTIFICATE REQUEST');
-  return element;
+/**
+ * Throws unless the bytes are one ASN.1 element in which every length is right. The library alone tolerates an element that overruns its
+ * parent, and may then omit a group or a name.
+ */
+function requireExactLengths(der: Buffer<ArrayBuffer>): Buffer<ArrayBuffer> {
+  if (!der.equals(Buffer.from(fromBER(der).result.toBER()))) throw new Error('a length is wrong');
+  return der;
 }
 
-const contentOf = (element: Element | undefined): Buffer => required(element).content;
-
-/** Object identifiers, DER-encoded and in hex. */
-const commonNameOid = '550403';
-const organizationOid = '55040a';
-const extensionRequestOid = '2a864886f70d01090e';
-const subjectAltNameOid = '551d11';
 const subjectDetailsByOid: Readonly<Record<string, SubjectDetail>> = {
-  '550406': 'country',
-  '550407': 'locality',
-  '550408': 'province',
-  '550409': 'street_address',
-  '55040b': 'ou',
-  '550411': 'postal_code',
+  '2.5.4.6': 'country',
+  '2.5.4.7': 'locality',
+  '2.5.4.8': 'province',
+  '2.5.4.9': 'street_address',
+  '2.5.4.11': 'ou',
+  '2.5.4.17': 'postal_code',
 };
 
-/** Reads the subject from an X.509 Name. A Name is a sequence of sets, and each set holds (type, value) pairs. */
-function subjectIn(name: Buffer): Subject {
-  const pairs = elementsIn(name)
-    .flatMap((set) => elementsIn(set.content))
-    .map((pair) => {
-      const [type, value] = elementsIn(pair.content);
-      return { type: contentOf(type).toString('hex'), value: contentOf(value).toString('utf8') };
-    });
-  const valuesOf = (wantedType: string) => [
-    ...new Set(pairs.filter(({ type }) => type === wantedType).map(({ value }) => value)),
-  ];
+function subjectIn(name: Name): Subject {
+  const fields = name.toJSON().flatMap((set) => Object.values(set).flat());
+  const valuesOf = (type: string) => {
+    const values = name.getField(type);
+    // For a value that is not a text, `getField` returns its encoding in hex, and `toJSON` the same after a `#`.
+    if (values.some((value) => fields.includes(`#${value}`))) throw new Error(`the value of ${type} is not a text`);
+    return [...new Set(values)];
+  };
   return {
-    commonName: valuesOf(commonNameOid).at(-1) ?? '',
-    organizations: valuesOf(organizationOid),
+    commonName: valuesOf('CN').at(-1) ?? '',
+    organizations: valuesOf('O'),
     details: Object.fromEntries(
       Object.entries(subjectDetailsByOid)
         .map(([type, detail]) => [detail, valuesOf(type)] as const)
@@ -88,37 +77,21 @@ function subjectIn(name: Buffer): Subject {
   };
 }
 
-/** The DER tag of each kind of subjectAltName. */
-const altNameTags = { email: 0x81, dns: 0x82, uri: 0x86, ip: 0x87 };
-
-function namesIn(attributes: Buffer): Names {
-  const extensions = valuesWithOid(elementsIn(attributes), extensionRequestOid).flatMap((set) =>
-    elementsIn(set.content),
-  );
-  const altNames = valuesWithOid(
-    extensions.flatMap((sequence) => elementsIn(sequence.content)),
-    subjectAltNameOid,
-  )
-    .flatMap((octetString) => elementsIn(octetString.content))
-    .flatMap((names) => elementsIn(names.content));
-  const contentsWithTag = (kind: number) => altNames.filter(({ tag }) => tag === kind).map(({ content }) => content);
-  const textsWithTag = (kind: number) => [
-    ...new Set(contentsWithTag(kind).map((content) => content.toString('latin1'))),
-  ];
+/** Reads every subjectAltName. `request.extensions` would not do: it omits all lists of extensions but the first, and Vault reads more. */
+function namesIn(request: Pkcs10CertificateRequest): Names {
+  const attributes = request.attributes.filter((attribute) => attribute instanceof ExtensionsAttribute);
+  if (attributes.some(({ values }) => values.length > 1))
+    throw new Error('an attribute has several lists of extensions');
+  const extensions = attributes
+    .flatMap(({ items }) => items)
+    .filter((extension) => extension instanceof SubjectAlternativeNameExtension);
+  for (const { value } of extensions) requireExactLengths(Buffer.from(value));
+  const altNames = extensions.flatMap(({ names }) => names.items);
+  const valuesOf = (kind: GeneralNameType) => altNames.filter(({ type }) => type === kind).map(({ value }) => value);
   return {
-    dnsNames: textsWithTag(altNameTags.dns),
-    ipAddresses: contentsWithTag(altNameTags.ip).map((content) =>
-      addressText(content.length === 4 ? 4 : 6, BigInt(`0x${content.toString('hex')}`)),
-    ),
-    emailAddresses: textsWithTag(altNameTags.email),
-    uris: textsWithTag(altNameTags.uri),
+    dnsNames: [...new Set(valuesOf('dns'))],
+    ipAddresses: valuesOf('ip').map((address) => ipaddr.parse(address).toString()),
+    emailAddresses: [...new Set(valuesOf('email'))],
+    uris: [...new Set(valuesOf('url'))],
   };
-}
-
-/** Returns the value of each sequence whose OID is `identifier`. The value comes last, after an optional `critical` flag. */
-function valuesWithOid(sequences: Element[], identifier: string): Element[] {
-  return sequences.flatMap((sequence) => {
-    const [type, ...rest] = elementsIn(sequence.content);
-    return contentOf(type).toString('hex') === identifier ? rest.slice(-1) : [];
-  });
 }

@@ -7,7 +7,7 @@ import {
 import { readAnswer } from '../answer.ts';
 import { mergePatch } from './core.ts';
 import { ignoreNotFound } from './failure.ts';
-import { readCsr, type CsrContents } from './read-csr.ts';
+import type { CsrContents } from './read-csr.ts';
 import type { ApiServer } from './servers.ts';
 
 export const requestsPath = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
@@ -99,10 +99,14 @@ export async function readUnsignedRequestAt({ send }: ApiServer, name: string): 
   const object = readAnswer(requestSchema, answer);
   if (!awaitsCertificate(object)) return undefined;
   const { resourceVersion } = object.metadata;
-  return { name, resourceVersion, conditions: object.status.conditions, contents: parseRequest(object) };
+  return { name, resourceVersion, conditions: object.status.conditions, contents: await parseRequest(object) };
 }
 
-function parseRequest({ spec: { request, signerName, usages, expirationSeconds } }: RequestObject): ParsedRequest {
+async function parseRequest({
+  spec: { request, signerName, usages, expirationSeconds },
+}: RequestObject): Promise<ParsedRequest> {
+  // The X.509 library takes a quarter of a second to load, and cke-client loads this file without ever reading a request.
+  const { readCsr } = await import('./read-csr.ts');
   const csr = Buffer.from(request, 'base64').toString('utf8');
   try {
     const { publicKey, ...contents } = readCsr(csr);
