@@ -1,11 +1,10 @@
-import { get as httpGet, type RequestOptions } from 'node:http';
-import { get as httpsGet } from 'node:https';
 import { connect } from 'node:tls';
 import type { Component } from '../cluster/components/component.ts';
 import { endpoint } from '../cluster/components/endpoint.ts';
 import { healthPortOf, type HealthPort } from '../cluster/components/health-port.ts';
 import type { Declaration, NodeDeclaration } from '../cluster/declaration/declaration.ts';
 import type { Health } from '../cluster/observation.ts';
+import { openResponse, type Route } from './http.ts';
 import type { LocalPortResult } from './node/connection.ts';
 import { asError } from './node/dial.ts';
 
@@ -26,7 +25,7 @@ export async function probeComponent({ declaration, node, component, ca, openLoc
   const healthPort = healthPortOf(declaration, node, component);
   if (healthPort === undefined) return { state: 'healthy' };
   const url = `${healthPort.scheme}://${endpoint(node.address, healthPort.port)}${healthPort.path}`;
-  if (healthPort.from === 'network') return requestHealth(url, healthPort, { ca, agent: false });
+  if (healthPort.from === 'network') return requestHealth(url, healthPort, { tls: { ca } });
   try {
     const socket = await openLocalPort(healthPort.port);
     if (socket === 'nobody listens') return notListening(healthPort);
@@ -40,29 +39,19 @@ export async function probeComponent({ declaration, node, component, ca, openLoc
   }
 }
 
-function requestHealth(
-  url: string,
-  healthPort: HealthPort,
-  connection: RequestOptions & { ca?: string },
-): Promise<Health> {
-  return new Promise((resolve) => {
-    const options = { timeout: probeMilliseconds, signal: AbortSignal.timeout(probeMilliseconds), ...connection };
-    const get = healthPort.scheme === 'http' ? httpGet : httpsGet;
-    const request = get(url, options, (response) => {
-      const { statusCode: status } = response.resume();
-      resolve(
-        status === 200 ? { state: 'healthy' } : { state: 'unhealthy', because: `${healthPort.path} answers ${status}` },
-      );
-    });
-    request.on('error', (error: Error & { code?: string }) =>
-      // A refused connection proves that nothing listens; a timeout proves nothing.
-      resolve(
-        error.code === 'ECONNREFUSED'
-          ? notListening(healthPort)
-          : { state: 'unknown', because: `port ${healthPort.port}: ${error.code ?? error.message}` },
-      ),
-    );
-  });
+async function requestHealth(url: string, healthPort: HealthPort, route: Route): Promise<Health> {
+  try {
+    const response = await openResponse(url, { ...route, timeoutMilliseconds: probeMilliseconds });
+    const { statusCode: status } = response.resume();
+    return status === 200
+      ? { state: 'healthy' }
+      : { state: 'unhealthy', because: `${healthPort.path} answers ${status}` };
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    // A refused connection proves that nothing listens; a timeout proves nothing.
+    if (code === 'ECONNREFUSED') return notListening(healthPort);
+    return { state: 'unknown', because: `port ${healthPort.port}: ${code ?? message}` };
+  }
 }
 
 const notListening = ({ port }: HealthPort): Health => ({

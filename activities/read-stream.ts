@@ -1,4 +1,4 @@
-interface Limit {
+export interface SizeLimit {
   /** Maximum size of the stream, in bytes. */
   maxBytes: number;
   /** Creates the error for a stream that exceeds `maxBytes`. */
@@ -8,7 +8,7 @@ interface Limit {
 /** Reads a stream to its end, or until it exceeds the limit. @throws the error that `tooLong` returns */
 export async function readStreamWithLimit(
   stream: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  { maxBytes, tooLong }: Limit,
+  { maxBytes, tooLong }: SizeLimit,
 ): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let size = 0;

@@ -1,9 +1,13 @@
 import { createHash } from 'node:crypto';
+import { download, type Downloaded } from '../activities/http.ts';
 import { parseImageReference } from '../cluster/declaration/image-reference.ts';
 import type { Images } from '../cluster/declaration/images.ts';
 import { CkeError } from '../cluster/errors.ts';
 
 const timeoutMilliseconds = 30_000;
+/** Size limit of a response. Registries accept manifests of up to about 4 MiB. */
+const maxBytes = 16 * 1024 * 1024;
+const tooLong = () => new Error(`more than ${maxBytes} bytes`);
 
 /** Accepted manifest types: a multi-platform index if the registry has one, otherwise the manifest of a single image. */
 const manifestTypes = [
@@ -32,11 +36,10 @@ async function withDigest(image: string): Promise<string> {
       .update(await manifestOf(image))
       .digest('hex')}`;
   } catch (error) {
-    const { message, cause } = error instanceof Error ? error : new Error(String(error));
     throw new CkeError({
       code: 'ImageMissing',
       message: `could not get the digest from the registry for ${image}`,
-      got: cause instanceof Error ? cause.message : message,
+      got: error instanceof Error ? error.message : String(error),
       fix: `on a machine that reaches the registry (after docker login, if required), run: docker buildx imagetools inspect ${image}`,
       remedy: 'never',
     });
@@ -52,11 +55,11 @@ async function manifestOf(image: string): Promise<Buffer> {
       ? await fetchWithTimeout(url, { ...headers, ...(await anonymousAuthorization(first)) })
       : first;
   if (!response.ok) throw new Error(`HTTP status ${response.status}`);
-  return Buffer.from(await response.arrayBuffer());
+  return response.body;
 }
 
-const fetchWithTimeout = (url: string, headers: Record<string, string> = {}): Promise<Response> =>
-  fetch(url, { headers, signal: AbortSignal.timeout(timeoutMilliseconds) });
+const fetchWithTimeout = (url: string, headers: Record<string, string> = {}): Promise<Downloaded> =>
+  download(url, { headers, timeoutMilliseconds, maxBytes, tooLong });
 
 /** URL of a tag's manifest. As in Docker, short names refer to Docker Hub, and a registry on this machine is reached without TLS. */
 function manifestUrl(image: string): string {
@@ -68,13 +71,13 @@ function manifestUrl(image: string): string {
 }
 
 /** Fetches an anonymous token from the token server that a public registry names in its 401 response. */
-async function anonymousAuthorization({ headers }: Response): Promise<{ authorization: string }> {
+async function anonymousAuthorization({ headers }: Downloaded): Promise<{ authorization: string }> {
   const challenge = headers.get('www-authenticate') ?? '';
   const fields = [...challenge.matchAll(/(\w+)="([^"]*)"/gu)].map(([, name = '', value = '']) => [name, value]);
   const { realm, ...query } = Object.fromEntries(fields) as Record<string, string>;
   if (realm === undefined || !/^bearer /iu.test(challenge)) throw new Error('the registry requires a login');
   const response = await fetchWithTimeout(`${realm}?${new URLSearchParams(query).toString()}`);
   if (!response.ok) throw new Error(`the registry requires a login: HTTP status ${response.status}`);
-  const { token, access_token } = (await response.json()) as { token?: string; access_token?: string };
+  const { token, access_token } = JSON.parse(response.body.toString()) as { token?: string; access_token?: string };
   return { authorization: `Bearer ${token ?? access_token ?? ''}` };
 }

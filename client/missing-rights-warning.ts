@@ -1,5 +1,5 @@
-import { get } from 'node:https';
 import type { ClientCredentials } from '../activities/credentials.ts';
+import { openResponse } from '../activities/http.ts';
 import { administratorsGroup } from '../cluster/declaration/defaults.ts';
 
 /** Milliseconds to wait for the API server, which may be unreachable from this machine. */
@@ -11,16 +11,13 @@ const bindingPath = `/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/${ad
  * Tests the rights of a client certificate in the group `cke:administrators`: tries to read the group's ClusterRoleBinding with it.
  * Returns a warning if the request is forbidden. Returns undefined otherwise, including when no API server answers at `server`.
  */
-export function missingRightsWarning(server: string, credentials: ClientCredentials): Promise<string | undefined> {
-  const { ca, certificate: cert, privateKey: key } = credentials;
-  const signal = AbortSignal.timeout(timeoutMs);
-  return new Promise((resolve) => {
-    const request = get(new URL(bindingPath, server), { ca, cert, key, signal, agent: false }, (response) => {
-      response.resume();
-      resolve(response.statusCode === 403 ? missingBindingWarning : undefined);
-    });
-    request.on('error', () => resolve(undefined));
-  });
+export async function missingRightsWarning(
+  server: string,
+  credentials: ClientCredentials,
+): Promise<string | undefined> {
+  const request = { tls: credentials, timeoutMilliseconds: timeoutMs };
+  const response = await openResponse(new URL(bindingPath, server), request).catch(() => undefined);
+  return response?.resume().statusCode === 403 ? missingBindingWarning : undefined;
 }
 
 const missingBindingWarning =

@@ -1,5 +1,4 @@
-import { get } from 'node:https';
-import { text } from 'node:stream/consumers';
+import { sendRequest } from '../http.ts';
 import type { EtcdCredentials } from './client.ts';
 
 interface MemberConnection {
@@ -8,6 +7,8 @@ interface MemberConnection {
   credentials: EtcdCredentials;
   timeoutMs: number;
 }
+
+const sizeLimit = { maxBytes: 64 * 1024, tooLong: () => new Error('the answer is too long') };
 
 /**
  * Returns the member's storage version, such as `3.7.0`: the oldest etcd version that can read its data. Returns undefined if the member
@@ -18,15 +19,10 @@ export async function dataVersionOf({
   credentials,
   timeoutMs,
 }: MemberConnection): Promise<string | undefined> {
-  const { ca, certificate: cert, privateKey: key } = credentials;
   try {
-    const body = await new Promise<string>((resolve, reject) => {
-      const signal = AbortSignal.timeout(timeoutMs);
-      get(`${endpoint}/version`, { ca, cert, key, agent: false, signal }, (answer) => {
-        text(answer).then(resolve, reject);
-      }).on('error', reject);
-    });
-    return /"storage":"(\d+\.\d+\.\d+)"/u.exec(body)?.[1];
+    const request = { tls: credentials, timeoutMilliseconds: timeoutMs, ...sizeLimit };
+    const { text } = await sendRequest(`${endpoint}/version`, request);
+    return /"storage":"(\d+\.\d+\.\d+)"/u.exec(text)?.[1];
   } catch {
     return undefined;
   }

@@ -1,5 +1,5 @@
 import { CkeError } from '../../cluster/errors.ts';
-import { readStreamWithLimit } from '../read-stream.ts';
+import { download, isTimeout } from '../http.ts';
 
 const deadlineSeconds = 30;
 /** Size limit of a response. A list of 5,000 machines with a few labels each takes about 5 MiB. */
@@ -17,25 +17,21 @@ export async function fetchInventory(url: string, request: { query?: object } = 
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify(query),
   };
-  const signal = AbortSignal.timeout(deadlineSeconds * 1000);
   try {
-    const response = await fetch(url, { ...options, redirect: 'manual', signal });
-    if (!response.ok) throw inventoryFetchError(host, `HTTP status ${response.status}`);
-    const tooLong = () => inventoryFetchError(host, `more than ${maxInventoryBytes} bytes`);
-    return (await readStreamWithLimit(response.body ?? [], { maxBytes: maxInventoryBytes, tooLong })).toString();
+    const { ok, status, body } = await download(url, {
+      ...options,
+      redirect: 'manual',
+      timeoutMilliseconds: deadlineSeconds * 1000,
+      maxBytes: maxInventoryBytes,
+      tooLong: () => inventoryFetchError(host, `more than ${maxInventoryBytes} bytes`),
+    });
+    if (!ok) throw inventoryFetchError(host, `HTTP status ${status}`);
+    return body.toString();
   } catch (error) {
     if (error instanceof CkeError) throw error;
-    throw inventoryFetchError(
-      host,
-      signal.aborted ? `no complete answer within ${deadlineSeconds} s` : reasonOf(error),
-    );
+    if (isTimeout(error)) throw inventoryFetchError(host, `no complete answer within ${deadlineSeconds} s`);
+    throw inventoryFetchError(host, (error as NodeJS.ErrnoException).code ?? 'the connection broke');
   }
-}
-
-/** Why a `fetch` failed. `fetch` puts the error code, such as ECONNREFUSED, into `error.cause`. */
-function reasonOf(error: unknown): string {
-  const { cause } = error as { cause?: { code?: string } };
-  return cause?.code ?? 'the connection broke';
 }
 
 function inventoryFetchError(host: string, got: string): CkeError {

@@ -1,11 +1,11 @@
 import type { IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { endpoint, ports } from '../../cluster/components/endpoint.ts';
 import type { Alarms } from '../alarms.ts';
 import { readAnswer } from '../answer.ts';
 import type { ClientCredentials } from '../credentials.ts';
+import { openResponse } from '../http.ts';
 import { readJsonLines } from '../node/json-lines.ts';
 import type { ApiServers } from './servers.ts';
 import { awaitsCertificate, requestSchema, requestsPath } from './signing-requests.ts';
@@ -73,22 +73,12 @@ interface WatchTarget {
   signal: AbortSignal;
 }
 
-function openWatch({ address, credentials, signal }: WatchTarget): Promise<IncomingMessage> {
-  const { ca, certificate, privateKey } = credentials;
-  return new Promise((resolve, reject) => {
-    const request = httpsRequest(
-      `https://${endpoint(address, ports.apiServer)}${requestsPath}?watch=true&allowWatchBookmarks=true`,
-      { ca, cert: certificate, key: privateKey, agent: false, signal, headers: { 'User-Agent': 'cke' } },
-      (response) => {
-        clearTimeout(deadline);
-        if (response.statusCode === 200) return resolve(response);
-        response.destroy();
-        reject(new Error(`the API server answers with ${response.statusCode}`));
-      },
-    );
-    const deadline = setTimeout(() => request.destroy(new Error('no answer in time')), openMilliseconds);
-    request.on('error', reject);
-    request.on('close', () => clearTimeout(deadline));
-    request.end();
-  });
+async function openWatch({ address, credentials, signal }: WatchTarget): Promise<IncomingMessage> {
+  const response = await openResponse(
+    `https://${endpoint(address, ports.apiServer)}${requestsPath}?watch=true&allowWatchBookmarks=true`,
+    { tls: credentials, headers: { 'User-Agent': 'cke' }, signal, headersTimeoutMilliseconds: openMilliseconds },
+  );
+  if (response.statusCode === 200) return response;
+  response.destroy();
+  throw new Error(`the API server answers with ${response.statusCode}`);
 }

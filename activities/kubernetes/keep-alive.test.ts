@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createAuthority } from '../../test/fixtures/etcd-certificates.ts';
-import { sendIdempotentRequest, createKeepAliveAgent } from './keep-alive.ts';
+import { openResponse } from '../http.ts';
+import { createKeepAliveAgent, idempotentRoute } from './keep-alive.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'cke-kept-'));
 const agent = createKeepAliveAgent({ rejectUnauthorized: false });
@@ -35,9 +36,8 @@ afterAll(() => {
 
 async function send(path: string): Promise<string> {
   const { port } = server.address() as AddressInfo;
-  return text(
-    await sendIdempotentRequest(`https://127.0.0.1:${port}${path}`, { agent, method: 'POST' }, Buffer.from('{}')),
-  );
+  const request = { ...idempotentRoute(agent), method: 'POST', body: '{}', timeoutMilliseconds: 30_000 };
+  return text(await openResponse(`https://127.0.0.1:${port}${path}`, request));
 }
 
 test('a request still succeeds if the server closes the connection just as it is reused', async () => {

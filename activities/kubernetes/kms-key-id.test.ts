@@ -2,14 +2,14 @@ import type { IncomingMessage } from 'node:http';
 import { Agent } from 'node:https';
 import { PassThrough } from 'node:stream';
 import { expect, test, vi } from 'vitest';
-import { sendIdempotentRequest } from './keep-alive.ts';
+import { openResponse } from '../http.ts';
 import { fetchKmsKeyId, newestHash } from './kms-key-id.ts';
 
-vi.mock('./keep-alive.ts');
+vi.mock('../http.ts');
 
 test('a response that breaks off leaves the key id unknown, and does not crash the worker', async () => {
   const response = Object.assign(new PassThrough(), { statusCode: 200 });
-  vi.mocked(sendIdempotentRequest).mockResolvedValue(response as unknown as IncomingMessage);
+  vi.mocked(openResponse).mockResolvedValue(response as unknown as IncomingMessage);
   const credentials = { ca: '', certificate: '', privateKey: '' };
   const keyId = fetchKmsKeyId({ address: '127.0.0.1', credentials, agent: new Agent() });
   await Promise.resolve();

@@ -3,7 +3,8 @@ import { createInterface } from 'node:readline';
 import { endpoint, ports } from '../../cluster/components/endpoint.ts';
 import { kmsPluginName } from '../../cluster/encryption/cipher.ts';
 import type { ClientCredentials } from '../credentials.ts';
-import { sendIdempotentRequest } from './keep-alive.ts';
+import { openResponse } from '../http.ts';
+import { idempotentRoute } from './keep-alive.ts';
 
 /** The hash of the KMS key id that an API server reports. `hash` is empty until the API server gets the KMS plugin's first answer. */
 export type KmsKeyId = { state: 'known'; hash: string } | { state: 'unknown'; because: string };
@@ -21,12 +22,11 @@ const metric = 'apiserver_envelope_encryption_key_id_hash_status_last_timestamp_
 
 /** Reads the hash of the key id from the metrics of one API server. Never throws. */
 export function fetchKmsKeyId({ address, credentials, agent }: MetricsTarget): Promise<KmsKeyId> {
-  const { ca, certificate: cert, privateKey: key } = credentials;
   const url = `https://${endpoint(address, ports.apiServer)}/metrics`;
   return new Promise((resolve) => {
     const resolveUnknown = ({ message: because }: Pick<Error, 'message'>) => resolve({ state: 'unknown', because });
-    const signal = AbortSignal.timeout(deadlineMilliseconds);
-    sendIdempotentRequest(url, { agent, ca, cert, key, signal }).then((response) => {
+    const request = { ...idempotentRoute(agent), tls: credentials, timeoutMilliseconds: deadlineMilliseconds };
+    openResponse(url, request).then((response) => {
       if (response.statusCode !== 200) {
         response.resume();
         resolveUnknown({ message: `/metrics answers ${response.statusCode}` });

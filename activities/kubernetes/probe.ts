@@ -2,8 +2,9 @@ import type { Agent } from 'node:https';
 import { endpoint, ports, readyPath } from '../../cluster/components/endpoint.ts';
 import type { Health } from '../../cluster/observation.ts';
 import type { ClientCredentials } from '../credentials.ts';
+import { isTimeout, openResponse } from '../http.ts';
 import { awaitWithTimeout, DeadlineExceeded } from '../node/deadlines.ts';
-import { sendIdempotentRequest } from './keep-alive.ts';
+import { idempotentRoute } from './keep-alive.ts';
 
 /** Timeout of the probe. A healthy API server needs a few milliseconds, and a longer timeout would delay every observation. */
 const deadlineMilliseconds = 1_500;
@@ -66,22 +67,16 @@ async function probePath(probe: ProbeInput, path: string): Promise<ProbeResult> 
 
 const timedOut: Health = { state: 'unknown', because: `port ${ports.apiServer}: no answer in time` };
 
-function requestPath({ address, credentials, agent }: ProbeInput, path: string): Promise<ProbeResult> {
-  const url = `https://${endpoint(address, ports.apiServer)}${path}`;
-  return new Promise((resolve) => {
-    const onError = (error: Error) => resolve({ state: 'unanswered', health: healthOfError(error) });
-    const signal = AbortSignal.timeout(slowDeadlineMilliseconds);
-    const { ca, certificate: cert, privateKey: key } = credentials;
-    sendIdempotentRequest(url, { agent, ca, cert, key, signal }).then((response) => {
-      let body = '';
-      response.setEncoding('utf8');
-      response.on('data', (chunk: string) => {
-        if (body.length < 10_000) body += chunk;
-      });
-      response.on('error', onError);
-      response.on('end', () => resolve({ state: 'answered', status: response.statusCode ?? 0, body }));
-    }, onError);
-  });
+async function requestPath({ address, credentials, agent }: ProbeInput, path: string): Promise<ProbeResult> {
+  const request = { ...idempotentRoute(agent), tls: credentials, timeoutMilliseconds: slowDeadlineMilliseconds };
+  try {
+    const response = await openResponse(`https://${endpoint(address, ports.apiServer)}${path}`, request);
+    let body = '';
+    for await (const chunk of response.setEncoding('utf8')) if (body.length < 10_000) body += chunk as string;
+    return { state: 'answered', status: response.statusCode ?? 0, body };
+  } catch (error) {
+    return { state: 'unanswered', health: healthOfError(error as Error) };
+  }
 }
 
 /**
@@ -114,6 +109,6 @@ function healthOfAnswer(status: number, body: string): Health {
 function healthOfError(error: Error & { code?: string }): Health {
   if (error.code === 'ECONNREFUSED')
     return { state: 'unhealthy', because: `nothing listens on port ${ports.apiServer} yet` };
-  if (error.name === 'AbortError' || error.name === 'TimeoutError') return timedOut;
+  if (isTimeout(error)) return timedOut;
   return { state: 'unknown', because: `port ${ports.apiServer}: ${error.code ?? error.message}` };
 }

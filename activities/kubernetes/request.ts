@@ -1,8 +1,8 @@
 import type { Agent } from 'node:https';
 import { parseJsonAnswer, UnreadableAnswer } from '../answer.ts';
-import { readStreamWithLimit } from '../read-stream.ts';
 import type { ClientCredentials } from '../credentials.ts';
-import { sendIdempotentRequest, createKeepAliveAgent } from './keep-alive.ts';
+import { sendRequest } from '../http.ts';
+import { createKeepAliveAgent, idempotentRoute } from './keep-alive.ts';
 
 export interface ApiRequest {
   method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -50,22 +50,20 @@ export function createRequestSender(baseUrl: string, { ca, certificate, privateK
   };
 }
 
-async function exchange(
+function exchange(
   agent: Agent,
   baseUrl: string,
   { method, path, query = {}, accept = 'application/json', contentType = 'application/json', body }: ApiRequest,
 ): Promise<{ status: number; text: string }> {
   const url = new URL(path, baseUrl);
   url.search = new URLSearchParams(query).toString();
-  const content = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
-  const headers = {
-    'User-Agent': 'cke',
-    Accept: accept,
-    // Without a Content-Length the body of a DELETE would be parsed as the next request.
-    ...(content && { 'Content-Type': contentType, 'Content-Length': content.length }),
-  };
-  const signal = AbortSignal.timeout(deadlineMilliseconds);
-  const response = await sendIdempotentRequest(url, { agent, method, headers, signal }, content);
-  const bytes = await readStreamWithLimit(response, { maxBytes: maxResponseBytes, tooLong });
-  return { status: response.statusCode ?? 0, text: bytes.toString() };
+  return sendRequest(url, {
+    ...idempotentRoute(agent),
+    method,
+    headers: { 'User-Agent': 'cke', Accept: accept, ...(body !== undefined && { 'Content-Type': contentType }) },
+    body: body === undefined ? undefined : JSON.stringify(body),
+    timeoutMilliseconds: deadlineMilliseconds,
+    maxBytes: maxResponseBytes,
+    tooLong,
+  });
 }

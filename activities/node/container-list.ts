@@ -1,7 +1,7 @@
-import { get, type Agent, type IncomingMessage } from 'node:http';
+import type { Agent } from 'node:http';
 import { z } from 'zod';
 import { parseJsonAnswer, readAnswer } from '../answer.ts';
-import { readStreamWithLimit } from '../read-stream.ts';
+import { sendRequest } from '../http.ts';
 import { containerNames } from './container-names.ts';
 
 /** Size limit of the response. A list of our containers is about 100 KB. */
@@ -9,7 +9,7 @@ const maxBytes = 4 * 1024 * 1024;
 const tooLong = () => new Error(`its answer is longer than ${maxBytes / 1024 / 1024} MB`);
 
 const filters = JSON.stringify({ name: containerNames.map((name) => `^/?${name}$`) });
-const path = `/containers/json?${new URLSearchParams({ all: 'true', filters }).toString()}`;
+const url = `http://docker.invalid/containers/json?${new URLSearchParams({ all: 'true', filters }).toString()}`;
 
 const listSchema = z.array(
   z.object({
@@ -30,12 +30,9 @@ const listSchema = z.array(
  * observation's CPU time, and it reads responses of any size into memory.
  */
 export async function readContainerList(agent: Agent, signal: AbortSignal): Promise<z.infer<typeof listSchema>> {
-  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-    get({ host: 'docker.invalid', path, agent, signal }, resolve).on('error', reject);
-  });
-  const text = (await readStreamWithLimit(answer, { maxBytes, tooLong })).toString();
-  if (answer.statusCode === 200) return readAnswer(listSchema, parseJsonAnswer(text));
-  throw Object.assign(new Error(messageIn(text)), { statusCode: answer.statusCode });
+  const { status, text } = await sendRequest(url, { agent, signal, maxBytes, tooLong });
+  if (status === 200) return readAnswer(listSchema, parseJsonAnswer(text));
+  throw Object.assign(new Error(messageIn(text)), { statusCode: status });
 }
 
 /** Extracts the error message from a response. Docker sends JSON, but a proxy in front of its socket may send plain text. */

@@ -1,12 +1,13 @@
 import { createHmac } from 'node:crypto';
-import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import { CkeError } from '../../cluster/errors.ts';
+import { isTimeout, openResponse } from '../http.ts';
+import { readStreamWithLimit } from '../read-stream.ts';
 import { webhookTarget } from './target.ts';
 
 /** Deadline for the whole request, including the response. */
 const deadlineMilliseconds = 5_000;
-const maxResponseBytes = 64 * 1024;
+const maxBytes = 64 * 1024;
+const tooLong = () => new Error(`its answer is longer than ${maxBytes / 1024} KiB`);
 
 export interface Delivery {
   /** Name of the webhook, used in error messages. */
@@ -32,39 +33,29 @@ export interface Delivery {
 export async function postWebhook(delivery: Delivery): Promise<void> {
   const { name, body, ca } = delivery;
   const { url, lookup } = await webhookTarget(name, delivery.url);
-  const send = url.protocol === 'https:' ? httpsRequest : httpRequest;
-  await new Promise<void>((resolve, reject) => {
-    const signal = AbortSignal.timeout(deadlineMilliseconds);
-    const call = send(url, {
-      method: 'POST',
-      headers: headersOf(delivery),
-      lookup,
-      signal,
-      agent: false,
-      ...(ca && { ca }),
-    });
-    const fail = (because: string) => reject(webhookCallError(name, because));
-    call.once('error', (error: NodeJS.ErrnoException) =>
-      fail(signal.aborted ? timeoutMessage : (error.code ?? 'the connection broke')),
-    );
-    call.once('response', (response) => {
-      const { statusCode = 0 } = response;
-      drainResponse(response).then(
-        () => (statusCode >= 200 && statusCode < 300 ? resolve() : reject(statusError(name, statusCode))),
-        (error: Error) => fail(signal.aborted ? timeoutMessage : error.message),
-      );
-    });
-    call.end(body);
+  const response = await openResponse(url, {
+    method: 'POST',
+    headers: headersOf(delivery),
+    body,
+    lookup,
+    ...(ca && { tls: { ca } }),
+    timeoutMilliseconds: deadlineMilliseconds,
+  }).catch((error: NodeJS.ErrnoException) => {
+    throw webhookCallError(name, isTimeout(error) ? timeoutMessage : (error.code ?? 'the connection broke'));
   });
+  await readStreamWithLimit(response, { maxBytes, tooLong }).catch((error: Error) => {
+    throw webhookCallError(name, isTimeout(error) ? timeoutMessage : error.message);
+  });
+  const { statusCode = 0 } = response;
+  if (statusCode < 200 || statusCode >= 300) throw statusError(name, statusCode);
 }
 
 const timeoutMessage = `no answer within ${deadlineMilliseconds / 1000} s`;
 
-function headersOf({ body, id, event, signingKey, now }: Delivery): Record<string, string | number> {
+function headersOf({ body, id, event, signingKey, now }: Delivery): Record<string, string> {
   const at = Math.floor(now / 1000);
   return {
     'content-type': 'application/json',
-    'content-length': Buffer.byteLength(body),
     'user-agent': 'cke',
     'cke-event': event,
     'cke-delivery': id,
@@ -75,16 +66,6 @@ function headersOf({ body, id, event, signingKey, now }: Delivery): Record<strin
 /** Computes the signature of a request. Receivers do the same to verify the request. */
 export function signatureOf({ signingKey, at, body }: { signingKey: string; at: number; body: string }): string {
   return createHmac('sha256', signingKey).update(`${at}.${body}`).digest('hex');
-}
-
-async function drainResponse(response: IncomingMessage): Promise<void> {
-  let length = 0;
-  for await (const chunk of response) {
-    length += Buffer.byteLength(chunk as Buffer);
-    if (length <= maxResponseBytes) continue;
-    response.destroy();
-    throw new Error(`its answer is longer than ${maxResponseBytes / 1024} KiB`);
-  }
 }
 
 /** The call is retried only after status 408, 429 or 5xx. */

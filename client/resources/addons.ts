@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { download } from '../../activities/http.ts';
 import type { Addon } from '../../cluster/declaration/addons.ts';
 import { CkeError } from '../../cluster/errors.ts';
 import { addonOf, imagesIn, asAddonObject } from '../../cluster/resources/user/addon.ts';
@@ -10,7 +11,8 @@ import { addonPin } from './stored-addons.ts';
 import type { Definitions } from './given-resources.ts';
 
 const timeoutMilliseconds = 30_000;
-const maxDownloadBytes = 20_000_000;
+const maxBytes = 20_000_000;
+const tooLong = () => new Error(`more than ${maxBytes} bytes`);
 
 /**
  * Reads the objects of all add-ons. Refuses manifests that don't match their declared SHA-256.
@@ -54,17 +56,13 @@ async function objectsOf(addon: Addon): Promise<Map<ResourceKey, KubernetesObjec
 async function bytesOf(addon: Addon): Promise<Buffer> {
   try {
     if (!addon.source.includes('://')) return await readFile(addon.source);
-    const response = await fetch(addon.source, { signal: AbortSignal.timeout(timeoutMilliseconds) });
-    if (!response.ok) throw new Error(`status ${response.status}`);
-    const bytes = Buffer.from(await response.arrayBuffer());
-    if (bytes.length > maxDownloadBytes)
-      throw new Error(`${bytes.length} bytes; the limit is ${maxDownloadBytes} bytes`);
-    return bytes;
+    const { ok, status, body } = await download(addon.source, { timeoutMilliseconds, maxBytes, tooLong });
+    if (!ok) throw new Error(`status ${status}`);
+    return body;
   } catch (error) {
-    const got = error instanceof Error ? error.message : String(error);
     throw refused(addon, {
       message: `${addon.source} can't be read`,
-      got: error instanceof Error && error.cause instanceof Error ? error.cause.message : got,
+      got: error instanceof Error ? error.message : String(error),
       fix: `download the manifests on a machine that has access, and declare under addons: { name: ${addon.name}, source: FILE, sha256: ${addon.sha256} }`,
     });
   }
