@@ -3,8 +3,7 @@ import { CkeError } from '../errors.ts';
 import type { Declaration, NodeDeclaration } from '../declaration/declaration.ts';
 import { accepted, document } from '../declaration/testing/minimal.ts';
 import { certificateRequest } from './catalogue.ts';
-import { adminDefaults } from './certificate.ts';
-import { certificateKinds } from './certificate.ts';
+import { adminDefaults, certificateKinds } from './certificate.ts';
 import type { CertificateKind } from './certificate.ts';
 
 const node: NodeDeclaration = {
