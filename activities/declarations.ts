@@ -99,16 +99,23 @@ export function requireValidDeclaration(next: NextDeclaration): Declaration {
 /**
  * Validates an accepted text after this program has edited it to replace a node. Problems that the text had before the edit are ignored,
  * so that a rule from a later release can't prevent the replacement of a dead control plane.
+ * @param describePath names the place of a problem in the error, for a reader who has not written the text
  * @throws CkeError DeclarationRefused with the problems that the edit introduced
  */
-export function requireValidEdit({ cluster, latest, text }: NextDeclaration): Declaration {
+export function requireValidEdit(
+  { cluster, latest, text }: NextDeclaration,
+  describePath = (path: string) => path,
+): Declaration {
   const parsed = parseNextRevision({ cluster, latest, text });
   if (parsed.outcome === 'accepted') return parsed.declaration;
   const before = latest && parseNextRevision({ cluster, latest, text: latest.text });
   const inherited = new Set(before?.outcome === 'refused' ? before.problems.map(problemKey) : []);
   const introduced = parsed.problems.filter((problem) => !inherited.has(problemKey(problem)));
   if (introduced.length === 0) return declarationOf(cluster, { ...latest, text });
-  throw invalidDeclarationError(cluster, introduced);
+  throw invalidDeclarationError(
+    cluster,
+    introduced.map((problem) => ({ ...problem, path: describePath(problem.path) })),
+  );
 }
 
 const problemKey = ({ code, path }: Problem): string => `${code} ${path}`;

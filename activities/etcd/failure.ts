@@ -12,6 +12,8 @@ export type EtcdFailureKind = 'unavailable' | 'unknown' | 'maybe-applied' | 'wai
 
 export interface EtcdFailure {
   kind: EtcdFailureKind;
+  /** What happened to the connection, if the call failed there and not in etcd. */
+  connection?: 'refused' | 'broken' | 'timed-out';
   /** The message of the server or of the transport, on one line, without secrets. */
   because: string;
 }
@@ -64,7 +66,14 @@ export function classifyEtcdError(error: unknown): EtcdFailure {
   const message = error instanceof Error ? error.message : String(error);
   const kind =
     failureKindsByText.find(([text]) => message.toLowerCase().includes(text.toLowerCase()))?.[1] ?? 'unknown';
-  return { kind, because: oneLine(message) };
+  const connection = connectionFailureIn(message.split('\n')[0] ?? '');
+  return { kind, ...(connection && { connection }), because: oneLine(message) };
+}
+
+function connectionFailureIn(libraryMessage: string): EtcdFailure['connection'] {
+  if (/Deadline exceeded after \d/u.test(libraryMessage)) return 'timed-out';
+  if (libraryMessage.includes('ECONNREFUSED')) return 'refused';
+  return /dropped|ECONNRESET|closed/iu.test(libraryMessage) ? 'broken' : undefined;
 }
 
 /** Returns the first line of an error message, without gRPC and TLS details such as the prefix `14 UNAVAILABLE: `. */

@@ -1,10 +1,14 @@
 import { expect, test } from 'vitest';
+import { classifyEtcdError } from './failure.ts';
 import { EtcdCallError, type EtcdGateway } from './gateway.ts';
 import { createProber } from './probe.ts';
 
 const endpoint = 'https://10.0.0.1:2379';
-const timeoutError = new EtcdCallError(endpoint, { kind: 'unknown', because: 'Deadline exceeded' });
-const refusal = new EtcdCallError(endpoint, { kind: 'unavailable', because: 'connect ECONNREFUSED' });
+const timeoutError = new EtcdCallError(
+  endpoint,
+  classifyEtcdError(new Error('4 DEADLINE_EXCEEDED: Deadline exceeded after 2.001s')),
+);
+const refusal = new EtcdCallError(endpoint, classifyEtcdError(new Error('connect ECONNREFUSED')));
 
 /** Probes a member once per entry of `conditions`. Returns each probe's state, and the number of etcd calls (zero or two per probe). */
 async function probeInSequence(...conditions: { etcdReply: Error | 'answers'; connects: boolean }[]) {
@@ -53,4 +57,17 @@ test('once a member answers again, it is called without a connection check', asy
 test('a refused connection does not count as a timeout, so the member is called every time', async () => {
   const down = { etcdReply: refusal, connects: false };
   expect(await probeInSequence(down, down)).toEqual({ states: ['refused', 'refused'], calls: 4 });
+});
+
+test.each([
+  ['14 UNAVAILABLE: No connection established. Last error: connect ECONNREFUSED 10.0.0.1:2379', 'refused', 2],
+  ['14 UNAVAILABLE: Connection dropped', 'silent', 4],
+  ['14 UNAVAILABLE: read ECONNRESET', 'silent', 4],
+  ['4 DEADLINE_EXCEEDED: Deadline exceeded after 2.001s', 'silent', 2],
+])('after "%s" a member is %s, however the failure is worded', async (message, state, calls) => {
+  const failure = classifyEtcdError(new Error(message));
+  for (const because of [failure.because, 'other words', 'closed, ECONNREFUSED']) {
+    const etcdReply = new EtcdCallError(endpoint, { ...failure, because });
+    expect(await probeInSequence({ etcdReply, connects: true })).toEqual({ states: [state], calls });
+  }
 });

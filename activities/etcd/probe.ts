@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { classifyEtcdError } from './failure.ts';
 import { EtcdCallError } from './gateway.ts';
 import type { EtcdGateway, MemberList, MemberStatus } from './gateway.ts';
 
@@ -77,9 +78,9 @@ function classifyProbeError(
   endpoint: string,
   error: unknown,
 ): { state: 'refused' | 'silent' | 'broken'; because: string } {
-  const because = reasonOf(error);
-  if (because.includes('ECONNREFUSED')) return { state: 'refused', because: `nothing listens on ${endpoint}` };
-  return { state: /dropped|ECONNRESET|closed/iu.test(because) ? 'broken' : 'silent', because };
+  const { connection } = error instanceof EtcdCallError ? error.failure : classifyEtcdError(error);
+  if (connection === 'refused') return { state: 'refused', because: `nothing listens on ${endpoint}` };
+  return { state: connection === 'broken' ? 'broken' : 'silent', because: reasonOf(error) };
 }
 
 function treatBrokenAsSilent(probe: Probe | { state: 'broken'; because: string }): Probe {
@@ -88,7 +89,5 @@ function treatBrokenAsSilent(probe: Probe | { state: 'broken'; because: string }
 
 function reasonOf(error: unknown): string {
   if (!(error instanceof EtcdCallError)) return String(error);
-  return error.failure.because.startsWith('no answer within')
-    ? `${error.endpoint} does not answer in time`
-    : error.message;
+  return error.failure.connection === 'timed-out' ? `${error.endpoint} does not answer in time` : error.message;
 }

@@ -279,15 +279,17 @@ async function checkCandidate(
 }
 
 function parseGeneratedText(next: NextDeclaration): Declaration | { refusal: InventoryRefusal } {
+  let machines: ReturnType<typeof nodeEntries> | undefined;
+  const describePath = (path: string) =>
+    path.replace(/^\/nodes\/(\d+)/u, (_all, index: string) => {
+      machines ??= nodeEntries(next.text);
+      return `machine ${machines[Number(index)]?.address ?? index}: `;
+    });
   try {
-    return requireValidEdit(next);
+    return requireValidEdit(next, describePath);
   } catch (error) {
     if (!(error instanceof CkeError) || error.complaint.code !== 'DeclarationRefused') throw error;
-    const addresses = nodeEntries(next.text).map(({ address }) => address);
-    const got = (error.complaint.got ?? error.message).replaceAll(
-      /\/nodes\/(\d+)/g,
-      (_all, index: string) => `machine ${addresses[Number(index)] ?? index}: `,
-    );
+    const got = error.complaint.got ?? error.message;
     const fix = 'correct the machine in the inventory, or the template';
     return { refusal: { message: 'the generated declaration is refused', got, want: 'a valid cluster.yaml', fix } };
   }

@@ -8,6 +8,8 @@ import { ApiRefusal } from './request.ts';
  */
 export interface KubernetesFailure {
   kind: 'unavailable' | 'missing' | 'conflict' | 'refused' | 'unreadable';
+  /** The HTTP status, if an API server answered with an error. */
+  status?: number;
   because: string;
   remedy: Remedy;
 }
@@ -23,11 +25,11 @@ export function classifyKubernetesError(error: unknown): KubernetesFailure {
       remedy: 'retry',
     };
   if (!(error instanceof ApiRefusal)) return { kind: 'unavailable', because: transportText(error), remedy: 'retry' };
-  const because = `${error.code} ${statusMessage(error.body)}`.trim();
-  if (error.code === 429 || error.code >= 500) return { kind: 'unavailable', because, remedy: 'retry' };
-  if (error.code === 404) return { kind: 'missing', because, remedy: 'retry' };
-  if (error.code === 409) return { kind: 'conflict', because, remedy: 'retry' };
-  return { kind: 'refused', because, remedy: [400, 401, 422].includes(error.code) ? 'never' : 'retry' };
+  const answer = { status: error.code, because: `${error.code} ${statusMessage(error.body)}`.trim() };
+  if (error.code === 429 || error.code >= 500) return { kind: 'unavailable', ...answer, remedy: 'retry' };
+  if (error.code === 404) return { kind: 'missing', ...answer, remedy: 'retry' };
+  if (error.code === 409) return { kind: 'conflict', ...answer, remedy: 'retry' };
+  return { kind: 'refused', ...answer, remedy: [400, 401, 422].includes(error.code) ? 'never' : 'retry' };
 }
 
 /** Builds the error that operators and Temporal see. `what` is the failed action, e.g. `applying ClusterRole/x`. */

@@ -77,7 +77,8 @@ export async function listResourcesAt(
       listKindAt(server, one).catch((error: unknown) => {
         const failure = classifyKubernetesError(error);
         // A 50x status or an unreadable answer fails only this resource kind. An API server that is otherwise unavailable fails them all.
-        if (failure.kind === 'unavailable' && !failure.because.startsWith('50')) throw error;
+        const { kind, status = 0 } = failure;
+        if (kind === 'unavailable' && (status < 500 || status > 509)) throw error;
         unknown.set(`${groupOf(one.apiVersion)}/${one.kind}`, describeFailure(server.address, failure));
         return [];
       }),

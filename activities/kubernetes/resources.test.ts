@@ -53,3 +53,13 @@ test.each([
 ])('with %s, the kind is reported as unknown', async (_what, mappings) => {
   expect(await applyResourceAt(fakeApiServer(mappings).server, customResource)).toEqual(refused);
 });
+
+test.each([
+  [500, 'failed calling webhook', 'refused'],
+  [500, '', 'refused'],
+  [503, '500 requests are waiting', 'thrown'],
+])('status %i with the message "%s" is %s', async (status, message, outcome) => {
+  const send = () => Promise.reject(new ApiRefusal(status, JSON.stringify({ message })));
+  const server = { ...fakeApiServer([mapping], path).server, send };
+  expect(await applyResourceAt(server, customResource).catch(() => ({ outcome: 'thrown' }))).toMatchObject({ outcome });
+});

@@ -15,10 +15,11 @@ const establishTimeoutMilliseconds = 10_000;
 
 /**
  * Result of applying or deleting one object. A successful deletion also has the outcome `applied`. `fields` is a hash of the names of
- * the fields that we manage. It is empty after a deletion.
+ * the fields that we manage. It is empty after a deletion. A refusal is `unanswered` if no API server answered the request.
  */
 export type ResourceOutcome =
-  { outcome: 'applied'; fields: string; namespace?: string } | { outcome: 'refused'; because: string };
+  | { outcome: 'applied'; fields: string; namespace?: string }
+  | { outcome: 'refused'; because: string; kind?: 'unanswered' };
 
 /** Applies one object, and for a CRD waits until it is established. Throws only when the API server does not answer. */
 export async function applyResourceAt(server: ApiServer, object: KubernetesObject): Promise<ResourceOutcome> {
@@ -52,7 +53,7 @@ export async function applyResourceAt(server: ApiServer, object: KubernetesObjec
  */
 function refusalOf({ address }: ApiServer, error: unknown): ResourceOutcome {
   const failure = classifyKubernetesError(error);
-  if (failure.kind === 'unavailable' && !failure.because.startsWith('500 ')) throw error;
+  if (failure.kind === 'unavailable' && failure.status !== 500) throw error;
   return { outcome: 'refused', because: describeFailure(address, failure) };
 }
 

@@ -137,3 +137,10 @@ test('rules of an aggregated ClusterRole are not applied', () => {
   expect(definitionOf(role)).toHaveProperty('rules');
   expect(definitionOf({ ...role, aggregationRule: {} })).not.toHaveProperty('rules');
 });
+
+test('a refusal that reads like a missing answer does not make the API servers suspect', async () => {
+  define('ConfigMap', 'a');
+  mocks.applyResource.mockResolvedValue({ outcome: 'refused', because: 'no API server answered, says a webhook' });
+  await apply();
+  expect(mocks.listResources).not.toHaveBeenCalled();
+});

@@ -128,13 +128,12 @@ async function applyOne(
 function refusalOf(error: unknown): ResourceOutcome {
   if (!(error instanceof CkeError)) throw error;
   const { code, message, got } = error.complaint;
-  if (code === 'KubernetesUnavailable') return { outcome: 'refused', because: `${noAnswerPrefix}: ${got ?? message}` };
+  if (code === 'KubernetesUnavailable')
+    return { outcome: 'refused', kind: 'unanswered', because: `no API server answered: ${got ?? message}` };
   if (code === 'VaultFailed')
     return { outcome: 'refused', because: got === undefined ? message : `${message}: ${got}` };
   throw error;
 }
-
-const noAnswerPrefix = 'no API server answered';
 
 /**
  * If the API servers answered none of the requests, probes them with a simple list request. If the probe fails too, the activity fails and
@@ -145,8 +144,7 @@ async function requireApiServerReachable(
   servers: ApiServers,
   attempts: [ResourceKey, ApplyAttempt][],
 ): Promise<void> {
-  const gotNoAnswer = ({ outcome }: ApplyAttempt) =>
-    outcome.outcome === 'refused' && outcome.because.startsWith(noAnswerPrefix);
+  const gotNoAnswer = ({ outcome }: ApplyAttempt) => outcome.outcome === 'refused' && outcome.kind === 'unanswered';
   if (attempts.every(([, one]) => gotNoAnswer(one)))
     await kubernetes.listResources({ ...servers, kinds: [{ apiVersion: 'v1', kind: 'Namespace' }] });
 }
